@@ -63,6 +63,8 @@ struct transfer {
     context.schedule_named("timeout", std::chrono::seconds{context.option<int>("timeout_s").value_or(30)});
   }
   void operator()(const debited& /*step*/, troupe::context& context) {
+    if (stage == idle)
+      throw std::invalid_argument{"there is no such transfer"};
     if (stage == timed_out)
       return refund(context, {});
     stage = crediting;

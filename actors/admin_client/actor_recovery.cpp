@@ -7,6 +7,11 @@
 
 namespace troupe::command {
 
+std::int64_t wall_ms_of(const admin_client& admin) {
+  const auto* clock = admin.access().clock;
+  return (clock != nullptr ? clock->wall() : system_clock{}.wall()).value();
+}
+
 result<recovery_target> find_recovery_target(admin_client& admin, const std::string& name) {
   auto placed = find_actor(admin, name);
   if (!placed && placed.error() == errc::permission_denied)
@@ -95,6 +100,16 @@ result<void> create_changelog_again(admin_client& admin, const actor_reset& plan
                                           + "' was not created again with its settings: " + created.error().detail);
   return is_source ? admin.commit_offsets(plan.name, {{plan.changelog->name, {{partition_id{0}, offset{0}}}}})
                    : result<void>{};
+}
+
+/// A reset needs no permission for the dead-letter topic, so a failure is ignored.
+void pass_dead_letters(admin_client& admin, const actor_reset& plan) {
+  if (plan.dead_letter_topic.empty())
+    return;
+  auto ends =
+      admin.list_offsets(plan.dead_letter_topic, admin_client::latest).value_or(admin_client::partition_offsets{});
+  if (std::erase_if(ends, [](const auto& one) { return one.second == offset{0}; }); !ends.empty())
+    (void)admin.commit_offsets(plan.name, {{plan.dead_letter_topic, ends}});
 }
 
 /// Inputs that are read again are repartitioned again. An entity forwards records only if it finds the topic.
@@ -200,6 +215,10 @@ result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& nam
   if (actor.is_queue() && !where)
     return fail(errc::invalid_argument, "actor '" + name + "' is a queue and has no state: leave out --keep-offsets");
   actor_reset plan{name, actor.is_queue()};
+  if (where && where->where != start_point::kind::end)
+    plan.dead_letter_topic = actor.dead_letter_topic;
+  if (const auto hidden = admin.describe_topic(metadata::repartition_topic(name)); where && hidden)
+    plan.may_reorder = hidden->partitions.size() > 1 && where->where != start_point::kind::end;
   if (where)
     plan.offsets.emplace();
   std::int32_t instances = 1;
@@ -243,14 +262,20 @@ result<void> reset_actor(admin_client& admin, const actor_reset& plan) {
     auto is_source = commits->erase({metadata::changelog_topic(plan.name), partition_id{0}}) > 0;
     if (auto dropped = drop_repartitioned(admin, plan, *commits); !dropped)
       return dropped;
+    // An offset outside the inputs is a position in the dead-letter topic, so there are replayed letters.
+    const auto has_replays = plan.offsets && std::ranges::any_of(*commits, [&](const auto& one) {
+                               return !plan.offsets->contains(one.first.topic);
+                             });
+    const auto reset_words = to_words(worker::crash_mark{.reset = has_replays ? wall_ms_of(admin) : 0});
     for (auto& [input, position] : *commits)
       position.metadata = plan.offsets ? "" : to_words(worker::parse_crash_mark(position.metadata));
     for (const auto& [topic, offsets] : plan.offsets.value_or(admin_client::topic_offsets{}))
       for (auto [partition, next] : offsets)
-        (*commits)[{topic, partition}] = {next};
-    if (auto stored = store_group_commits(admin, plan.name, *commits); !stored || !plan.changelog)
+        (*commits)[{topic, partition}] = {next, no_leader_epoch, reset_words};
+    if (auto stored = store_group_commits(admin, plan.name, *commits); !stored)
       return stored;
-    return create_changelog_again(admin, plan, is_source);
+    pass_dead_letters(admin, plan);
+    return plan.changelog ? create_changelog_again(admin, plan, is_source) : result<void>{};
   });
 }
 

@@ -12,6 +12,7 @@ struct recovery_target {
   bool is_placed = true;
 };
 
+std::int64_t wall_ms_of(const admin_client& admin);
 result<recovery_target> find_recovery_target(admin_client& admin, const std::string& name);
 /// Resumes the actor whatever the outcome, unless it was paused already.
 result<void> while_stopped(admin_client& admin, const std::string& name, const std::function<result<void>()>& change);
@@ -36,6 +37,8 @@ struct actor_reset {
   bool is_queue = false;
   std::optional<admin_client::new_topic> changelog{};   ///< to delete and create again; empty: there is none
   std::optional<admin_client::topic_offsets> offsets{}; ///< empty: keep the committed ones
+  std::string dead_letter_topic{}; ///< if the originals of its letters are read again, so that none may be replayed
+  bool may_reorder = false;        ///< a key's records may be in several partitions, which are read again in any order
 };
 
 /// Changes nothing. Without `where`, the offsets stay.

@@ -5,7 +5,6 @@
 #include "actors/application/bulk_records.hpp"
 #include "actors/worker/actor_topics.hpp"
 #include "actors/worker/output_buffer.hpp"
-#include "runtime/base/crc32c.hpp"
 #include "runtime/worker/changelog_mark.hpp"
 #include "runtime/worker/crash_mark.hpp"
 
@@ -89,9 +88,9 @@ struct committed_state {
 
 std::string move_transaction(const std::string& actor) { return actor + "-move"; }
 
-result<void> read_changelog(admin_client& admin, committed_state& state) {
+result<void> read_changelog(admin_client& admin, committed_state& state, bool is_stopped) {
   const auto& topic = state.changelog->name;
-  auto ends = settled_ends(admin, topic);
+  auto ends = is_stopped ? settled_ends(admin, topic) : admin.list_offsets(topic, admin_client::latest, true);
   if (!ends)
     return fail(std::move(ends));
   state.ends = std::move(*ends);
@@ -123,13 +122,15 @@ result<committed_state> read_committed_state(admin_client& admin, const std::str
             abort_earlier_write(admin, instance < 0 ? move_transaction(name) : name + "-" + std::to_string(instance));
         !aborted)
       return fail(std::move(aborted));
-  auto commits = fetch_group_commits(admin, name, true);
+  auto commits = fetch_group_commits(admin, name, is_stopped);
   if (!commits)
     return fail(std::move(commits));
   committed_state state{std::move(*commits), std::move(*changelog)};
   if (worker::has_lost_changelog(state.changelog ? state.changelog->id : topic_id{}, state.commits))
     return fail(errc::not_found, "its state is lost, because its changelog was deleted");
-  return (state.changelog ? read_changelog(admin, state) : result<void>{}).map([&] { return std::move(state); });
+  return (state.changelog ? read_changelog(admin, state, is_stopped) : result<void>{}).map([&] {
+    return std::move(state);
+  });
 }
 
 /// Makes each commit name the end of its instance's changelog partition.
@@ -374,7 +375,9 @@ private:
     if (has_copy_ && state->commits.empty()) // its deletion was interrupted, so the copy has the only offsets
       return {};
     auto commits = std::move(state->commits);
-    std::erase_if(commits, [&](const auto& one) { return one.first.topic == actor.dead_letter_topic; });
+    auto letters = take_letter_positions(actor.dead_letter_topic, commits);
+    if (!letters)
+      return fail(std::move(letters));
     auto changelog = create_like(state->changelog, metadata::changelog_topic(to_));
     atomic_write write{move_transaction(to_), {}, to_, {}};
     if (auto copied = changelog.and_then([&](const auto&) { return copy_repartitioned(commits, write); }); !copied)
@@ -394,10 +397,26 @@ private:
       mark.renamed = origin_;
       position.metadata = to_words(mark);
     }
-    write.offsets = [commits, changelog = *changelog](const auto& written) {
-      return changelog ? with_marks(commits, *changelog, {}, written) : commits;
+    write.offsets = [commits, letters = *letters, changelog = *changelog](const auto& written) {
+      auto all = changelog ? with_marks(commits, *changelog, {}, written) : commits;
+      all.insert(letters.begin(), letters.end());
+      return all;
     };
     return write_atomically(admin_, std::move(write));
+  }
+
+  /// No instance commits these, so they go on telling `troupe actor replay` the former name.
+  result<client::offset_map> take_letter_positions(const std::string& topic, client::offset_map& commits) {
+    return (topic.empty() ? optional_topic{} : topic_if_any(admin_, topic)).map([&](const optional_topic& found) {
+      client::offset_map positions;
+      for (std::int32_t number = 0; number < partitions_of(found); ++number) {
+        const client::named_partition letters{topic, partition_id{number}};
+        const auto replayed = commits.extract(letters);
+        positions[letters] = {replayed ? replayed.mapped().next : offset{0}, no_leader_epoch,
+                              to_words(worker::crash_mark{.renamed = origin_})};
+      }
+      return positions;
+    });
   }
 
   /// Replaces an earlier copy, because the old actor may have run since.
@@ -447,7 +466,7 @@ private:
   admin_client& admin_;
   std::string from_;
   std::string to_;
-  std::int64_t origin_ = std::int64_t{crc32c(from_)} + 1;
+  std::int64_t origin_ = worker::name_hash(from_);
   bool has_copy_ = false;
 };
 

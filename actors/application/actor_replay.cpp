@@ -1,10 +1,11 @@
 #include "actors/application/actor_replay.hpp"
 
-#include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/application/bulk_records.hpp"
 #include "actors/worker/output_buffer.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/worker/crash_mark.hpp"
 #include "runtime/worker/replayed_letter.hpp"
 #include "runtime/worker/replies.hpp"
 
@@ -17,22 +18,32 @@ bool is_of_letter(const message_header& header) {
          || header.key == "troupe.error" || header.key == worker::ask_header || header.key == worker::replay_header;
 }
 
-void add_replayed(const metadata::actor_definition& actor, const client::received_record& letter, atomic_write& write,
+struct replay_target {
+  const metadata::actor_definition& actor;
+  std::int64_t former_name = 0; ///< as crash_mark::renamed
+  std::int64_t now_ms = 0;
+};
+
+void add_replayed(const replay_target& to, const client::received_record& letter, atomic_write& write,
                   replay_report& report) {
+  const auto& actor = to.actor;
   std::map<std::string_view, std::string_view> last;
   auto headers = letter.headers();
   for (const auto& header : headers)
     last[header.key] = header.value.value_or("");
-  if (last["troupe.group"] != actor.name)
+  const auto author = last["troupe.group"];
+  if (author != actor.name && worker::name_hash(author) != to.former_name)
     return;
   // Any producer of the dead-letter topic can write the header, so it must not lead to another topic.
-  const std::string topic{last["troupe.origin.topic"]};
+  std::string topic{last["troupe.origin.topic"]};
+  if (topic == metadata::repartition_topic(author))
+    topic = metadata::repartition_topic(actor.name);
   if (std::ranges::count(actor.inputs, topic) == 0 && topic != metadata::repartition_topic(actor.name)) {
     report.timers += topic.empty() ? 1 : 0;
     return;
   }
   std::erase_if(headers, is_of_letter);
-  const auto target = worker::replay_header_value(actor.name, topic);
+  const auto target = worker::replay_header_value(actor.name, topic, to.now_ms);
   headers.push_back({worker::replay_header, target});
   write.records[topic].push_back(
       worker::to_record({letter.key, letter.value, headers,
@@ -56,7 +67,8 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
   client::offset_map positions;
   for (const auto& [partition, end] : *ends) {
     const client::named_partition letters{actor.dead_letter_topic, partition};
-    auto add = [&](const client::received_record& letter) { add_replayed(actor, letter, write, report); };
+    const replay_target to{actor, worker::parse_crash_mark((*commits)[letters].metadata).renamed, wall_ms_of(admin)};
+    auto add = [&](const client::received_record& letter) { add_replayed(to, letter, write, report); };
     if (auto read = read_committed_records(admin, letters, std::max((*commits)[letters].next, offset{0}), end, add);
         !read)
       return fail(std::move(read));

@@ -101,6 +101,8 @@ public:
   }
 
   std::vector<message> take_sent(const std::string& output) {
+    if (!state_->settings.definition.outputs.empty() && !state_->settings.actors->input_of(output))
+      throw std::invalid_argument{"'" + output + "' is not among the handler's outputs"};
     return std::exchange(sent_[state_->settings.actors->input_of(output).value_or(output)], {});
   }
   std::vector<std::string> take_replies() { return std::exchange(replies_, {}); }

@@ -1,6 +1,7 @@
 // The topics through which the cluster's actors are told things. Thread-safe.
 #pragma once
 
+#include <algorithm>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -22,6 +23,11 @@ public:
     std::lock_guard lock{mutex_};
     auto found = inputs_.find(actor);
     return found == inputs_.end() ? std::nullopt : std::optional{found->second};
+  }
+
+  bool is_first_input(std::string_view topic) const {
+    std::lock_guard lock{mutex_};
+    return std::ranges::any_of(inputs_, [topic](const auto& one) { return one.second == topic; });
   }
 
 private:

@@ -146,7 +146,8 @@ public:
   std::uint64_t tentative_late_records = 0;
   bool shares_watermark = false;  ///< then records do not move it
   std::int64_t input_time_ms = 0; ///< the latest that was read from an input other than the repartition topic
-  std::string warning;            ///< since the last step
+  std::int64_t reset_at_ms = 0;
+  std::string warning; ///< since the last step
   bool has_warned = false;
   bool has_told = false;
   // Which members the handler has.

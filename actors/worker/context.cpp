@@ -249,9 +249,12 @@ std::pair<std::string_view, std::string_view> context::sender() const {
   if (space == std::string_view::npos)
     throw std::invalid_argument{"tell_sender(): no actor has told this record"};
   const auto topic = address.substr(0, space);
-  if (std::ranges::count(outputs(), topic) == 0) // any client can write the header
-    throw std::invalid_argument{"tell_sender(): topic '" + printable(topic) + "' is not among the actor's outputs"};
-  return {topic, address.substr(space + 1)};
+  if (std::ranges::count(outputs(), topic) > 0) // any client can write the header
+    return {topic, address.substr(space + 1)};
+  const auto why = "tell_sender(): topic '" + printable(topic) + "' is not among the actor's outputs";
+  if (state_->settings.actors && state_->settings.actors->is_first_input(topic))
+    worker::throw_instance_fault<std::invalid_argument>(state_->stores, why);
+  throw std::invalid_argument{why};
 }
 
 void context::tell_encoded(std::string_view topic, std::string_view key, std::string_view value,
@@ -284,7 +287,9 @@ void context::warn(std::string_view text) const { write_log(*state_, spdlog::lev
 void detail::reject_message_type(const message& input, std::initializer_list<std::string_view> known) {
   const auto type = input.header(type_header);
   const auto hint = "the actor takes " + strings::join(known, ", ");
-  throw decode_error{"a type of message", type.value_or(""), type ? hint : "the record names none, and " + hint};
+  if (type)
+    throw decode_error{"a type of message", *type, hint};
+  throw decode_error{"a message", input.value(), "it names no type, by --type or the header troupe.type; " + hint};
 }
 
 void context::commit(const message& handled) {

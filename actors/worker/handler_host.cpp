@@ -270,7 +270,7 @@ private:
       state_.progress.record_offset.store(input.offset(), std::memory_order_relaxed);
       if (auto dead = step_.dead_letters.find(input.offset()); dead != step_.dead_letters.end())
         return send_dead_letter(input, dead->second);
-      if (is_replayed_for_another(input, context_.name()))
+      if (is_surplus_replay(input, context_.name(), state_.reset_at_ms))
         record_handled();
       else if (!route(input))
         return;

@@ -135,6 +135,7 @@ private:
       if (is_new || parse_crash_mark(position->second.metadata).unread)
         unread_.insert(one);
       input_time_ms_ = std::max(input_time_ms_, parse_crash_mark(position->second.metadata).time);
+      processor_.note_reset(parse_crash_mark(position->second.metadata).reset);
       if (is_first)
         processor_.crashes().load(one, position->second);
     }

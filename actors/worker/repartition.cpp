@@ -57,7 +57,7 @@ message as_input(const call_settings& settings, const message& input) {
 }
 
 std::optional<message> as_handled(const call_settings& settings, const message& input) {
-  if (is_replayed_for_another(input, settings.definition.name) || forwarded_timer(settings, input)
+  if (is_surplus_replay(input, settings.definition.name, 0) || forwarded_timer(settings, input)
       || (settings.has_repartition_topic() && input.has_key() && is_foreign(settings, input.key())))
     return std::nullopt;
   return as_input(settings, input);

@@ -68,6 +68,8 @@ int rescale_actor_state(const actor_move_arguments& arguments, const streams& to
            << done->instances_before << " to " << done->instances
            << " instances; entries moved: " << done->moved_entries << ", discarded: " << done->discarded_entries
            << '\n';
+  if (arguments.partitions > done->instances_before && !arguments.only_shows)
+    to.err << "if a topology declares its inputs, set partitions = " << done->instances << " there too\n";
   note_pause(to, arguments.name, done->stays_paused);
   return exit_done;
 }

@@ -105,6 +105,25 @@ struct operation_runner {
   }
 };
 
+/// An actor stops once its input has grown, so whatever a rescale would ask the user must be known before.
+void check_rescales(admin_client& admin, const topology::desired_state& desired, const topology::cluster_state& actual,
+                    topology::plan& planned) {
+  for (const auto& [what, how] : planned.changes) {
+    const auto* rescale = std::get_if<topology::rescale_actor>(&how);
+    auto actor = actual.actors.find(what.name);
+    if (const auto former = desired.former_names.find(what.name);
+        actor == actual.actors.end() && former != desired.former_names.end())
+      actor = actual.actors.find(former->second);
+    if (!rescale || actor == actual.actors.end() || actor->second.placement == metadata::actor_placement::singleton)
+      continue;
+    if (const auto tried = rescale_actor(admin, actor->first, {}, true);
+        !tried && tried.error() == errc::invalid_argument)
+      planned.problems.push_back({"actor", what.name, "inputs", tried.error().detail,
+                                  "first run `troupe actor rescale " + actor->first + " --partitions "
+                                      + std::to_string(rescale->instances) + "`"});
+  }
+}
+
 /// After the topics, which must not wait for a registry while a cluster starts, and before the actors that use them.
 result<void> add_schema_steps(admin_client& admin, const config::topology& file, const reconcile_options& options,
                               reconciliation& made) {
@@ -151,6 +170,7 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
     made.steps.push_back({one.what, [run = operation_runner{admin, options, one.what.name}, how = std::move(one.how)] {
                             return std::visit(run, how);
                           }});
+  check_rescales(admin, desired, *actual, planned);
   defer_topics_to_links(admin, file, made.steps);
   for (auto& problem : planned.problems)
     made.problems.push_back(locate(problem, file));

@@ -165,9 +165,11 @@ private:
     if (former.is_queue())
       return plan_.problems.push_back(
           {"actor", name, "renamed_from", "a queue cannot be renamed", "keep the name '" + former.name + "'"});
-    plan_.changes.push_back(
-        {{change_action::update, "actor", name, {"renamed from " + former.name + ", with its state and offsets"}},
-         rename_actor{former.name}});
+    change what{change_action::update, "actor", name, {"renamed from " + former.name + ", with its state and offsets"}};
+    for (const auto& [teller, other] : desired_.actors)
+      if (!former.inputs.empty() && std::ranges::count(other.outputs, former.inputs.front()) > 0)
+        what.details.push_back("warning: actor " + teller + " stops if its code tells the old name");
+    plan_.changes.push_back({std::move(what), rename_actor{former.name}});
   }
 
   std::int64_t partitions_of(const std::string& topic) const {

@@ -1,5 +1,7 @@
 #include "runtime/worker/crash_mark.hpp"
 
+#include "runtime/base/crc32c.hpp"
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -16,7 +18,7 @@ struct mark_word {
 
 constexpr std::string_view skip_word = "skip";
 constexpr std::int64_t mark_count_max = 1'000'000;
-constexpr std::array<mark_word, 10> mark_words{{{"starts", &crash_mark::starts, mark_count_max},
+constexpr std::array<mark_word, 11> mark_words{{{"starts", &crash_mark::starts, mark_count_max},
                                                 {"faults", &crash_mark::faults, mark_count_max},
                                                 {"epoch", &crash_mark::epoch, INT64_MAX},
                                                 {"suspect", &crash_mark::suspect, INT64_MAX},
@@ -25,6 +27,7 @@ constexpr std::array<mark_word, 10> mark_words{{{"starts", &crash_mark::starts, 
                                                 {"trying", &crash_mark::trying, INT64_MAX},
                                                 {"unread", &crash_mark::unread, 1},
                                                 {"time", &crash_mark::time, INT64_MAX},
+                                                {"reset", &crash_mark::reset, INT64_MAX},
                                                 {"renamed", &crash_mark::renamed, INT64_MAX}}};
 
 void read_mark_word(std::string_view word, crash_mark& into) {
@@ -44,6 +47,8 @@ void read_mark_word(std::string_view word, crash_mark& into) {
 }
 
 } // namespace
+
+std::int64_t name_hash(std::string_view actor) { return std::int64_t{crc32c(actor)} + 1; }
 
 crash_mark parse_crash_mark(std::string_view metadata) {
   crash_mark mark;

@@ -32,10 +32,14 @@ struct crash_mark {
 
   // Not about crashes.
   std::int64_t time = 0;    ///< the latest event time that the instance has read; see shared_watermark.hpp
+  std::int64_t reset = 0;   ///< when `troupe actor reset` last moved the offsets; see replayed_letter.hpp
   std::int64_t renamed = 0; ///< a hash of the actor's former name, until an instance commits under the new one
 
   friend bool operator==(const crash_mark&, const crash_mark&) = default;
 };
+
+/// For crash_mark::renamed. Never 0.
+std::int64_t name_hash(std::string_view actor);
 
 /// Ignores whatever is not a valid word.
 crash_mark parse_crash_mark(std::string_view metadata);

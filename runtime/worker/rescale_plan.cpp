@@ -109,20 +109,20 @@ private:
     if (!text.empty() && row_key.starts_with(reserved_table_prefix))
       return;
     std::ranges::sort(holders);
-    text = strings::join(holders, ", ", [&](std::int32_t holder) {
-      const auto shown = row_key.starts_with(reserved_table_prefix)
-                             ? row_key.substr(0, row_key.find(state_name_separator))
-                             : rows_of(holder).at(row_key).substr(0, listed_state_max_bytes);
-      return "instance " + std::to_string(holder) + " has '" + printable(shown) + "'";
-    });
+    text = " in " + printable(row_key.substr(0, row_key.find(state_name_separator))) + ": "
+           + strings::join(holders, ", ", [&](std::int32_t holder) {
+               const auto shown = "'" + printable(rows_of(holder).at(row_key).substr(0, listed_state_max_bytes)) + "'";
+               return "instance " + std::to_string(holder) + " has "
+                      + (row_key.starts_with(reserved_table_prefix) ? "an entry" : shown);
+             });
   }
 
   std::string describe_split_keys() const {
     auto text = std::to_string(split_keys_.size()) + (split_keys_.size() == 1 ? " key has" : " keys have")
-                + " a state in several instances; choose one for each with --keep KEY=INSTANCE:";
+                + " a state in several instances; choose one for each with --keep KEY=INSTANCE";
     std::size_t listed = 0;
     for (auto one = split_keys_.begin(); one != split_keys_.end() && listed < listed_split_keys_max; ++one, ++listed)
-      text += "\n  '" + printable(one->first) + "': " + one->second;
+      text += ". '" + printable(one->first) + "'" + one->second;
     return text;
   }
 
@@ -154,7 +154,7 @@ private:
   const std::vector<changelog_rows>& state_;
   const rescale_choices& choices_;
   rescale_plan plan_;
-  std::unordered_map<std::string_view, stray_row> strays_;
+  std::map<std::string_view, stray_row> strays_;
   std::map<std::string, std::string> common_rows_;
   std::map<std::string_view, std::string> split_keys_;
   std::set<std::string> undecided_stores_;

@@ -105,7 +105,7 @@ def check_includes(root, declared):
                 if header.startswith(prefix) and not inside(path, folders) and not inside(room or path, folders):
                     problems.append(f"{where}: <{header}> is only for {', '.join(folders)}")
             header = project_header(match)
-            if header is None or path.startswith("examples/tutorial/"):  # a project with its own root
+            if header is None or path.startswith("examples/"):  # each is copied into a project with its own root
                 continue
             if not os.path.exists(os.path.join(root, header)):
                 problems.append(f"{where}: \"{header}\" is not a path from the root")

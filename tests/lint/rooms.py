@@ -91,7 +91,8 @@ ROOMS = {
     "actors/builtin": ["actors/worker", "config", "runtime/base", "runtime/metadata", "runtime/worker"],
     "actors/simulated": ["actors/interface", "runtime/base"],
     "actors/testing": ["*"],
-    "cli": ["runtime/directories", "actors/application:public", "actors/worker", "actors/node", "actors/admin_client", "actors/client:public", "actors/remote:public", "runtime/client:public", "runtime/base",
+    "cli": ["runtime/directories", "actors/application:public", "actors/application:actor_moves", "actors/application:actor_replay",
+            "actors/worker", "actors/node", "actors/admin_client", "actors/client:public", "actors/remote:public", "runtime/client:public", "runtime/base",
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
                             "runtime/metrics", "config", "actors/builtin", "runtime/recovery", "runtime/topology", "runtime/worker",
                             "runtime/mirror", "runtime/client:open_batches", "runtime/coordinator:group_records", "runtime/object_store", "runtime/tier",
@@ -107,12 +108,12 @@ PUBLIC = {
     "actors/admin_client": ["admin", "security_admin"],
     "actors/remote": ["kafka_request", "remote_cluster"],
     "actors/node": ["embedded_node"],
-    "actors/worker": ["actor_handler", "application", "boost_codec", "context", "entity", "handler", "json_codec", "store", "table", "timer",
+    "actors/worker": ["actor_handler", "application", "boost_codec", "context", "entity", "handler", "join", "json_codec", "store", "table", "timer",
                       "windows"],
-    "runtime/worker": ["codec", "message"],
+    "runtime/worker": ["codec", "message", "messages"],
     "actors/application": ["actor_calls", "cluster", "troupe"],
     "actors/typed_records": ["avro_codec", "json_optional", "json_schema_codec", "protobuf_codec", "schema_codec"],
-    "actors/testing": ["test_cluster", "test_node"],
+    "actors/testing": ["test_cluster", "test_handler", "test_node"],
 }
 
 # What no public header may include, directly or not.

@@ -104,8 +104,8 @@ CAF_TEST(old code keeps the fields of a newer program) {
     "listed": [{"price": 3, "tax": 3}, {"price": 4, "tax": 4}]}})"),
                   "");
   CAF_CHECK_EQUAL(cluster.ask("ada", R"([{"op": "replace", "path": "/total", "value": 2},
-    {"op": "replace", "path": "/named/kept/price", "value": 9}, {"op": "remove", "path": "/named/gone"},
-    {"op": "remove", "path": "/listed/0"}])"),
+    {"op": "replace", "path": "\/named/kept/price", "value": 9}, {"op": "remove", "path": "\/named/gone"},
+    {"op": "remove", "path": "\/listed/0"}])"),
                   "");
   CAF_CHECK_EQUAL(cluster.row("ada"),
                   R"({"bonus":5,"listed":[{"price":4,"tax":4}],"named":{"kept":{"price":9,"tax":1}},"total":2})");

@@ -1,7 +1,10 @@
 #define CAF_SUITE sagas
 #include "caf/test/unit_test.hpp"
 
+#include "actors/admin_client/actor_recovery.hpp"
+#include "actors/application/actor_moves.hpp"
 #include "actors/application/actor_replay.hpp"
+#include "runtime/worker/homes.hpp"
 #include "tests/integration/worker/bank.hpp"
 #include "tests/integration/worker/shop.hpp"
 #include "tests/support/captured_log.hpp"
@@ -155,7 +158,7 @@ CAF_TEST(bad messages get an error and block nothing) {
   CHECK_CONTAINS(cluster.ask("accounts", "ada", deposit{1}, std::string(256, 'k')), "at most 255 bytes");
   CHECK_CONTAINS(cluster.ask("accounts", "ada", start{}),
                  "'start' as a type of message: the actor takes deposit, debit, credit");
-  CHECK_CONTAINS(cluster.ask("accounts", "ada", "{}"), "the record names none");
+  CHECK_CONTAINS(cluster.ask("accounts", "ada", "{}"), "it names no type");
   CHECK_CONTAINS(cluster.ask("accounts", "ada", bank::debit{1}), "no actor has told this record");
   CAF_CHECK_EQUAL(cluster.ask("accounts", "bob", deposit{6}, "once"), "6");
   CAF_CHECK_EQUAL(cluster.ask("accounts", "ada", deposit{5}, "once"), "5");
@@ -188,4 +191,47 @@ CAF_TEST(dead letters are sent back once and only to their actor) {
   auto outputs = cluster.contents("out");
   std::ranges::sort(outputs);
   CAF_CHECK_EQUAL(outputs, (lines{"a=bad", "a=good", "other=bad", "other=good"}));
+}
+
+CAF_TEST(a replayed letter counts once through renames and a reset) {
+  auto is_fixed = false;
+  shop cluster{{[&](const message& input, context& in) {
+    if (!is_fixed)
+      throw std::runtime_error{"a bug"};
+    counting{}(input, in);
+  }}};
+  cluster.place([](auto& actor) { actor.dead_letter_topic = "dead"; });
+  cluster.write("in", {{"k", ""}});
+  CAF_REQUIRE(cluster.commits(1));
+  is_fixed = true;
+  auto count_after_replay = [&](const std::string& name) {
+    CAF_REQUIRE(command::replay_dead_letters(cluster.admin, name));
+    cluster.advance(5s);
+    return cluster.client().get<int>(name, "k").value().value_or(0);
+  };
+  CAF_REQUIRE(command::rename_actor(cluster.admin, "a", "b"));
+  CAF_CHECK_EQUAL(count_after_replay("b"), 1);
+  const command::start_point beginning{command::start_point::kind::beginning};
+  CAF_REQUIRE(command::reset_actor(cluster.admin, command::plan_actor_reset(cluster.admin, "b", beginning).value()));
+  CAF_CHECK_EQUAL(count_after_replay("b"), 1);
+  CAF_REQUIRE(cluster.admin.delete_topic("a-changelog"));
+  CAF_REQUIRE(command::rename_actor(cluster.admin, "b", "a"));
+  CAF_CHECK_EQUAL(count_after_replay("a"), 1);
+  is_fixed = false;
+  cluster.write("in", {{"k", ""}});
+  CAF_REQUIRE(cluster.run_until([&] { return cluster.records("dead").size() == 2; }));
+  is_fixed = true;
+  CAF_REQUIRE(command::reset_actor(cluster.admin, command::plan_actor_reset(cluster.admin, "a", beginning).value()));
+  CAF_CHECK_EQUAL(count_after_replay("a"), 2);
+}
+
+CAF_TEST(a step waits while its sender is not among the outputs) {
+  bank_cluster cluster;
+  auto accounts = cluster.definition("accounts");
+  accounts.outputs = {};
+  cluster.define(accounts);
+  CHECK_CONTAINS(cluster.ask("transfers", "t", start{"ada", "bob", 1}), "timed out");
+  CHECK_CONTAINS(cluster.instances("accounts").at(worker::home_of("ada", 3)).last_error,
+                 "is not among the actor's outputs");
+  CAF_CHECK(cluster.records("dead").empty());
 }

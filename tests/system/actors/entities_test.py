@@ -93,6 +93,25 @@ def a_killed_rescale_and_a_rename_lose_nothing():
         app.apply(renamed + 'store = "disk"\nstandbys = 1\n')
         await_balances(app, "b", keys, 7)
         check_equal(len(app.await_actor("b", "all instances")["instances"]), 6, "the instances")
+        check("former order" in app.run("actor", "reset", "b", "--dry-run").err, "a reset does not warn")
+
+
+@cases.case
+def apply_adds_no_partitions_while_a_key_has_two_states():
+    with Application(process.workdir("split"), PROGRAM, 1, peers=False) as app:
+        text = '[[topic]]\nname = "a-changelog"\ncleanup_policy = "compact"\n' + TOPOLOGY
+        app.command(
+            "topic", "create", "a-changelog", "-p", 2, "-o", "cleanup.policy=compact"
+        )  # as an earlier release has
+        app.apply(text)
+        app.command("produce", "in", "--input-format", "json", "--keep-partitions", lines=deposits(["ada"], 2))
+        app.await_actor("a", "both deposits")
+        file = app.folder / "more.toml"
+        file.write_text(text.replace("partitions = 2", "partitions = 3"))
+        refusal = app.run("apply", file, code=2).err
+        check("'ada' in state" in refusal and "troupe actor rescale a --partitions 3" in refusal, refusal)
+        app.run("actor", "rescale", "a", "--partitions", 3, "--keep", "ada=0")
+        await_balances(app, "a", ["ada"], 1)
 
 
 @cases.case

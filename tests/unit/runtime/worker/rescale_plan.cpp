@@ -52,7 +52,7 @@ CAF_TEST(every row of a key moves with it) {
 
 CAF_TEST(equal states of a key are still two) {
   const std::vector<changelog_rows> split{{{"state/ada", "5"}}, {{"state/ada", "5"}}};
-  CHECK_CONTAINS(plan_rescale(split, {3}).error().detail, "'ada': instance 0 has '5', instance 1 has '5'");
+  CHECK_CONTAINS(plan_rescale(split, {3}).error().detail, "'ada' in state: instance 0 has '5', instance 1 has '5'");
   CAF_CHECK(!plan_rescale(split, {.instances = 3, .kept = {{"ada", 2}}}));
   CAF_CHECK(plan_rescale(split, {.instances = 3, .kept = {{"ada", 1}}}).value().discarded_rows == 1);
 }
