@@ -257,7 +257,7 @@ private:
   const std::string* former_name(const metadata::actor_definition& actor) const {
     auto overlap = [](const auto& a, const auto& b) { return std::ranges::find_first_of(a, b) != a.end(); };
     for (const auto& [name, other] : actual_.actors)
-      if (!is_declared(name) && other.type == actor.type && other.options == actor.options
+      if (!is_declared(name) && other.type == actor.type && other.mode == actor.mode && other.options == actor.options
           && overlap(other.inputs, actor.inputs)
           && (other.outputs.empty() || actor.outputs.empty() || overlap(other.outputs, actor.outputs)))
         return &name;

@@ -122,7 +122,7 @@ def damaged_files_are_restored_and_http_reaches_the_actor():
         )
 
         app.run("actor", "pause", "a")
-        app.await_actor("a", "the pause", lambda status: not status["nodes"])
+        app.await_actor("a", "the pause", lambda status: status["state"] == "paused")
         with concurrent.futures.ThreadPoolExecutor(8) as pool:
             body = json.dumps({"name": "a", "key": "k", "value": "add2"})
             asks = [pool.submit(console.send, "POST", "actors/ask", body) for _ in range(8)]
