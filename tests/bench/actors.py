@@ -125,7 +125,7 @@ def stores(app, options):
         before = sum(process.cpu_seconds(member.pid) for member in app.members)
         app.apply(
             f'[[topic]]\nname = "{source}"\n[[actor]]\nname = "{name}"\ntype = "store_load"\ninputs = ["{source}"]\n'
-            f'store = "{store}"\noptions = {{ kind = "{kind}" }}\n'
+            f'store = "{store}"\noptions = {{ kind = "{kind}", run = "{name}" }}\n'
         )
         app.await_actor(name, "all input")
         app.command("actor", "pause", name)
