@@ -1,0 +1,176 @@
+#include "actors/application/actor_moves.hpp"
+
+#include "actors/admin_client/actor_recovery.hpp"
+#include "actors/admin_client/group_commits.hpp"
+#include "actors/application/committed_state.hpp"
+#include "actors/worker/output_buffer.hpp"
+#include "runtime/worker/crash_mark.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+/// Pause the old actor, copy, define the new one as paused, delete the old one, resume.
+class actor_rename {
+public:
+  actor_rename(admin_client& admin, std::string from, std::string to)
+      : admin_(admin), from_(std::move(from)), to_(std::move(to)) {}
+
+  result<bool> run() {
+    auto actor = find_actor(admin_, from_);
+    if (!actor)
+      return fail(std::move(actor));
+    if (actor->is_queue())
+      return fail(errc::invalid_argument, "a queue cannot be renamed");
+    if (auto valid = metadata::parse_actor(to_, to_configs(*actor)); !valid || to_ == from_)
+      return fail(errc::invalid_argument, valid ? "the names are the same" : valid.error().detail);
+    const auto was_paused = std::exchange(actor->paused, true);
+    const auto configs = to_configs(*actor);
+    return check_new_name()
+        .and_then([&] { return control_actor(admin_, from_, actor_control::pause); })
+        .and_then([&] { return while_stopped(admin_, from_, [&] { return copy(*actor); }); })
+        .and_then([&] {
+          return alter_actor(admin_, to_, {configs.begin(), configs.end()});
+        })
+        .and_then([&] { return delete_actor(admin_, from_); })
+        .and_then([&] { return was_paused ? result<void>{} : control_actor(admin_, to_, actor_control::resume); })
+        .map([&] { return was_paused; });
+  }
+
+private:
+  /// Only what an interrupted rename has left may exist under the new name.
+  result<void> check_new_name() {
+    auto existing = find_actor(admin_, to_);
+    if (!existing && existing.error() != errc::not_found)
+      return fail(std::move(existing));
+    if (existing && !existing->paused)
+      return fail(errc::invalid_argument, "actor '" + to_ + "' already exists");
+    auto state = read_committed_state(admin_, to_, !existing);
+    if (!state && state.error() != errc::not_found)
+      return fail(std::move(state));
+    auto commits = fetch_group_commits(admin_, to_, true);
+    if (!commits)
+      return fail(std::move(commits));
+    has_copy_ = !commits->empty() && std::ranges::all_of(*commits, [this](const auto& one) {
+      return worker::parse_crash_mark(one.second.metadata).renamed == origin_;
+    });
+    if (!has_copy_ && existing)
+      return fail(errc::invalid_argument, "actor '" + to_ + "' already exists");
+    if (!has_copy_
+        && (!commits->empty() || (state && !std::ranges::all_of(state->rows, &worker::changelog_rows::empty))))
+      return fail(errc::invalid_argument, "the group '" + to_ + "' or the topic '" + metadata::changelog_topic(to_)
+                                              + "' already has data: delete it, or choose another name");
+    return {};
+  }
+
+  result<void> copy(const metadata::actor_definition& actor) {
+    auto state = read_committed_state(admin_, from_, true);
+    if (!state)
+      return fail(std::move(state));
+    if (has_copy_ && state->commits.empty()) // its deletion was interrupted, so the copy has the only offsets
+      return {};
+    auto commits = std::move(state->commits);
+    auto letters = take_letter_positions(actor.dead_letter_topic, commits);
+    if (!letters)
+      return fail(std::move(letters));
+    auto changelog = create_like(state->changelog, metadata::changelog_topic(to_));
+    atomic_write write{move_transaction(to_), {}, to_, {}};
+    if (auto copied = changelog.and_then([&](const auto&) { return copy_repartitioned(commits, write); }); !copied)
+      return copied;
+    if (*changelog)
+      write.new_topics.push_back(**changelog);
+    if (auto source = commits.extract({metadata::changelog_topic(from_), partition_id{0}}))
+      commits[{metadata::changelog_topic(to_), partition_id{0}}] = std::move(source.mapped());
+    for (std::int32_t instance = 0; auto& rows : state->rows) {
+      for (const auto& [key, value] : std::exchange(rows, {}))
+        write.records[(*changelog)->name].push_back(
+            worker::to_record({.key = key, .value = value, .partition = instance}));
+      ++instance;
+    }
+    for (auto& [input, position] : commits) {
+      auto mark = worker::parse_crash_mark(position.metadata);
+      mark.renamed = origin_;
+      position.metadata = to_words(mark);
+    }
+    write.offsets = [commits, letters = *letters, changelog = *changelog](const auto& written) {
+      auto all = changelog ? with_marks(commits, *changelog, {}, written) : commits;
+      all.insert(letters.begin(), letters.end());
+      return all;
+    };
+    return write_atomically(admin_, std::move(write));
+  }
+
+  /// No instance commits these, so they go on telling `troupe actor replay` the former name.
+  result<client::offset_map> take_letter_positions(const std::string& topic, client::offset_map& commits) {
+    return (topic.empty() ? optional_topic{} : topic_if_any(admin_, topic)).map([&](const optional_topic& found) {
+      client::offset_map positions;
+      for (std::int32_t number = 0; number < partitions_of(found); ++number) {
+        const client::named_partition letters{topic, partition_id{number}};
+        const auto replayed = commits.extract(letters);
+        positions[letters] = {replayed ? replayed.mapped().next : offset{0}, no_leader_epoch,
+                              to_words(worker::crash_mark{.renamed = origin_})};
+      }
+      return positions;
+    });
+  }
+
+  /// Replaces an earlier copy, because the old actor may have run since.
+  result<optional_topic> create_like(const optional_topic& original, const std::string& name) {
+    auto earlier = original ? topic_if_any(admin_, name) : optional_topic{};
+    if (!original || !earlier)
+      return earlier;
+    auto settings = settings_of_topic(admin_, *original);
+    if (!settings)
+      return fail(std::move(settings));
+    settings->name = name;
+    auto is_replaced = [&] {
+      return admin_.await_topic(name).map([&](const auto& topic) { return !*earlier || topic.id != (*earlier)->id; });
+    };
+    return (*earlier ? admin_.delete_topic(name) : result<void>{})
+        .and_then([&] { return ensure_topic(admin_, *settings); })
+        .and_then([&] { return await_condition(admin_, "topic '" + name + "' is created again", is_replaced); })
+        .and_then([&] { return topic_if_any(admin_, name); });
+  }
+
+  /// The records that were forwarded and are not handled yet.
+  result<void> copy_repartitioned(client::offset_map& commits, atomic_write& write) {
+    const auto old_topic = metadata::repartition_topic(from_);
+    const auto new_topic = metadata::repartition_topic(to_);
+    auto created =
+        topic_if_any(admin_, old_topic).and_then([&](const auto& found) { return create_like(found, new_topic); });
+    if (!created || !*created)
+      return created.map([](const auto&) {});
+    write.new_topics.push_back(**created);
+    auto ends = settled_ends(admin_, old_topic);
+    if (!ends)
+      return fail(std::move(ends));
+    for (const auto& [partition, end] : *ends) {
+      const auto handled = commits.extract({old_topic, partition});
+      auto add = [&, number = partition.value()](const client::received_record& one) {
+        write.records[new_topic].push_back(
+            worker::to_record({one.key, one.value, one.headers(), one.timestamp.value(), number}));
+      };
+      if (auto read = read_committed_records(admin_, {old_topic, partition},
+                                             handled ? handled.mapped().next : offset{0}, end, add);
+          !read)
+        return read;
+    }
+    return {};
+  }
+
+  admin_client& admin_;
+  std::string from_;
+  std::string to_;
+  std::int64_t origin_ = worker::name_hash(from_);
+  bool has_copy_ = false;
+};
+
+} // namespace
+
+result<bool> rename_actor(admin_client& admin, const std::string& from, const std::string& to) {
+  return actor_rename{admin, from, to}.run().map_error([&](const error& why) {
+    return error{why.code, "cannot rename actor '" + from + "': " + why.detail};
+  });
+}
+
+} // namespace troupe::command

@@ -1,0 +1,203 @@
+#include "actors/application/actor_moves.hpp"
+
+#include "actors/admin_client/actor_recovery.hpp"
+#include "actors/application/committed_state.hpp"
+#include "actors/worker/actor_topics.hpp"
+#include "actors/worker/output_buffer.hpp"
+#include "runtime/worker/crash_mark.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+result<void> grow_topic(admin_client& admin, const std::string& name, std::int32_t partitions) {
+  auto has_all = [&] {
+    return admin.await_topic(name).map([&](const auto& topic) { return std::ssize(topic.partitions) >= partitions; });
+  };
+  if (const auto is_done = has_all(); !is_done || *is_done)
+    return is_done.map([](bool) {});
+  auto grown = admin.create_partitions({{name, partitions}}).and_then([](const admin_client::outcomes& all) {
+    const auto& one = all.at(0); // a repeated request finds them there
+    return one.code == wire::error_code::invalid_partitions && one.message.find("already") != std::string::npos
+               ? result<void>{}
+               : one.to_result();
+  });
+  if (!grown)
+    return fail(grown.error().code, "cannot add partitions to topic '" + name + "': " + grown.error().detail);
+  return await_condition(admin, "topic '" + name + "' has its new partitions", has_all);
+}
+
+client::group_offset unread_position() {
+  return {offset{0}, no_leader_epoch, to_words(worker::crash_mark{.unread = 1})};
+}
+
+result<void> require_current_nodes(admin_client& admin, const metadata::actor_definition& actor) {
+  auto workers = list_workers(admin);
+  if (!workers)
+    return fail(std::move(workers));
+  std::erase_if(*workers, [&](const auto& host) { return std::ranges::count(host.types, actor.type) == 0; });
+  if (workers->empty())
+    return fail(errc::not_found, "no running node has its type " + actor.type);
+  for (const auto& host : *workers)
+    if (std::ranges::count(host.keyed_types, actor.type) == 0)
+      return fail(errc::invalid_argument, "only an entity or a type with key_of() can be rescaled; on node " + host.name
+                                              + ", its type " + actor.type + " is neither, or is of an older release");
+  return {};
+}
+
+class actor_rescale {
+public:
+  actor_rescale(admin_client& admin, std::string name, worker::rescale_choices choices)
+      : admin_(admin), name_(std::move(name)), choices_(std::move(choices)) {}
+
+  result<rescale_report> run(bool only_checks) {
+    auto checked = check();
+    if (checked && only_checks)
+      checked = plan(false);
+    else if (checked)
+      checked = while_stopped(admin_, name_, [this] { return plan(true).and_then([this] { return carry_out(); }); });
+    if (checked)
+      return report_;
+    return fail(checked.error().code,
+                "cannot rescale actor '" + name_ + "': " + checked.error().detail
+                    + (has_begun_ ? "; nothing is lost, and the actor waits until you run the command again" : ""));
+  }
+
+private:
+  result<void> check() {
+    auto target = find_recovery_target(admin_, name_);
+    if (!target)
+      return fail(std::move(target));
+    const auto& actor = target->actor;
+    if (actor.is_queue() || actor.inputs.empty() || actor.placement == metadata::actor_placement::singleton)
+      return fail(errc::invalid_argument, "a queue, a singleton or an actor without inputs has no keys to divide");
+    report_.stays_paused = actor.paused;
+    inputs_ = actor.inputs;
+    std::erase(inputs_, repartition_);
+    auto topics = inputs_;
+    topics.push_back(metadata::changelog_topic(name_));
+    std::map<std::string, std::int32_t> counts;
+    for (const auto& name : topics) {
+      auto topic = admin_.describe_topic(name);
+      if (!topic)
+        return fail(std::move(topic));
+      counts[name] = partitions_of(*topic);
+    }
+    const auto largest = *std::ranges::max_element(counts, {}, [](const auto& one) { return one.second; });
+    if (choices_.instances == 0)
+      choices_.instances = largest.second;
+    if (choices_.instances < largest.second)
+      return fail(errc::invalid_argument, "topic '" + largest.first + "' has " + std::to_string(largest.second)
+                                              + " partitions, and a topic cannot have fewer");
+    report_.instances_before = counts[topics.back()];
+    report_.instances = choices_.instances;
+    // An input may have fewer partitions than another, because its records are forwarded.
+    if (std::ranges::none_of(inputs_, [&](const auto& input) { return counts[input] == choices_.instances; }))
+      growing_ = inputs_;
+    if (!target->is_placed)
+      return {};
+    return require_current_nodes(admin_, actor).and_then([this] { return check_other_readers(); });
+  }
+
+  result<void> check_other_readers() {
+    for (const auto& input : growing_) {
+      auto readers = stateful_readers(admin_, input);
+      if (!readers)
+        return fail(std::move(readers));
+      std::erase(*readers, name_);
+      if (!readers->empty())
+        return fail(errc::invalid_argument,
+                    "actor '" + readers->front() + "' also has state by the partitions of topic '" + input
+                        + "'; add them with `troupe apply`, which shows what happens to each actor");
+    }
+    return {};
+  }
+
+  result<void> plan(bool is_stopped) {
+    auto state = read_committed_state(admin_, name_, is_stopped);
+    if (state && !state->changelog)
+      return fail(errc::not_found, "its changelog was deleted");
+    auto planned = state.and_then([this](const committed_state& found) { return plan_rescale(found.rows, choices_); });
+    if (!planned)
+      return fail(std::move(planned));
+    state_ = std::move(*state);
+    state_.rows = {};
+    writes_ = std::move(planned->writes);
+    report_.moved_entries = planned->moved_rows;
+    report_.discarded_entries = planned->discarded_rows;
+    return {};
+  }
+
+  /// From the first step to the last, the repartition topic has fewer partitions than the changelog, which keeps the
+  /// actor from running.
+  result<void> carry_out() {
+    if (choices_.instances == 1)
+      return {};
+    has_begun_ = true;
+    const auto& changelog = *state_.changelog;
+    const auto replicas = static_cast<std::int16_t>(changelog.partitions.at(0).replicas.size());
+    auto done = ensure_topic(admin_, {repartition_, 1, replicas, worker::repartition_configs()});
+    growing_.insert(growing_.begin(), changelog.name);
+    for (const auto& topic : growing_)
+      done = done.and_then([&] { return grow_topic(admin_, topic, choices_.instances); });
+    return done.and_then([this] { return write_moves(); }).and_then([this] {
+      return grow_topic(admin_, repartition_, choices_.instances);
+    });
+  }
+
+  result<void> write_moves() {
+    auto commits = commits_of_all_inputs();
+    if (!commits)
+      return fail(std::move(commits));
+    atomic_write write{move_transaction(name_),
+                       {},
+                       name_,
+                       [commits = std::move(*commits), changelog = *state_.changelog, ends = state_.ends](
+                           const auto& written) { return with_marks(commits, changelog, ends, written); }};
+    write.expected_offsets = state_.commits;
+    write.new_topics.push_back(*state_.changelog);
+    write.new_topics.back().partitions.resize(static_cast<std::size_t>(choices_.instances));
+    auto& records = write.records[state_.changelog->name];
+    records.reserve(writes_.size());
+    std::ranges::stable_sort(writes_, {}, &worker::changelog_write::instance);
+    for (const auto& one : std::exchange(writes_, {}))
+      records.push_back(worker::to_record({.key = one.key, .value = one.value, .partition = one.instance}));
+    return write_atomically(admin_, std::move(write));
+  }
+
+  /// A new instance gets a commit too, or it would report state without offsets.
+  result<client::offset_map> commits_of_all_inputs() {
+    auto commits = state_.commits;
+    std::erase_if(commits, [this](const auto& one) {
+      return one.first.topic != repartition_ && std::ranges::count(inputs_, one.first.topic) == 0;
+    });
+    for (const auto& input : inputs_) {
+      auto topic = admin_.await_topic(input);
+      if (!topic)
+        return fail(std::move(topic));
+      for (const auto& one : topic->partitions)
+        commits.try_emplace({input, one.partition}, unread_position());
+    }
+    return commits;
+  }
+
+  admin_client& admin_;
+  std::string name_;
+  worker::rescale_choices choices_;
+  std::string repartition_ = metadata::repartition_topic(name_);
+  std::vector<std::string> inputs_;
+  std::vector<std::string> growing_;
+  committed_state state_;
+  std::vector<worker::changelog_write> writes_;
+  rescale_report report_;
+  bool has_begun_ = false;
+};
+
+} // namespace
+
+result<rescale_report> rescale_actor(admin_client& admin, const std::string& name, worker::rescale_choices choices,
+                                     bool only_checks) {
+  return actor_rescale{admin, name, std::move(choices)}.run(only_checks);
+}
+
+} // namespace troupe::command

@@ -1,0 +1,120 @@
+#include "actors/application/committed_state.hpp"
+
+#include "actors/admin_client/group_commits.hpp"
+#include "runtime/metadata/actor_definition.hpp"
+#include "runtime/worker/changelog_mark.hpp"
+#include "runtime/worker/crash_mark.hpp"
+
+#include <troupe/blocking.hpp>
+
+namespace troupe::command {
+
+namespace {
+
+result<void> read_changelog(admin_client& admin, committed_state& state, bool is_stopped) {
+  const auto& topic = state.changelog->name;
+  auto ends = is_stopped ? settled_ends(admin, topic) : admin.list_offsets(topic, admin_client::latest, true);
+  if (!ends)
+    return fail(std::move(ends));
+  state.ends = std::move(*ends);
+  for (const auto& [input, position] : state.commits)
+    if (const auto mark = worker::parse_changelog_mark(position.metadata);
+        mark && mark->changelog == state.changelog->id && state.ends.contains(input.partition))
+      state.ends[input.partition] = std::max(state.ends[input.partition], mark->end);
+  for (const auto& [partition, end] : state.ends) {
+    auto& rows = state.rows.emplace_back();
+    auto apply = [&rows](const client::received_record& record) {
+      if (std::string key{record.key.value_or("")}; record.value)
+        rows[std::move(key)] = *record.value;
+      else
+        rows.erase(key);
+    };
+    if (auto read = read_committed_records(admin, {topic, partition}, offset{0}, end, apply); !read)
+      return read;
+  }
+  return {};
+}
+
+} // namespace
+
+result<optional_topic> topic_if_any(admin_client& admin, const std::string& name) {
+  auto topic = admin.describe_topic(name);
+  if (!topic && topic.error() == errc::not_found)
+    return std::nullopt;
+  return topic.map([](const auto& found) { return optional_topic{found}; });
+}
+
+std::int32_t partitions_of(const optional_topic& topic) {
+  return topic ? static_cast<std::int32_t>(topic->partitions.size()) : 0;
+}
+
+result<void> ensure_topic(admin_client& admin, const admin_client::new_topic& topic) {
+  if (auto created = admin.create_topic(topic); !created && created.error() != errc::topic_already_exists)
+    return fail(created.error().code, "cannot create topic '" + topic.name + "': " + created.error().detail);
+  return admin.await_topic(topic.name).map([](const auto&) {});
+}
+
+result<void> await_condition(admin_client& admin, const std::string& what, const std::function<result<bool>()>& holds) {
+  const auto deadline_ms = client::monotonic_ms(admin.access().system()) + admin.options().timeout_ms;
+  for (auto held = holds(); !held || !*held; held = holds()) {
+    if (!held)
+      return fail(std::move(held));
+    if (client::monotonic_ms(admin.access().system()) >= deadline_ms)
+      return fail(errc::timed_out, "timed out waiting until " + what);
+    client::sleep_for(admin.access(), std::chrono::milliseconds{admin.options().retry_backoff_ms});
+  }
+  return {};
+}
+
+result<admin_client::partition_offsets> settled_ends(admin_client& admin, const std::string& topic) {
+  admin_client::partition_offsets ends;
+  return await_condition(admin, "no transaction is open in topic '" + topic + "'",
+                         [&] {
+                           return admin.list_offsets(topic, admin_client::latest).and_then([&](const auto& written) {
+                             ends = written;
+                             return admin.list_offsets(topic, admin_client::latest, true).map([&](const auto& stable) {
+                               return stable == ends;
+                             });
+                           });
+                         })
+      .map([&] { return ends; });
+}
+
+std::string move_transaction(const std::string& actor) { return actor + "-move"; }
+
+result<committed_state> read_committed_state(admin_client& admin, const std::string& name, bool is_stopped) {
+  auto changelog = topic_if_any(admin, metadata::changelog_topic(name));
+  if (!changelog)
+    return fail(std::move(changelog));
+  for (std::int32_t instance = -1; is_stopped && instance < partitions_of(*changelog); ++instance)
+    if (auto aborted =
+            abort_earlier_write(admin, instance < 0 ? move_transaction(name) : name + "-" + std::to_string(instance));
+        !aborted)
+      return fail(std::move(aborted));
+  auto commits = fetch_group_commits(admin, name, is_stopped);
+  if (!commits)
+    return fail(std::move(commits));
+  committed_state state{std::move(*commits), std::move(*changelog)};
+  if (worker::has_lost_changelog(state.changelog ? state.changelog->id : topic_id{}, state.commits))
+    return fail(errc::not_found, "its state is lost, because its changelog was deleted");
+  return (state.changelog ? read_changelog(admin, state, is_stopped) : result<void>{}).map([&] {
+    return std::move(state);
+  });
+}
+
+client::offset_map with_marks(client::offset_map commits, const admin_client::topic_info& changelog,
+                              admin_client::partition_offsets ends, const atomic_write::written_ends& written) {
+  for (const auto& [partition, end] : written)
+    if (partition.topic == changelog.name)
+      ends[partition.partition] = end;
+  for (auto& [input, position] : commits) {
+    const auto end = ends.contains(input.partition) ? ends.at(input.partition) : offset{0};
+    position.metadata =
+        worker::changelog_mark(changelog.id, end) + to_words(worker::parse_crash_mark(position.metadata));
+    if (input.topic == changelog.name) // of an actor without inputs
+      position.next = end;
+  }
+  return commits;
+}
+
+} // namespace troupe::command

@@ -1,0 +1,34 @@
+// What a rescale and a rename share: an actor's topics, and the state and offsets that it has committed.
+#pragma once
+
+#include "actors/application/bulk_records.hpp"
+#include "runtime/worker/rescale_plan.hpp"
+
+namespace troupe::command {
+
+using optional_topic = std::optional<admin_client::topic_info>;
+
+result<optional_topic> topic_if_any(admin_client& admin, const std::string& name);
+std::int32_t partitions_of(const optional_topic& topic);
+result<void> ensure_topic(admin_client& admin, const admin_client::new_topic& topic);
+/// Polls until `holds` is true.
+result<void> await_condition(admin_client& admin, const std::string& what, const std::function<result<bool>()>& holds);
+/// The ends of a topic's partitions once no transaction is open in it.
+result<admin_client::partition_offsets> settled_ends(admin_client& admin, const std::string& topic);
+
+struct committed_state {
+  client::offset_map commits{};
+  optional_topic changelog{};
+  std::vector<worker::changelog_rows> rows{}; ///< by instance
+  admin_client::partition_offsets ends{};     ///< of the changelog
+};
+
+/// The transactional id of a rescale or a rename.
+std::string move_transaction(const std::string& actor);
+/// With `is_stopped`, first aborts the transactions of instances that were killed.
+result<committed_state> read_committed_state(admin_client& admin, const std::string& name, bool is_stopped);
+/// Makes each commit name the end of its instance's changelog partition.
+client::offset_map with_marks(client::offset_map commits, const admin_client::topic_info& changelog,
+                              admin_client::partition_offsets ends, const atomic_write::written_ends& written);
+
+} // namespace troupe::command
