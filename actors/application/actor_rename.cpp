@@ -3,6 +3,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/application/committed_state.hpp"
+#include "actors/worker/actor_topics.hpp"
 #include "actors/worker/output_buffer.hpp"
 #include "runtime/worker/crash_mark.hpp"
 
@@ -75,7 +76,10 @@ private:
       return fail(std::move(letters));
     auto changelog = create_like(state->changelog, metadata::changelog_topic(to_));
     atomic_write write{move_transaction(to_), {}, to_, {}};
-    if (auto copied = changelog.and_then([&](const auto&) { return copy_repartitioned(commits, write); }); !copied)
+    if (auto copied = changelog.and_then([&](const auto&) {
+          return worker::names_repartition_topic(actor) ? result<void>{} : copy_repartitioned(commits, write);
+        });
+        !copied)
       return copied;
     if (*changelog)
       write.new_topics.push_back(**changelog);

@@ -71,6 +71,9 @@ private:
     const auto& actor = target->actor;
     if (actor.is_queue() || actor.inputs.empty() || actor.placement == metadata::actor_placement::singleton)
       return fail(errc::invalid_argument, "a queue, a singleton or an actor without inputs has no keys to divide");
+    if (target->is_placed && worker::names_repartition_topic(actor))
+      return fail(errc::invalid_argument,
+                  "it uses topic '" + repartition_ + "', whose name a rescale needs: rename the actor");
     report_.stays_paused = actor.paused;
     inputs_ = actor.inputs;
     std::erase(inputs_, repartition_);

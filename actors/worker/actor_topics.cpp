@@ -47,9 +47,16 @@ std::int32_t partition_count(const metadata::metadata_image& image, const std::s
   return found != nullptr ? static_cast<std::int32_t>(found->partitions.size()) : 0;
 }
 
+bool names_repartition_topic(const metadata::actor_definition& actor) {
+  const auto topic = metadata::repartition_topic(actor.name);
+  return actor.dead_letter_topic == topic
+         || std::ranges::any_of(std::array{&actor.inputs, &actor.outputs, &actor.tables},
+                                [&](const auto* names) { return std::ranges::count(*names, topic) > 0; });
+}
+
 bool should_start_forwarding(const placed_settings& actor, const changelog_shape& changelog) {
-  return actor.is_keyed() && actor.may_start_forwarding && !actor.has_repartition_topic() && !changelog.exists
-         && changelog.partitions > 1;
+  return actor.is_keyed() && actor.may_start_forwarding && !names_repartition_topic(actor.definition)
+         && !actor.has_repartition_topic() && !changelog.exists && changelog.partitions > 1;
 }
 
 result<std::optional<changelog_shape>> missing_changelog(const placed_settings& actor,
@@ -76,7 +83,8 @@ result<std::optional<changelog_shape>> missing_changelog(const placed_settings& 
   const auto* changelog = image.find_topic(metadata::changelog_topic(definition.name));
   auto partitions = changelog ? static_cast<std::int32_t>(changelog->partitions.size()) : 0;
   // A rescale gives the repartition topic its partitions last, so an interrupted one shows here too.
-  const auto homes = partition_count(image, metadata::repartition_topic(definition.name));
+  const auto is_users = !actor.has_repartition_topic() && names_repartition_topic(definition);
+  const auto homes = is_users ? 0 : partition_count(image, metadata::repartition_topic(definition.name));
   if (actor.is_keyed() && partitions > 0 && (partitions < shape.partitions || (homes > 0 && homes < partitions)))
     return fail(errc::invalid_partitions, "its keys are not yet divided among "
                                               + std::to_string(std::max(partitions, shape.partitions))

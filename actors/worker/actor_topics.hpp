@@ -19,6 +19,9 @@ std::map<std::string, std::string> repartition_configs();
 /// 0 if the topic does not exist.
 std::int32_t partition_count(const metadata::metadata_image& image, const std::string& topic);
 
+/// Whether the user has a topic of that name for this actor, which earlier releases allowed for an entity.
+bool names_repartition_topic(const metadata::actor_definition& actor);
+
 /// Whether a new entity should create its repartition topic before `changelog`. An entity whose changelog is older
 /// has state wherever its producers have put the keys, so it gets that topic only from a rescale.
 bool should_start_forwarding(const placed_settings& actor, const changelog_shape& changelog);

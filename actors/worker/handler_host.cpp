@@ -314,6 +314,11 @@ private:
     state_.has_come_back = is_repartitioned(settings, input);
     const auto needs_key = must_repartition(settings, input);
     const auto due_ms = state_.has_come_back ? forwarded_timer(settings, input) : std::nullopt;
+    if (settings.forwards && state_.has_come_back && !due_ms
+        && !is_forwarded(input)) // it would be deleted once handled
+      troupe::detail::reject_use(context_, "topic '" + std::string{input.topic()}
+                                               + "' has a record that the actor did not "
+                                                 "write: that name is reserved for it");
     if (needs_key || is_astray || (state_.has_come_back && !due_ms))
       share_watermark(state_);
     if (!needs_key && !is_astray && !due_ms)

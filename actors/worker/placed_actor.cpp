@@ -125,7 +125,7 @@ private:
   void adopt_repartition_topic() {
     const auto topic = metadata::repartition_topic(actor_->definition.name);
     if (!actor_->is_keyed() || actor_->is_singleton() || actor_->has_repartition_topic()
-        || partition_count(*image_, topic) == 0)
+        || partition_count(*image_, topic) == 0 || names_repartition_topic(actor_->definition))
       return;
     if (has_shared_settings_)
       return finish({errc::busy, "it restarts to read topic '" + topic + "'"});

@@ -31,6 +31,8 @@ bool is_repartitioned(const call_settings& settings, const message& input) {
   return settings.has_repartition_topic() && input.topic() == settings.definition.inputs.back();
 }
 
+bool is_forwarded(const message& input) { return input.header(repartitioned_from_header).has_value(); }
+
 bool must_repartition(const call_settings& settings, const message& input) {
   if (!settings.repartitions || is_repartitioned(settings, input))
     return false;
@@ -68,7 +70,7 @@ void forward_timer(call_state& state, std::string_view key, std::int64_t due_ms)
 }
 
 std::optional<std::int64_t> forwarded_timer(const call_settings& settings, const message& input) {
-  if (!settings.is_entity || !is_repartitioned(settings, input) || input.header(repartitioned_from_header))
+  if (!settings.is_entity || !is_repartitioned(settings, input) || is_forwarded(input))
     return std::nullopt;
   return strings::to_number<std::int64_t>(input.header(forwarded_timer_header).value_or(""));
 }

@@ -10,6 +10,8 @@ namespace troupe::worker {
 
 /// Whether the record is of the repartition topic.
 bool is_repartitioned(const call_settings& settings, const message& input);
+/// Whether repartition() has written the record.
+bool is_forwarded(const message& input);
 /// Whether the record is yet to get its new key. An ask names its key.
 bool must_repartition(const call_settings& settings, const message& input);
 /// Whether the key's home is another instance.

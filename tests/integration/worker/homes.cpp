@@ -139,6 +139,21 @@ CAF_TEST(older state stays where it is until a rescale repairs it) {
   CAF_CHECK_EQUAL(cluster.ask("ada", "0"), "7");
 }
 
+CAF_TEST(a topic of the user that has the reserved name keeps its records) {
+  for (const auto is_input : {true, false}) {
+    divided cluster;
+    CAF_REQUIRE(cluster.admin.create_topic({"a-repartition", 3}));
+    cluster.write("a-repartition", {{"ada", "5"}});
+    cluster.place([&](auto& actor) { actor.inputs = is_input ? lines{"in", "a-repartition"} : lines{"in"}; });
+    cluster.advance(2min);
+    CAF_CHECK_EQUAL(cluster.contents("a-repartition"), lines{"ada=5"});
+    if (is_input)
+      CAF_CHECK_EQUAL(cluster.ask("ada", "1"), "6");
+    else
+      CHECK_CONTAINS(cluster.instances("a").at(worker::home_of("ada", 3)).last_error, "that name is reserved");
+  }
+}
+
 CAF_TEST(only a keyed type is rescaled) {
   divided cluster{counting{}};
   cluster.place();
