@@ -64,8 +64,8 @@ void check_overlay(std::string_view text) {
   if (auto expanded = expand_variables(base, "cluster.toml", request.variables))
     CHECK(std::count(expanded->begin(), expanded->end(), '\n') == std::count(base.begin(), base.end(), '\n'));
   if (auto merged = parse_topology(base, "cluster.toml", request))
-    for (auto& [actor, places] : merged->actors)
-      CHECK(troupe::metadata::parse_actor(actor.name, to_configs(actor)) == actor);
+    for (auto& entry : merged->actors)
+      CHECK(troupe::metadata::parse_actor(entry.definition.name, to_configs(entry.definition)) == entry.definition);
 }
 
 /// As a properties file, and with its lines as variables.
