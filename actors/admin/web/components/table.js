@@ -3,7 +3,7 @@ import { count } from "../core/format.js";
 import { h, useEffect, useState } from "../core/preact.js";
 import { button, note } from "./basics.js";
 
-const PAGE_ROWS = 50;
+export const PAGE_ROWS = 50;
 const FLEXIBLE_MIN_REM = 11;
 
 /**

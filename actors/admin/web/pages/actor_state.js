@@ -1,7 +1,7 @@
 // Asking an actor, and looking into its stores.
 import { button, card, loaded, note, toolbar } from "../components/basics.js";
 import { Action, input, submitted, textArea } from "../components/forms.js";
-import { table } from "../components/table.js";
+import { PAGE_ROWS, table } from "../components/table.js";
 import { change, usePoll } from "../core/api.js";
 import { h, useState } from "../core/preact.js";
 import { preview } from "../records/record.js";
@@ -23,7 +23,7 @@ export function AskAction({ name }) {
 function Entries({ name, fields }) {
   const [starts, setStarts] = useState(/** @type {string[]} */ ([]));
   const page = starts.length > 0 ? { from: starts[starts.length - 1] } : {};
-  return loaded(usePoll("entries", { ...fields, ...page, name }), found => [
+  return loaded(usePoll("entries", { ...fields, ...page, name, limit: PAGE_ROWS }), found => [
     table("Entries", found.entries, [
       { title: "Key", width: 16, cell: entry => preview(entry.key) },
       { title: "Value", cell: entry => preview(entry.value) },
