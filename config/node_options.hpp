@@ -288,6 +288,9 @@ struct node_options {
   // --- cluster links: docs/cluster-links.md ---
   std::string link_config_directory{}; ///< empty: links cannot use files
 
+  // --- write caching: docs/write-caching.md ---
+  std::int64_t unclean_recovery_timeout_ms = 30'000;
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }

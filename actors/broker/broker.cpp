@@ -304,12 +304,17 @@ private:
       if (self_->clock().now() < deadline)
         return supervision::run_after(self_, cache_sync_poll_interval,
                                       [this, deadline] { stop_when_synced(deadline); });
-      spdlog::warn("broker: cached records were not synced within {} ms: stopping anyway", plan_.stage_timeout.count());
+      spdlog::warn(
+          "broker: cached records did not reach their logs within {} ms: the spool keeps them for the next start",
+          plan_.stage_timeout.count());
     }
     phase_ = phase::stopping;
     children_.stop(plan_.stage_timeout, [this] {
-      if (auto stored = cached_ ? cached_->store({}) : result<void>{}; !stored)
-        spdlog::warn("broker: this stop will count as unclean for write caching: {}", stored.error().message());
+      if (auto sealed = cached_ ? cached_->seal() : result<void>{}; !sealed)
+        self_->send(parent_, broker_failed{restart_policy::exit,
+                                           "acknowledged records of topics with write.caching could not be synced, and "
+                                           "may be lost: "
+                                               + sealed.error().message()});
       self_->quit();
     });
   }

@@ -59,6 +59,8 @@ void node_memory::limit(node_sizes& sizes) const {
   if (sizes.reading.cache_bytes == node_sizes{}.reading.cache_bytes)
     sizes.reading.cache_bytes = read_bytes;
   sizes.segments.last_blocks_bytes = std::min(sizes.segments.last_blocks_bytes, read_bytes / 2);
+  auto spool_files = static_cast<std::size_t>(plan.unflushed_bytes) / sizes.spool.file_bytes;
+  sizes.spool.files_max = std::min(sizes.spool.files_max, std::max<std::size_t>(spool_files, 2));
   sizes.compaction.memory_bytes = static_cast<std::size_t>(plan.cleaner_bytes);
 }
 

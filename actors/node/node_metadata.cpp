@@ -33,6 +33,7 @@ metadata::controller_config controller_config_of(const node_parts& parts) {
   config.seed = parts.ports.seed;
   config.started_at = parts.ports.clock->wall();
   config.session_timeout_ms = parts.options.broker_session_timeout_ms;
+  config.unclean_recovery_timeout_ms = parts.options.unclean_recovery_timeout_ms;
   config.session_timeout_max_ms = parts.options.broker_session_timeout_max_ms;
   config.auto_leader_rebalance_enable = parts.options.auto_leader_rebalance_enable;
   config.internal_topics.emplace(metadata::offsets_topic_name, parts.options.offsets_topic_replication_factor);

@@ -132,13 +132,15 @@ result<void> open_directories(node_parts& parts, std::shared_ptr<storage::file_l
   parts.storage_kept = before.has_value() && !before->cluster_id.empty() && directory->report.damage.empty()
                        && !directory->report.damage_untold;
   parts.last_epoch = metadata::broker_epoch{directory->meta.broker_epoch};
-  auto cached = cached_topics::open(*ports.files, options.data_directory);
+  auto spool = ports.sizes.spool;
+  spool.disk_reserve_bytes = directory->journal->options().disk_reserve_bytes;
+  auto cached = cached_topics::open(*ports.files, options.data_directory, spool);
   if (!cached)
     return fail(std::move(cached));
   parts.cached = std::move(*cached);
   if (parts.cached->left_unsynced())
-    spdlog::warn("node: the last stop was unclean: replicas with write.caching may lack their last records, and do not "
-                 "count as in sync");
+    spdlog::warn("node: the last stop was unclean, and the page cache did not survive it: replicas with write.caching "
+                 "may lack their last records, and do not count as in sync");
   parts.raft = std::make_shared<raft_start>(std::move(*raft));
   parts.lock = std::move(directory->lock);
   parts.journal = std::move(directory->journal);

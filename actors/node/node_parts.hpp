@@ -19,6 +19,7 @@
 #include "runtime/storage/fs/watched_file_system.hpp"
 #include "runtime/storage/log/partition_log.hpp"
 #include "runtime/storage/segment/segment_reader.hpp"
+#include "runtime/storage/spool/spool.hpp"
 
 #include <functional>
 #include <memory>
@@ -46,6 +47,7 @@ struct node_sizes {
   storage::compaction_options compaction;  ///< step_bytes
   std::size_t tier_page_objects = tier::tier_options{}.page_objects;
   std::optional<std::uint64_t> disk_reserve_bytes{}; ///< empty: it depends on the size of a journal file
+  storage::spool_options spool{};
 };
 
 /// The machine, or a simulated one. All of it outlives the node.

@@ -142,7 +142,9 @@ caf::typed_response_promise<caf::strong_actor_ptr> node_supervisor_state::find(c
 // --- restart_all, exit and stop ---
 
 void node_supervisor_state::escalate(supervision::restart_policy policy, const std::string& why) {
-  if (policy == supervision::restart_policy::exit)
+  if (policy == supervision::restart_policy::exit && phase_ == phase::stopping)
+    stop_failure_ = why;
+  else if (policy == supervision::restart_policy::exit)
     fail(why);
   if (is_ending())
     return;
@@ -167,8 +169,8 @@ void node_supervisor_state::recover() {
   broker_ = nullptr;
   meta_.reset();
   quorum_.reset();
-  if (parts_->lock.use_count()
-      > 1) { // the stop does not wait for the reader, the log cleaner or a dead broker's children
+  // The stop does not wait for the reader, the log cleaner or a dead broker's children.
+  if (parts_->lock.use_count() > 1 || parts_->cached.use_count() > 1) {
     auto now_ms = parts_->ports.clock->monotonic_ns() / ns_per_ms;
     if (locked_since_ms_ == 0)
       locked_since_ms_ = now_ms;
@@ -212,7 +214,7 @@ void node_supervisor_state::stop() {
   spdlog::info("node: stopping");
   parts_->watch.phase->store(admin::node_phase::stopping);
   children_.stop(stage_timeout_of(parts_->options), [this] {
-    events_.ended({});
+    events_.ended(stop_failure_);
     self_->quit();
   });
 }

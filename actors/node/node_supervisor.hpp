@@ -65,6 +65,7 @@ private:
   std::optional<quorum_watch> quorum_;                    ///< only with peers
   phase phase_ = phase::starting;
   restart_backoff backoff_;
+  std::string stop_failure_;         ///< what a stop has lost
   std::int64_t locked_since_ms_ = 0; ///< since when a restart waits for the data directory; 0: it does not
 };
 

@@ -2,12 +2,15 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/link_admin.hpp"
 #include "cli/cluster/cluster_view.hpp"
+#include "cli/cluster/waiting_partitions.hpp"
 #include "cli/common/outcome.hpp"
 #include "cli/tier/tier_problems.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/security/http_client.hpp"
 #include "runtime/topology/actor_status.hpp"
 
 #include <algorithm>
+#include <set>
 #include <type_traits>
 
 #include <nlohmann/json.hpp>
@@ -62,6 +65,24 @@ std::vector<std::string> failed_links(admin_client& client) {
     failed.push_back("cluster link " + link.name + ": " + worst.text());
   }
   return failed;
+}
+
+/// `examples`: "orders/3". Partitions that wait for the same reason share a line.
+std::vector<std::string> reasons_for(admin_client& client, const std::vector<std::string>& examples) {
+  std::set<std::string> topics;
+  for (const auto& example : examples)
+    topics.insert(example.substr(0, example.rfind('/')));
+  std::vector<std::string> lines;
+  for (const auto& topic : topics) {
+    std::map<std::string, std::vector<partition_id>> by_reason;
+    for (const auto& [partition, reason] : explain_waiting(client, topic))
+      by_reason[reason].push_back(partition);
+    for (const auto& [reason, partitions] : by_reason)
+      lines.push_back(printable(topic) + '/' + std::to_string(partitions.front().value())
+                      + (partitions.size() > 1 ? " (and " + std::to_string(partitions.size() - 1) + " more) " : " ")
+                      + reason);
+  }
+  return lines;
 }
 
 /// What stands at a place such as "node/version", if it is of that type.
@@ -161,6 +182,7 @@ result<cluster_status> look_at_cluster(session& connected, const std::optional<c
     status.warnings.assign(tiers->warnings.begin(), tiers->warnings.end());
   }
   status.link_problems = failed_links(impatient);
+  status.waiting = reasons_for(impatient, status.leaderless.examples);
   if (admin)
     status.admin = ask_admin(*admin, status.cluster_id, connected.credentials());
   return status;

@@ -192,6 +192,8 @@ std::string status_as_text(const cluster_status& status) {
   table.row({"admin", status.admin ? admin_text(*status.admin) : "unreachable, so corruption was not checked"});
   for (const auto& warning : status.warnings)
     table.row({"warning", warning});
+  for (const auto& reason : status.waiting)
+    table.row({"waiting", reason});
   table.row({"health", problems.empty() ? "good" : counted(problems.size(), "problem")});
   return table.str();
 }
@@ -211,6 +213,8 @@ std::string status_as_json(const cluster_status& status) {
   line["problems"] = problems;
   if (!status.warnings.empty())
     line["warnings"] = status.warnings;
+  if (!status.waiting.empty())
+    line["waiting"] = status.waiting;
   return dump(line);
 }
 

@@ -70,6 +70,7 @@ struct cluster_status {
   std::vector<std::string> tier_problems{};
   std::vector<std::string> link_problems{};
   std::vector<std::string> warnings{}; ///< they need an operator, but the cluster is healthy
+  std::vector<std::string> waiting{};  ///< why the first few of `leaderless` have no leader
 };
 
 void count_topics(const std::vector<topic_info>& topics, cluster_status& into);

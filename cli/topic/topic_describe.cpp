@@ -1,6 +1,7 @@
 // troupe topic describe
 #include "actors/admin_client/link_admin.hpp"
 #include "actors/admin_client/tier_admin.hpp"
+#include "cli/cluster/waiting_partitions.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/node_list_text.hpp"
 #include "cli/common/offsets.hpp"
@@ -30,6 +31,7 @@ struct topic_description {
   std::optional<std::vector<admin_client::config_entry>> options;
   std::vector<tier_partition> tiers;            ///< empty unless the topic is tiered and the node tells
   std::optional<wire::described_mirror> mirror; ///< nothing if the topic is writable, or the node does not tell
+  std::map<partition_id, std::string> waiting;  ///< why partitions have no leader
 };
 
 const tier_partition* tier_of(partition_id partition, const topic_description& about) {
@@ -46,6 +48,8 @@ json partition_as_json(const partition_info& partition, const topic_description&
             {"in_sync", partition.in_sync}};
   if (about.end.contains(number))
     line.update({{"first_offset", about.first.at(number).value()}, {"end_offset", about.end.at(number).value()}});
+  if (about.waiting.contains(number))
+    line["waiting"] = about.waiting.at(number);
   if (const auto* tier = tier_of(number, about))
     line.update({{"local_start", tier->local_start_offset}, {"tiered_end", tier->state.end_offset}});
   return line;
@@ -103,6 +107,8 @@ std::string to_text(const topic_description& about, bool with_all_options) {
             + node_list_text(partition.replicas) + "  in sync " + node_list_text(partition.in_sync) + "  offsets "
             + offsets_text(partition.partition, about) + tiered_offsets_text(tier_of(partition.partition, about))
             + '\n';
+  for (const auto& [partition, reason] : about.waiting)
+    text += "  partition " + std::to_string(partition.value()) + ' ' + reason + '\n';
   if (about.options)
     text += options_text(*about.options, with_all_options);
   return text;
@@ -152,7 +158,8 @@ result<topic_description> look_at(admin_client& client, const std::string& name,
   if (!topic)
     return fail(std::move(topic));
   about.topic = *topic;
-  std::erase_if(topic->partitions, [](auto& p) { return p.leader < 0; });
+  if (std::erase_if(topic->partitions, [](auto& p) { return p.leader < 0; }) > 0)
+    about.waiting = explain_waiting(client, name);
   auto first = client.list_offsets(*topic, admin_client::earliest);
   if (!first)
     return fail(std::move(first));

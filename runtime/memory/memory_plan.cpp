@@ -9,8 +9,9 @@ namespace troupe::memory {
 namespace {
 
 constexpr auto mib = static_cast<std::int64_t>(limits::mib);
-/// Older records are read through the page cache. Memory that is reused also costs less CPU time than new pages.
-constexpr auto default_log_max_bytes = 1024 * mib;
+/// Older records are read from the page cache, which the kernel can take back.
+constexpr auto default_cache_max_bytes = 128 * mib;
+constexpr auto default_log_max_bytes = 320 * mib;
 
 memory_plan choose_budget(const memory_settings& settings, const process_limits& process) {
   if (settings.budget_bytes > 0)
@@ -34,7 +35,7 @@ memory_plan plan_memory(const memory_settings& settings, const process_limits& p
   plan.request_bytes = std::min(budget / 12, 512 * mib);
   plan.response_bytes = std::min(budget / 8, 512 * mib);
   plan.replication_bytes = std::min(budget / 16, 256 * mib);
-  plan.read_bytes = std::min(budget / 16, 256 * mib);
+  plan.read_bytes = std::min(budget / 16, 64 * mib);
   plan.cleaner_bytes = settings.cleaner_bytes > 0 ? settings.cleaner_bytes : std::min(budget / 16, 128 * mib);
   plan.unflushed_bytes = std::min(budget / 4, default_log_max_bytes);
   if (settings.has_object_store)
@@ -45,7 +46,8 @@ memory_plan plan_memory(const memory_settings& settings, const process_limits& p
   if (settings.cache_bytes == 0)
     rest = std::min(rest, default_log_max_bytes);
   plan.log_bytes = std::max(rest, plan.unflushed_bytes);
-  plan.cache_bytes = settings.cache_bytes > 0 ? std::min(settings.cache_bytes, plan.log_bytes) : plan.log_bytes;
+  plan.cache_bytes =
+      std::min(settings.cache_bytes > 0 ? settings.cache_bytes : default_cache_max_bytes, plan.log_bytes);
   return plan;
 }
 

@@ -424,6 +424,21 @@ struct report_load {
   std::vector<topic_sizes> topics = {};
 };
 
+/// A broker's logs of the partitions for which awaits_longest_log() holds. Answered with a fencing_reply. Since
+/// metadata.version 10.
+struct report_logs {
+  struct item {
+    topic_id topic;
+    partition_id partition;
+    troupe::leader_epoch leader_epoch; ///< of the partition
+    troupe::leader_epoch last_epoch;   ///< of the log's last record
+    offset end;
+  };
+  node_id node;
+  broker_epoch epoch;
+  std::vector<item> logs = {};
+};
+
 struct describe_moves {};
 struct describe_moves_reply {
   move_status status;
@@ -473,7 +488,7 @@ struct command
                        alter_partition, elect_leaders, alter_reassignments, describe_quorum, change_quorum, report_room,
                        update_features, alter_security, report_sickness, report_replicas, report_connections,
                        move_replicas, alter_placement, report_load, describe_moves, register_unsynced_broker,
-                       commit_tiers, restore_topic, alter_link, sync_link, commit_mirrors>> {
+                       commit_tiers, restore_topic, alter_link, sync_link, commit_mirrors, report_logs>> {
   using compiled_variant::compiled_variant;
 };
 struct reply

@@ -19,6 +19,11 @@ std::size_t undrained_broker_count(const metadata_image& image);
 /// is better than none.
 bool is_too_sick_for_isr(const metadata_image& image, const broker& which, const partition& of);
 
+/// No replica has every committed record, and some have lost only their write cache.
+inline bool awaits_longest_log(const partition& which) {
+  return which.leader == no_leader && which.isr.empty() && which.elr.empty() && !which.unsynced.empty();
+}
+
 /// Partitions whose first replica is in sync and ready, and may lead as the caller sees it, but does not: what
 /// elect_leaders can be asked for.
 std::vector<named_partition> preferred_leaders_due(

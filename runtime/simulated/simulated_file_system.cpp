@@ -87,8 +87,10 @@ public:
 
   result<void> sync() override {
     auto verdict = begin("sync");
-    if (verdict.what == outcome::failure && alive())
+    if (verdict.what == outcome::failure && alive()) {
       node_->content.lose_unsettled();
+      ++fs_.failed_syncs_;
+    }
     if (verdict.what != outcome::normal)
       return fs_.failed(verdict, "sync", path_);
     node_->content.settle_all();

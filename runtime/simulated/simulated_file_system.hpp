@@ -46,6 +46,8 @@ public:
     return capacity_ == ~std::uint64_t{0} ? 0 : capacity_;
   }
   timestamp_ms modified_at(const std::string&) const override { return modified_at_; }
+  /// Changes at each power_cut(), and in a durable_copy().
+  std::string boot_id() const override { return std::to_string(boot_); }
 
   // --- the machine ---
   /// The power goes: each unsynced sector is kept, lost or torn, and each unsynced change of a directory kept or
@@ -87,6 +89,8 @@ public:
 
   // --- looking ---
   std::uint64_t operations() const noexcept { return operations_; }
+  /// Each has lost the unsynced content of its file.
+  std::uint64_t failed_syncs() const noexcept { return failed_syncs_; }
   /// A hash over every operation with its arguments and outcome.
   std::uint64_t trace() const noexcept { return trace_; }
   /// What a reader sees now; costs no operation.
@@ -140,6 +144,8 @@ private:
   std::uint64_t capacity_ = ~std::uint64_t{0};
   std::uint64_t used_ = 0;
   std::uint64_t generation_ = 1;
+  std::uint64_t boot_ = 1;
+  std::uint64_t failed_syncs_ = 0;
   std::optional<std::uint64_t> crash_at_;
   mutable std::uint64_t operations_ = 0;
   mutable std::uint64_t trace_ = 0xcbf29ce484222325ull;

@@ -19,6 +19,7 @@ void simulated_file_system::power_cut(random_source& random) {
       make_durable(made);
   unsynced_.clear();
   cut_tree(root_, random);
+  ++boot_;
   off_ = true;
 }
 
@@ -106,6 +107,7 @@ simulated_file_system::node_ptr simulated_file_system::copy_durable(const node& 
 std::unique_ptr<simulated_file_system> simulated_file_system::durable_copy() const {
   auto made = std::make_unique<simulated_file_system>();
   made->root_ = copy_durable(*root_);
+  made->boot_ = boot_ + 1;
   made->used_ = made->sum_sizes(*made->root_);
   return made;
 }

@@ -53,6 +53,7 @@ struct flush_request {
   std::uint64_t bypassed_bytes = 0; ///< the part of size_bytes that is not in the journal: producers wait for it
   /// If set: a directory on the same disk with the files that `checkpoint` names. It replaces all of the partition.
   std::string adopted_from = {};
+  bool is_cached = false; ///< the partition appends with append_cached()
 };
 
 struct flush_result {

@@ -1,5 +1,6 @@
-// The small files of a data directory: checkpoint, meta, index, scan, and the headers of the journal. The first
-// byte chooses. Each input is read as it is, and again with its checksum put right.
+// The small files of a data directory: checkpoint, meta, index, scan, the spool's descriptors and the headers of the
+// journal. The first byte chooses. Each input is read as it is, and again with its checksum put right.
+#include "runtime/base/checksum_trailer.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/cursor.hpp"
 #include "runtime/storage/checkpoint.hpp"
@@ -7,6 +8,7 @@
 #include "runtime/storage/journal/journal_format.hpp"
 #include "runtime/storage/scan/scan_state.hpp"
 #include "runtime/storage/segment/index_file.hpp"
+#include "runtime/storage/spool/spool_format.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 #include <string>
@@ -100,6 +102,15 @@ std::string scan_state_around(std::string_view content) {
   return file.append(checksum, sizeof checksum);
 }
 
+void check_spool_descriptor(std::string_view data) {
+  std::string slot{encode(spool_descriptor{}).data(), sizeof(std::uint32_t)};
+  slot.append(data).resize(spool_descriptor_bytes);
+  store_checksum_trailer(slot.data(), slot.size());
+  static_cast<void>(decode_spool_descriptor(data));
+  auto found = decode_spool_descriptor(slot);
+  CHECK(found && decode_spool_descriptor({encode(*found).data(), spool_descriptor_bytes}) == found);
+}
+
 void check_journal_headers(std::string_view data) {
   std::string block{data};
   block.resize(block_size_bytes);
@@ -138,6 +149,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   default:
     check_journal_headers(in.rest());
+    check_spool_descriptor(in.rest());
     check_scan_state(in.rest());
     check_scan_state(scan_state_around(in.rest()));
   }

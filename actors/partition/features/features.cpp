@@ -21,6 +21,8 @@ Feature& partition_features::join(slot where, const partition_parts& parts) {
 void partition_features::start(const partition_parts& parts, bool revived) {
   if (caching_feature::take_over(parts.context, revived))
     join<caching_feature>(slot::caching, parts).note_lost_cache();
+  if (caching_feature::resume(parts.context, parts.replica))
+    join<caching_feature>(slot::caching, parts);
   join_wanted(parts);
   each(&partition_feature::on_options);
 }

@@ -1,12 +1,23 @@
-// The partition manager's part in the features. It records the topics that use write caching before their replicas may.
+// The partition manager's part in the features. It records the topics that use write caching before their replicas may,
+// and reports the logs of partitions whose replicas have all lost their caches.
+#include "actors/interface/controller_messages.hpp"
 #include "actors/partition/features/caching/cached_topics.hpp"
 #include "actors/partition/manager/partition_manager.hpp"
 #include "actors/scheduler/blocking_section.hpp"
 #include "actors/tier/tier_service.hpp"
+#include "runtime/metadata/node_list.hpp"
+#include "runtime/metadata/partition_queries.hpp"
 
 #include <spdlog/spdlog.h>
 
 namespace troupe {
+
+namespace {
+
+constexpr auto log_report_interval = std::chrono::milliseconds{250};
+constexpr std::size_t logs_per_report = 4'096;
+
+} // namespace
 
 void partition_manager_state::update_features(const metadata_update& update) {
   *settings_.environment.allows_tiering = update.image->level() >= metadata::metadata_level::release_0_3;
@@ -14,6 +25,54 @@ void partition_manager_state::update_features(const metadata_update& update) {
     tier->resources->writer = update.image->store_writer();
   find_cached_topics(update,
                      !plays_ || update.delta->everything || update.delta->broker_configs || update.delta->cluster);
+  auto may_wait = !plays_ || update.delta->everything || update.delta->cluster;
+  for (const auto& change : update.delta->topics)
+    for (auto id : change.partitions)
+      if (const auto* state = update.image->find_partition({change.id, id}))
+        may_wait |= metadata::awaits_longest_log(*state);
+  if (may_wait)
+    report_logs_later();
+}
+
+void partition_manager_state::tick_features() {
+  if (settings_.environment.cached && plays_)
+    settings_.environment.cached->drop_abandoned([this](const topic_partition& name) {
+      const auto* state = next_.image->find_partition(name);
+      return !state || !(metadata::contains(state->replicas, settings_.environment.self) || children_.contains(name));
+    });
+  store_cached_topics();
+}
+
+void partition_manager_state::report_logs_later() {
+  if (settings_.controller && settings_.environment.cached && !std::exchange(is_log_report_due_, true))
+    supervision::run_after(self_, log_report_interval, [this] {
+      is_log_report_due_ = false;
+      report_logs();
+    });
+}
+
+/// Repeats while a partition waits, because the controller keeps the reports only in memory, and has no timer for them.
+void partition_manager_state::report_logs() {
+  const auto* self = next_.image->find_broker(settings_.environment.self);
+  if (!self || next_.image->level() < metadata::metadata_level::release_0_4)
+    return;
+  metadata::report_logs report{self->node, self->epoch};
+  auto send = [&] {
+    if (!report.logs.empty())
+      self_->send(settings_.controller, controller_request{{0, replica_directories::report_part}, report, self_});
+    report.logs.clear();
+  };
+  for (const auto& [name, child] : children_) {
+    const auto* state = next_.image->find_partition(name);
+    if (!state || !metadata::awaits_longest_log(*state))
+      continue;
+    report_logs_later();
+    if (auto noted = settings_.environment.cached->noted_log(name))
+      report.logs.push_back({name.topic, name.partition, noted->epoch, noted->log.last_epoch, noted->log.end});
+    if (report.logs.size() == logs_per_report)
+      send();
+  }
+  send();
 }
 
 void partition_manager_state::forget_in_features(const topic_id& topic) {
@@ -24,10 +83,6 @@ void partition_manager_state::forget_in_features(const topic_id& topic) {
 void partition_manager_state::add_feature_options(const metadata::topic& topic, metadata::topic_options& options) {
   if (topic.is_mirror())
     options.mirror_link = topic.mirror->link;
-}
-
-bool partition_manager_state::had_unsynced_records(const topic_partition& name) const {
-  return settings_.environment.cached && settings_.environment.cached->is_held(name);
 }
 
 void partition_manager_state::find_cached_topics(const metadata_update& update, bool everything) {
@@ -55,7 +110,7 @@ void partition_manager_state::find_cached_topics(const metadata_update& update, 
 }
 
 void partition_manager_state::store_cached_topics() {
-  if (!settings_.environment.cached)
+  if (!settings_.environment.cached || !next_.image)
     return;
   const blocking_section waiting{self_->context()};
   auto stored = settings_.environment.cached->store(cached_);

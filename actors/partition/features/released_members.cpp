@@ -43,7 +43,7 @@ bool local_replica::awaits_upload_for_space() const { return tiered(*this).await
 void local_replica::review_caching() { caching_feature::review_cache(context_, *this); }
 
 void local_replica::open_standalone() {
-  caching_feature::take_over(context_, true);
+  caching_feature::resume(context_, *this);
   review_caching();
 }
 

@@ -141,6 +141,7 @@ bool follower_role::is_up_to_date(offset end, offset high_watermark) const {
 
 void follower_role::carry_out(replication::follower_effects effects, std::span<storage::tail_batch> batches) {
   using kind = replication::follower_effect::kind;
+  auto loses_committed = false;
   for (auto& effect : effects)
     switch (effect.what) {
     case kind::fetch:
@@ -163,22 +164,23 @@ void follower_role::carry_out(replication::follower_effects effects, std::span<s
         replica_.delete_if_due();
       break;
     case kind::truncate:
-      begin_cut(effect.at, false);
+      if (reaches_compacted(effect.at, loses_committed))
+        restart_copy("its compaction may have relied on the records that were lost");
+      else
+        begin_cut(effect.at, false);
       break;
     case kind::begin_at:
       begin_cut(effect.at, true);
       break;
     case kind::discard:
-      context_.log_event(partition_event::copy_restarted,
-                         fmt::format("restarting the copy from broker {}, which may have compacted the log differently",
-                                     context_.role.state.leader.value()));
-      truncation_.begin(effect.at, false);
+      restart_copy("that broker may have compacted the log differently");
       break;
     case kind::ask_again_at:
       timer_.cancel(); // of this follower there is one alarm
       timer_.set(core_.wake_at_ms());
       break;
     case kind::loses_committed:
+      loses_committed = true;
       spdlog::critical(
           "partition {}: log diverges from the leader of epoch {}; committed records from offset {} on are lost",
           context_.label(), context_.role.state.leader_epoch.value(), effect.at.value());
@@ -208,6 +210,22 @@ void follower_role::append_replicated(std::span<storage::tail_batch> batches) {
     replica_.flush_if_due();
   replica_.touch();
   replica_.publish_metrics();
+}
+
+/// Whether compaction may have removed a value below `at` in favour of one from there on. A run that has not finished
+/// shows in no offset, but it reads only committed records of closed segments.
+bool follower_role::reaches_compacted(offset at, bool loses_committed) const {
+  auto last = log().segment_at(log().flushed_end() - 1);
+  auto is_closed = last && (at < last->base || (last->revision > 0 && at < last->end));
+  return at < log().compacted_end() || (loses_committed && log().options().compacts && is_closed);
+}
+
+void follower_role::restart_copy(std::string_view why) {
+  context_.log_event(partition_event::copy_restarted,
+                     fmt::format("restarting the copy from broker {}: {}", context_.role.state.leader.value(), why));
+  replica_.set_high_watermark(log().log_start());
+  replica_.settle(log().log_start());
+  truncation_.begin(log().log_start(), false);
 }
 
 // The core asks for nothing else meanwhile, and roles wait.

@@ -40,6 +40,8 @@ private:
   bool is_moved_here() const { return context_.throttles_move(context_.environment.self); }
   void pay_for_move(offset end, offset high_watermark, std::size_t size_bytes);
   void append_replicated(std::span<storage::tail_batch> batches);
+  bool reaches_compacted(offset at, bool loses_committed) const;
+  void restart_copy(std::string_view why);
   void begin_cut(offset at, bool anew);
   const storage::partition_log& log() const { return replica_.log(); }
 

@@ -18,11 +18,17 @@ public:
   void close() { is_open_ = false; }
   bool is_open() const { return is_open_; }
 
+  /// Saves a batch that `log` is about to get from the death of the process. False if it must be synced instead.
+  virtual bool keep(const storage::partition_log& log, const bytes& batch, const storage::batch_facts& facts) = 0;
+  /// For a batch that an earlier actor has kept.
+  void restore(const storage::tail_batch& batch, std::int64_t now_ms) {
+    window_.restore(batch.facts.base, batch.facts.end(), batch.data.size(), now_ms);
+  }
   /// Returns whether a sync is due at once. For `exposed_ms`, see storage::sync_window.
   [[nodiscard]] virtual bool add(const storage::batch_facts& facts, std::size_t size_bytes,
                                  std::optional<std::int64_t> exposed_ms) = 0;
   void sync_requested() { window_.sync_requested(); }
-  void synced(offset end) { window_.synced(end); }
+  virtual void synced(offset end) { window_.synced(end); }
   const storage::sync_window& window() const { return window_; }
 
 protected:

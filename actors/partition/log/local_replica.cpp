@@ -15,12 +15,7 @@ constexpr std::uint64_t batch_overhead_bytes = 256;
 
 } // namespace
 
-// Acknowledged records must outlive the actor. Its successor starts when the journal has written them.
 local_replica::~local_replica() {
-  if (deferred_)
-    for (auto& order : log_->unhanded(accepted_end()))
-      caf::anon_send(context_.environment.disk,
-                     journal_append{context_.name, order.base, order.end, std::move(order.batch), {}});
   if (memory_)
     context_.environment.cache->leave(memory_);
 }
@@ -81,6 +76,8 @@ void local_replica::append_exposed(bytes&& batch, const storage::batch_facts& fa
                                    std::optional<std::int64_t> exposed_ms) {
   context_.counters->appended_at_ms.set(now.value());
   if (defers_syncs()) {
+    if (exposed_ms && !deferred_->keep(*log_, batch, facts))
+      exposed_ms.reset();
     auto is_sync_due = deferred_->add(facts, batch.size(), exposed_ms);
     log_->append_cached(std::move(batch), facts, now);
     if (is_sync_due)
@@ -163,6 +160,15 @@ void local_replica::continue_flushing(bool last_succeeded, bool leads) {
 offset local_replica::accepted_end() const {
   auto cached_end = deferred_ ? deferred_->window().accepted_end() : std::nullopt;
   return cached_end.value_or(log_->durable_end());
+}
+
+void local_replica::restore_deferred(std::vector<storage::tail_batch> batches) {
+  for (auto& batch : batches) {
+    deferred_->restore(batch, context_.now_ms());
+    log_->append_cached(std::move(batch.data), batch.facts, context_.wall());
+  }
+  is_new_ = false;
+  sync();
 }
 
 void local_replica::request_sync() {

@@ -95,6 +95,8 @@ public:
   void sync();
   /// The replica keeps it until stop_deferring(), and afterwards until its batches are durable.
   std::unique_ptr<deferred_sync>& deferred() { return deferred_; }
+  /// Right after open(), with deferred() set: appends what an earlier actor had accepted and not synced.
+  void restore_deferred(std::vector<storage::tail_batch> batches);
   void stop_deferring();
 
   // --- retention, deletion and compaction ---

@@ -352,12 +352,6 @@ void partition_manager_state::restart(partition_recalled& message) {
     stop(caf::exit_reason::unhandled_exception);
     return;
   }
-  if (message.lost_some && had_unsynced_records(message.partition)) {
-    spdlog::critical("partition_manager: partition {}-{} cannot restart: the full journal lost its cached records",
-                     topic->name, message.partition.partition.value());
-    stop(caf::exit_reason::unhandled_exception);
-    return;
-  }
   if (is_moving)
     return directories_.on_recalled(message.partition, std::move(*message.state));
   (*recovered_)[message.partition] = std::move(*message.state);

@@ -59,10 +59,11 @@ private:
   void set_quotas();
   // In features/partition_manager_features.cpp:
   void update_features(const metadata_update& update);
-  void tick_features() { store_cached_topics(); }
+  void tick_features();
   void forget_in_features(const topic_id& topic);
   static void add_feature_options(const metadata::topic& topic, metadata::topic_options& options);
-  bool had_unsynced_records(const topic_partition& name) const;
+  void report_logs_later();
+  void report_logs();
   void find_cached_topics(const metadata_update& update, bool everything);
   void store_cached_topics();
 
@@ -108,6 +109,7 @@ private:
   bool plays_ = false;              ///< an image that counts has come
   std::set<topic_id> cached_;       ///< the topics that use write caching
   bool is_caching_blocked_ = false; ///< they could not be stored
+  bool is_log_report_due_ = false;
   connected_peers connected_;
   proposal_desk proposals_;
   log_cleaner_actor cleaner_; ///< null: there was nothing to compact yet

@@ -389,6 +389,16 @@ void serialize(Archive& archive, report_load& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, report_logs::item& r, unsigned version) {
+  fields<report_logs::item>(archive, version, r.topic, r.partition, r.leader_epoch, r.last_epoch, r.end);
+}
+
+template <class Archive>
+void serialize(Archive& archive, report_logs& r, unsigned version) {
+  fields<report_logs>(archive, version, r.node, r.epoch, r.logs);
+}
+
+template <class Archive>
 void serialize(Archive& archive, describe_moves&, unsigned version) {
   fields<describe_moves>(archive, version);
 }
@@ -480,6 +490,8 @@ TROUPE_ARCHIVED_CLASS(alter_placement, 1)
 TROUPE_ARCHIVED_CLASS(alter_placement_reply, 1)
 TROUPE_ARCHIVED_CLASS(report_load::topic_sizes, 1)
 TROUPE_ARCHIVED_CLASS(report_load, 1)
+TROUPE_ARCHIVED_CLASS(report_logs::item, 1)
+TROUPE_ARCHIVED_CLASS(report_logs, 1)
 TROUPE_ARCHIVED_CLASS(describe_moves, 1)
 TROUPE_ARCHIVED_CLASS(move_progress, 1)
 TROUPE_ARCHIVED_CLASS(move_status, 1)

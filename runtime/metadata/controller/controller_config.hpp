@@ -32,6 +32,7 @@ struct controller_config {
   std::int64_t session_timeout_max_ms = 0;                ///< up to which the session timeout adapts; 0: it does not
   std::optional<broker_incarnation> own_incarnation = {}; ///< of a broker in this process
   timestamp_ms started_at{0};                             ///< the wall clock at the start of this process
+  std::int64_t unclean_recovery_timeout_ms = 30'000;      ///< see log_comparison.hpp
 };
 
 } // namespace troupe::metadata

@@ -5,6 +5,7 @@
 #include "runtime/metadata/controller/cluster_control.hpp"
 #include "runtime/metadata/controller/config_control.hpp"
 #include "runtime/metadata/controller/link_control.hpp"
+#include "runtime/metadata/controller/log_comparison.hpp"
 #include "runtime/metadata/controller/partition_control.hpp"
 #include "runtime/metadata/controller/security_control.hpp"
 #include "runtime/metadata/controller/tier_control.hpp"
@@ -35,6 +36,7 @@ struct controller_core::state {
   broker_liveness liveness{config};
   feature_control features{config.self};
   metadata::balancer balancer{config.settled_after_ms, config.auto_leader_rebalance_enable};
+  log_comparison logs{};
 
   /// Later decisions see the draft from now on.
   std::vector<record> accept(draft& made) {
@@ -67,6 +69,7 @@ void controller_core::restore(image_ptr image) {
 void controller_core::lead(std::int64_t now_ms) {
   state_->balancer = balancer{state_->config.settled_after_ms, state_->config.auto_leader_rebalance_enable, now_ms};
   state_->liveness.sessions().arm(*image(), now_ms);
+  state_->logs = {};
   network().arm();
 }
 
@@ -81,7 +84,7 @@ decision controller_core::decide(const command& what, std::int64_t now_ms) {
   auto decide_one = [&](const auto& concrete) {
     auto answer = dispatch(concrete, cluster_control{made, *image(), features()},
                            broker_control{made, *image(), s.liveness, features()}, topic_control{made},
-                           partition_control{made, network()}, config_control{made}, security_control{made},
+                           partition_control{made, network(), &s.logs}, config_control{made}, security_control{made},
                            balance_control{made, s.balancer}, tier_control{made}, link_control{made});
     if constexpr (requires { concrete.validate_only; })
       if (concrete.validate_only)

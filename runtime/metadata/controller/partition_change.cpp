@@ -188,8 +188,10 @@ bool partition_change::is_electable(node_id node) const {
   return brokers_.is_ready(node) && !contains(after_.offline, node);
 }
 
-/// no_leader as long as any replica has everything, even one that is down.
+/// no_leader as long as any replica has everything, even one that is down, and if there are logs to compare.
 node_id partition_change::best_unsynced() const {
+  if (rules_.compares_logs && after_.replicas.size() > 1)
+    return no_leader;
   if (std::ranges::any_of(after_.replicas, [this](node_id node) { return holds_everything(node); }))
     return no_leader;
   auto found = std::ranges::find_if(after_.unsynced, [this](node_id node) { return contains(after_.replicas, node); });

@@ -6,8 +6,8 @@
 //             min.insync.replicas. The high watermark stands still then, so that they have all that was ever
 //             acknowledged. Empty while the in-sync set is large enough
 //   last known elr   left one of both because they lost what they had on disk
-//   unsynced  those of them that lost only their write cache. Once no replica is left that has everything, the first
-//             one is elected
+//   unsynced  those of them that lost only their write cache. Once no replica is left that has everything, the longest
+//             log is elected (log_comparison.hpp); below metadata.version 10, the first of them
 //
 // The leader is chosen among the in-sync replicas, healthy ones first, then among the eligible ones, in the order of
 // `replicas`; and only where the topic allows it (unclean.leader.election.enable) or somebody asks for it, among all
@@ -87,6 +87,8 @@ public:
   void hand_over(node_id from);
   /// To the first replica, if it is in sync, ready and healthy.
   void elect_preferred();
+  /// It becomes the leader and the only replica in sync.
+  void lead_alone(node_id node);
   /// To whatever replica is ready, if no other may lead: acknowledged records may get lost.
   void allow_unclean() { unclean_ = true; }
 
@@ -108,7 +110,6 @@ private:
   bool is_electable(node_id node) const;
   node_id best_unsynced() const;
   void choose_leader();
-  void lead_alone(node_id node);
   void keep_last();
   void settle_eligible();
 

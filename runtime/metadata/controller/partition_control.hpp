@@ -7,13 +7,17 @@
 
 namespace troupe::metadata {
 
+class log_comparison;
+
 class partition_control : public subject_control {
 public:
-  partition_control(draft& into, const network_watch& network) : subject_control(into), network_(network) {}
+  partition_control(draft& into, const network_watch& network, log_comparison* logs = nullptr)
+      : subject_control(into), network_(network), logs_(logs) {}
 
   alter_partition_reply decide(const alter_partition& what);
   elect_leaders_reply decide(const elect_leaders& what);
   fencing_reply decide(const report_replicas& what);
+  fencing_reply decide(const report_logs& what);
 
 private:
   error check_in_sync_set(const alter_partition::item& wanted, const partition& known) const;
@@ -24,6 +28,7 @@ private:
   void report_one(node_id node, const report_replicas::item& replica, partition_round& round);
 
   const network_watch& network_;
+  log_comparison* logs_;
 };
 
 } // namespace troupe::metadata

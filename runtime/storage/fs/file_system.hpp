@@ -24,6 +24,11 @@ struct open_options {
   bool direct = false;        ///< bypass the page cache where the file system can (O_DIRECT); see file::is_direct
   bool data_sync = false;     ///< every write returns only once it is durable (O_DSYNC)
   bool no_read_ahead = false; ///< the page cache loads only what is read
+  /// A hint for a file that is allocated once and then overwritten: writes go to a memory mapping, without a system
+  /// call. Writes to different ranges may run at the same time.
+  bool mapped = false;
+  /// A hint beside `direct`: a write still returns when the device has it, but the page cache keeps a copy.
+  bool fills_cache = false;
 };
 
 /// An open file. With direct I/O, positions, sizes and addresses are multiples of limits::block_size_bytes.
@@ -83,6 +88,8 @@ public:
   virtual timestamp_ms modified_at(const std::string& /*path*/) const { return no_timestamp; }
   /// The size of the file system that holds `path`; 0 if that is not known.
   virtual std::uint64_t capacity_bytes(const std::string& /*path*/) const { return 0; }
+  /// Changes whenever writes that were not synced may have been lost, as at a reboot. Empty if that is not known.
+  virtual std::string boot_id() const { return {}; }
 };
 
 /// The machine's file system. Lives as long as the process.

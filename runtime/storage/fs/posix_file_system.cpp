@@ -7,13 +7,19 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <fstream>
 #include <limits>
 #include <optional>
+#include <span>
+#include <utility>
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <sys/file.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
@@ -60,12 +66,31 @@ private:
   int number_;
 };
 
+/// A store into a mapping cannot return an error. These file systems need no more space to overwrite allocated blocks.
+bool overwrites_in_place(int number) {
+  struct statfs info;
+  return ::fstatfs(number, &info) == 0
+         && (info.f_type == EXT4_SUPER_MAGIC || info.f_type == XFS_SUPER_MAGIC || info.f_type == TMPFS_MAGIC);
+}
+
 class posix_file final : public file {
 public:
-  posix_file(int number, std::string path, bool direct) : fd_(number), path_(std::move(path)), direct_(direct) {}
+  /// `how.direct`: the descriptor has O_DIRECT.
+  posix_file(int number, std::string path, open_options how)
+      : fd_(number), path_(std::move(path)), direct_(how.direct), writes_through_(how.fills_cache),
+        may_map_(how.mapped && overwrites_in_place(number)) {}
+  ~posix_file() override {
+    if (!mapping_.empty())
+      ::munmap(mapping_.data(), mapping_.size());
+  }
 
   result<void> write_at(std::uint64_t position, std::string_view data) override {
     check_alignment(position, data.data(), data.size());
+    if (!mapping_.empty() && position + data.size() <= mapping_.size()) {
+      std::memcpy(mapping_.data() + position, data.data(), data.size());
+      return {};
+    }
+    const auto begin = static_cast<off_t>(position);
     while (!data.empty()) {
       auto n =
           uninterrupted([&] { return ::pwrite(fd_.get(), data.data(), data.size(), static_cast<off_t>(position)); });
@@ -76,7 +101,7 @@ public:
       data.remove_prefix(static_cast<std::size_t>(n));
       position += static_cast<std::uint64_t>(n);
     }
-    return {};
+    return writes_through_ ? write_back(begin, static_cast<off_t>(position)) : result<void>{};
   }
 
   result<std::size_t> read_at(std::uint64_t position, char* to, std::size_t size) const override {
@@ -110,6 +135,9 @@ public:
       return grow(size);
     if (number != 0)
       return failure(number, "allocate", path_, size);
+    if (std::exchange(may_map_, false))
+      if (auto* at = ::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED, fd_.get(), 0); at != MAP_FAILED)
+        mapping_ = {static_cast<char*>(at), size};
     return {};
   }
 
@@ -126,10 +154,19 @@ public:
     return static_cast<std::uint64_t>(info.st_size);
   }
 
-  bool is_direct() const noexcept override { return direct_; }
+  bool is_direct() const noexcept override { return direct_ || writes_through_; }
   const std::string& path() const noexcept override { return path_; }
 
 private:
+  result<void> write_back(off_t begin, off_t end) {
+    constexpr auto and_wait = SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
+    if (uninterrupted([&] { return ::sync_file_range(fd_.get(), begin, end - begin, and_wait); }) == 0)
+      return {};
+    if (errno == ENOSYS || errno == EOPNOTSUPP || errno == EINVAL)
+      return sync();
+    return failure(errno, "write", path_, begin);
+  }
+
   result<void> grow(std::uint64_t to) {
     auto now = size();
     if (!now)
@@ -146,6 +183,9 @@ private:
   descriptor fd_;
   std::string path_;
   bool direct_;
+  bool writes_through_;
+  bool may_map_;
+  std::span<char> mapping_;
 };
 
 class posix_lock final : public file_lock {
@@ -169,7 +209,7 @@ public:
   result<std::unique_ptr<file>> open(const std::string& path, open_options options) override {
     auto flags = O_CLOEXEC | (options.write ? O_RDWR : O_RDONLY) | (options.create ? O_CREAT : 0)
                  | (options.data_sync ? O_DSYNC : 0);
-    auto direct = options.direct;
+    auto direct = options.direct && !options.fills_cache;
     auto number = open_file(path, flags | (direct ? O_DIRECT : 0));
     if (number < 0 && errno == EINVAL && direct) {
       direct = false;
@@ -184,7 +224,8 @@ public:
     }
     if (options.no_read_ahead)
       static_cast<void>(::posix_fadvise(number, 0, 0, POSIX_FADV_RANDOM));
-    return std::make_unique<posix_file>(number, path, direct);
+    options.direct = direct;
+    return std::make_unique<posix_file>(number, path, options);
   }
 
   result<void> make_directories(const std::string& path) override {
@@ -328,6 +369,12 @@ public:
     if (::stat(path.c_str(), &info) != 0)
       return no_timestamp;
     return timestamp_ms{std::int64_t{info.st_mtim.tv_sec} * 1000 + info.st_mtim.tv_nsec / 1'000'000};
+  }
+
+  std::string boot_id() const override {
+    std::string id;
+    std::ifstream{"/proc/sys/kernel/random/boot_id"} >> id;
+    return id;
   }
 
 private:

@@ -99,7 +99,7 @@ public:
     auto place = place_of(path);
     auto work = [&] { return plain_.open(path, options); };
     auto opened = options.create ? place.creating(work) : place.timed(work);
-    if (!opened || !place.disk)
+    if (!opened || !place.disk || options.mapped) // a copy in memory says nothing of the disk
       return opened;
     return std::make_unique<watched_file>(shared_from_this(), std::move(*opened), place, options.data_sync);
   }
@@ -137,6 +137,7 @@ public:
   }
   timestamp_ms modified_at(const std::string& path) const override { return plain_.modified_at(path); }
   std::uint64_t capacity_bytes(const std::string& path) const override { return plain_.capacity_bytes(path); }
+  std::string boot_id() const override { return plain_.boot_id(); }
 
 private:
   watched_place place_of(std::string_view path) const {

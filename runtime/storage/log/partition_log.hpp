@@ -113,7 +113,7 @@ public:
   void append_cached(bytes batch, const batch_facts& facts, timestamp_ms now);
   /// Everything that was appended is to become durable.
   void request_sync() noexcept { sync_end_ = log_end_; }
-  /// The batches below `end` that the journal was not given, for an owner that is ending.
+  /// The batches below `end` that the journal was not given. Only for programs written against 0.3.0.
   std::vector<journal_order> unhanded(offset end) const;
   /// What to hand to the journal now, one after the other until there is nothing. After every append, mark_durable and
   /// on_flushed; before next_flush.

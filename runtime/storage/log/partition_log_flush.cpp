@@ -39,6 +39,7 @@ std::optional<flush_request> partition_log::next_flush(timestamp_ms now, bool fo
   order.segment = target.name();
   order.position = target.size_bytes;
   order.creates_segment = order.position == 0;
+  order.is_cached = is_cached_;
   for (; i < tail_.size() && tail_[i].facts.end() <= limit; ++i) {
     auto& batch = tail_[i];
     auto full = order.size_bytes + batch.data.size() > options_.flush_max_bytes;

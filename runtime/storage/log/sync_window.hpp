@@ -31,6 +31,12 @@ public:
   /// stored. Without that, the batch is accepted only when it is durable.
   void add(offset base, offset end, std::size_t size_bytes, std::optional<std::int64_t> exposed_ms,
            std::int64_t now_ms);
+  /// Adds a batch that an earlier owner may have acknowledged. It is accepted whatever the limits, and later ones wait
+  /// until it is durable. Only before add().
+  void restore(offset base, offset end, std::size_t size_bytes, std::int64_t now_ms) {
+    add(base, end, size_bytes, std::nullopt, now_ms);
+    accepted_ = batches_.size();
+  }
   /// A sync of all batches has been requested.
   void sync_requested() noexcept { requested_ = batches_.size(); }
   /// Everything below `end` is durable.

@@ -63,14 +63,13 @@ struct segment_reader::open_segment {
   segment_key key;
   std::uint64_t number; // of the open file, for the cache
   std::unique_ptr<file> log;
-  std::vector<index_entry> index;    // thinned
-  std::uint64_t indexed_bytes = 0;   // the segment's size when the index was loaded
-  std::vector<bool> was_loaded = {}; // in steps of chunk_size_bytes
-  std::uint64_t last_read_at = 0;    // walked_bytes_ after the last read; 0: none
-  std::uint64_t ahead_next = 0;      // the position of the next batch to read ahead
-  std::uint64_t ahead_end = 0;       // no batch that begins here or later is read ahead; 0: nothing is
-  std::uint64_t ahead_limit = 0;     // nor one that ends after this
-  std::uint64_t size_bytes = 0;      // as of the last read
+  std::vector<index_entry> index;  // thinned
+  std::uint64_t indexed_bytes = 0; // the segment's size when the index was loaded
+  std::uint64_t last_read_at = 0;  // walked_bytes_ after the last read; 0: none
+  std::uint64_t ahead_next = 0;    // the position of the next batch to read ahead
+  std::uint64_t ahead_end = 0;     // no batch that begins here or later is read ahead; 0: nothing is
+  std::uint64_t ahead_limit = 0;   // nor one that ends after this
+  std::uint64_t size_bytes = 0;    // as of the last read
 };
 
 /// Begins at any block, so that a batch lies in one chunk and is served without a copy.
@@ -131,7 +130,7 @@ result<segment_reader::open_segment*> segment_reader::open(const topic_partition
   if (auto known = by_key_.find(key); known != by_key_.end()) {
     open_.splice(open_.begin(), open_, known->second);
   } else {
-    auto log = fs_.open(segment_path(options_.directory, partition, extent.name()), {.direct = true});
+    auto log = fs_.open(segment_path(options_.directory, partition, extent.name()), {.no_read_ahead = true});
     if (!log)
       return fail(std::move(log));
     if (open_.size() >= options_.open_segments_max) {
@@ -247,31 +246,13 @@ result<segment_reader::chunk> segment_reader::chunk_with(open_segment& segment, 
     end = whole_blocks(position + std::max(size, options_.chunk_size_bytes / size * size)
                        + limits::batch_header_size_bytes);
   auto known = partial.contains(position, 1) ? partial.data.view().substr(begin - partial.begin) : std::string_view{};
-  auto read = load_chunk(segment, begin, end, size_bytes, known.substr(0, block_floor(known.size())));
+  known = known.substr(0, block_floor(known.size()));
+  auto read = read_blocks(*segment.log, begin, end, size_bytes, known);
   if (!read)
     return fail(std::move(read));
+  read_bytes_ += read->size() - known.size();
   cache_.put({segment.number, begin}, *read);
   return chunk{begin, std::move(*read)};
-}
-
-/// A range that is loaded a second time goes through the page cache, so that idle memory serves later replays. The end
-/// of the segment never does: the flusher may be writing to it with direct I/O.
-result<bytes> segment_reader::load_chunk(open_segment& segment, std::uint64_t begin, std::uint64_t end,
-                                         std::uint64_t size_bytes, std::string_view known) {
-  auto step = options_.chunk_size_bytes;
-  auto first = (begin + known.size()) / step;
-  auto& was_loaded = segment.was_loaded;
-  was_loaded.resize(std::max<std::size_t>(was_loaded.size(), size_bytes / step + 1));
-  std::unique_ptr<file> buffered;
-  if (was_loaded[first] && end <= size_bytes / step * step)
-    if (auto opened = fs_.open(segment.log->path(), {.no_read_ahead = true}))
-      buffered = options_.scheduler->in_background(std::move(*opened));
-  for (auto passed = first; passed < std::min(end, size_bytes) / step; ++passed)
-    was_loaded[passed] = true;
-  auto read = read_blocks(buffered ? *buffered : *segment.log, begin, end, size_bytes, known);
-  if (read)
-    read_bytes_ += read->size() - known.size();
-  return read;
 }
 
 /// From a segment's second read on, expects another one like [begin, end). Read-ahead gets half of the cache, and each

@@ -1,8 +1,8 @@
 // Reads batches from segment files: the reader's part of storage. Single owner; may run beside the segment_store that
 // writes the same files, since an order never reaches beyond what is synced.
 //
-// Every batch is checked before it is given out: structure, checksum, offset and epoch. A bad one is errc::corrupt with
-// file and position, and is never served; what lies behind it is found again.
+// Reads go through the page cache. Every batch is checked before it is given out: structure, checksum, offset and
+// epoch. A bad one is errc::corrupt with file and position, and is never served; what lies behind it is found again.
 #pragma once
 
 #include "runtime/base/error.hpp"
@@ -82,8 +82,6 @@ private:
 
   result<open_segment*> open(const topic_partition& partition, const segment_extent& extent, offset from);
   void plan_read_ahead(open_segment& segment, std::uint64_t begin, std::uint64_t end, std::uint64_t size_bytes);
-  result<bytes> load_chunk(open_segment& segment, std::uint64_t begin, std::uint64_t end, std::uint64_t size_bytes,
-                           std::string_view known);
   result<void> load_index(open_segment& segment, const segment_extent& extent);
   result<void> rebuild_index(open_segment& segment, const segment_extent& extent);
   result<std::vector<index_entry>> make_index(const file& log, const segment_extent& extent) const;

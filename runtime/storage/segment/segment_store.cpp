@@ -111,7 +111,9 @@ void segment_store::complete_write(const flush_request& request, touched& out) {
 
 std::vector<result<void>> segment_store::sync_touched(std::span<const flush_request> requests, const touched& what) {
   std::vector<result<void>> results(requests.size());
-  if (is_direct_ && what.segments + what.directories.size() > options_.sync_each_max) {
+  // A sync of the file system would also write the spool, and so every cached batch twice.
+  auto segments = std::ranges::any_of(requests, &flush_request::is_cached) ? 0 : what.segments;
+  if (is_direct_ && segments + what.directories.size() > options_.sync_each_max) {
     if (auto synced = fs_.sync_all(options_.directory); !synced) {
       directories_.clear();
       topic_directories_.clear();
@@ -183,7 +185,7 @@ result<segment_store::open_segment*> segment_store::open(const flush_request& re
   while (open_.size() >= options_.open_files_max)
     close_segment(std::prev(open_.end()));
   auto path = segment_path(options_.directory, request.partition, request.segment);
-  auto opened = fs_.open(path, {.create = request.creates_segment, .write = true, .direct = true});
+  auto opened = fs_.open(path, {.create = request.creates_segment, .write = true, .direct = true, .fills_cache = true});
   if (!opened && opened.error() == errc::not_found) { // its directory may be gone too
     directories_.erase(request.partition);
     topic_directories_.erase(request.partition.topic);

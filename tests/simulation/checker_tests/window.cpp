@@ -29,7 +29,7 @@ CAF_TEST(a failure may take one window and no more) {
 }
 
 CAF_TEST(a loss needs a failure soon after the write) {
-  CAF_CHECK(verdict({{10, 1}}, 5).ends_with("no node has failed since"));
+  CAF_CHECK(verdict({{10, 1}}, 5).ends_with("no machine has failed since"));
   CAF_CHECK(verdict({{0, 1}}, 5'000, true).ends_with("5000 ms before the next failure"));
 }
 

@@ -65,6 +65,7 @@ void faults::strike() {
   add(plan_.crashes, [this] { crash(any_to_lose(), false, 3'000); });
   add(plan_.power_cuts, [this] { crash(any_to_lose(), true, 3'000); });
   add(plan_.blackouts && random_.one_in(3), [this] { blackout(); });
+  add(plan_.kills_all && random_.one_in(2), [this] { blackout(false); });
   add(plan_.torn_writes, [this] { at(any_to_lose()).disk().crash_after(random_.below(60)); });
   add(plan_.orderly_stops, [this] {
     if (random_.one_in(3))
@@ -428,10 +429,10 @@ void faults::hold_up() {
 
 // --- all at once ---
 
-void faults::blackout() {
-  report_.note("blackout");
+void faults::blackout(bool power_cut) {
+  report_.note(power_cut ? "blackout" : "all processes die");
   for (auto& node : nodes_)
-    crash(node->number(), true, healed_ ? 10 : 2'000);
+    crash(node->number(), power_cut, healed_ ? 10 : 2'000);
   checks_.node_restarts();
 }
 
@@ -442,6 +443,7 @@ void faults::heal() {
   for (auto& node : nodes_) {
     node->disk().crash_after(never);
     node->disk().clear_failures();
+    node->heal_slow_disk();
     if (!disk_has_failed(node->number()))
       of(node->number()).fails_at.reset(); // else its node may yet end by it
     if (of(node->number()).room_again_at_ms > 0)

@@ -46,7 +46,7 @@ public:
   void resume() { healed_ = false; }
   bool is_healed() const { return healed_; }
   /// All nodes lose their power at once, and start again.
-  void blackout();
+  void blackout(bool power_cut = true);
   /// Every broker serves, every partition has a leader, and all its replicas are in sync.
   bool is_whole() const;
   std::string what_is_missing() const;

@@ -66,7 +66,7 @@ bool member::start() {
     return false;
   }
   note("life " + std::to_string(lives_) + " begins");
-  if (const auto& caching = parts_.drawn.caching; caching && caching->disk_ms > 0)
+  if (const auto& caching = parts_.drawn.caching; caching && caching->disk_ms > 0 && !is_disk_healed_)
     parts_.blocking.slow_down(process_number_, [takes_ms = caching->disk_ms](std::string_view kind,
                                                                              const std::string& path) {
       auto holds_records = path.find("/topics/") != std::string::npos || path.find("/journal/") != std::string::npos;
@@ -74,6 +74,12 @@ bool member::start() {
     });
   observe();
   return true;
+}
+
+void member::heal_slow_disk() {
+  is_disk_healed_ = true;
+  if (parts_.drawn.caching && parts_.drawn.caching->disk_ms > 0)
+    parts_.blocking.restore(process_number_);
 }
 
 void member::observe() {
@@ -93,7 +99,7 @@ void member::settle() {
     return;
   if (!access) {
     note("all actors start anew");
-    watched_.failed();
+    watched_.failed(has_lost_writes());
     return end_front();
   }
   if (access->partitions)
@@ -134,8 +140,11 @@ void member::crash(bool power_cut) {
   if (!process_.crash(power_cut ? &random_ : nullptr))
     parts_.report.fail(outcome::liveness, "the actors of a node that was crashed do not end");
   if (has_failed)
-    watched_.failed();
+    watched_.failed(power_cut || has_lost_writes());
 }
+
+/// Whether the kernel has dropped unsynced writes since the last call.
+bool member::has_lost_writes() { return std::exchange(failed_syncs_, disk_->failed_syncs()) != disk_->failed_syncs(); }
 
 void member::end_front() {
   for (auto& one : std::exchange(pipes_, {}))

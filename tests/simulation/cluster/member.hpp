@@ -76,7 +76,11 @@ public:
   pipe_ptr connect() override;
   void moved(const pipe_ptr& connection) override;
 
+  /// The disk of a plan with write caching gets its usual speed.
+  void heal_slow_disk();
+
 private:
+  bool has_lost_writes();
   void note(const std::string& line);
   void end_front();
   void observe();
@@ -94,9 +98,11 @@ private:
   observer_actor observer_;
   front_actor front_;
   std::string why_;
+  bool is_disk_healed_ = false;
   int lives_ = 0;
   int disks_ = 0;
   int observers_ = 0;
+  std::uint64_t failed_syncs_ = 0;
   std::vector<std::weak_ptr<pipe>> pipes_;
 };
 

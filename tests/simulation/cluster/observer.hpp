@@ -17,7 +17,7 @@ struct observations {
   std::function<void(const std::string& path, std::string_view group)> journal_written = [](auto&, auto) {};
   std::function<void(bool is_empty)> wiped = [](bool) {};
   /// Its actors have ended other than by an orderly stop.
-  std::function<void()> failed = [] {};
+  std::function<void(bool loses_cache)> failed = [](bool) {};
 };
 
 using observer_actor = caf::typed_actor<caf::reacts_to<metadata_update>, caf::reacts_to<quorum_leader>>;

@@ -85,6 +85,7 @@ struct plan {
   bool crashes = false;
   bool power_cuts = false;
   bool blackouts = false;   ///< all nodes lose their power at once
+  bool kills_all = false;   ///< all processes die at once
   bool torn_writes = false; ///< the power goes in the middle of writing
   bool orderly_stops = false;
   bool pauses = false;

@@ -139,13 +139,15 @@ observations site::watch(int node) {
       store_checks->wiped(id, is_empty);
     cluster_checks.on(node_wiped{id});
   };
-  watched.failed = [this, node, id] {
+  watched.failed = [this, node, id](bool loses_cache) {
     faults.failed(node);
+    on_node_failed(loses_cache);
+    if (!loses_cache)
+      return;
     if (drawn.tests(caching_plan::test::minority)) // its log may end below the high watermark that it knew
       cluster_checks.on(node_wiped{id});
     if (drawn.tests(caching_plan::test::all_replicas))
       stage_.records.caches_lost(drawn.name);
-    on_node_failed();
   };
   return watched;
 }

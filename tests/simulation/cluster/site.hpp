@@ -49,7 +49,7 @@ public:
   /// Called once for each new version of the metadata, before the checkers see it.
   std::function<void(const metadata::image_ptr&)> on_image = [](const metadata::image_ptr&) {};
 
-  std::function<void()> on_node_failed = [] {};
+  std::function<void(bool loses_cache)> on_node_failed = [](bool) {};
 
   plan drawn;
   simulated::simulated_network network;

@@ -36,7 +36,7 @@ void ask_for_topics(site& at) {
 
 workloads::workloads(driver& runs, site& at, bool has_restored_actor)
     : driver_(runs), site_(at), has_restored_actor_(has_restored_actor) {
-  site_.on_node_failed = [this] { window_.node_failed(stage_.clock.ms()); };
+  site_.on_node_failed = [this](bool loses_cache) { window_.node_failed(stage_.clock.ms(), loses_cache); };
   if (plan_.deletions)
     site_.add_client<janitor>();
   for (int i = 0; i < plan_.producers; ++i)

@@ -35,7 +35,9 @@ void plan_all_replicas(plan& drawn) {
       topic.configs.emplace_back("write.caching", "false");
   drawn.add_topic("cached", drawn.topics.front().partitions, workload::window).is_cached = true;
   drawn.add_topic(always_synced_topic, 1, workload::window);
-  drawn.blackouts = true;
+  // Without a power cut, nothing at all may be lost.
+  drawn.kills_all = true;
+  drawn.blackouts = drawn.power_cuts || drawn.torn_writes || drawn.seed % 2 == 0;
 }
 
 class window_client : public sequential_client {
@@ -202,6 +204,8 @@ void plan_caching(plan& drawn, caching_plan::test kind, random_source& random) {
   drawn.sizes.log.cached_straight_bytes = static_cast<std::uint64_t>(up_to(random, 8'000));
   if (random.one_in(2))
     drawn.sizes.log.flush_bytes = limits::mib;
+  drawn.sizes.spool = {.file_bytes = static_cast<std::uint64_t>(up_to(random, 32)) * limits::kib,
+                       .files_max = static_cast<std::size_t>(up_to(random, 16))};
   for (auto& node : drawn.nodes)
     node.broker_configs = {{"write.caching", "true"},
                            {"log.flush.interval.ms", std::to_string(drawn.caching->flush_ms)},

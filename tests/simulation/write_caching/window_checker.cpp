@@ -41,8 +41,8 @@ void window_checker::check_cause(const place& where, const write& lost) {
   auto next = failures_before(lost.sent_ms);
   if (where.topic == promise_.synced_topic)
     report_.fail(outcome::correctness, what + ", and is always synced");
-  else if (next == failures_ms_.size())
-    report_.fail(outcome::correctness, what + ", and no node has failed since");
+  else if (last_cache_lost_ms_ < lost.sent_ms)
+    report_.fail(outcome::correctness, what + ", and no machine has failed since");
   else if (auto age_ms = failures_ms_[next] - lost.acknowledged_ms;
            promise_.is_timely && age_ms > promise_.flush_ms + sync_slack_ms)
     report_.fail(outcome::correctness,

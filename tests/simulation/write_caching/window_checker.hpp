@@ -1,5 +1,6 @@
-// What write caching promises when any number of replicas fail: a failure loses at most one window of acknowledged
-// records, and an offset that a consumer has seen gets another record only in another leader epoch.
+// What write caching promises when any number of replicas fail. The death of processes loses nothing, and that of
+// machines at most one window of acknowledged records. An offset that a consumer has seen gets another record only in
+// another leader epoch.
 #pragma once
 
 #include "tests/simulation/history.hpp"
@@ -31,7 +32,11 @@ public:
 
   window_checker(history& report, window_promise promise) : report_(report), promise_(std::move(promise)) {}
 
-  void node_failed(std::int64_t at_ms) { failures_ms_.push_back(at_ms); }
+  /// `loses_cache`: its machine has failed, not only its process.
+  void node_failed(std::int64_t at_ms, bool loses_cache = true) {
+    failures_ms_.push_back(at_ms);
+    last_cache_lost_ms_ = loses_cache ? at_ms : last_cache_lost_ms_;
+  }
   void acknowledged(const place& where, write what) { writes_[where].push_back(std::move(what)); }
   void read(const place& where, std::int64_t offset, std::int32_t epoch, const std::string& value);
   /// `log`: all that the partition holds in the end, by offset.
@@ -48,6 +53,7 @@ private:
   history& report_;
   window_promise promise_;
   std::vector<std::int64_t> failures_ms_;
+  std::int64_t last_cache_lost_ms_ = -1;
   std::map<place, std::vector<write>> writes_;
   std::map<std::tuple<place, std::int64_t, std::int32_t>, std::string> seen_; ///< by offset and leader epoch
 };

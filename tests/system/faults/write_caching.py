@@ -10,13 +10,13 @@ from failover import PARTITIONS, SEED, kill_and_start, whole
 from report import Cases, check
 
 cases = Cases("failover")
-# So long that only replication keeps the records of a killed node.
+# So long that only the spool keeps the records of a killed node.
 CACHING = {"write_caching": "true", "log_flush_interval_ms": 60_000}
 
 
 @cases.case
 def cached_topics_lose_nothing(cycles):
-    """CYCLES times kill -9 of one node, and then a clean stop of all."""
+    """CYCLES times kill -9 of any number of nodes, and then a clean stop of all."""
     dice = random.Random(SEED)
     folder = pathlib.Path(process.workdir("caching"))
     with cluster.Cluster(folder / "cluster", settings=CACHING) as made:
@@ -25,10 +25,11 @@ def cached_topics_lose_nothing(cycles):
         for _ in range(cycles["failover"]):
             writers.wait_for(500, 60)
             whole(made, [load.TOPIC])
-            victim = dice.choice(made.members)
-            kill_and_start([victim], lambda: writers.wait_for(1, 60), dice.choice([0, 0.5]))
-            process.wait_until(victim.answers, 20, "the killed node to answer")
-            check("the last stop was unclean" in victim.log_text(), "the node does not report its unclean stop")
+            victims = dice.sample(made.members, dice.randint(1, len(made.members)))
+            kill_and_start(victims, lambda: writers.wait_for(1, 60), dice.choice([0, 0.5]) if len(victims) == 1 else 0)
+            for victim in victims:
+                process.wait_until(victim.answers, 20, "the killed node to answer")
+                check("the last stop was unclean" not in victim.log_text(), "the node has lost its cache")
         writers.wait_for(500, 60)
         writers.end()
         check(made.stop() == 0, "the nodes did not stop in order")

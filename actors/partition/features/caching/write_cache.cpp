@@ -2,12 +2,25 @@
 
 #include "actors/partition/features/caching/cached_topics.hpp"
 #include "actors/partition/log/local_replica.hpp"
+#include "runtime/metadata/partition_queries.hpp"
 
 #include <utility>
 
 #include <spdlog/fmt/fmt.h>
 
 namespace troupe {
+
+namespace {
+
+storage::log_position position_of(const storage::partition_log& log) {
+  return {log.log_end(), log.last_record_epoch()};
+}
+
+std::unique_ptr<write_cache> make_cache(const partition_context& context, local_replica& replica) {
+  return std::make_unique<write_cache>(context, [&replica] { replica.sync(); });
+}
+
+} // namespace
 
 bool write_cache::acquire(const partition_context& context) {
   const auto& topics = context.environment.cached;
@@ -24,10 +37,10 @@ write_cache::write_cache(const partition_context& context, std::function<void()>
                              [&context] { return context.now_ms(); }) {}
 
 write_cache::~write_cache() {
-  if (window_.accepted_end())
-    context_.environment.cached->abandon(context_.name);
-  else
+  if (window_.empty())
     context_.environment.cached->release(context_.name);
+  else
+    context_.environment.cached->abandon(context_.name);
 }
 
 void write_cache::open(const storage::partition_log& log) {
@@ -42,10 +55,25 @@ void write_cache::open(const storage::partition_log& log) {
 }
 
 // A transaction's records and markers are always synced: after a crash it must be complete in every partition.
+bool write_cache::keep(const storage::partition_log& log, const bytes& batch, const storage::batch_facts& facts) {
+  if (facts.part != storage::transaction_part::none)
+    return false;
+  auto& topics = *context_.environment.cached;
+  auto added = topics.spool().add(context_.name, position_of(log), batch, facts.end());
+  for (const auto& name : added.to_sync)
+    if (auto holder = caf::actor_cast<partition_internal>(topics.holder_of(name)))
+      context_.self->send(holder, housekeep{});
+  return added.is_kept;
+}
+
+void write_cache::synced(offset end) {
+  deferred_sync::synced(end);
+  context_.environment.cached->spool().release(context_.name, end);
+}
+
 bool write_cache::add(const storage::batch_facts& facts, std::size_t size_bytes,
                       std::optional<std::int64_t> exposed_ms) {
-  auto is_transactional = facts.part != storage::transaction_part::none;
-  window_.add(facts.base, facts.end(), size_bytes, is_transactional ? std::nullopt : exposed_ms, context_.now_ms());
+  window_.add(facts.base, facts.end(), size_bytes, exposed_ms, context_.now_ms());
   return is_sync_due();
 }
 
@@ -57,33 +85,55 @@ bool write_cache::is_sync_due() {
   return false;
 }
 
+bool caching_feature::is_wanted(const partition_context& context) {
+  return context.options.write_caching || !context.role.state.unsynced.empty();
+}
+
 bool caching_feature::take_over(const partition_context& context, bool revived) {
+  const auto& topics = context.environment.cached;
+  return topics && !revived && topics->was_left_unsynced(context.name.topic);
+}
+
+bool caching_feature::resume(const partition_context& context, local_replica& replica) {
   const auto& topics = context.environment.cached;
   if (!topics)
     return false;
-  topics->release(context.name); // the permit of an earlier actor, whose records are durable by now
-  return !revived && topics->was_left_unsynced(context.name.topic);
+  auto batches = topics->resume(context.name, context.self->address(), position_of(replica.log()));
+  if (batches.empty())
+    return false;
+  replica.deferred() = make_cache(context, replica);
+  replica.restore_deferred(std::move(batches));
+  return true;
 }
 
 void caching_feature::review_cache(const partition_context& context, local_replica& replica) {
   if (!write_cache::acquire(context))
     return replica.stop_deferring();
   if (!replica.deferred())
-    replica.deferred() = std::make_unique<write_cache>(context, [&replica] { replica.sync(); });
+    replica.deferred() = make_cache(context, replica);
   replica.deferred()->open(replica.log());
+}
+
+void caching_feature::on_housekeeping(const housekeep& /*message*/) {
+  on_options();
+  if (parts_.replica.deferred() && parts_.context.environment.cached->spool().wants_sync(parts_.context.name))
+    parts_.replica.sync();
 }
 
 void caching_feature::on_assignment(bool /*is_new_role*/) {
   const auto& context = parts_.context;
   const auto& state = context.role.state;
+  if (const auto& topics = context.environment.cached; topics && metadata::awaits_longest_log(state))
+    topics->note_log(context.name, {state.leader_epoch, position_of(parts_.replica.log())});
   if (!lost_cache_ || std::ranges::count(state.isr, context.environment.self) == 0)
     return;
   lost_cache_ = false;
   if (state.leader == context.environment.self && state.leader_epoch > leader_epoch{0})
-    context.log_event(partition_event::led_unsynced,
-                      fmt::format("leading after an unclean stop with write.caching; acknowledged records from offset "
-                                  "{} on may be lost",
-                                  parts_.replica.log().log_end().value()));
+    context.log_event(
+        partition_event::led_unsynced,
+        fmt::format("leading after an unclean stop of the machine with write.caching; acknowledged records from offset "
+                    "{} on may be lost",
+                    parts_.replica.log().log_end().value()));
 }
 
 } // namespace troupe

@@ -23,7 +23,9 @@ public:
   ~write_cache() override;
 
   void open(const storage::partition_log& log) override;
+  bool keep(const storage::partition_log& log, const bytes& batch, const storage::batch_facts& facts) override;
   bool add(const storage::batch_facts& facts, std::size_t size_bytes, std::optional<std::int64_t> exposed_ms) override;
+  void synced(offset end) override;
 
 private:
   /// Sets the timer unless it is.
@@ -36,9 +38,11 @@ private:
 /// Gives the replica a write_cache while the topic and the node allow one.
 class caching_feature final : public partition_feature {
 public:
-  static bool is_wanted(const partition_context& context) { return context.options.write_caching; }
+  static bool is_wanted(const partition_context& context);
   /// For every new actor. Returns whether an unclean stop may have lost cached records of this replica.
   static bool take_over(const partition_context& context, bool revived);
+  /// Then: gives the replica what the spool has for it. Returns whether there was any.
+  static bool resume(const partition_context& context, local_replica& replica);
   static void review_cache(const partition_context& context, local_replica& replica);
   explicit caching_feature(const partition_parts& parts) : parts_(parts) {}
 
@@ -46,7 +50,7 @@ public:
 
   void on_assignment(bool is_new_role) override;
   void on_options() override { review_cache(parts_.context, parts_.replica); }
-  void on_housekeeping(const housekeep& /*message*/) override { on_options(); }
+  void on_housekeeping(const housekeep& /*message*/) override;
 
 private:
   const partition_parts parts_;

@@ -53,6 +53,10 @@ constexpr node_row general_rows[] = {
              "",
              "The longest that the session timeout gets when heartbeats are late. At or below "
              "broker_session_timeout_ms, it does not grow."},
+    node_row{
+        "unclean_recovery_timeout_ms", duration, &node_options::unclean_recovery_timeout_ms, 0, 60 * 60 * 1000, "",
+        "When all in-sync replicas of a partition have lost their write caches, the controller waits this long for "
+        "the other replicas before it elects the longest log."},
     node_row{"broker_heartbeat_interval_ms", duration, &node_options::broker_heartbeat_interval_ms, 10, 10 * 60 * 1000,
              "", "The time between a broker's heartbeats to the controller.",
              broker_view{.access = read_only, .least_in_code = 1}},

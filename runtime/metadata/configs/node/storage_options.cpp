@@ -34,7 +34,7 @@ constexpr node_row storage_rows[] = {
              "A node whose synced writes take longer than this for three seconds hands over its leaderships. 0: never.",
              described},
     node_row{"cache_bytes", size, &node_options::cache_bytes, 0, int64_max, "",
-             "The most memory for cached records; 0 uses what memory_bytes leaves free, up to 1GiB.", described},
+             "The most memory for cached records; 0 uses what memory_bytes leaves free, up to 128MiB.", described},
     node_row{"log_cleaner_threads", integer, &node_options::log_cleaner_threads, 1, 16, "",
              "Logs that are compacted at the same time; they share log_cleaner_dedupe_buffer_size.",
              dynamic_since(large_batches)},

@@ -13,7 +13,13 @@ struct with_disk {
   with_disk() { CAF_REQUIRE(files.make_directories("data")); }
   std::shared_ptr<cached_topics> reopen() { return cached_topics::open(files, "data").value(); }
 
+  std::shared_ptr<cached_topics> after_reboot() {
+    rebooted.push_back(files.durable_copy());
+    return cached_topics::open(*rebooted.back(), "data").value();
+  }
+
   test::simulated_file_system files;
+  std::vector<std::unique_ptr<test::simulated_file_system>> rebooted;
 };
 
 struct caching_workshop : with_disk, partition_workshop {
@@ -26,6 +32,11 @@ struct caching_workshop : with_disk, partition_workshop {
   }
 
   ~caching_workshop() override { caf::anon_send_exit(gate, caf::exit_reason::user_shutdown); }
+
+  void kill() {
+    caf::anon_send_exit(one, caf::exit_reason::kill);
+    run();
+  }
 
   void pass(std::int64_t ms) {
     clock.now = timestamp_ms{clock.now.value() + ms};
@@ -117,10 +128,10 @@ CAF_TEST(the file lists a topic until its cached records are durable) {
   append(batch({}));
   CAF_CHECK(box.appended.size() == 1 && box.appends.size() == 2);
   CAF_REQUIRE(environment.cached->store({}));
-  CAF_CHECK(reopen()->left_unsynced() == std::vector{name.topic});
+  CAF_CHECK(after_reboot()->left_unsynced() == std::vector{name.topic});
   sync();
   CAF_REQUIRE(environment.cached->store({}));
-  CAF_CHECK(!reopen()->left_unsynced());
+  CAF_CHECK(!after_reboot()->left_unsynced());
 }
 
 CAF_TEST(a damaged file stands for every topic) {
@@ -128,14 +139,71 @@ CAF_TEST(a damaged file stands for every topic) {
   CAF_CHECK(reopen()->left_unsynced() == std::vector<topic_id>{});
 }
 
-CAF_TEST(a killed actor hands its cached records to the journal) {
+CAF_TEST(the next actor serves and syncs the cached records of a killed one) {
   start();
   append(batch({}));
   append(batch({}));
-  caf::anon_send_exit(one, caf::exit_reason::kill);
-  run();
-  CAF_CHECK_EQUAL(box.appends.size(), 2u);
+  kill();
   CAF_CHECK(environment.cached->is_held(name) && !environment.cached->has_running_holders());
+  start();
+  CAF_CHECK_EQUAL(box.appends.size(), 2u);
+  fetch(0);
+  CAF_CHECK_EQUAL(box.fetched.back().batches.size(), 2u);
+  sync();
+  CAF_CHECK(environment.cached->spool().partitions().empty());
+}
+
+CAF_TEST(a new process in the same boot has all cached records and is not unclean) {
+  start();
+  append(batch({}));
+  kill();
+  files.restart();
+  environment.cached = reopen();
+  CAF_CHECK(!environment.cached->left_unsynced());
+  options.write_caching = false;
+  start();
+  CAF_CHECK_EQUAL(box.appends.size(), 1u);
+}
+
+CAF_TEST(a stop syncs the records that found no room in their log) {
+  start();
+  append(batch({}));
+  kill();
+  CAF_REQUIRE(environment.cached->seal());
+  environment.cached = after_reboot();
+  CAF_CHECK(!environment.cached->left_unsynced());
+  start();
+  CAF_CHECK_EQUAL(box.appends.size(), 1u);
+}
+
+CAF_TEST(a stop that cannot sync them fails) {
+  start();
+  append(batch({}));
+  kill();
+  files.fail_always("sync", "spool", errc::io_error);
+  CAF_CHECK(!environment.cached->seal());
+}
+
+CAF_TEST(a spool that is damaged or missing makes every later start unclean) {
+  start();
+  append(batch({}));
+  kill();
+  files.flip_bit("data/spool/0", storage::spool_table_bytes(storage::spool_options{}.file_bytes) + 30, 1);
+  CAF_CHECK(reopen()->left_unsynced() == std::vector{name.topic});
+  CAF_CHECK(reopen()->left_unsynced() == std::vector{name.topic});
+  CAF_REQUIRE(reopen()->store({name.topic}));
+  CAF_CHECK(!reopen()->left_unsynced());
+  CAF_REQUIRE(files.remove_all("data/spool"));
+  CAF_CHECK(reopen()->left_unsynced() == std::vector{name.topic});
+}
+
+CAF_TEST(a record for which the spool has no room waits for its sync) {
+  files.set_capacity(files.used_bytes());
+  start();
+  append(batch({}));
+  CAF_CHECK(box.appended.empty() && box.appends.size() == 1);
+  sync();
+  CAF_CHECK_EQUAL(box.appended.size(), 1u);
 }
 
 CAF_TEST(cached records are synced before they are deleted) {

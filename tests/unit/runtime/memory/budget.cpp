@@ -43,7 +43,7 @@ struct modelled_process {
 
 CAF_TEST(the option goes before the cgroup and the cgroup before the machine) {
   CAF_CHECK_EQUAL(plan_memory({}, host).budget_bytes, 4'096 * mib);
-  CAF_CHECK_EQUAL(plan_memory({}, host).cache_bytes, 1'024 * mib);
+  CAF_CHECK_EQUAL(plan_memory({}, host).cache_bytes, 128 * mib);
   CAF_CHECK_EQUAL(plan_memory({}, container).budget_bytes, 384 * mib);
   CAF_CHECK_EQUAL(plan_memory({200 * mib}, container).budget_bytes, 200 * mib);
 }

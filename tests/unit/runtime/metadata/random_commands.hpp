@@ -111,6 +111,9 @@ public:
                        {id()}};
     case 31:
       return commit_mirrors{node(), {{id(), partition(), leader_epoch{number()}, make_.progress()}}};
+    case 32:
+      return report_logs{
+          node(), epoch(), {{id(), partition(), leader_epoch{number()}, leader_epoch{number()}, offset{number()}}}};
     }
     CHECK(false, "a kind that there is not");
   }

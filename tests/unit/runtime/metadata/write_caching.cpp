@@ -33,6 +33,23 @@ struct caching : controller_fixture {
   std::uint64_t processes = 1;
 };
 
+/// Brokers 2 and 3 were the last in the ISR, and are back without their caches.
+struct comparing : caching {
+  comparing() {
+    commit({feature_level_record{"metadata.version", 10}});
+    lose_all();
+    restart_unclean(2);
+    restart_unclean(3);
+  }
+
+  void report(int node, int last_epoch, std::int64_t end, std::int64_t at_ms = 0) {
+    const report_logs::item log{image().find_topic("t")->id, partition_id{0}, first("t").leader_epoch,
+                                leader_epoch{last_epoch}, offset{end}};
+    now_ms = at_ms;
+    CAF_CHECK(run<fencing_reply>(report_logs{node_id{node}, epoch_of(node), {log}}).what == errc::none);
+  }
+};
+
 topic_defaults caching_by_default() { return topic_defaults::make({{{"write.caching", "true"}}, {}}).value(); }
 
 } // namespace
@@ -113,6 +130,72 @@ CAF_TEST(a registration without topics stands for all) {
   lose_all();
   run<register_broker_reply>(register_unsynced_broker{next_process(3), {}});
   CAF_CHECK(first("t").unsynced == nodes({3}) && first("synced").unsynced == nodes({3}));
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
+
+CAF_TEST_FIXTURE_SCOPE(longest_log_tests, comparing)
+
+CAF_TEST(the longest log leads as soon as all replicas have reported) {
+  restart_unclean(1);
+  report(3, 0, 10);
+  report(2, 0, 20);
+  CAF_CHECK(first("t").leader == no_leader);
+  report(1, 0, 15);
+  CAF_CHECK(first("t").leader == node_id{2} && first("t").isr == nodes({2}));
+}
+
+CAF_TEST(a replica outside the ISR leads if its log continues the longest one) {
+  restart_unclean(1);
+  report(3, 0, 10);
+  report(2, 0, 20);
+  report(1, 0, 30);
+  CAF_CHECK(first("t").leader == node_id{1});
+}
+
+CAF_TEST(a replica outside the ISR with another history does not lead) {
+  restart_unclean(1);
+  report(3, 0, 20);
+  report(2, 0, 10);
+  CAF_REQUIRE_GREATER(first("t").leader_epoch.value(), 2);
+  report(1, 1, 30);
+  CAF_CHECK(first("t").leader == node_id{3});
+}
+
+CAF_TEST(a replica outside the ISR leads if only it has records of the last leader) {
+  restart_unclean(1);
+  report(3, 0, 20);
+  report(2, 0, 10);
+  report(1, first("t").leader_epoch.value() - 1, 30);
+  CAF_CHECK(first("t").leader == node_id{1});
+}
+
+CAF_TEST(any log is longer than an empty one) {
+  restart_unclean(1);
+  report(3, -1, 0);
+  report(2, -1, 0);
+  report(1, 0, 2);
+  CAF_CHECK(first("t").leader == node_id{1});
+}
+
+CAF_TEST(a replica that does not return is not waited for beyond the timeout) {
+  report(3, 0, 10);
+  report(2, 0, 20, 29'999);
+  CAF_CHECK(first("t").leader == no_leader);
+  report(3, 0, 10, 30'000);
+  CAF_CHECK(first("t").leader == node_id{2});
+}
+
+CAF_TEST(a report of an earlier process does not count) {
+  restart_unclean(1);
+  report(2, 0, 20);
+  fence(2);
+  restart_unclean(2);
+  report(1, 0, 5);
+  report(3, 0, 10);
+  CAF_CHECK(first("t").leader == no_leader);
+  report(2, 0, 8);
+  CAF_CHECK(first("t").leader == node_id{3});
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

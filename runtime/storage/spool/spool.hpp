@@ -1,0 +1,108 @@
+// Copies of the batches that a node has acknowledged and not synced. They are written to preallocated files and not
+// synced either, so the kernel's page cache keeps them when the process dies.
+//
+// All replicas fill one file after the other. A descriptor is written after its batch, and erased once the batch is
+// durable elsewhere. A file is used again when all its descriptors are erased.
+#pragma once
+
+#include "runtime/base/limits.hpp"
+#include "runtime/storage/fs/file_system.hpp"
+#include "runtime/storage/log/log_types.hpp"
+#include "runtime/storage/spool/spool_format.hpp"
+
+#include <deque>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+namespace troupe::storage {
+
+struct spool_options {
+  std::uint64_t file_bytes = 4 * limits::mib; ///< a multiple of 1 KiB
+  std::size_t files_max = 64;
+  std::uint64_t disk_reserve_bytes = 0; ///< left free on the disk
+};
+
+/// Thread-safe, but the calls for one partition must not overlap. No file is used while the mutex is held.
+class spool {
+public:
+  struct addition {
+    bool is_kept = false; ///< false: there is no room, so the batch may be acknowledged only when it is durable
+    std::vector<topic_partition> to_sync = {}; ///< they hold old files, and the spool is half full
+  };
+
+  /// `files` outlives the spool.
+  spool(file_system& files, std::string directory, const spool_options& options)
+      : files_(files), directory_(std::move(directory)), options_(options) {}
+
+  /// Before all other calls: reads what an earlier process has left, and syncs it. False if some of it is lost.
+  result<bool> recover();
+
+  /// `after`: the log before the batch. `end`: the offset behind it. The spool's directory must exist.
+  addition add(const topic_partition& name, log_position after, const bytes& batch, offset end);
+  /// The partition's batches up to `end` are durable, or not needed any more.
+  void release(const topic_partition& name, offset end);
+  /// The batches that continue this log. They stay until release(); the partition's other batches are dropped.
+  std::vector<tail_batch> resume(const topic_partition& name, log_position log);
+  /// Whether add() has listed the partition in `to_sync` since its last release().
+  bool wants_sync(const topic_partition& name) const;
+  /// Those that have batches here.
+  std::vector<topic_partition> partitions() const;
+
+  /// Makes all batches durable. Not beside trim().
+  result<void> sync();
+  /// Removes the files that hold no batch.
+  void trim();
+  /// After a file could not be created, add() tries again only after this call.
+  void allow_growth();
+
+private:
+  struct part {
+    std::uint32_t number = 0;
+    std::unique_ptr<file> handle;
+    std::uint64_t size_bytes = 0;
+    std::uint64_t sequence = 0; ///< counts the files that were begun
+    std::uint32_t next_slot = 0;
+    std::uint32_t next_position = 0;
+    std::size_t users = 0; ///< entries, also those that are being written or erased
+
+    bool has_room_for(std::size_t batch_bytes) const;
+    void rewind();
+  };
+  using part_ptr = std::shared_ptr<part>;
+  struct entry {
+    part_ptr file;
+    std::uint32_t slot = 0;
+    log_position after;
+    offset end;
+    bytes batch; ///< shared with the log
+  };
+  struct replica {
+    std::deque<entry> entries; ///< by offset
+    bool wants_sync = false;
+  };
+
+  std::string path_of(std::uint32_t number) const { return directory_ + '/' + std::to_string(number); }
+  result<bool> recover_file(std::uint32_t number);
+  bool make_room(std::unique_lock<std::mutex>& lock, std::size_t size_bytes, addition& out);
+  bool grow(std::unique_lock<std::mutex>& lock);
+  result<part_ptr> create_file(std::uint32_t number);
+  void ask_for_syncs(addition& out);
+  void erase(const std::vector<entry>& entries);
+
+  file_system& files_;
+  const std::string directory_;
+  const spool_options options_;
+  mutable std::mutex mutex_; ///< guards all that follows, and the counters of the parts
+  std::map<topic_partition, replica> replicas_;
+  part_ptr current_;
+  std::vector<part_ptr> unused_;
+  std::size_t file_count_ = 0;
+  std::uint32_t next_number_ = 0;
+  std::uint64_t sequence_ = 0;
+  bool may_grow_ = true;
+};
+
+} // namespace troupe::storage
