@@ -2,6 +2,8 @@
 figures."""
 
 import argparse
+import concurrent.futures
+import contextlib
 import json
 import os
 import pathlib
@@ -20,6 +22,8 @@ SMALL_BATCHES = {"enable.idempotence": "true", "batch.size": 16384, "queue.buffe
 SMALL_BATCHES_SHORT_QUEUE = SMALL_BATCHES | {"queue.buffering.max.kbytes": 4096}
 LEAN = "compare-lean-load"
 JAVA_WARM_UP_S = 3
+# A virtual machine stalls while it returns freed memory to its host.
+FREE_PAGES_SETTLE_S = 8
 
 Figures = dict[str, float]
 Load = Callable[[node.Broker, str, argparse.Namespace], Figures]
@@ -183,27 +187,29 @@ def replay(broker, topic, options):
     return load(broker, "consume", topic, 12, messages=fill(broker, topic, 12, 2500))
 
 
-def lean_fetch(megabytes: int | None = None, readers: int = 1) -> Load:
-    """Writes `megabytes` (default: --fetch-mb) in batches of 1 MB, then reads them."""
+def lean_fill(broker: node.Broker, topic: str, megabytes: int) -> float:
+    """Writes batches of 1 MB to 12 partitions. Returns the number of records."""
+    broker.create_topic(topic, 12)
+    return load(broker, "produce", topic, 12, 600, LEAN, messages=megabytes * 1000, records=1000, size=1000)["messages"]
+
+
+def evict_segments(broker: node.Broker) -> None:
+    """Drops the broker's segments from the page cache."""
+    for path in broker.data.rglob("*.log"):
+        with contextlib.suppress(FileNotFoundError), path.open("rb") as segment:
+            os.fdatasync(segment)
+            os.posix_fadvise(segment.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+
+
+def lean_fetch(megabytes: int | None = None, readers: int = 1, cold: bool = False) -> Load:
+    """Writes `megabytes` (default: --fetch-mb), then reads them."""
 
     def once(broker: node.Broker, topic: str, options: argparse.Namespace) -> Figures:
-        broker.create_topic(topic, 12)
-        written = load(
-            broker,
-            "produce",
-            topic,
-            12,
-            600,
-            LEAN,
-            messages=(megabytes or options.fetch_mb) * 1000,
-            records=1000,
-            size=1000,
-        )
+        written = lean_fill(broker, topic, megabytes or options.fetch_mb)
+        if cold:
+            evict_segments(broker)
         found = load(broker, "consume", topic, 12, program=LEAN, readers=readers)
-        check(
-            found["messages"] == readers * written["messages"],
-            f"{readers} readers got {found['messages']} of {written['messages']} records",
-        )
+        check(found["messages"] == readers * written, f"{readers} readers got {found['messages']} of {written} records")
         return found
 
     return once
@@ -242,45 +248,26 @@ def bytes_written(produce: Load) -> Load:
     return once
 
 
-def fetch_cold_while_producing(broker, topic, options):
-    """p99 of a steady producer alone, then with a consumer beside it that reads what is only on disk."""
-    old, hot = topic + "-old", topic + "-hot"
-    broker.create_topic(hot, 1)
-    count = fill(broker, old, 1, options.fetch_mb)
-    broker.stop()
-    os.sync()
-    pathlib.Path("/proc/sys/vm/drop_caches").write_text("3")
-    broker.start()
-    load(broker, "produce", hot, 1, seconds=2, rate=10000, linger_ms=0)
-    alone = load(broker, "produce", hot, 1, seconds=options.seconds, rate=10000, linger_ms=0)
-    reader = process.launch(
-        [
-            str(PROGRAMS / "compare-load"),
-            "consume",
-            "--broker",
-            broker.address,
-            "--topic",
-            old,
-            "--partitions",
-            "1",
-            "--messages",
-            str(count),
-            "--passes",
-            "1000",
-            "--deadline-s",
-            str(options.seconds + 1),
-        ],
-        broker.folder / "reader.log",
-    )
-    beside = load(broker, "produce", hot, 1, seconds=options.seconds, rate=10000, linger_ms=0)
-    reader.wait(60)
-    read = json.loads((broker.folder / "reader.log").read_text().splitlines()[-1])
-    return {
-        "alone_p99_ms": alone["p99_ms"],
-        "p99_ms": beside["p99_ms"],
-        "times": beside["p99_ms"] / alone["p99_ms"],
-        "read_mb_s": read["mb_s"],
-    }
+def replay_while_producing(broker: node.Broker, topic: str, options: argparse.Namespace) -> Figures:
+    """p99 of a steady producer alone, beside a replay from the disk, and beside one from the page cache."""
+    hot = broker.create_topic(topic + "-hot", 1)
+    lean_fill(broker, topic, 2000)
+    evict_segments(broker)
+    time.sleep(FREE_PAGES_SETTLE_S)
+
+    def p99_ms() -> float:
+        return load(broker, "produce", hot, 1, seconds=options.seconds, rate=1000, linger_ms=0, settle_ms=200)["p99_ms"]
+
+    figures = {"alone_p99_ms": p99_ms()}
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        for name in ("cold_p99_ms", "warm_p99_ms"):
+            beside = pool.submit(p99_ms)
+            while not beside.done():
+                load(broker, "consume", topic, 12, program=LEAN)
+            figures[name] = beside.result()
+    with broker.connect(120) as connection:
+        connection.delete_topic(hot)
+    return figures
 
 
 def start_empty(broker, topic, options):

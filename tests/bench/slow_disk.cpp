@@ -85,6 +85,11 @@ extern "C" ssize_t pread(int fd, void* data, size_t size, off_t at) {
   return returned;
 }
 
+/// Waits for buffered writes, which have used their bandwidth already.
+extern "C" int sync_file_range(int fd, off_t at, off_t size, unsigned flags) {
+  return static_cast<int>(delayed(0, 1, SYS_sync_file_range, fd, at, size, flags));
+}
+
 extern "C" int fsync(int fd) { return delayed_sync(SYS_fsync, fd); }
 extern "C" int fdatasync(int fd) { return delayed_sync(SYS_fdatasync, fd); }
 extern "C" int syncfs(int fd) noexcept { return delayed_sync(SYS_syncfs, fd); }

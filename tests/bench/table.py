@@ -1,5 +1,6 @@
 """The table of docs/performance.md: medians, spread and ratios, with the facts of the machine. The rest of the page stays."""
 import os
+import pathlib
 import platform
 import re
 import statistics
@@ -14,8 +15,22 @@ from variants import PAIRS, VARIANTS
 
 BEGIN, END = "<!-- measured: written by `make compare` -->", "<!-- end of measured -->"
 UNITS = {"mb_s": "MB/s", "broker_cpu_s_per_gb": "CPU s/GB", "p50_ms": "p50 ms", "p99_ms": "p99 ms",
-         "bare_p50_ms": "bare 4 KiB write, ms", "alone_p99_ms": "alone, p99 ms", "times": "factor", "read_mb_s": "read MB/s",
+         "bare_p50_ms": "bare 4 KiB write, ms", "alone_p99_ms": "alone, p99 ms", "times": "factor",
+         "cold_p99_ms": "cold, p99 ms", "warm_p99_ms": "warm, p99 ms",
          "start_ms": "ms", "restart_ms": "ms", "rss_mb": "MB", "cpu_percent": "% CPU"}
+GLANCE_BEGIN, GLANCE_END = "<!-- at a glance: written by `make compare` -->", "<!-- end of at a glance -->"
+# The first table of the page: a title, a row and one of its figures.
+GLANCE = [("Produce, Java with all defaults", "java-defaults", "mb_s"),
+          ("Produce, librdkafka, 16 KB batches", "small-batches", "mb_s"),
+          ("Broker CPU for that load", "small-batches", "broker_cpu_s_per_gb"),
+          ("The same load on a cloud volume", "cloud-small-batches", "mb_s"),
+          ("Produce, 1,000 partitions", "produce-1000-partitions", "mb_s"),
+          ("Produce latency at 1,000 records/s", "latency-1k", "p99_ms"),
+          ("Fetch recent data five times", "lean-fan-out", "mb_s"),
+          ("Replay from the page cache", "replay", "mb_s"),
+          ("Replay from the disk", "cold-replay", "mb_s"),
+          ("Peak resident memory", "memory", "rss_mb"),
+          ("Startup", "start", "start_ms")]
 # A column is a variant, or the ratio of two.
 PAIR_COLUMNS = [("kafka-synced",), ("troupe",), ("troupe", "kafka-synced"), ("kafka",), ("troupe-cached",), ("troupe-cached", "kafka"),
                 ("troupe", "kafka"), ("null",)]
@@ -111,7 +126,7 @@ def machine():
 
 
 def text(rows, results):
-    kafka = re.search(r"<kafka.version>(.*)</", (node.ROOT / "tests/bench/pom.xml").read_text()).group(1)
+    kafka = node.Kafka.fetch()
     disk = {key: figure([probe[key] for probe in results["disk"]]) for key in results["disk"][0]}
     lines = [f"Machine: {results['machine']}.",
              f"Without a broker the disk syncs {disk['write_mb_s']} MB/s, reads {disk['read_mb_s']} MB/s "
@@ -132,9 +147,24 @@ def bars(entries: Entries) -> list[chart.Bar]:
     return [chart.Bar(variant, rate, short(rate) + mark(entries, variant)) for variant, rate in rates.items()]
 
 
+def glance(measured: dict[str, Entries]) -> str:
+    variants = ("troupe", "kafka-synced", "troupe-cached", "kafka")
+    lines = [["Load", "Unit", *(VARIANTS[name].title for name in variants)], ["---", "---", *["---:"] * len(variants)]]
+    for title, row, key in GLANCE:
+        entries = measured[row]
+        lines.append([title, UNITS[key], *(short(statistics.median(entries[name][key])) if name in entries else "" for name in variants)])
+    return "\n".join("| " + " | ".join(line) + " |" for line in lines)
+
+
+def replace_between(path: pathlib.Path, begin: str, end: str, content: str) -> None:
+    before, rest = path.read_text().split(begin, 1)
+    path.write_text(f"{before}{begin}\n{content}\n{end}{rest.split(end, 1)[1]}")
+
+
 def write(path, rows, results):
-    before, rest = path.read_text().split(BEGIN, 1)
-    path.write_text(f"{before}{BEGIN}\n{text(rows, results)}\n{END}{rest.split(END, 1)[1]}")
+    replace_between(path, BEGIN, END, text(rows, results))
+    for page in (path, node.ROOT / "README.md"):
+        replace_between(page, GLANCE_BEGIN, GLANCE_END, glance(results["rows"]))
     chart.write(path.with_suffix(".svg"),
                 {title: {row.title: bars(results["rows"][row.name]) for row in members if "mb_s" in row.shown and "kafka" in row.variants}
                  for title, members, _ in sections(rows)},

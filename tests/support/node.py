@@ -148,11 +148,11 @@ class Node(Broker):
         return commands.run(self.binary, *args, code=None, deadline_s=deadline_s, input=input)
 
 
-def maven_jars(pom, home):
+def maven_jars(pom, home, *options):
     """The folder with the dependencies of a POM, which are downloaded once."""
     if not (home / "libs").is_dir():
         home.mkdir(parents=True, exist_ok=True)
-        done = process.run(["mvn", "-q", "-B", "-f", pom, "dependency:copy-dependencies", f"-DoutputDirectory={home / 'part'}"], 900)
+        done = process.run(["mvn", "-q", "-B", "-f", pom, *options, "dependency:copy-dependencies", f"-DoutputDirectory={home / 'part'}"], 900)
         if done.returncode:
             raise RuntimeError(f"Maven could not fetch {pom}: {done.stdout[-2000:].decode()}")
         (home / "part").rename(home / "libs")
@@ -166,14 +166,16 @@ class Kafka(Broker):
     cluster_id = "dHJvdXBlLXRyb3VwZS1wZQ"
     open_authorizer = {"authorizer_class_name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow_everyone_if_no_acl_found": "true",
                        "early_start_listeners": "CONTROLLER"}
-    home = pathlib.Path(os.environ.get("KAFKA_HOME", ROOT / "build/kafka"))
+    version = os.environ.get("KAFKA_VERSION")  # None: the POM's
+    home = pathlib.Path(os.environ.get("KAFKA_HOME", ROOT / (f"build/kafka-{version}" if version else "build/kafka")))
     jvm = ["-Xms1g", "-Xmx1g", "-server", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20",
            "-XX:InitiatingHeapOccupancyPercent=35", "-XX:+ExplicitGCInvokesConcurrent", "-Dlog4j2.disable.jmx=true"]
 
     @classmethod
     def fetch(cls):
         """Downloads the jars once."""
-        return next(maven_jars(ROOT / "tests/bench/pom.xml", cls.home).glob("kafka_2*.jar")).stem.split("-")[-1]
+        options = [f"-Dkafka.version={cls.version}"] if cls.version else []
+        return next(maven_jars(ROOT / "tests/bench/pom.xml", cls.home, *options).glob("kafka_2*.jar")).stem.split("-")[-1]
 
     def _java(self, *args):
         return ["java", *self.jvm, "-cp", f"{self.home}/libs/*", *map(str, args)]
