@@ -9,6 +9,11 @@ namespace troupe::admin {
 
 namespace {
 
+/// An insecure listener shows its own node to anybody. The verdict on a stop describes the cluster.
+bool is_open(const access_policy& access, const http_request& request) {
+  return access.listener.insecure && is_monitoring_path(request.path) && request.path != ok_to_stop_path;
+}
+
 /// The error's detail is for the client.
 result<security::principal> identify(const admin_environment& environment, const metadata::metadata_image& image,
                                      const http_request& request) {
@@ -16,8 +21,7 @@ result<security::principal> identify(const admin_environment& environment, const
     return verify_credentials(environment, image, request).map([](verified_client client) {
       return std::move(client.user);
     });
-  auto is_open = environment.access.listener.insecure && is_monitoring_path(request.path);
-  if ((environment.access.requires_login && !is_open) || request.path == login_path)
+  if ((environment.access.requires_login && !is_open(environment.access, request)) || request.path == login_path)
     return fail(errc::authentication_failed, "authentication required");
   return security::principal{.host = request.client.host};
 }
@@ -59,7 +63,7 @@ bool is_safe_without_rules(const access_policy& access, const metadata::metadata
                            const http_request& request) {
   if (has_credentials(request))
     return access.own.enforces_acls || image.security().acl_count() == 0;
-  if (access.listener.insecure && is_monitoring_path(request.path))
+  if (is_open(access, request))
     return true;
   // Only the API reaches other nodes. The other pages show this image, so without brokers they describe only this node.
   return image.broker_count() == 0 && image.topic_count() == 0 && !request.path.starts_with(api_path_prefix);

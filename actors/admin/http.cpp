@@ -102,10 +102,13 @@ bool is_own_host(std::string_view host, std::string_view allowed) {
   return net::canonical_ip(name) || names.find(',' + name + ',') != names.npos || names.find(",*,") != names.npos;
 }
 
+bool is_forwarded(const http_request& request) {
+  return request.header_count("forwarded") + request.header_count("x-forwarded-for") > 0;
+}
+
 bool is_addressed_locally(const http_request& request) {
   auto name = host_name(request.header("host"));
-  return (name == "localhost" || (net::canonical_ip(name) && net::is_loopback(name)))
-         && request.header_count("forwarded") + request.header_count("x-forwarded-for") == 0;
+  return (name == "localhost" || (net::canonical_ip(name) && net::is_loopback(name))) && !is_forwarded(request);
 }
 
 bool is_monitoring_path(std::string_view path) {

@@ -44,6 +44,8 @@ bool is_addressed_locally(const http_request& request);
 
 /// Health and metrics answer under any host name, because probes and Prometheus send their target's DNS name.
 bool is_monitoring_path(std::string_view path);
+/// Whether a proxy says that it has passed the request on.
+bool is_forwarded(const http_request& request);
 
 /// The topic of the page /v1/topics/NAME, or of /v1/topics/NAME/records. Empty for another path.
 std::string topic_of_page(const http_request& request);

@@ -109,8 +109,8 @@ bool pages_state::serve_probe(const page_request& request) {
     respond(json_response({{"caught_up", has_caught_up_}}, has_caught_up_ ? 200 : 503));
   } else if (what.path != pre_stop_path) {
     return false;
-  } else if (!net::is_loopback(what.client.host)) {
-    respond(refusal(403, "this route is served only over loopback"));
+  } else if (!net::is_loopback(what.client.host) || is_forwarded(what)) {
+    respond(refusal(403, "this route is served only over loopback, and not through a proxy"));
   } else if (what.method != "POST") {
     respond(method_refusal("POST", "this route needs POST"));
   } else {

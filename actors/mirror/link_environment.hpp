@@ -5,6 +5,7 @@
 #include "actors/remote/link.hpp"
 #include "actors/supervision/supervision_log.hpp"
 #include "runtime/base/clock.hpp"
+#include "runtime/metadata/security_types.hpp"
 
 namespace troupe::mirror {
 
@@ -22,6 +23,8 @@ struct link_environment {
   std::int64_t memory_bytes = 0; ///< for the fetch responses of one link
   std::shared_ptr<link_board> board{};
   supervision_log_ptr supervision{};
+  /// Called for each ACL that a link has added or removed. May be null.
+  std::function<void(const std::string& link, const metadata::acl_binding&, bool is_added)> audit_acl{};
 };
 
 /// Supervises the broker's link actors. It implements controller_actor for metadata::alter_link, which it passes on to

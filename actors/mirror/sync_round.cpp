@@ -336,8 +336,10 @@ void sync_round::ask_controller(metadata::sync_link what) {
   what.name = link_.name;
   what.source_cluster_id = link_.source.cluster_id;
   stage_.add([this, what = std::move(what)](const auto& complete) {
-    ports_.ask_controller(what, [this, complete](const metadata::link_reply& reply) {
+    ports_.ask_controller(what, [this, complete, acls = what.acls](const metadata::link_reply& reply) {
       complete([&] {
+        if (acls && (reply.what == errc::none || reply.what == errc::timed_out)) // it may have been committed
+          audit_acls(*acls);
         if (reply.what != errc::none)
           report("change this cluster's metadata", reply.what);
         for (const auto& [name, why] : reply.topics)
@@ -345,6 +347,18 @@ void sync_round::ask_controller(metadata::sync_link what) {
       });
     });
   });
+}
+
+void sync_round::audit_acls(const std::vector<metadata::acl_binding>& wanted) const {
+  const auto& audit = ports_.environment.audit_acl;
+  if (!audit)
+    return;
+  for (const auto& acl : wanted)
+    if (!has_acl(*image_, acl))
+      audit(link_.name, acl, true);
+  for (const auto& acl : link_.acls)
+    if (!std::ranges::binary_search(wanted, acl) && has_acl(*image_, acl))
+      audit(link_.name, acl, false);
 }
 
 void sync_round::report(const std::string& what, const error& why) {

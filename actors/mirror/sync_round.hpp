@@ -38,6 +38,7 @@ private:
   void read_details();
   void read_configs(const std::vector<std::string>& topics);
   void read_acls();
+  void audit_acls(const std::vector<metadata::acl_binding>& wanted) const;
   void read_source_ends();
   void read_local_ends();
   /// Those whose topic at the source is, or was, a mirror of the local one.

@@ -8,11 +8,13 @@
 #include "actors/node/node_scan.hpp"
 #include "actors/node/node_wiring.hpp"
 #include "actors/partition/features/caching/cached_topics.hpp"
+#include "actors/security/audit_log.hpp"
 #include "actors/storage/disk.hpp"
 #include "actors/storage/flusher.hpp"
 #include "actors/storage/reader.hpp"
 #include "config/node/listener_security.hpp"
 #include "config/node/registry_listener.hpp"
+#include "runtime/security/acl.hpp"
 
 namespace troupe {
 
@@ -147,6 +149,21 @@ load_reporter_settings load_reporter_settings_of(const node_parts& parts, const 
   return {node_id{parts.options.node_id}, cluster.controller, cluster.cache, parts.watch.partitions, measure};
 }
 
+void audit_link_acl(const std::shared_ptr<const security::node_security>& services, const std::string& link,
+                    const metadata::acl_binding& acl, bool is_added) {
+  auto text = [](auto value) { return std::string{security::acl_name(value)}; };
+  if (auto* log = services ? services->audit() : nullptr)
+    log->record(is_added ? "link_acl_added" : "link_acl_removed", security::principal::internal(),
+                {{"link", link},
+                 {"acl_principal", acl.principal},
+                 {"acl_host", acl.host},
+                 {"permission", text(acl.permission)},
+                 {"operation", text(acl.operation)},
+                 {"resource", text(acl.resource)},
+                 {"pattern", text(acl.pattern)},
+                 {"name", acl.name}});
+}
+
 mirror::link_environment link_environment_of(const node_parts& parts, const metadata_actors& cluster) {
   return {.self = node_id{parts.options.node_id},
           .clock = parts.ports.clock,
@@ -157,7 +174,8 @@ mirror::link_environment link_environment_of(const node_parts& parts, const meta
           .open_source = parts.ports.open_link_source,
           .memory_bytes = parts.ports.pools->plan.replication_bytes / 4,
           .board = parts.watch.links,
-          .supervision = parts.watch.supervision};
+          .supervision = parts.watch.supervision,
+          .audit_acl = std::bind_front(audit_link_acl, parts.ports.security)};
 }
 
 kafka::session_environment session_environment_of(const node_parts& parts, const node_shared& shared,

@@ -50,17 +50,19 @@ route_result check_id(route_call& call) {
     return check_response(label + " is not in the schema registry");
   auto strategy =
       static_cast<subject_strategy>(strings::to_number<std::int32_t>(call.argument("strategy")).value_or(0));
+  // The producer may not be allowed to read this schema, so no refusal names its record or its subjects.
   auto suffix = field;
   if (strategy != subject_strategy::topic_name) {
     auto parsed = schema_loader{call.state}.load(*found);
     if (!parsed)
-      return check_response(label + " has no record name: " + parsed.error().message);
+      return check_response(label + " cannot be parsed, so it has no record name");
     suffix = (*parsed)->record_name(call.argument("message"));
   }
   auto subject =
       strategy == subject_strategy::record_name ? suffix : std::string{call.argument("topic")} + '-' + suffix;
+  auto shown = strategy == subject_strategy::topic_name ? cited(subject) : "that its record name gives";
   return check_response(
-      is_live_in(call.state, *found, subject) ? "" : label + " is not registered under the subject " + cited(subject),
+      is_live_in(call.state, *found, subject) ? "" : label + " is not registered under the subject " + shown,
       strategy != subject_strategy::topic_name && found->content->type == "PROTOBUF");
 }
 

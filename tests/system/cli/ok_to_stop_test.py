@@ -21,10 +21,14 @@ def reasons(nodes, number, *options):
     return [reason["kind"] for reason in verdict["reasons"]]
 
 
-def pre_stop(member):
+def pre_stop_status(member, **headers):
     connection = http.client.HTTPConnection("127.0.0.1", member.admin_port, timeout=30)
-    connection.request("POST", "/health/pre-stop", "{}", {"Content-Type": "application/json"})
-    return connection.getresponse().status == 200
+    connection.request("POST", "/health/pre-stop", "{}", {"Content-Type": "application/json", **headers})
+    return connection.getresponse().status
+
+
+def pre_stop(member):
+    return pre_stop_status(member) == 200
 
 
 @cases.case
@@ -66,6 +70,7 @@ def a_node_that_is_down_or_catching_up_holds_the_others():
             "accepted",
         )
         check_equal(admin_http.get(first.admin_port, "/health/pre-stop")[0], 405, "GET of the hook's route")
+        check_equal(pre_stop_status(first, Forwarded="for=192.0.2.7"), 403, "the hook's route through a proxy")
         process.wait_until(lambda: pre_stop(first), 60, "the first node's turn", step_s=0.5)
         check(not pre_stop(second) and "node 1 is about to stop" in second.log_text(), "a second node gets no turn")
         for member in (second, third):

@@ -68,6 +68,8 @@ def the_documented_permissions_are_enough(source, target, directory):
     check_equal((values(target, "orders"), link.status()["notes"]), (["a", "b"], []), "the records and notes")
     process.wait_until(lambda: "User:bob" in target.run("acl", "list").text, 30, "the copied ACL", step_s=0.05)
     check("User:alice" not in target.run("acl", "list").text, "an ACL that was not selected")
+    audit = directory.parent / "audit.log"
+    process.wait_until(lambda: '"acl_principal":"User:bob"' in audit.read_text(), 30, "the audit of the copied ACL")
     file = directory.parent / "acls.toml"
     file.write_text('[[acl]]\nprincipal = "carol"\ntopic = "orders"\noperations = ["read"]\n')
     check("delete" not in target.run("plan", file, "--prune").text, "the plan deletes what the link has copied")
@@ -102,6 +104,6 @@ if __name__ == "__main__":
     folder.mkdir()
     with (
         secure_node.SecureNode(**SECURED) as first,
-        secure_node.SecureNode(**SECURED, link_config_directory=folder) as second,
+        secure_node.SecureNode(**SECURED, link_config_directory=folder, audit_log_file=folder.parent / "audit.log") as second,
     ):
         main(cases, first, second, folder)

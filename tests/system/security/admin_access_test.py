@@ -140,6 +140,8 @@ def every_role_agrees(listeners, everywhere, on_brokers, outcomes):
             await_ready(*nodes.members)
             for member in nodes.members:
                 check_equal(anonymous(member), wanted, f"{member.role}{flag}")
+                if wanted[1] == 401:
+                    check_equal(status(member, "/health/ok-to-stop"), 401, f"ok-to-stop on {member.role}{flag}")
                 process.wait_until(
                     lambda one=member: status(one, "/v1/cluster", LOGIN) == 200, 20, f"a login on {member.role}", 0.05
                 )

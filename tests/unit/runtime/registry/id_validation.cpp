@@ -104,6 +104,7 @@ CAF_TEST(the strategy names the subject) {
   CAF_CHECK(code_of({frame(1, "a")}) == errc::invalid_record);
   topic.value_subject_strategy = metadata::subject_strategy::topic_record_name;
   CAF_CHECK(code_of({frame(2, "a")}) == errc::invalid_record);
+  CAF_CHECK(settle(batch_of({frame(2, "a")})).records.at(0).second.find("Invoice") == std::string::npos);
   add("orders-Invoice", avro_record({"a"}, "Invoice"));
   CAF_CHECK(code_of({frame(2, "a")}) == errc::none);
   auto id = add("orders-shop.Second", "syntax = \"proto3\"; package shop; message First {} message Second {}",
