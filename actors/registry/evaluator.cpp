@@ -9,7 +9,7 @@ decision evaluator::decide(const registry_state& state, const metadata::metadata
   auto is_anonymous = call.user.name == security::principal{}.name;
   if (requires_login && is_anonymous)
     return {error_response(api_code::unauthenticated, "Authentication required")};
-  request_rules rules{{}, call.user.is_internal, std::move(read_only_reason)};
+  request_rules rules{{}, call.user.is_internal, std::move(read_only_reason), image.cluster_id()};
   if (security->acls())
     rules.allows = [&](acl_operation operation, std::string_view topic, bool is_final) {
       auto resource = topic.empty() ? metadata::acl_resource::cluster : metadata::acl_resource::topic;

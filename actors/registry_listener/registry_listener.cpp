@@ -49,7 +49,9 @@ public:
   }
 
   void handle(http_request request, http::responder respond) override {
-    if (!admin::has_credentials(request)) {
+    // python-schema-registry-client sends an empty name and password if it has none.
+    auto is_blank = request.header("authorization") == "Basic Og==" && !request.client.certificate_subject;
+    if (is_blank || !admin::has_credentials(request)) {
       if (settings_.requires_login)
         return respond(to_http(error_response(api_code::unauthenticated, "Authentication required")));
       const security::principal anonymous{.host = request.client.host};

@@ -29,7 +29,7 @@ void keep_highest_id(route_call& call) {
 void remove_settings(route_call& call) {
   if (call.state.config_of(call.subject))
     call.write_tombstones({record_type::config, call.subject});
-  // An import may soft-delete a subject's only version, and go on with the next.
+  // An import may delete a subject's only version, and go on with the next.
   if (const auto* mode = call.state.mode_of(call.subject); mode && *mode != import_mode)
     call.write_tombstones({record_type::mode, call.subject});
 }
@@ -63,10 +63,10 @@ route_result delete_subject(route_call& call) {
     for (const auto* version : versions)
       call.write_tombstones({record_type::schema, call.subject, version->version});
     call.write_tombstones(deletion);
+    remove_settings(call);
   } else {
     // It also covers the versions that are deleted already, because compaction drops the record that deleted them.
     call.write(deletion, encode_subject_deletion(call.subject, versions.back()->version));
-    remove_settings(call);
   }
   return to_text(numbers);
 }
@@ -91,12 +91,12 @@ route_result delete_version(route_call& call) {
   if (is_permanent) {
     keep_highest_id(call);
     call.write_tombstones(key);
+    if (call.state.versions_of(call.subject).size() == 1)
+      remove_settings(call);
     return std::to_string(version.version);
   }
   version.is_deleted = true;
   call.write(key, encode_version(version));
-  if (std::ranges::count(call.state.versions_of(call.subject), false, &stored_version::is_deleted) == 1)
-    remove_settings(call);
   return std::to_string(version.version);
 }
 

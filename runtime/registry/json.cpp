@@ -1,6 +1,7 @@
 #include "runtime/registry/json.hpp"
 
 #include "runtime/base/input_file.hpp"
+#include "runtime/base/strings.hpp"
 
 #include <algorithm>
 
@@ -80,7 +81,9 @@ result<std::vector<schema::reference>> take_references(json& object) {
   for (auto& one : list) {
     auto name = take_string(one, "name").value_or(std::nullopt);
     auto subject = take_string(one, "subject").value_or(std::nullopt);
-    auto version = take_integer(one, "version").value_or(std::nullopt);
+    auto version = one.is_object() && one.value("version", json()).is_string()
+                       ? strings::to_number<std::int32_t>(one["version"].get_ref<const std::string&>())
+                       : take_integer(one, "version").value_or(std::nullopt);
     if (!name || !subject || !version)
       return wrong_type("references", wanted);
     references.push_back({std::move(*name), std::move(*subject), *version});

@@ -11,6 +11,9 @@ std::string formatted_text(const route_call& call, const stored_version& version
   if (strings::equal_ignoring_case(call.argument("format"), "serialized") && version.content->type == "PROTOBUF")
     if (auto parsed = schema_loader{call.state}.load(version))
       return (*parsed)->serialized();
+  if (strings::equal_ignoring_case(call.argument("format"), "resolved") && !version.content->references.empty())
+    if (auto parsed = schema_loader{call.state}.load(version))
+      return (*parsed)->resolved();
   return version.content->text;
 }
 

@@ -140,6 +140,8 @@ result<schema_content> take_content(json& object) {
   auto references = take_references(object);
   if (!references)
     return fail(std::move(references));
+  if (auto metadata = object.find("metadata"); metadata != object.end() && metadata->is_object())
+    std::erase_if(metadata->get_ref<json::object_t&>(), [](const auto& part) { return is_blank(part.second); });
   return schema_content{type->value_or("").empty() ? "AVRO" : **type, std::move(*text), std::move(*references),
                         take_text(object, "metadata"), take_text(object, "ruleSet")};
 }

@@ -140,7 +140,7 @@ route_result add_version(route_call& call, submission& sent, schema_loader& load
     return refuse(std::move(valid));
   if (const auto* latest = call.state.latest(call.subject)) { // imported rules may encrypt fields, so they stay
     sent.content.rule_set = latest->content->rule_set;
-    if (sent.content.metadata.empty())
+    if (!sent.has_metadata)
       sent.content.metadata = latest->content->metadata;
   }
   if (const auto* same = find_anywhere(call.state, sent, loader))
@@ -160,7 +160,8 @@ route_result register_schema(route_call& call) {
   if (!sent)
     return refuse(std::move(sent));
   auto is_import = call.state.effective_mode(call.subject) == import_mode;
-  if (const auto* found = find_in_subject(call, *sent, loader, false)) {
+  auto wants_new_version = !is_import && sent->version && sent->version == next_version(call).value_or(0);
+  if (const auto* found = wants_new_version ? nullptr : find_in_subject(call, *sent, loader, false)) {
     if (sent->id.value_or(found->id) == found->id
         && (!is_import || sent->version.value_or(found->version) == found->version))
       return to_text(version_json(*found));
@@ -193,7 +194,9 @@ route_result test_compatibility(route_call& call) {
   auto sent = read_submission(call, loader);
   if (!sent)
     return refuse(std::move(sent));
-  if (auto valid = require_valid(*sent); !valid)
+  if (auto valid = require_valid(*sent); !valid && call.flag("verbose"))
+    return to_text({{"is_compatible", false}, {"messages", json::array({valid.error().message})}});
+  else if (!valid)
     return refuse(std::move(valid));
   auto against_one = [&]() -> outcome<problems> {
     auto version = call.selected_version(false);

@@ -20,6 +20,11 @@ struct route {
 constexpr auto describe = acl_operation::describe;
 constexpr auto configure = acl_operation::alter_configs;
 
+route_result get_cluster_id(route_call& call) {
+  const json clusters{{"kafka-cluster", call.rules.cluster_id}, {"schema-registry-cluster", "schema-registry"}};
+  return to_text({{"id", ""}, {"scope", {{"path", json::array()}, {"clusters", clusters}}}});
+}
+
 constexpr route routes[] = {
     {"GET", "/schemas/ids/N", get_by_id},
     {"GET", "/schemas/ids/N/schema", get_text_by_id},
@@ -55,6 +60,7 @@ constexpr route routes[] = {
     {"POST", "", [](route_call&) -> route_result { return "{}"; }},
     {"GET", "/schemas/types", [](route_call&) -> route_result { return R"(["JSON","PROTOBUF","AVRO"])"; }},
     {"GET", "/contexts", [](route_call&) -> route_result { return R"(["."])"; }},
+    {"GET", "/v1/metadata/id", get_cluster_id},
     {"GET", "/internal/check/N", check_id},
 };
 

@@ -24,6 +24,7 @@ struct request_rules {
   bool is_internal = false; ///< the client is a broker
   /// If not empty: why a request that would write records is refused.
   std::string read_only_reason{};
+  std::string cluster_id{};
 };
 
 struct decision {

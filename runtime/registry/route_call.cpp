@@ -71,8 +71,8 @@ std::string_view route_call::argument(const std::string& name) const {
 bool route_call::flag(const std::string& name) const { return strings::equal_ignoring_case(argument(name), "true"); }
 
 page route_call::paging() const {
-  return {strings::to_number<std::int32_t>(argument("offset")).value_or(0),
-          strings::to_number<std::int32_t>(argument("limit")).value_or(-1)};
+  auto limit = strings::to_number<std::int32_t>(argument("limit")).value_or(0);
+  return {strings::to_number<std::int32_t>(argument("offset")).value_or(0), limit > 0 ? limit : -1};
 }
 
 outcome<json> route_call::body() const {

@@ -7,8 +7,17 @@ namespace troupe::registry {
 namespace {
 
 /// Confluent's settings that change what a registration does, so that ignoring them would mislead.
-constexpr std::array unsupported_settings{"alias",          "compatibilityGroup", "defaultMetadata", "overrideMetadata",
-                                          "defaultRuleSet", "overrideRuleSet"};
+/// Each has the JSON value that describes what this registry does, if there is one.
+constexpr std::pair<const char*, std::string_view> fixed_settings[]{{"alias", R"("")"},
+                                                                    {"aliasForDeks", R"("")"},
+                                                                    {"compatibilityGroup", R"("")"},
+                                                                    {"compatibilityPolicy", R"("STRICT")"},
+                                                                    {"defaultMetadata", ""},
+                                                                    {"overrideMetadata", ""},
+                                                                    {"defaultRuleSet", ""},
+                                                                    {"overrideRuleSet", ""},
+                                                                    {"validateFields", "false"},
+                                                                    {"validateNewSchemas", "true"}};
 
 bool falls_back(const route_call& call) { return call.subject.empty() || call.flag("defaultToGlobal"); }
 
@@ -38,9 +47,10 @@ route_result set_config(route_call& call) {
   auto body = call.require_writable().and_then([&] { return call.body(); });
   if (!body)
     return refuse(std::move(body));
-  for (const auto* name : unsupported_settings)
-    if (!take_text(*body, name).empty())
-      return refuse(api_code::not_permitted, "The setting " + std::string{name} + " is not supported");
+  for (const auto& [name, value] : fixed_settings)
+    if (auto given = take_text(*body, name); !given.empty() && given != value)
+      return refuse(api_code::not_permitted, "The setting " + std::string{name} + " is not supported"
+                                                 + (value.empty() ? "" : ", except as " + std::string{value}));
   auto normalize = take_flag(*body, "normalize");
   if (!normalize)
     return refuse(api_code::bad_request, "Invalid request body: " + normalize.error().detail);

@@ -1,6 +1,7 @@
 #include "runtime/registry/stored.hpp"
 
 #include "runtime/base/check.hpp"
+#include "runtime/registry/json.hpp"
 #include "runtime/schema/framing.hpp"
 
 #include <algorithm>
@@ -8,6 +9,23 @@
 #include <openssl/evp.h>
 
 namespace troupe::registry {
+
+namespace {
+
+/// The keys and strings of one part of the metadata, sorted, as Confluent's registry hashes them.
+void append_strings(json part, std::string& to) {
+  if (part.is_array())
+    std::sort(part.begin(), part.end());
+  if (part.is_string())
+    to += part.get_ref<const std::string&>();
+  else if (part.is_structured())
+    for (const auto& [key, value] : part.items()) {
+      to += part.is_object() ? key : "";
+      append_strings(value, to);
+    }
+}
+
+} // namespace
 
 digest digest_of(std::string_view data) {
   // No security depends on it, so it is allowed in FIPS mode.
@@ -35,7 +53,13 @@ digest default_guid(const schema_content& content) {
     data += reference.name + reference.subject + std::string(sizeof reference.version, '\0');
     store_be(&data[data.size() - sizeof reference.version], reference.version);
   }
-  return digest_of(data + content.metadata + content.rule_set);
+  if (!content.metadata.empty()) {
+    data += '\1';
+    const auto metadata = parse_object(content.metadata).value_or(json::object());
+    for (const auto* part : {"tags", "properties", "sensitive"})
+      append_strings(metadata.value(part, json()), data);
+  }
+  return digest_of(data + content.rule_set);
 }
 
 } // namespace troupe::registry

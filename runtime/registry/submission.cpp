@@ -45,12 +45,20 @@ bool same_references(const std::vector<schema::reference>& a, const std::vector<
   return a == b || std::set(a.begin(), a.end()) == std::set(b.begin(), b.end());
 }
 
+/// Java's Avro serializer sends a schema with all its types inlined, however it was registered.
+bool inlines(const submission& sent, const stored_version& stored, schema_loader& loader) {
+  auto parsed = loader.load(stored);
+  auto inlined = parsed ? schema::parse(schema::format::avro, (*parsed)->resolved()).value_or(nullptr) : nullptr;
+  return inlined && digest_of(inlined->identity()) == sent.prints.identity;
+}
+
 } // namespace
 
 outcome<submission> read_submission(const route_call& call, schema_loader& loader) {
   auto body = call.body();
   if (!body)
     return refuse(std::move(body));
+  auto has_metadata = body->contains("metadata") && body->at("metadata").is_object();
   auto content = take_content(*body);
   if (!content)
     return refuse(api_code::invalid_schema, "Invalid schema: " + content.error().detail);
@@ -68,16 +76,17 @@ outcome<submission> read_submission(const route_call& call, schema_loader& loade
   auto normalize = call.flag("normalize") || call.state.effective_config(call.subject).normalize.value_or(false);
   auto parsed = loader.parse(*content);
   auto prints = parsed ? fingerprints_of(**parsed) : fingerprints{};
-  return submission{std::move(*content), *id, *version, guid, normalize, std::move(parsed), prints};
+  return submission{std::move(*content), *id, *version, guid, normalize, std::move(parsed), prints, has_metadata};
 }
 
 bool matches(const submission& sent, const stored_version& stored, schema_loader& loader) {
   const auto& mine = sent.content;
   const auto& other = *stored.content;
   if (mine.type != other.type || (!mine.metadata.empty() && mine.metadata != other.metadata)
-      || (!mine.rule_set.empty() && mine.rule_set != other.rule_set)
-      || !same_references(mine.references, other.references))
+      || (!mine.rule_set.empty() && mine.rule_set != other.rule_set))
     return false;
+  if (!same_references(mine.references, other.references))
+    return mine.type == "AVRO" && mine.references.empty() && sent.parsed && inlines(sent, stored, loader);
   if (mine.text == other.text)
     return true;
   auto prints = sent.parsed ? loader.fingerprints_of(stored) : std::nullopt;

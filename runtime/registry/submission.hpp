@@ -13,7 +13,8 @@ struct submission {
   bool normalize = false;
   /// An error does not end a request at once: an imported schema need not parse.
   outcome<schema::schema_ptr> parsed;
-  fingerprints prints{}; ///< only if it was parsed
+  fingerprints prints{};     ///< only if it was parsed
+  bool has_metadata = false; ///< even an empty one, which the version then has instead of the inherited one
 };
 
 /// Reads the body and parses its schema. Errors: bad_request, invalid_schema, invalid_subject, forbidden.

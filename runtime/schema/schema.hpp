@@ -65,6 +65,9 @@ public:
   /// The response to `format=serialized`: a base64 FileDescriptorProto for Protobuf, and otherwise the text.
   virtual std::string serialized() const { return text(); }
 
+  /// The response to `format=resolved`: for Avro, the text with the types of its references inlined.
+  virtual std::string resolved() const { return text(); }
+
   /// Equal for schemas of one format that differ only in spelling. It does not cover the references.
   virtual std::string identity() const { return text(); }
 

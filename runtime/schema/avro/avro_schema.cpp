@@ -24,6 +24,7 @@ public:
   format type() const noexcept override { return format::avro; }
   result<void> check_strictly() const override { return check_names_and_defaults(parsed_, text_.size()); }
   const std::string& text() const noexcept override { return text_; }
+  std::string resolved() const override { return print_resolved(parsed_); }
   std::string identity() const override { return print_document(parsed_, json::spelling::canonical); }
   std::string normalized() const override { return print_document(parsed_, json::spelling::sorted); }
 
@@ -65,7 +66,12 @@ result<schema_ptr> parse_schema(std::string_view text, const resolved_references
                                    std::shared_ptr<const document>{target, &avro_schema::document_of(*target)});
   if (auto done = parse_document(text, parsed); !done)
     return fail(std::move(done));
-  return std::make_shared<const avro_schema>(std::move(parsed));
+  auto is_reordered = parsed.is_reordered;
+  auto made = std::make_shared<const avro_schema>(std::move(parsed));
+  if (is_reordered) // each definition has moved to its first use, where it may be nested too deeply
+    if (auto stored = json::parse(made->text(), json::input::schema); !stored)
+      return fail(std::move(stored));
+  return made;
 }
 
 } // namespace troupe::schema::avro

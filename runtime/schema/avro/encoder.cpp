@@ -48,9 +48,15 @@ std::optional<std::string> duration_bytes(const json::value& source) {
   return data;
 }
 
+bool is_uuid_text(const node& type) {
+  return type.type == kind::string && std::ranges::any_of(type.properties, [](const json::value& property) {
+           return property.key == "logicalType" && property.text == "uuid";
+         });
+}
+
 std::string expectation(const node& type, bool is_default) {
   const auto precision = ", with at most " + std::to_string(type.scale) + " digits after the point";
-  switch (is_default ? logical_type::none : type.logical) {
+  switch (is_default ? logical_type::none : is_uuid_text(type) ? logical_type::uuid : type.logical) {
   case logical_type::decimal:
     return "a decimal with at most " + std::to_string(type.precision - type.scale) + " digits before the point and "
            + std::to_string(type.scale) + " after it";
@@ -186,7 +192,8 @@ private:
     case kind::fixed:
       return encode_bytes(type, source);
     case kind::string:
-      return source.is(json::kind::string) && put_sized(source.text);
+      return source.is(json::kind::string) && (is_default_ || !is_uuid_text(type) || parse_guid(source.text))
+             && put_sized(source.text);
     case kind::enumeration: {
       auto symbol = source.is(json::kind::string) ? type.find_symbol(source.text) : std::nullopt;
       return symbol && put_count(*symbol);

@@ -87,6 +87,7 @@ struct document {
   std::vector<const node*> named; // in the order of their definitions
   std::vector<std::unique_ptr<node>> nodes;
   std::vector<std::pair<std::string, std::shared_ptr<const document>>> references;
+  bool is_reordered = false; // the text uses a type before it defines it
 };
 
 std::string_view keyword(kind type) noexcept;

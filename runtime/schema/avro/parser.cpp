@@ -40,9 +40,21 @@ std::string qualified(std::string_view name, std::string_view space) {
   return std::string{space}.append(".").append(name);
 }
 
+/// Empty if `source` defines no named type.
+std::string name_defined_by(const json::value& source, std::string_view space) {
+  const auto* type = source.find_string("type");
+  const auto* name = source.find_string("name");
+  if (!type || !name || (*type != "record" && *type != "error" && *type != "enum" && *type != "fixed"))
+    return {};
+  const auto* own_space = source.find_string("namespace");
+  auto full_name = qualified(*name, own_space ? *own_space : space);
+  return full_name.rfind('.') == 0 ? full_name.substr(1) : full_name;
+}
+
 class type_parser {
 public:
-  type_parser(document& parsed, const std::vector<const document*>& referenced) : parsed_(parsed) {
+  type_parser(const json::value& root, document& parsed, const std::vector<const document*>& referenced)
+      : root_(root), parsed_(parsed) {
     for (const auto* other : referenced)
       for (const auto* type : other->named)
         imported_.emplace(type->full_name, type);
@@ -50,6 +62,44 @@ public:
 
   /// Null after a mistake.
   const node* parse_type(const json::value& source, std::string_view space) {
+    const node* type = nullptr;
+    if (++depth_ > limits::depth)
+      failure.set(errc::too_large, "types are nested more than " + std::to_string(limits::depth) + " levels deep");
+    else if (type = find_repeated(source, space); !type)
+      type = parse_new_type(source, space);
+    --depth_;
+    return type;
+  }
+
+  fault failure;
+
+private:
+  static constexpr std::size_t max_name_bytes = 1024;
+
+  /// Apache Avro accepts a definition that equals an earlier one, as generators write it.
+  const node* find_repeated(const json::value& source, std::string_view space) const {
+    auto name = name_defined_by(source, space);
+    auto first = sources_.find(name);
+    auto is_equal = first != sources_.end()
+                    && (first->second == &source
+                        || json::to_text(*first->second, json::spelling::canonical)
+                               == json::to_text(source, json::spelling::canonical));
+    return is_equal ? defined_.at(name) : nullptr;
+  }
+
+  /// It also accepts a use before the definition, which is then parsed in place of that use.
+  void index_definitions(const json::value& source, std::string_view space) {
+    if (auto name = name_defined_by(source, space); !name.empty() && name.size() <= max_name_bytes) {
+      const std::string_view kept = later_->try_emplace(name, &source, space).first->first;
+      space = kept.substr(0, kept.rfind('.') == kept.npos ? 0 : kept.rfind('.'));
+    }
+    for (const auto& item : source.items)
+      if (source.is(json::kind::array) || item.key == "type" || item.key == "fields" || item.key == "items"
+          || item.key == "values")
+        index_definitions(item, space);
+  }
+
+  const node* parse_new_type(const json::value& source, std::string_view space) {
     if (source.is(json::kind::string))
       return find_type(source.text, space);
     if (source.is(json::kind::array)) {
@@ -73,11 +123,6 @@ public:
     read_logical_type(source, made);
     return &made;
   }
-
-  fault failure;
-
-private:
-  static constexpr std::size_t max_name_bytes = 1024;
 
   static std::optional<kind> kind_named(std::string_view name) {
     for (auto i = 0; i < static_cast<int>(kind::choice); ++i)
@@ -110,6 +155,15 @@ private:
       for (const auto* types : {&defined_, &imported_})
         if (auto found = types->find(candidate); found != types->end())
           return count_name(candidate) ? found->second : nullptr;
+    if (!later_) {
+      later_.emplace();
+      index_definitions(root_, {});
+    }
+    for (const auto& candidate : {full_name, std::string{name}})
+      if (auto found = later_->find(candidate); found != later_->end()) {
+        parsed_.is_reordered = true;
+        return parse_type(*found->second.first, found->second.second);
+      }
     auto near = name.size() < 16 ? near_word(name, {"null", "boolean", "int", "long", "float", "double", "bytes",
                                                     "string", "record", "enum", "fixed", "array", "map"})
                                  : "";
@@ -118,7 +172,7 @@ private:
     else if (kind_named(name))
       mistake("the type " + in_quotes(name) + " needs an object of its own: {\"type\": " + in_quotes(name) + ", ...}");
     else
-      mistake("unknown type " + in_quotes(full_name) + "; define it before its first use, or add a reference");
+      mistake("unknown type " + in_quotes(full_name) + "; define it, or add a reference");
     return nullptr;
   }
 
@@ -148,7 +202,8 @@ private:
     if (find_primitive(made.full_name))
       return mistake(in_quotes(made.full_name) + " is the name of a primitive type");
     if (!defined_.emplace(made.full_name, &made).second)
-      return mistake("the type " + in_quotes(made.full_name) + " is defined twice; refer to it by its name instead");
+      return mistake("the type " + in_quotes(made.full_name) + " is defined twice, in different ways");
+    sources_.emplace(made.full_name, &source);
     parsed_.named.push_back(&made);
     made.doc = doc_of(source);
     if (!count_name(made.full_name) || !parse_strings(source, "aliases", made.aliases))
@@ -267,7 +322,12 @@ private:
     return true;
   }
 
+  const json::value& root_;
   document& parsed_;
+  std::size_t depth_ = 0;
+  std::map<std::string_view, const json::value*> sources_; ///< of defined_
+  /// Every definition in the text with its enclosing namespace, once a name was unknown.
+  std::optional<std::map<std::string, std::pair<const json::value*, std::string_view>>> later_;
   std::size_t name_bytes_ = 0;
   std::map<std::string_view, const node*> defined_;
   std::map<std::string_view, const node*> imported_;
@@ -282,7 +342,7 @@ result<void> parse_document(std::string_view text, document& parsed) {
   auto referenced = reachable_from(parsed);
   if (!referenced)
     return fail(std::move(referenced));
-  type_parser parser{parsed, *referenced};
+  type_parser parser{*source, parsed, *referenced};
   parsed.root = parser.parse_type(*source, {});
   if (!parsed.root)
     return parser.failure.report(

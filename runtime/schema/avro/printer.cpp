@@ -1,18 +1,37 @@
 #include "runtime/schema/avro/printer.hpp"
 
+#include "runtime/schema/limits.hpp"
+
+#include <set>
+
 namespace troupe::schema::avro {
 
 namespace {
 
 class type_printer {
 public:
-  type_printer(const document& printed, json::spelling how)
-      : named_(printed.named), how_(how), is_normalizing_(how != json::spelling::as_written) {}
+  type_printer(const document& printed, json::spelling how, bool inlines = false)
+      : named_(printed.named), how_(how), is_normalizing_(how != json::spelling::as_written), inlines_(inlines) {}
 
   void print_type(const node& type, std::string_view space) {
+    ++depth_;
+    print_at_depth(type, space);
+    --depth_;
+  }
+
+  std::string out;
+
+private:
+  bool defines_here(const node& type) {
+    if (inlines_)
+      return depth_ <= limits::depth && inlined_.insert(type.full_name).second;
+    return defined_ < named_.size() && named_[defined_] == &type;
+  }
+
+  void print_at_depth(const node& type, std::string_view space) {
     if (type.type == kind::choice)
       return print_list(type.branches, [&](const node* branch) { print_type(*branch, space); });
-    if (type.is_named() && (defined_ == named_.size() || named_[defined_] != &type))
+    if (type.is_named() && !defines_here(type))
       return print_text(relative(type.full_name, space));
     if (type.type <= kind::string && type.properties.empty())
       return print_text(keyword(type.type));
@@ -32,9 +51,6 @@ public:
     out += '}';
   }
 
-  std::string out;
-
-private:
   std::string_view relative(std::string_view full_name, std::string_view space) const {
     if (is_normalizing_ || space.empty() || full_name.rfind('.') != space.size() || !full_name.starts_with(space))
       return full_name;
@@ -129,6 +145,9 @@ private:
   const std::vector<const node*>& named_;
   json::spelling how_;
   bool is_normalizing_;
+  bool inlines_;
+  std::set<std::string_view> inlined_;
+  std::size_t depth_ = 0;
   std::size_t defined_ = 0; // printing meets the definitions in the order in which parsing did
 };
 
@@ -136,6 +155,12 @@ private:
 
 std::string print_document(const document& printed, json::spelling how) {
   type_printer printer{printed, how};
+  printer.print_type(*printed.root, {});
+  return std::move(printer.out);
+}
+
+std::string print_resolved(const document& printed) {
+  type_printer printer{printed, json::spelling::as_written, true};
   printer.print_type(*printed.root, {});
   return std::move(printer.out);
 }

@@ -133,15 +133,23 @@ private:
   }
 
   /// The subschemas of `properties` and `patternProperties` that apply to a name. Null stands for a pattern that
-  /// cannot be checked, unless `if_unknown` asks to assume a match.
+  /// cannot be checked, unless `if_unknown` asks to assume a match. Then one that the writer has too is left out, since
+  /// the subschemas of equal patterns are compared anyway.
   std::vector<const node*> declared_for(const node& schema, std::string_view name, bool if_unknown) {
     std::vector<const node*> applying;
     if (auto declared = schema.properties.find(name); declared != schema.properties.end())
       applying.push_back(declared->second);
     for (auto [expression, subschema] : schema.pattern_properties)
-      if (auto match = work_.spend(expression->cost(name)) ? expression->matches(name) : false; match != false)
+      if (auto match = work_.spend(expression->cost(name)) ? expression->matches(name) : false;
+          match != false && (match || !if_unknown || !writer_has(*expression)))
         applying.push_back(match || if_unknown ? subschema : nullptr);
     return applying;
+  }
+
+  bool writer_has(const pattern& expression) {
+    work_.spend(writer_.pattern_properties.size());
+    return std::ranges::any_of(writer_.pattern_properties,
+                               [&](const auto& own) { return own.first->source() == expression.source(); });
   }
 
   /// What the writer says about a property that it does not declare. Null if its object is open.

@@ -3,8 +3,10 @@
 #include "runtime/schema/fault.hpp"
 #include "runtime/schema/limits.hpp"
 #include "runtime/schema/protobuf/built_in_files.hpp"
+#include "runtime/schema/protobuf/leniency.hpp"
 #include "runtime/schema/protobuf/protobuf_schema.hpp"
 
+#include <optional>
 #include <set>
 
 namespace troupe::schema::protobuf {
@@ -39,7 +41,17 @@ private:
 /// A pool has one file for each path. Where references disagree, the schema's own choice wins, and then the first.
 class importer {
 public:
-  importer(pb::DescriptorPool& pool, const resolved_references& references) : pool_(pool), references_(references) {}
+  importer(pb::DescriptorPool& pool, const resolved_references& references, bool validates)
+      : pool_(pool), references_(references), validates_(validates) {}
+
+  const pb::FileDescriptor* build(pb::FileDescriptorProto& file, first_link_error& failure) {
+    std::optional<distinct_field_names> renamed;
+    if (validates_)
+      has_renamed |= renamed.emplace(file).has_renamed();
+    return pool_.BuildFileCollectingErrors(file, &failure);
+  }
+
+  bool has_renamed = false; ///< so the pool is good only for validation
 
   /// `known` is the file that a referenced schema imports under this path.
   result<void> add(const std::string& path, const pb::FileDescriptor* known = nullptr) {
@@ -65,7 +77,7 @@ public:
         return added;
     open_.erase(path);
     first_link_error failure{nullptr};
-    if (!pool_.BuildFileCollectingErrors(file, &failure))
+    if (!build(file, failure))
       return fail(errc::malformed, quoted + ": " + failure.message);
     return {};
   }
@@ -73,6 +85,7 @@ public:
 private:
   pb::DescriptorPool& pool_;
   const resolved_references& references_;
+  bool validates_;
   std::set<std::string> open_;
   std::size_t files_ = 0;
 };
@@ -112,11 +125,11 @@ result<void> check_maps_and_groups(const pb::FileDescriptor& file) {
   return {};
 }
 
-} // namespace
-
-result<linked_file> link(source& read, const resolved_references& references) {
+result<linked_file> link_file(source& read, const resolved_references& references, bool validates) {
   linked_file linked{std::make_unique<pb::DescriptorPool>()};
-  importer imports{*linked.pool, references};
+  if (!validates) // the only way to have libprotobuf 3.21 take field names that differ only in underscores or case
+    linked.pool->InternalSetLazilyBuildDependencies();
+  importer imports{*linked.pool, references, validates};
   for (const auto& path : read.file.dependency()) {
     if (auto added = imports.add(path); !added) {
       int line = -1;
@@ -125,13 +138,31 @@ result<linked_file> link(source& read, const resolved_references& references) {
       return fail(added.error().code, place_in_text(line, column) + added.error().detail);
     }
   }
+  if (import_confluent_options(read.file, *linked.pool))
+    if (auto added = imports.add(*read.file.dependency().rbegin()); !added)
+      return fail(std::move(added));
   read.file.set_name(own_file_name);
   first_link_error failure{&read.places};
-  linked.file = linked.pool->BuildFileCollectingErrors(read.file, &failure);
+  drop_undeclared_options(read.file, *linked.pool);
+  linked.file = imports.build(read.file, failure);
   if (!linked.file)
     return fail(errc::malformed, failure.message);
   if (auto checked = check_maps_and_groups(*linked.file); !checked)
     return fail(std::move(checked));
+  return imports.has_renamed ? link_file(read, references, false) : std::move(linked);
+}
+
+} // namespace
+
+result<linked_file> link(source& read, const resolved_references& references) {
+  auto linked = link_file(read, references, true);
+  if (linked)
+    return linked;
+  // An import that is missing may only have declared options.
+  auto is_missing = [&](const std::string& path) { return !references.contains(path) && !built_in_file(path); };
+  if (has_custom_options(read.file) && drop_imports(read.file, is_missing))
+    if (auto without = link_file(read, references, true))
+      return without;
   return linked;
 }
 

@@ -28,14 +28,6 @@ std::string option_value(const pb::Message& options, const pb::FieldDescriptor& 
   return option.message_type() ? "{ " + text + "}" : text;
 }
 
-std::string default_json_name(const std::string& name) {
-  std::string converted;
-  for (std::size_t i = 0; i < name.size(); ++i)
-    if (name[i] != '_')
-      converted += i > 0 && name[i - 1] == '_' ? pb::ascii_toupper(name[i]) : name[i];
-  return converted;
-}
-
 std::string default_value(const pb::FieldDescriptor& field) {
   if (field.cpp_type() == pb::FieldDescriptor::CPPTYPE_STRING)
     return string_literal(field.default_value_string());
@@ -45,6 +37,14 @@ std::string default_value(const pb::FieldDescriptor& field) {
 }
 
 } // namespace
+
+std::string default_json_name(const std::string& name) {
+  std::string converted;
+  for (std::size_t i = 0; i < name.size(); ++i)
+    if (name[i] != '_')
+      converted += i > 0 && name[i - 1] == '_' ? pb::ascii_toupper(name[i]) : name[i];
+  return converted;
+}
 
 std::string string_literal(std::string_view text) {
   std::string literal = "\"";

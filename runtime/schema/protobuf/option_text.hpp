@@ -8,6 +8,7 @@
 
 namespace troupe::schema::protobuf {
 
+std::string default_json_name(const std::string& name);
 /// A string literal. Well-formed UTF-8 stays readable.
 std::string string_literal(std::string_view text);
 

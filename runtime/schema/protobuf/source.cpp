@@ -64,30 +64,6 @@ bool is_newer_option(const pb::UninterpretedOption& option) {
          && std::ranges::find(names, option.name(0).name_part()) != names.end();
 }
 
-void drop_newer_options(pb::Message& element) {
-  const auto& reflection = *element.GetReflection();
-  std::vector<const pb::FieldDescriptor*> fields;
-  reflection.ListFields(element, &fields);
-  for (const auto* field : fields) {
-    if (!field->message_type())
-      continue;
-    if (!field->is_repeated()) {
-      drop_newer_options(*reflection.MutableMessage(&element, field));
-    } else if (field->message_type() == pb::UninterpretedOption::descriptor()) {
-      auto options = reflection.GetMutableRepeatedFieldRef<pb::UninterpretedOption>(&element, field);
-      int kept = 0;
-      for (int i = 0; i < options.size(); ++i)
-        if (!is_newer_option(options.Get(i, nullptr)))
-          options.SwapElements(kept++, i);
-      while (options.size() > kept)
-        options.RemoveLast();
-    } else {
-      for (int i = 0; i < reflection.FieldSize(element, field); ++i)
-        drop_newer_options(*reflection.MutableRepeatedMessage(&element, field, i));
-    }
-  }
-}
-
 /// Only a parser leaves options uninterpreted, and libprotobuf trusts their text.
 bool has_uninterpreted_option(const pb::Message& element) {
   const auto& reflection = *element.GetReflection();
@@ -106,6 +82,30 @@ bool has_uninterpreted_option(const pb::Message& element) {
 }
 
 } // namespace
+
+void drop_options(pb::Message& element, const std::function<bool(const pb::UninterpretedOption&)>& is_dropped) {
+  const auto& reflection = *element.GetReflection();
+  std::vector<const pb::FieldDescriptor*> fields;
+  reflection.ListFields(element, &fields);
+  for (const auto* field : fields) {
+    if (!field->message_type())
+      continue;
+    if (!field->is_repeated()) {
+      drop_options(*reflection.MutableMessage(&element, field), is_dropped);
+    } else if (field->message_type() == pb::UninterpretedOption::descriptor()) {
+      auto options = reflection.GetMutableRepeatedFieldRef<pb::UninterpretedOption>(&element, field);
+      int kept = 0;
+      for (int i = 0; i < options.size(); ++i)
+        if (!is_dropped(options.Get(i, nullptr)))
+          options.SwapElements(kept++, i);
+      while (options.size() > kept)
+        options.RemoveLast();
+    } else {
+      for (int i = 0; i < reflection.FieldSize(element, field); ++i)
+        drop_options(*reflection.MutableRepeatedMessage(&element, field, i), is_dropped);
+    }
+  }
+}
 
 std::string place_in_text(int line, int column) {
   return line < 0 ? "" : "line " + std::to_string(line + 1) + ", column " + std::to_string(column + 1) + ": ";
@@ -142,7 +142,7 @@ result<std::unique_ptr<source>> read_text(std::string_view text) {
   read->file.clear_source_code_info();
   if (auto checked = check_limits(read->file); !checked)
     return fail(std::move(checked));
-  drop_newer_options(read->file);
+  drop_options(read->file, is_newer_option);
   return read;
 }
 

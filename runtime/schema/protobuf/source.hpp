@@ -3,6 +3,7 @@
 
 #include "runtime/base/error.hpp"
 
+#include <functional>
 #include <memory>
 
 #include <google/protobuf/compiler/parser.h>
@@ -30,5 +31,8 @@ bool is_serialized(std::string_view text) noexcept;
 // Both check the limits of source_limits.hpp.
 result<std::unique_ptr<source>> read_text(std::string_view text);
 result<std::unique_ptr<source>> read_serialized(std::string_view base64);
+
+/// Removes the options of a parsed text for which `is_dropped` returns true.
+void drop_options(pb::Message& element, const std::function<bool(const pb::UninterpretedOption&)>& is_dropped);
 
 } // namespace troupe::schema::protobuf

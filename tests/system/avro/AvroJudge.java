@@ -145,7 +145,7 @@ public class AvroJudge {
     }
 
     /**
-     * Avro's parser allows a use before the definition, and equal definitions of one name; the specification does not.
+     * Avro's parser allows two definitions of one name that are spelled differently; the specification does not.
      * Its reader fails on some recursive records, and does not find a renamed type in a union. Unlike
      * its verdict, it also ignores the field aliases of a record that has changed its namespace, and confuses such types
      * in a union. After it has applied an alias to the writer's schema, it rejects defaults that use the old name.
@@ -153,7 +153,7 @@ public class AvroJudge {
     static boolean isKnownDifference(String[] columns, Throwable e) {
         String kind = columns[0];
         if (kind.equals("invalid"))
-            return columns[3].matches(".*(define it before its first use|refer to it by its name).*");
+            return columns[3].endsWith("is defined twice, in different ways");
         if (e instanceof StackOverflowError || String.valueOf(e.getMessage()).endsWith("because \"top\" is null"))
             return kind.equals("record") || kind.equals("evolved");
         return kind.equals("evolved") && (String.valueOf(e.getMessage()).matches(".*(Found [\\w.]*T\\d+, expecting union|Invalid default for).*")

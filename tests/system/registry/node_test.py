@@ -33,6 +33,7 @@ def serves_http_and_keeps_schemas_through_a_restart():
         for headers, code in (
             ({"Content-Type": "application/octet-stream"}, 0),
             ({"Content-Type": "Application/JSON; charset=utf-8"}, 0),
+            ({"Authorization": "Basic Og=="}, 0),  # an empty name and password
             ({"Content-Type": "text/plain"}, 415),
             ({"Origin": "http://other.example"}, 403),
             ({"Host": "other.example"}, 403),

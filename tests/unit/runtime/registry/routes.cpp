@@ -127,9 +127,10 @@ CAF_TEST(a soft delete keeps the id and a permanent one never frees it) {
   call("PUT /config/a", {{"compatibility", "NONE"}});
   CAF_CHECK_EQUAL(text("DELETE /subjects/a"), "[1,3]");
   CAF_CHECK_EQUAL(error_of("DELETE /subjects/a"), 40404);
-  CAF_CHECK_EQUAL(error_of("GET /config/a"), 40408);
+  CAF_CHECK(call("GET /config/a")["compatibilityLevel"] == "NONE");
   CAF_CHECK_EQUAL(text("GET /subjects") + text("GET /subjects?deletedOnly=true"), R"([]["a"])");
   CAF_CHECK_EQUAL(text("DELETE /subjects/a?permanent=true"), "[1,2,3]");
+  CAF_CHECK_EQUAL(error_of("GET /config/a"), 40408);
   compact_and_reload();
   CAF_CHECK_EQUAL(log.size(), 1u);
   CAF_CHECK_EQUAL(error_of("GET /schemas/ids/2"), 40403);
@@ -193,7 +194,7 @@ CAF_TEST(listings are filtered and paged) {
   call("DELETE /subjects/ac/versions/1");
   CAF_CHECK_EQUAL(text("GET /subjects?subjectPrefix=a"), R"(["a","ac"])");
   CAF_CHECK_EQUAL(text("GET /subjects?subjectPrefix=:*:&deleted=true&offset=1&limit=2"), R"(["ab","ac"])");
-  CAF_CHECK_EQUAL(text("GET /subjects?limit=0"), "[]");
+  CAF_CHECK_EQUAL(text("GET /subjects?limit=0"), text("GET /subjects"));
   CAF_CHECK_EQUAL(call("GET /schemas").size(), 5u);
   CAF_CHECK_EQUAL(call("GET /schemas?latestOnly=true").size(), 3u);
   CAF_CHECK_EQUAL(call("GET /schemas?deleted=true&limit=-1").size(), 8u);
@@ -217,6 +218,43 @@ CAF_TEST(a subject is authorized as its topic) {
   CAF_CHECK_EQUAL(add("orders-key", invoice, referring_to("secret", 1)), -40301);
   CAF_CHECK_EQUAL(error_of("PUT /mode/orders-key", {{"mode", "IMPORT"}}), 40301);
   CAF_CHECK_EQUAL(add("orders-key", one), 1);
+}
+
+CAF_TEST(an Avro schema equals its references inlined) {
+  add("order", one);
+  auto id = add("invoice", invoice, {{"references", {{{"name", "Order"}, {"subject", "order"}, {"version", "1"}}}}});
+  const std::string inlined = call("GET /subjects/invoice/versions/1?format=resolved")["schema"];
+  CAF_CHECK(json::parse(inlined)["fields"][0]["type"] == json::parse(one));
+  CAF_CHECK_EQUAL(add("invoice", inlined), id);
+  CAF_CHECK_EQUAL(text("GET /subjects/invoice/versions"), "[1]");
+}
+
+CAF_TEST(a setting is refused unless it says what the registry does) {
+  for (const json& setting : {json{{"compatibilityPolicy", "LENIENT"}}, json{{"validateNewSchemas", false}},
+                              json{{"validateFields", true}}}) {
+    auto body = setting;
+    body["compatibility"] = "FULL";
+    CAF_CHECK_EQUAL(error_of("PUT /config/a", body), 42205);
+  }
+  CAF_CHECK_EQUAL(error_of("PUT /config/a", {{"compatibility", "FULL"}, {"alias", ""}, {"validateFields", false}}), 0);
+}
+
+CAF_TEST(empty metadata count only as a whole and a version number asks for a new version) {
+  const json owner{{"properties", {{"owner", "x"}}}};
+  add("a", one, {{"metadata", owner}});
+  auto padded = owner;
+  padded["sensitive"] = json::array();
+  CAF_CHECK_EQUAL(error_of("POST /subjects/a", {{"schema", one}, {"metadata", padded}}), 0);
+  add("a", two, {{"metadata", json::object()}});
+  CAF_CHECK(!call("GET /subjects/a/versions/2").contains("metadata"));
+  add("a", one, {{"version", 3}});
+  CAF_CHECK_EQUAL(text("GET /subjects/a/versions"), "[1,2,3]");
+}
+
+CAF_TEST(a GUID covers the metadata as in Confluents registry) {
+  add("a", R"("int")", {{"metadata", {{"properties", {{"owner", "billing"}}}, {"sensitive", {"b", "a"}}}}});
+  CAF_CHECK(call("GET /subjects/a/versions/1")["guid"]
+            == registry::digest_text(registry::digest_of("\"int\"\1ownerbillingab")));
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -35,6 +35,23 @@ CAF_TEST(the binary encoding follows the specification) {
   CAF_CHECK_EQUAL(through(R"("string")", R"("\u001b\u009b\u202e")"), R"("\u001b\u009b\u202e")");
 }
 
+CAF_TEST(a string with the logical type uuid takes only a UUID) {
+  auto parsed = avro_of(R"({"type":"string","logicalType":"uuid"})");
+  CAF_CHECK(parsed->encode(R"("123e4567-e89b-12d3-a456-426614174000")").has_value());
+  CHECK_CONTAINS(shown(parsed->encode(R"("order-17")")), "a UUID");
+}
+
+CAF_TEST(a type may be defined after its first use and again in the same way) {
+  const std::string part = R"({"type":"fixed","name":"P","size":1})";
+  auto with_types = [](const std::string& a, const std::string& b) {
+    return text_of(avro_of(avro_record(R"({"name":"a","type":)" + a + R"(},{"name":"b","type":)" + b + "}")));
+  };
+  CAF_CHECK_EQUAL(with_types(part, part), with_types(part, R"("P")"));
+  CAF_CHECK_EQUAL(with_types(R"("P")", part), with_types(part, R"("P")"));
+  auto chain = numbered(R"({"type":"record","name":"T<","fields":[{"name":"next","type":"T@"}]})", 5'000);
+  CHECK_CONTAINS(verdict(format::avro, '[' + chain + R"(,{"type":"fixed","name":"T5000","size":1}])"), "too_large");
+}
+
 CAF_TEST(a schema of only bytes has no length) {
   CAF_CHECK_EQUAL(shown(avro_of(R"("bytes")")->encode(R"("aÿ")")), "a\xff");
   CAF_CHECK_EQUAL(shown(avro_of(R"("bytes")")->decode("a\xff")), R"("aÿ")");

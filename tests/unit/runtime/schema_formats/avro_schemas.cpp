@@ -52,9 +52,7 @@ CAF_TEST(references are transitive and stay names) {
   currency = price = nullptr;
   CAF_CHECK_EQUAL(order->text(), text);
   CAF_CHECK_EQUAL(shown(order->decode("\x02\x02")), R"({"price":{"in":"USD"},"paid":"USD"})");
-  CAF_CHECK_EQUAL(
-      check(text),
-      R"(malformed: R.price: unknown type "money.Price"; define it before its first use, or add a reference)");
+  CAF_CHECK_EQUAL(check(text), R"(malformed: R.price: unknown type "money.Price"; define it, or add a reference)");
   auto events = avro_of(R"(["null","R"])", {{"R", order}});
   CAF_CHECK_EQUAL(events->record_name(), "");
   CAF_CHECK_EQUAL(events->record_name("\x02\x02\x02"), "R");

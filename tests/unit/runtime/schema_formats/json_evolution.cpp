@@ -170,3 +170,11 @@ CAF_TEST(a compatible reader accepts what a random writer accepts) {
   }
   CAF_CHECK_GREATER(checked, 5 * seeds);
 }
+
+CAF_TEST(a pattern that cannot be checked is compared with itself) {
+  auto with = [](const std::string& type) {
+    return R"({"properties":{"id":{"type":"integer"}},"patternProperties":{"^(?!id$).+$":{"type":")" + type + "\"}}";
+  };
+  CAF_CHECK_EQUAL(reads(with("string") + R"(,"description":"edited"})", with("string") + '}'), "");
+  CAF_CHECK_NOT_EQUAL(reads(with("string") + '}', with("null") + '}'), "");
+}

@@ -168,6 +168,29 @@ CAF_TEST(errors_name_the_place_and_nothing_is_logged) {
   CAF_CHECK_EQUAL(logged_lines, 0);
 }
 
+CAF_TEST(options_need_no_declaration) {
+  auto with_scale = [](const std::string& scale) {
+    return protobuf_of(proto3 + "message A { bytes a = 1 [(confluent.field_meta) = { params: [{ key: 'scale', value: '"
+                       + scale + "' }] }]; }");
+  };
+  CAF_CHECK_NOT_EQUAL(with_scale("2")->identity(), with_scale("3")->identity());
+  const auto plain = protobuf_of(proto3 + "message A { int32 a = 1; }")->identity();
+  CAF_CHECK_EQUAL(protobuf_of(proto3 + "message A { int32 a = 1 [(acme.indexed) = true]; }")->identity(), plain);
+  const auto importing = proto3 + "import 'acme.proto'; message A { int32 a = 1 [(acme.rules).least = 0]; ";
+  CAF_CHECK_EQUAL(protobuf_of(importing + "}")->identity(), plain);
+  CHECK_CONTAINS(protobuf_verdict(importing + "acme.B b = 2; }"), "the schema has no reference of that name");
+}
+
+CAF_TEST(fields_may_differ_only_in_underscores) {
+  auto parsed =
+      protobuf_of(proto3 + "message A { int32 id = 1; B _id = 2; message B { int32 a_b = 1; int32 ab = 2; } }");
+  const std::string record = R"({"id":1,"_id":{"a_b":2,"ab":3}})";
+  CAF_CHECK_EQUAL(shown(parsed->decode(parsed->encode(record).value())), record);
+  CHECK_CONTAINS(protobuf_verdict(proto3 + "message A { int32 a_b = 1; int32 aB = 2; }"), "conflicts");
+  CHECK_CONTAINS(protobuf_verdict(proto3 + "message A { int32 id = 1; int32 _id = 2; required int32 c = 3; }"),
+                 "Required fields are not allowed");
+}
+
 CAF_TEST(options_of_newer_releases_are_ignored) {
   CAF_CHECK_EQUAL(
       protobuf_of(proto3 + "message A { string a = 1 [debug_redact = true, deprecated = true]; }")->identity(),
