@@ -40,7 +40,9 @@ private:
 class simulated_file_system::open_file final : public storage::file {
 public:
   open_file(simulated_file_system& fs, node_ptr target, std::string path, storage::open_options options)
-      : fs_(fs), node_(std::move(target)), path_(std::move(path)), options_(options), generation_(fs.generation_) {}
+      : fs_(fs), node_(std::move(target)), path_(std::move(path)), options_(options), generation_(fs.generation_) {
+    node_->is_mapped |= options.mapped;
+  }
 
   result<void> write_at(std::uint64_t position, std::string_view data) override {
     CHECK(options_.write, "a file is written only if it was opened for writing");

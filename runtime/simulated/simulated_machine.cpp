@@ -6,6 +6,8 @@ namespace troupe::test {
 
 void simulated_file_system::cut_tree(const node_ptr& at, random_source& random) {
   at->entries = at->durable_entries;
+  if (at->is_mapped && !random.one_in(4))
+    at->content.lose_unsettled();
   if (!at->is_directory)
     at->content.cut(random);
   for (auto& [name, below] : at->entries)

@@ -12,6 +12,7 @@ namespace troupe::test {
 
 struct simulated_file_system::node {
   bool is_directory = false;
+  bool is_mapped = false; ///< the kernel is in no hurry to write it back
   std::map<std::string, node_ptr> entries;
   std::map<std::string, node_ptr> durable_entries;
   simulated_content content;

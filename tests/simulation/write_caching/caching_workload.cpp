@@ -36,8 +36,8 @@ void plan_all_replicas(plan& drawn) {
   drawn.add_topic("cached", drawn.topics.front().partitions, workload::window).is_cached = true;
   drawn.add_topic(always_synced_topic, 1, workload::window);
   // Without a power cut, nothing at all may be lost.
-  drawn.kills_all = true;
-  drawn.blackouts = drawn.power_cuts || drawn.torn_writes || drawn.seed % 2 == 0;
+  drawn.kills_all = drawn.crashes;
+  drawn.blackouts = drawn.power_cuts || !drawn.crashes;
 }
 
 class window_client : public sequential_client {
@@ -204,8 +204,9 @@ void plan_caching(plan& drawn, caching_plan::test kind, random_source& random) {
   drawn.sizes.log.cached_straight_bytes = static_cast<std::uint64_t>(up_to(random, 8'000));
   if (random.one_in(2))
     drawn.sizes.log.flush_bytes = limits::mib;
-  drawn.sizes.spool = {.file_bytes = static_cast<std::uint64_t>(up_to(random, 32)) * limits::kib,
-                       .files_max = static_cast<std::size_t>(up_to(random, 16))};
+  auto is_often_full = random.one_in(4);
+  drawn.sizes.spool = {.file_bytes = static_cast<std::uint64_t>(up_to(random, is_often_full ? 4 : 128)) * limits::kib,
+                       .files_max = static_cast<std::size_t>(up_to(random, is_often_full ? 2 : 16))};
   for (auto& node : drawn.nodes)
     node.broker_configs = {{"write.caching", "true"},
                            {"log.flush.interval.ms", std::to_string(drawn.caching->flush_ms)},
