@@ -63,7 +63,14 @@ ROWS = [
     Row("fetch-cached", "Fetch recent data, 1 partition", RATE, loads.fetch_cached, DEFAULTS),
     Row("lean-fan-out", "Lean client, fetch recent data five times", RATE, loads.lean_fetch(readers=5), DEFAULTS),
     Row("replay", "Lean client, warm replay of 2.5 GB", RATE, loads.lean_fetch(2500), DEFAULTS, warm_up=False),
-    Row("cold-replay", "Lean client, cold replay of 2.5 GB", RATE, loads.lean_fetch(2500, cold=True), DEFAULTS, warm_up=False),
+    Row(
+        "cold-replay",
+        "Lean client, cold replay of 2.5 GB",
+        RATE,
+        loads.lean_fetch(2500, cold=True),
+        DEFAULTS,
+        warm_up=False,
+    ),
     Row(
         "fetch-cold",
         "1,000 records/s beside a replay",

@@ -104,6 +104,8 @@ if __name__ == "__main__":
     folder.mkdir()
     with (
         secure_node.SecureNode(**SECURED) as first,
-        secure_node.SecureNode(**SECURED, link_config_directory=folder, audit_log_file=folder.parent / "audit.log") as second,
+        secure_node.SecureNode(
+            **SECURED, link_config_directory=folder, audit_log_file=folder.parent / "audit.log"
+        ) as second,
     ):
         main(cases, first, second, folder)

@@ -112,7 +112,9 @@ def compaction_does_not_lose_a_synced_value_with_a_cached_one():
 
         late.stop()
         late.start()
-        process.wait_until(lambda: b"cached-value" in (data := stored()) and b"synced-value" not in data, 60, "compaction")
+        process.wait_until(
+            lambda: b"cached-value" in (data := stored()) and b"synced-value" not in data, 60, "compaction"
+        )
         late.stop()
         for member in others:
             member.kill()
