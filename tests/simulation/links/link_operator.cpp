@@ -15,7 +15,7 @@ command_result link_operator::run(const std::string& name, subcommand which) {
       for (const auto& listener : node.listeners)
         settings.source += fmt::format("{}{}:{}", settings.source.empty() ? "" : ",", listener.host, listener.port);
     settings.excluded_topics = {unlinked_topics};
-    settings.bytes_per_second = drawn.bytes_per_second;
+    settings.bytes_per_second = has_lifted_rate_limit_ ? 0 : drawn.bytes_per_second;
     settings.keeps_deleted = drawn.keeps_deleted;
     settings.sync_interval_ms = drawn.sync_interval_ms;
   });
@@ -133,6 +133,12 @@ void link_operator::resume() {
     return image().find_link(link_.name)->is_paused ? "it is paused: " + run("resume", command::resume_link).errors
                                                     : "";
   });
+}
+
+void link_operator::lift_rate_limit() {
+  has_lifted_rate_limit_ = true;
+  if (image().find_link(link_.name)->settings.bytes_per_second > 0)
+    run("configure", command::reconfigure_link);
 }
 
 std::string link_operator::summary() {

@@ -17,6 +17,8 @@ public:
   void fail_back(const link_checker& forward);
   void pause() { run("pause", command::pause_link); }
   void resume();
+  /// Tries once.
+  void lift_rate_limit();
   /// What `link status` says, for a failure's message.
   std::string summary();
   /// Resumes the link and repairs its failed partitions, once.
@@ -44,6 +46,7 @@ private:
 
   driver& driver_;
   link_checker& link_;
+  bool has_lifted_rate_limit_ = false;
 };
 
 } // namespace troupe::simulation::cluster

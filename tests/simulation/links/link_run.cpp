@@ -13,6 +13,8 @@ namespace troupe::simulation::cluster {
 
 namespace {
 
+constexpr std::int64_t rate_limited_max_ms = 30'000;
+
 /// Lets the cluster's clients use every partition that its metadata have of the plan's and the link's topics.
 void learn_topics(site& at, const metadata::metadata_image& image, bool is_standby) {
   image.for_each_topic([&](const metadata::topic& topic) {
@@ -86,9 +88,13 @@ public:
     workload_.come_to_rest();
     driver_.await(
         "the audit of link " + link.name,
-        [this, phase] {
-          if (phase == link_phase::mirroring)
+        [this, phase, begin_ms = driver_.world.clock.ms()] {
+          if (phase == link_phase::mirroring) {
             operator_.tend();
+            // At the lowest rate limits, a backlog takes longer to copy than the audit waits.
+            if (driver_.world.clock.ms() - begin_ms > rate_limited_max_ms)
+              operator_.lift_rate_limit();
+          }
           auto wrong = audit_link(driver_, link, phase, records);
           return wrong.empty() ? wrong : wrong + "; " + operator_.summary();
         },
