@@ -137,7 +137,9 @@ storage::data_directory_options directory_options(const node_parts& parts, std::
     wanted.fresh_cluster_id = topic_id{random_id(random)}.to_string();
   wanted.journal.file_size_bytes = static_cast<std::uint64_t>(options.journal_file_bytes);
   wanted.journal.files_max = static_cast<std::size_t>(options.journal_files);
-  wanted.journal.group_max_bytes = sizes.journal_group_max_bytes;
+  // A small file gets smaller groups: a quarter of its size, in whole MiB.
+  auto group_mib = std::max<std::size_t>(wanted.journal.file_size_bytes / 4 / limits::mib, 1);
+  wanted.journal.group_max_bytes = std::min(sizes.journal_group_max_bytes, group_mib * limits::mib);
   wanted.segments = sizes.segments;
   // Records never fill the disk: what deletes them is written before it frees anything.
   wanted.journal.disk_reserve_bytes = wanted.segments.disk_reserve_bytes = wanted.journal.file_size_bytes / 2;

@@ -5,7 +5,7 @@ namespace troupe::metadata::rows {
 
 namespace {
 
-constexpr std::int64_t journal_file_min = 4 * limits::journal_group_max_bytes;
+constexpr std::int64_t journal_file_min = 2 * limits::mib;
 
 constexpr node_row storage_rows[] = {
     node_row{"auto_create_topics_enable", boolean, &node_options::auto_create_topics_enable, 0, 0, "",
@@ -26,7 +26,8 @@ constexpr node_row storage_rows[] = {
     node_row{"producer_id_expiration_ms", duration, &node_options::producer_id_expiration_ms, 1, int64_max, "",
              "An idempotent producer's state expires after this long without a write.", dynamic_since(initial)},
     node_row{"journal_file_bytes", size, &node_options::journal_file_bytes, journal_file_min, 4 * gib, "",
-             "The size of one journal file, a multiple of 4KiB; files are created once and reused.",
+             "The size of one journal file, a multiple of 4KiB; files are created once and reused. "
+             "Small files suit tests: they are slower, and keep less of a full disk in reserve.",
              broker_view{.access = read_only, .least_in_code = 0}},
     node_row{"journal_files", integer, &node_options::journal_files, 2, 1024, "",
              "Maximum number of journal files; limits recovery time.", described},
