@@ -1,5 +1,6 @@
 #include "cli/up/child_process.hpp"
 
+#include "runtime/base/bundle.hpp"
 #include "runtime/base/check.hpp"
 
 #include <algorithm>
@@ -35,7 +36,11 @@ struct open_file {
 };
 
 /// This program, also if another has taken its place on the disk: the nodes of one cluster are of one kind.
-const char* this_program = "/proc/self/exe";
+/// In a bundle that path is the dynamic loader.
+const char* this_program() {
+  const auto& folder = running_bundle();
+  return folder ? folder->launcher.c_str() : "/proc/self/exe";
+}
 
 /// A log that has grown too large makes room for a new one; the one before stays.
 void rotate_log(const std::string& path) {
@@ -63,7 +68,7 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
 }
 
 /// In the child, between fork and exec: nothing that takes memory or a lock.
-[[noreturn]] void become(int log, int parent, char* const* arguments, char* const* variables) {
+[[noreturn]] void become(const char* program, int log, int parent, char* const* arguments, char* const* variables) {
   if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != parent)
     ::_exit(exec_failed);
   ::setpgid(0, 0);
@@ -75,7 +80,7 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
   sigset_t none;
   sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
-  ::execve(this_program, arguments, variables);
+  ::execve(program, arguments, variables);
   constexpr std::string_view sorry = "troupe: cannot execute the node process\n";
   [[maybe_unused]] auto written = ::write(STDERR_FILENO, sorry.data(), sorry.size());
   ::_exit(exec_failed);
@@ -97,10 +102,11 @@ result<child_process> start_child(const child_command& command) {
   auto variables = environment_for(command);
   auto argument_pointers = pointers_to(arguments);
   auto variable_pointers = pointers_to(variables);
+  const auto* program = this_program();
   auto parent = ::getpid();
   auto pid = ::fork();
   if (pid == 0)
-    become(log.descriptor, parent, argument_pointers.data(), variable_pointers.data());
+    become(program, log.descriptor, parent, argument_pointers.data(), variable_pointers.data());
   if (pid < 0)
     return fail(errc::io_error, std::string{"cannot create a process: "} + std::strerror(errno));
   child.pid = pid;

@@ -1,4 +1,5 @@
 // PKCS #12, bag by bag. PKCS12_parse() would not tell which certificates Java trusts, and needs a MAC with a password.
+#include "runtime/base/bundle.hpp"
 #include "runtime/net/store_formats.hpp"
 
 #include <algorithm>
@@ -11,6 +12,12 @@
 namespace troupe::net {
 
 namespace {
+
+const OSSL_PROVIDER* load_legacy_provider() {
+  if (const auto& folder = running_bundle())
+    OSSL_PROVIDER_set_default_search_path(nullptr, folder->openssl_modules.c_str());
+  return OSSL_PROVIDER_try_load(nullptr, "legacy", 1);
+}
 
 bool is_marked_as_trusted(const PKCS12_SAFEBAG* bag) {
   constexpr auto java_trusted_key_usage = "2.16.840.1.113894.746875.1.1";
@@ -99,7 +106,7 @@ result<key_store> parse_pkcs12(std::string_view content, const store_passwords& 
   auto store = may_read ? read_safes(file.get(), passwords) : std::nullopt;
   if (is_verified && (!store || store->has_locked_key)) {
     // RC2, which cert-manager, OpenSSL 1.1 and older keytools write. No TLS cipher list here has a legacy cipher.
-    static const auto* const legacy = OSSL_PROVIDER_try_load(nullptr, "legacy", 1);
+    static const auto* const legacy = load_legacy_provider();
     store = read_safes(file.get(), passwords);
     if (!store && !legacy)
       return fail(errc::invalid_argument, "the PKCS #12 store needs OpenSSL's legacy provider, which is not installed");

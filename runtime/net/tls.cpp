@@ -1,5 +1,6 @@
 #include "runtime/net/tls.hpp"
 
+#include "runtime/base/bundle.hpp"
 #include "runtime/base/check.hpp"
 #include "runtime/net/address.hpp"
 
@@ -80,6 +81,9 @@ result<void> set_authorities(SSL_CTX* context, const tls_settings& settings) {
     return {};
   if (settings.ca.empty()) {
     SSL_CTX_set_default_verify_paths(context);
+    if (const auto& folder = running_bundle();
+        folder && SSL_CTX_load_verify_file(context, folder->ca_file.c_str()) != 1)
+      return bad_source(settings, "CA", folder->ca_file, last_reason());
     return {};
   }
   auto store = read_key_store(settings.ca, {settings.ca_password});

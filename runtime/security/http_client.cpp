@@ -1,5 +1,6 @@
 #include "runtime/security/http_client.hpp"
 
+#include "runtime/base/bundle.hpp"
 #include "runtime/base/secrets.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/net/ip_range.hpp"
@@ -114,6 +115,8 @@ curl_request::curl_request(const std::string& url) {
   curl_easy_setopt(handle(), CURLOPT_USERAGENT, "troupe"); // web application firewalls refuse requests without one
   curl_easy_setopt(handle(), CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(handle(), CURLOPT_ERRORBUFFER, cause_);
+  if (const auto& folder = running_bundle())
+    curl_easy_setopt(handle(), CURLOPT_CAINFO, folder->ca_file.c_str());
   if (!url.starts_with("https://") || is_loopback_url(url))
     curl_easy_setopt(handle(), CURLOPT_PROXY, "");
   add_header("Expect:"); // waiting for 100 Continue costs a round trip

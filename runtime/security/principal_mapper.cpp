@@ -1,9 +1,9 @@
 #include "runtime/security/principal_mapper.hpp"
 
+#include "runtime/base/bundle.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 
-#include <clocale>
 #include <cwctype>
 
 #include <re2/re2.h>
@@ -41,7 +41,7 @@ void append_utf8(std::string& text, std::uint32_t code_point) {
 std::string with_unicode_case(const std::string& text, const std::string& letter_case) {
   constexpr char32_t sharp_s = 0xdf;
   constexpr char32_t dotted_capital_i = 0x130;
-  static const auto unicode = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  auto* unicode = unicode_locale();
   if (letter_case.empty() || !unicode)
     return with_ascii_case(text, letter_case);
   auto is_lower = letter_case == "L";
