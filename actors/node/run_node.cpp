@@ -17,6 +17,7 @@
 #include <algorithm>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 
 #include <caf/all.hpp>
 #include <poll.h>
@@ -175,6 +176,8 @@ int run_node_process(const config::node_options& options, const application* typ
   node_events events;
   events.ready = [&when_ready](const node_access&) {
     spdlog::info("node: ready");
+    if (const auto* line = std::getenv("TROUPE_READY_MESSAGE")) // for tools that watch the output, at any log level
+      std::fprintf(stderr, "%s\n", line);
     notify_service_manager("READY=1");
     when_ready();
   };
