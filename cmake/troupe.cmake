@@ -9,6 +9,10 @@ target_include_directories(troupe_flags INTERFACE
   $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/forwarding>)
 target_compile_features(troupe_flags INTERFACE cxx_std_20)
 target_compile_options(troupe_flags INTERFACE $<BUILD_INTERFACE:-Wall;-Wextra;-Wpedantic>)
+if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  # As on x86-64, so that hashes, comparisons and floating-point results are the same on every node.
+  target_compile_options(troupe_flags INTERFACE $<BUILD_INTERFACE:-fsigned-char;-ffp-contract=off>)
+endif()
 if(TROUPE_SANITIZE)
   target_compile_options(troupe_flags INTERFACE
     -fsanitize=${TROUPE_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
