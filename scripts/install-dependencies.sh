@@ -1,7 +1,7 @@
 #!/bin/bash
 # Installs what a job needs from the packages of Debian 12 or 13, and only what is missing.
 #
-#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb image deploy ecosystem migration clients tiering dashboard faults fuzz sanitize compat compare profile format lint upgrade
+#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb dist dist-test arm64 image deploy ecosystem migration clients tiering dashboard faults fuzz sanitize compat compare profile format lint upgrade
 #   scripts/install-dependencies.sh --list JOB...  only print the packages
 #
 # As root, or with sudo. DEBIAN_PACKAGES=skip makes it check instead of install: it names what is missing and fails.
@@ -23,8 +23,11 @@ packages_of() {
     demo) echo "${build[@]}" python3 kcat ;;
     test) echo "${tests[@]}" kcat patch openssl zsh ;;
     deb) echo "${tests[@]}" dpkg-dev binutils lintian systemd procps util-linux ;;
+    dist) echo "${build[@]}" ca-certificates python3 ;;
+    dist-test) echo "${tests[@]}" python3-venv iproute2 util-linux openssl debootstrap ;;
+    arm64) echo "${tests[@]}" g++-aarch64-linux-gnu qemu-user ;;
     image) echo "${build[@]}" busybox ca-certificates ;;
-    deploy) echo "$(packages_of image)" python3-venv iproute2 util-linux ;;
+    deploy) echo "$(packages_of image)" python3-venv iproute2 util-linux kcat openssl ;;
     ecosystem) echo "${tests[@]}" kcat default-jdk-headless maven ;;
     migration) echo "$(packages_of ecosystem)" openssl python3-venv golang-go ;;
     clients-sample) echo "${tests[@]}" kcat openssl python3-venv nodejs npm golang-go ;;

@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 FIRST_RELEASE = "b089012"
-PYTHON_TOOLS = ["ruff==0.12.0", "mypy==1.16.1"]
+PYTHON_TOOLS = ["ruff==0.12.0", "mypy==1.16.1", "pytest==8.4.1"]  # pytest for the types of the wheel's plugin
 CLANG_TIDY = "clang-tidy-22"
 FLAGS = [
     "-std=c++20",

@@ -1,0 +1,57 @@
+#!/bin/bash
+# Packs troupe, or a program that links it, into a folder that runs on any Linux of this architecture.
+#
+#   scripts/dist/pack.sh PROGRAM NEW_DIRECTORY [NAME]      on the Debian that built it; gives NEW_DIRECTORY/bin/NAME
+set -euo pipefail
+[[ $# -eq 2 || $# -eq 3 ]] || { sed -n '2,4p' "$0" >&2; exit 2; }
+source=$(dirname "$0")/../..
+program=$(realpath -e "$1")
+root=$2
+name=${3:-$(basename "$1")}
+export LC_ALL=C
+umask 022
+fail() { echo "pack: $*" >&2; exit 1; }
+
+loader=$(readelf -l "$program" 2> /dev/null | grep -oP 'interpreter: \K[^]]+') || fail "$1 is not a dynamically linked program"
+system=/usr/lib/$(c++ -print-multiarch)
+# Loaded at run time: state on disk, the ciphers of older PKCS #12 stores, the letter case of principals, TLS roots.
+rocksdb=$system/librocksdb.so
+legacy=$system/ossl-modules/legacy.so
+locale=/usr/lib/locale/C.utf8/LC_CTYPE
+roots=/usr/share/ca-certificates/mozilla
+for file in "$rocksdb" "$legacy" $locale $roots; do
+  [ -e "$file" ] || fail "$file is missing: run scripts/install-dependencies.sh dist"
+done
+needed=$(ldd "$program" "$rocksdb" "$legacy")
+if grep 'not found' <<< "$needed" >&2; then fail "$1 needs libraries that are not installed"; fi
+mapfile -t libraries < <(grep -oP '=> \K/.+(?= \(0x)' <<< "$needed" | sort -u)
+libraries+=("$system/$(readelf -d "$rocksdb" | grep -oP 'soname: \[\K[^]]+')")
+
+mkdir "$root"
+mkdir "$root"/{bin,lib,libexec,share}
+c++ -std=c++20 -Os -static -s -o "$root/bin/$name" "$source/scripts/dist/launcher.cpp"
+install -s "$program" "$root/libexec/$name"
+install "$loader" "$root/lib/$name" # top and pgrep show the loader's file name
+install -m 644 -t "$root/lib" "${libraries[@]}"
+install -D -m 644 -t "$root/lib/ossl-modules" "$legacy"
+install -D -m 644 -t "$root/lib/locale/C.utf8" $locale
+awk 1 $roots/*.crt > "$root/share/ca-certificates.crt" # without the authorities that were added to this machine
+
+# dpkg knows a library with or without /usr.
+mapfile -t patterns < <(realpath "${libraries[@]}" | sed -E 's|^(/usr)?|*|')
+owners=$(dpkg-query -S "${patterns[@]}") || echo "pack: add the licences of those libraries to $root/share/licenses" >&2
+mapfile -t packages < <({
+  grep -v diversion <<< "$owners" | sed 's/: .*//'
+  "$source/scripts/install-dependencies.sh" --list libraries # their headers are compiled in
+  printf '%s\n' libjs-chart.js libc-bin ca-certificates
+  dpkg-query -S /usr/include/boost/version.hpp | sed 's/: .*//'
+} | sort -u)
+{
+  printf 'package\tversion\tsource\tsource_version\n'
+  dpkg-query -W -f '${Package}\t${Version}\t${source:Package}\t${source:Version}\n' "${packages[@]}" | sort -u
+} > "$root/share/packages.tsv"
+install -D -m 644 "$source/scripts/deb/copyright" "$root/share/licenses/troupe"
+for package in "${packages[@]%:*}"; do
+  install -m 644 "/usr/share/doc/$package/copyright" "$root/share/licenses/$package"
+done
+cp -rL /usr/share/common-licenses "$root/share/licenses"
