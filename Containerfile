@@ -18,5 +18,5 @@ VOLUME /var/lib/troupe
 # Kafka clients, other nodes, HTTP
 EXPOSE 9092 9192 9644
 HEALTHCHECK --interval=5s --start-period=5m CMD ["wget", "-q", "-Y", "off", "-O", "/dev/null", "http://127.0.0.1:9644/health/ready"]
-ENTRYPOINT ["troupe"]
+ENTRYPOINT ["troupe-entrypoint"]
 CMD ["node", "/etc/troupe/troupe.toml"]

@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build install run test demo tutorial-test deb deb-test deploy-test rollout object-stores tiering ecosystem migration clients dashboard faults failover simulate fuzz mutants reference compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build install run test demo tutorial-test deb deb-test dist dist-test arm64 deploy-test rollout object-stores tiering ecosystem migration clients dashboard faults failover simulate fuzz mutants reference compat compare sanitize tsan format format-check lint upgrade soak clean
 
 # The default is computed once.
 JOBS := $(or $(JOBS),$(shell scripts/build-jobs.sh))
@@ -64,11 +64,24 @@ deb-test: deb ## install that package on this machine, use it, purge it
 	@tests/system/deb/run.sh
 	@tests/system/deb/dev.sh
 
-deploy-test: build ## test the image's files in namespaces (as root), the manifests, alert rules and Grafana queries
+dist: build ## build the archive for any Linux, the Python wheel and the Helm chart: build/dist
+	@$(install) dist
+	@scripts/dist/build.sh
+
+dist-test: dist ## test that wheel, and that archive in an empty root (as root); DEBIANS='bullseye trixie' adds those releases
+	@$(install) dist-test
+	@$(call programs,example-event_sourcing)
+	@tests/system/deploy/dist.sh
+
+arm64: ## cross-compile the storage and record tests for arm64, and run them under qemu-user
+	@$(install) arm64
+	@JOBS=$(JOBS) tests/system/deploy/arm64.sh
+
+deploy-test: build ## test the image's files in namespaces (as root), the chart, the manifests, alert rules and Grafana queries
 	@$(install) deploy
 	@tests/system/deploy/run.sh
 
-rollout: build ## test rollouts of the StatefulSet with Kubernetes' own controller manager (as root, with micromamba)
+rollout: build ## install and upgrade the chart under Kubernetes' own controller manager (as root, with micromamba)
 	@$(install) deploy
 	@tests/system/deploy/rollout.sh $(CASES)
 

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Lays out the whole file system of the container image: a program, its libraries, BusyBox and the CA certificates.
+# Lays out the whole file system of the container image: a program's packed folder in /opt/troupe, and BusyBox.
 #
 #   deploy/image/assemble.sh PROGRAM NEW_DIRECTORY      as root, on Debian
 set -euo pipefail
@@ -7,39 +7,47 @@ set -euo pipefail
 here=$(dirname "$0")
 program=$1
 root=$2
+folder=/opt/troupe
 user=10001
 umask 022
 
 mkdir "$root"
-mkdir -p "$root"/{dev,proc,sys,etc/troupe,usr/{bin,lib/ssl,lib64},var/lib/dpkg/status.d}
+mkdir -p "$root"/{dev,opt,proc,sys,etc/{troupe,ssl/certs,confluent/docker},usr/{bin,sbin,lib/ssl,lib64},var/lib/dpkg/status.d}
 ln -s usr/{bin,lib,lib64} "$root"
 install -d -m 1777 "$root/tmp"
 install -d -m 750 -o $user -g $user "$root"/{var/lib/troupe,etc/troupe/certs}
-install -s "$program" "$root/usr/bin/troupe"
+"$here/../../scripts/dist/pack.sh" "$program" "$root$folder" troupe
+ln -s $folder/bin/troupe "$root/usr/bin"
+install "$here/entrypoint.sh" "$root/usr/bin/troupe-entrypoint"
 install -m 644 "$here/troupe.toml" "$root/etc/troupe"
-install -D -m 644 "$here/../../scripts/deb/copyright" "$root/usr/share/doc/troupe/copyright"
+install -m 644 /etc/os-release /etc/debian_version "$root/etc"
+install -m 644 "$root$folder/share/ca-certificates.crt" "$root/etc/ssl/certs"
+ln -s /etc/ssl/certs/ca-certificates.crt "$root/usr/lib/ssl/cert.pem"
 printf '%s\n' root:x:0:0::/:/bin/false "troupe:x:$user:$user::/var/lib/troupe:/bin/sh" > "$root/etc/passwd"
 printf '%s\n' root:x:0: "troupe:x:$user:" > "$root/etc/group"
 echo 'hosts: files dns' > "$root/etc/nsswitch.conf"
 
-mapfile -t libraries < <(ldd "$program" /bin/busybox | grep -oP '/\S+(?= \(0x)' | sort -u)
-# Loaded at run time: the ciphers of older PKCS #12 stores, and the letter case of principals.
-loaded=(/usr/lib/*/ossl-modules/legacy.so /usr/lib/locale/C.utf8/LC_CTYPE)
-for file in "${libraries[@]}" "${loaded[@]}" /bin/busybox /etc/os-release /etc/debian_version /etc/ssl/certs/ca-certificates.crt; do
-  install -D -m "$(stat -L -c %a "$file")" "$file" "$root$file"
-done
-ln -s /etc/ssl/certs/ca-certificates.crt "$root/usr/lib/ssl/cert.pem"
+# BusyBox, and programs that a derived image adds, use the folder's loader and libraries.
+ln -s $folder/lib/troupe "$root$(readelf -l "$program" | grep -oP 'interpreter: \K[^]]+')"
+ln -s $folder/lib "$root/usr/lib/$(c++ -print-multiarch)"
+ln -s $folder/lib/locale "$root/usr/lib"
+install /bin/busybox "$root/usr/bin"
 for applet in $(/bin/busybox --list); do
   [ "$applet" = busybox ] || ln -s busybox "$root/usr/bin/$applet"
 done
 
-# Licences, and the package list that vulnerability scanners read. dpkg knows a library with or without /usr.
-mapfile -t patterns < <(realpath "${libraries[@]}" | sed -E 's|^(/usr)?|*|')
-packages=$(dpkg-query -S "${patterns[@]}" | grep -v diversion | cut -d : -f 1 | sort -u)
-for package in $packages busybox ca-certificates; do
+# What the Kafka modules of Testcontainers call. Their scripts name bash, but need no more than sh.
+printf '#!/bin/sh\nexec sh "$@"\n' | install /dev/stdin "$root/usr/bin/bash"
+install -D "$here/kafka-run.sh" "$root/etc/kafka/docker/run"
+for script in run launch; do ln -s /etc/kafka/docker/run "$root/etc/confluent/docker/$script"; done
+for script in bash-config configure; do echo '#!/bin/sh' | install /dev/stdin "$root/etc/confluent/docker/$script"; done
+
+# Licences, and the package list that vulnerability scanners read.
+for package in $(tail -n +2 "$root$folder/share/packages.tsv" | cut -f 1) busybox; do
   dpkg-query -s "$package" > "$root/var/lib/dpkg/status.d/$package"
   install -D -m 644 "/usr/share/doc/$package/copyright" "$root/usr/share/doc/$package/copyright"
 done
-cp -r /usr/share/common-licenses "$root/usr/share"
+install -D -m 644 "$root$folder/share/licenses/troupe" "$root/usr/share/doc/troupe/copyright"
+ln -s $folder/share/licenses/common-licenses "$root/usr/share"
 
-chroot --userspec=$user:$user "$root" /usr/bin/troupe --version
+PATH=$PATH:/usr/bin chroot --userspec=$user:$user "$root" troupe-entrypoint --version

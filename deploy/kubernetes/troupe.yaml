@@ -1,4 +1,35 @@
 # Three nodes. Set the image and create the secret troupe-certificates first: see docs/containers.md.
+# The output of `helm template troupe deploy/helm/troupe`; a test fails when they differ.
+# Inside Kubernetes, only this namespace and those labelled troupe-client=true may connect.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: troupe
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: troupe
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector: {}
+    - from:
+        - namespaceSelector:
+            matchLabels: {troupe-client: "true"}
+      ports:
+        - port: kafka
+        - port: admin
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: troupe
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: troupe
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -6,13 +37,10 @@ metadata:
 data:
   # Each pod runs the [[node]] that has its host name: troupe-0 is node 0.
   troupe.toml: |
-    data_directory = "/var/lib/troupe"
-    tls_directory = "/etc/troupe/certs"
-    log_format = "json"
     auto_balance = true
-    # For tiered storage and backups. Give the pods AWS_* variables from a Secret, or a service account with web identity.
-    # A file:// store needs one ReadWriteMany volume, mounted in every pod outside /var/lib/troupe.
-    # object_store = "s3://BUCKET/PREFIX"
+    data_directory = "/var/lib/troupe"
+    log_format = "json"
+    tls_directory = "/etc/troupe/certs"
 
     [[node]]
     name = "troupe-"
@@ -52,6 +80,8 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: troupe
+  annotations:
+    troupe/controllers: "3"
 spec:
   serviceName: troupe-nodes
   replicas: 3
@@ -66,6 +96,7 @@ spec:
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "9644"
+        troupe/config: "90c602c2a62be7af" # a change restarts the pods
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -88,7 +119,7 @@ spec:
                     app.kubernetes.io/name: troupe
       containers:
         - name: troupe
-          image: localhost/troupe:latest
+          image: "localhost/troupe:latest"
           imagePullPolicy: IfNotPresent
           args: [node, /etc/troupe/config/troupe.toml]
           env:
@@ -123,8 +154,11 @@ spec:
                       sleep 1
                     done
           resources:
-            requests: {cpu: 500m, memory: 2Gi}
-            limits: {memory: 2Gi}
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: 500m
+              memory: 2Gi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -138,7 +172,7 @@ spec:
         - name: config
           configMap: {name: troupe}
         - name: certificates
-          secret: {secretName: troupe-certificates, defaultMode: 0440}
+          secret: {secretName: "troupe-certificates", defaultMode: 0440}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -146,33 +180,3 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 20Gi}
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: troupe
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels:
-      app.kubernetes.io/name: troupe
----
-# Clients are not authenticated, so only this namespace and those labelled troupe-client=true may connect.
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata:
-  name: troupe
-spec:
-  podSelector:
-    matchLabels:
-      app.kubernetes.io/name: troupe
-  policyTypes: [Ingress]
-  ingress:
-    - from:
-        - podSelector: {}
-    - from:
-        - namespaceSelector:
-            matchLabels: {troupe-client: "true"}
-      ports:
-        - port: kafka
-        - port: admin

@@ -1,12 +1,17 @@
 """The image with the settings of the Compose file and the StatefulSet, and the systemd unit's mounts. Start it with
 run.sh."""
 
+import base64
 import contextlib
+import functools
 import os
 import pathlib
 import re
 import signal
+import urllib.request
 
+import helm
+import kafka_modules
 import node
 import process
 import wire
@@ -14,7 +19,8 @@ import yaml
 from black_holes import Network, host
 from engine import Container, Image
 from monitored import DEPLOY, issue_certificates
-from report import Cases, check, check_equal, main
+from report import Cases, check, check_contains, check_equal, main
+from tls_files import Authority
 
 cases = Cases("containers")
 RECORDS = b"one\ntwo\nthree\n"
@@ -58,6 +64,7 @@ def the_file_tree_is_complete_and_belongs_to_root(image, _):
     check_equal(tools.run("id", "-un"), b"troupe\n", "the user")
     check(b"BEGIN CERTIFICATE" in tools.run("cat", "/usr/lib/ssl/cert.pem"), "OpenSSL's default trust store")
     tools.run("ls", "/usr/share/doc/libc6/copyright", "/var/lib/dpkg/status.d/libc6")
+    tools.run("sh", "-c", "ls /opt/troupe/lib/librocksdb.so.*")
 
 
 @cases.case
@@ -98,6 +105,33 @@ def the_variables_of_kafkas_image_apply(image, network):
     with Container(image, "invalid", env={"TROUPE_NUM_PARTITIONS": "many"}) as invalid:
         check_equal(invalid.process.wait(60), 2, "exit status")
         check("TROUPE_NUM_PARTITIONS" in invalid.log.read_text(), "the error names the variable")
+
+
+def replay_testcontainers(module, image, network):
+    image.set_hosts({kafka_modules.HOSTNAME: host(1), "kafka": host(1)})
+    argv, script = module.argv(), image.root / module.script[1:]
+    entrypoint, command = (argv[:1], argv[1:]) if module.replaces_entrypoint else (None, argv)
+    mounts = {"/var/lib/troupe": (image.volume(f"anonymous-{id(module)}", "/var/lib/troupe"), "rw")}
+    env = {**kafka_modules.COMMON, **module.env}
+    script.unlink(missing_ok=True)
+    with Container(image, kafka_modules.HOSTNAME, network.holders[1], mounts, env, entrypoint, command) as broker:
+        upload = image.folder / "upload"
+        upload.write_text("\n".join(["#!/bin/bash", *module.lines]))
+        upload.chmod(0o644 if module.interpreter else 0o777)
+        upload.rename(script)
+        if module.awaited:
+            broker.await_log(module.awaited)
+        else:
+            broker.await_health()
+        with wire.Connection(module.ports[0], host=host(1)) as connection:
+            check_equal(connection.metadata([])[0], {1: kafka_modules.MAPPED}, "the advertised address")
+        server = ("--server", f"kafka:{module.ports[1]}")
+        write(broker, 1, *server)
+        check_records(broker, "--group", "readers", *server)
+
+
+for language, module in kafka_modules.MODULES.items():
+    cases.add(f"testcontainers_for_{language}", functools.partial(replay_testcontainers, module))
 
 
 @cases.case
@@ -167,17 +201,19 @@ def the_compose_cluster_waits_for_its_names(image, network):
         nodes[0].start().await_success("troupe", "status")
 
 
-def pod_container(image, objects, ordinal, network):
-    pod = objects["StatefulSet"]["spec"]["template"]["spec"]
+def pod_container(image, objects, name, network, zone=""):
+    """A secret is the folder of its name in the image's folder."""
+    pod = objects[f"StatefulSet/{name.rsplit('-', 1)[0]}"]["spec"]["template"]["spec"]
     (container,) = pod["containers"]
     folder, group = pathlib.Path(process.workdir("pod")), pod["securityContext"]["fsGroup"]
     check_equal("{runAsUser}:{runAsGroup}".format(**pod["securityContext"]), image.config["USER"], "the pod's user")
-    secret = {file.name: file.read_text() for file in (image.folder / "secret").iterdir() if file.name != "ca.key"}
-    contents = {
-        "data": ({"lost+found": ""}, 0o700),
-        "config": (objects["ConfigMap"]["data"], 0o644),
-        "certificates": (secret, pod["volumes"][1]["secret"]["defaultMode"]),
-    }
+    contents = {"data": ({"lost+found": ""}, 0o700)}
+    for volume in pod["volumes"]:
+        if secret := volume.get("secret"):
+            files = [file for file in (image.folder / secret["secretName"]).iterdir() if file.name != "ca.key"]
+            contents[volume["name"]] = ({file.name: file.read_text() for file in files}, secret["defaultMode"])
+        else:
+            contents[volume["name"]] = (objects[f"ConfigMap/{volume['configMap']['name']}"]["data"], 0o644)
     mounts = {
         mount["mountPath"]: (
             group_volume(folder / mount["name"], group, *contents[mount["name"]]),
@@ -185,24 +221,15 @@ def pod_container(image, objects, ordinal, network):
         )
         for mount in container["volumeMounts"]
     }
-    env = {
-        one["name"]: {"metadata.namespace": "shop"}[one["valueFrom"]["fieldRef"]["fieldPath"]]
-        for one in container["env"]
-    }
-    return Container(
-        image,
-        f"{objects['StatefulSet']['metadata']['name']}-{ordinal}",
-        network,
-        mounts,
-        env,
-        command=container["args"],
-    )
+    fields = {"metadata.namespace": "shop", "metadata.labels['topology.kubernetes.io/zone']": zone}
+    env = {one["name"]: fields[one["valueFrom"]["fieldRef"]["fieldPath"]] for one in container["env"]}
+    return Container(image, name, network, mounts, env, container.get("command"), container["args"])
 
 
 @cases.case
 def the_stateful_set_survives_a_new_address_and_grows(image, network):
-    objects = {one["kind"]: one for one in yaml.safe_load_all((DEPLOY / "kubernetes/troupe.yaml").read_text())}
-    spec = objects["StatefulSet"]["spec"]
+    objects = helm.objects_of(helm.MANIFEST.read_text())
+    spec = objects["StatefulSet/troupe"]["spec"]
     (container,) = spec["template"]["spec"]["containers"]
     ports = {port["name"]: port["containerPort"] for port in container["ports"]}
     names = [f"troupe-{i}.{spec['serviceName']}.shop.svc" for i in range(4)]
@@ -211,10 +238,10 @@ def the_stateful_set_survives_a_new_address_and_grows(image, network):
         request = container[kind]["httpGet"]
         return "wget", "-q", "-O", "-", f"http://{host(number)}:{ports[request['port']]}{request['path']}"
 
-    issue_certificates(image.folder / "secret", range(4))
+    issue_certificates(image.folder / "troupe-certificates", range(4))
     with contextlib.ExitStack() as stack:
         pods = [
-            stack.enter_context(pod_container(image, objects, i, network.holders[i + 1]))
+            stack.enter_context(pod_container(image, objects, f"troupe-{i}", network.holders[i + 1]))
             for i in range(spec["replicas"])
         ]
         for number, pod in enumerate(pods, 1):
@@ -232,15 +259,63 @@ def the_stateful_set_survives_a_new_address_and_grows(image, network):
         pods[0].network = network.holders[4]
         image.set_hosts(dict(zip(names, map(host, (4, 2, 3, 1)), strict=True)))
         pods[0].start().await_success("troupe", "status")
-        files = objects["ConfigMap"]["data"]  # as docs/containers.md says
+        files = objects["ConfigMap/troupe"]["data"]  # as docs/containers.md says
         entry = files["troupe.toml"][files["troupe.toml"].index("[[node]]") :]
         files["troupe.toml"] += (
             entry.replace("id = 0", "id = 3").replace("count = 3", "count = 1").replace('"both"', '"broker"')
         )
-        added = stack.enter_context(pod_container(image, objects, 3, network.holders[1]))
+        added = stack.enter_context(pod_container(image, objects, "troupe-3", network.holders[1]))
         await_advertised(host(2), ports["kafka"], {i: (name, ports["kafka"]) for i, name in enumerate(names)})
         added.await_health()
         check_records(added)
+
+
+@cases.case
+def the_chart_runs_with_security_racks_a_registry_and_a_worker(image, network):
+    objects, authority = helm.objects_of(helm.render(helm.SECURE, "events")), Authority()
+    names = [*(f"events-{i}" for i in range(4)), "events-worker-100"]
+    image.set_hosts(
+        {
+            f"{name}.{name.rsplit('-', 1)[0]}-nodes.shop.svc {name}.example.test": host(i)
+            for i, name in enumerate(names, 1)
+        }
+    )
+    issue_certificates(image.folder / "events-certificates", [*range(4), 100])
+    pem = authority.issue("server", alternative_names=f"DNS:*.events-nodes.shop.svc,IP:{host(1)}").read_text()
+    group_volume(image.folder / "server", 0, {"tls.crt": pem, "tls.key": pem}, 0o600)
+    group_volume(image.folder / "admin", 0, {"password": "secret"}, 0o600)
+    login = image.folder / "client.properties"
+    login.write_text(
+        "security.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-512\nsasl.username=admin\nsasl.password=secret\n"
+        f"ssl.ca.location=/ca.pem\nbootstrap.servers={host(1)}:9092\n"
+    )
+    files = {"/login": (login, "ro"), "/ca.pem": (authority.file, "ro")}
+    client = Container(image, "client", mounts=files, env={"TROUPE_COMMAND_CONFIG": "/login"})
+    with pod_container(image, objects, names[0], network.holders[1]) as without_zone:
+        check_equal(without_zone.process.wait(60), 2, "exit status")
+        check_contains(without_zone.log.read_text(), "racks need the pod label")
+    with contextlib.ExitStack() as stack:
+        pods = [
+            stack.enter_context(pod_container(image, objects, name, network.holders[i], f"zone-{i % 3}"))
+            for i, name in enumerate(names, 1)
+        ]
+        for pod in pods:
+            pod.await_success("wget", "-qO-", "http://127.0.0.1:9644/health/caught-up")
+        write(client, 3)
+        check_records(client)
+        check_contains(client.run("troupe", "cluster", "status").decode(), "zone-0", "zone-2")
+        kcat = ["kcat", "-L", "-F", login, "-X", f"ssl.ca.location={authority.file}", "-b", f"{host(1)}:9094"]
+        check_contains(process.run(kcat).stdout.decode(), "events-3.example.test:30095")
+        basic = {"Authorization": "Basic " + base64.b64encode(b"admin:secret").decode()}
+        https = urllib.request.HTTPSHandler(context=authority.context())
+        request = urllib.request.Request(f"https://{host(1)}:8081/subjects", headers=basic)
+        with urllib.request.build_opener(urllib.request.ProxyHandler({}), https).open(request, timeout=60) as response:
+            check_equal(response.read(), b"[]", "subjects")
+        client.run("troupe", "acl", "add", "--user", "ANONYMOUS", "--cluster", "--operation", "describe")
+        for pod in (pods[0], pods[4]):  # as docs/containers.md says
+            pod.await_success("wget", "-qO-", "http://127.0.0.1:9644/metrics")
+        (worker,) = objects["StatefulSet/events-worker"]["spec"]["template"]["spec"]["containers"]
+        pods[4].run(*worker["lifecycle"]["preStop"]["exec"]["command"])
 
 
 @cases.case
@@ -276,4 +351,4 @@ def the_units_mounts_allow_another_disk(image, _):
 if __name__ == "__main__":
     check(os.getpid() == 1, "this test needs its own namespaces: use run.sh")
     os.umask(0o022)
-    main(cases, Image(), Network(4))
+    main(cases, Image(), Network(5))

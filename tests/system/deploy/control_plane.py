@@ -10,6 +10,7 @@ import time
 import urllib.error
 import urllib.request
 
+import helm
 import process
 from black_holes import host
 from containers import pod_container
@@ -103,10 +104,9 @@ class ControlPlane:
         check(status < 300, f"{method} {path}: {status} {answer}")
         return answer
 
-    def create(self, manifest):
-        kind, version = manifest["kind"].lower(), manifest["apiVersion"]
-        plural = kind[:-1] + "ies" if kind.endswith("y") else kind + "s"
-        self.must("POST", collection(version, plural), manifest)
+    def helm(self, *arguments, values, code=0):
+        where = ["--kubeconfig", self.folder / "kubeconfig", "--namespace", NAMESPACE]
+        return helm.run(*arguments, "troupe", helm.CHART, *where, values=values, code=code)
 
     def pods(self):
         return {int(pod["metadata"]["name"].rsplit("-", 1)[1]): pod for pod in self.must("GET", PODS)["items"]}
@@ -118,8 +118,8 @@ class Kubelet:
 
     def __init__(self, api, image, network, objects, before_stop):
         self.api, self.before_stop, self.broken, self.errors = api, before_stop, set(), []
-        ordinals = range(objects["StatefulSet"]["spec"]["replicas"])
-        self.containers = [pod_container(image, objects, i, network.holders[i + 1]) for i in ordinals]
+        ordinals = range(len(network.holders))
+        self.containers = [pod_container(image, objects, f"troupe-{i}", network.holders[i + 1]) for i in ordinals]
         image.set_hosts({f"troupe-{i}.troupe-nodes.{NAMESPACE}.svc": host(i + 1) for i in ordinals})
         for ordinal in ordinals:
             threading.Thread(target=self.run, args=(ordinal,), daemon=True).start()
@@ -150,6 +150,9 @@ class Kubelet:
 
     def keep_running(self, ordinal, path, pod):
         if not self.runs(ordinal) and ordinal not in self.broken:
+            volume, _ = self.containers[ordinal].mounts["/etc/troupe/config"]
+            for name, text in self.api.must("GET", collection("v1", "configmaps") + "/troupe")["data"].items():
+                (volume / name).write_text(text)
             self.containers[ordinal].start()
         (container,) = pod["spec"]["containers"]
         probe, ports = (

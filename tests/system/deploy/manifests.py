@@ -9,7 +9,9 @@ import urllib.parse
 
 import admin_http
 import process
+from commands import ROOT
 from monitored import DEPLOY, MonitoredCluster, scrape
+from object_stores import installed
 from packages import CACHE
 from report import Cases, check, check_equal, main
 
@@ -48,6 +50,11 @@ def the_kubernetes_objects_match_the_api_schemas():
     file = DEPLOY / "kubernetes/troupe.yaml"
     said = passes(PYTHON_TOOLS / "kubernetes-validate", "--strict", file)
     check_equal(said.count("passed"), file.read_text().count("\nkind:"), said)
+
+
+@cases.case
+def the_release_workflow_passes_actionlint():
+    passes(installed("actionlint", "1.7.12", "actionlint"), ROOT / ".github/workflows/release.yml")
 
 
 @cases.case

@@ -1,18 +1,18 @@
-"""Rollouts, evictions and deletions of the StatefulSet. The cases share one cluster. Start it with rollout.sh."""
+"""Upgrades, evictions and deletions of the installed chart. The cases share one cluster. Start it with rollout.sh."""
 
 import os
 import signal
 import time
 
+import helm
 import process
 import wire
-import yaml
 from black_holes import Network, host
 from containers import check_records, write
 from control_plane import PODS, ControlPlane, Kubelet, collection
 from engine import Image
-from monitored import DEPLOY, issue_certificates
-from report import Cases, check, check_equal, main
+from monitored import issue_certificates
+from report import Cases, check, check_contains, check_equal, main
 
 cases = Cases("rollout")
 SET = collection("apps/v1", "statefulsets") + "/troupe"
@@ -22,14 +22,13 @@ HOLD_S = 12  # twice what the hook takes in a healthy cluster
 
 class Site:
     def __init__(self):
-        network, image = Network(3), Image()
-        issue_certificates(image.folder / "secret", range(3))
-        manifests = list(yaml.safe_load_all((DEPLOY / "kubernetes/troupe.yaml").read_text()))
+        network, image = Network(4), Image()
+        issue_certificates(image.folder / "troupe-certificates", range(4))
+        self.values = {"replicas": 3, "options": {"log_retention_ms": 10**9}}
         self.api, self.stopped, self.unsafe = ControlPlane(), [], []
-        self.kubelet = Kubelet(self.api, image, network, {one["kind"]: one for one in manifests}, self.judge_stop)
+        self.kubelet = Kubelet(self.api, image, network, helm.objects_of(helm.render({})), self.judge_stop)
         self.pods = self.kubelet.containers
-        for manifest in manifests:
-            self.api.create(manifest)
+        self.api.helm("install", values=self.values)
         self.await_settled()
         write(self.pods[0], 3)
         self.pods[0].run(
@@ -73,12 +72,12 @@ class Site:
             status = now["status"]
             return (
                 status.get("observedGeneration") == now["metadata"]["generation"]
-                and status.get("readyReplicas") == 3
-                and status.get("updatedReplicas") == 3
+                and status.get("readyReplicas") == len(pods) == self.values["replicas"]
+                and status.get("updatedReplicas") == len(pods)
                 and not any("deletionTimestamp" in pod["metadata"] for pod in pods)
             )
 
-        self.wait(is_settled, "three ready pods of the newest revision")
+        self.wait(is_settled, "ready pods of the newest revision")
 
     def verdict(self):
         """The pods that were stopped, and those that should not have been."""
@@ -91,6 +90,10 @@ class Site:
         self.api.must(
             "PATCH", SET, {"spec": {"template": {"metadata": {"annotations": {"restartedAt": str(time.time())}}}}}
         )
+
+    def upgrade(self, **values):
+        self.values.update(values)
+        self.api.helm("upgrade", values=self.values)
 
     def crash(self, ordinal):
         self.kubelet.broken.add(ordinal)
@@ -111,7 +114,7 @@ def a_rollout_waits_for_a_node_that_is_down_and_then_catching_up(site):
     site.crash(0)
     site.pods[1].run("troupe", "cluster", "config", "alter", "--config", f"{RATE}=1000")
     site.pods[1].run("troupe", "produce", "bulk", input=(b"x" * 100_000 + b"\n") * 40)
-    site.roll()
+    site.upgrade(options={"log_retention_ms": 1234567890})
     site.check_held(2, "node 0 is down")
     check("deletionTimestamp" in site.api.pods()[2]["metadata"], "the controller has deleted a second pod")
     site.kubelet.broken.clear()
@@ -120,6 +123,21 @@ def a_rollout_waits_for_a_node_that_is_down_and_then_catching_up(site):
     check_equal(site.evict(1), 429, "an eviction")
     site.pods[1].run("troupe", "cluster", "config", "alter", "--reset", RATE)
     check_equal(site.verdict(), ([2, 1, 0], []), "stopped pods, and unsafe stops")
+    check_contains(
+        site.pods[0].run("troupe", "cluster", "config", "describe", "--broker", 0, "--json").decode(), "1234567890"
+    )
+
+
+@cases.case
+def a_broker_is_added_and_removed_without_restarts(site):
+    site.upgrade(replicas=4)
+    check_equal(site.verdict(), ([], []), "stopped pods, and unsafe stops")
+    for change, message in (({"replicas": 3}, "allowScaleDown"), ({"controllers": 1}, "cannot change from 3")):
+        check_contains(site.api.helm("upgrade", values={**site.values, **change}, code=1).err, message)
+    site.pods[0].run("troupe", "cluster", "drain", 3)
+    site.upgrade(replicas=3, allowScaleDown=True)
+    check_equal(site.verdict(), ([3], []), "stopped pods, and unsafe stops")
+    site.pods[0].await_success("troupe", "cluster", "unregister", 3)
 
 
 @cases.case

@@ -1,5 +1,5 @@
 #!/bin/bash
-# `make rollout`: the StatefulSet under the real controller manager of each Kubernetes version in VERSIONS.
+# `make rollout`: the chart under the real controller manager of each Kubernetes version in VERSIONS.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 export PYTHONPATH=$PWD/tests/support:$PWD/tests/system/faults PYTHONDONTWRITEBYTECODE=1
@@ -8,6 +8,7 @@ isolated=(unshare --net --pid --mount-proc --kill-child)
 command -v micromamba > /dev/null || { echo "SKIPPED  rollout: micromamba is missing; it installs Kubernetes from conda-forge"; exit 0; }
 "${isolated[@]}" ip link add left type veth peer name right || { echo "SKIPPED  rollout: creating namespaces needs root"; exit 0; }
 python=$(python3 -c 'import packages; print(packages.environment("rollout", ["PyYAML==6.0.2"]))')
+(cd tests/system/deploy && "$python" -c 'import helm; helm.program()')
 for version in ${VERSIONS:-1.33.4 1.34.3}; do
   prefix=${TROUPE_CLIENTS_CACHE:-$PWD/build/clients}/kubernetes-$version
   [ -x "$prefix/bin/kube-apiserver" ] ||

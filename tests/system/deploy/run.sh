@@ -6,6 +6,11 @@ export PYTHONPATH=$PWD/tests/support:$PWD/tests/system/faults PYTHONDONTWRITEBYT
 python=$(python3 -c 'import packages
 print(packages.environment("deploy", ["PyYAML==6.0.2", "kubernetes-validate==1.37.0", "check-jsonschema==0.39.0"]))')
 "$python" tests/system/deploy/manifests.py
+if command -v micromamba > /dev/null; then
+  "$python" tests/system/deploy/chart.py # installs Helm, which the next test cannot download
+else
+  echo "SKIPPED  chart: micromamba is missing; it installs Helm from conda-forge"
+fi
 
 # No process, mount or network outlives these namespaces, and nothing outside them is reachable.
 isolated=(unshare --net --pid --mount-proc --kill-child)

@@ -1,0 +1,80 @@
+# A tag such as v0.4.0 builds and tests the release files, and attaches them to a draft release.
+# A manual run only keeps them as artifacts. Nothing is pushed to a registry or a package index.
+name: release
+
+on:
+  push:
+    tags: ["v*"]
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  build:
+    strategy:
+      matrix:
+        include:
+          - {machine: x86_64, runner: ubuntu-24.04}
+          - {machine: aarch64, runner: ubuntu-24.04-arm}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 180
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Build the image on Debian 12
+        run: |
+          docker build -f Containerfile --build-arg JOBS="$(nproc)" --target build -t builder .
+          docker build -f Containerfile --build-arg JOBS="$(nproc)" -t localhost/troupe .
+          version=$(docker run --rm localhost/troupe --version | cut -d ' ' -f 2)
+          if [ "$GITHUB_REF_TYPE" = tag ] && [ "$GITHUB_REF_NAME" != "v$version" ]; then
+            echo "::error::the tag is $GITHUB_REF_NAME, but the program's version is $version"
+            exit 1
+          fi
+          echo "VERSION=$version" >> "$GITHUB_ENV"
+      - name: Test the program, then build and test the archive and the wheel
+        run: |
+          # The tests create namespaces and mounts, and some list the files with git.
+          docker create --name dist --init --privileged builder \
+            sh -ec 'apt-get -q -y install git; make test dist-test TROUPE_CCACHE=no'
+          docker cp .git dist:/source
+          docker start --attach dist
+          docker cp dist:/source/build/dist dist
+      - name: Test and save the image
+        run: |
+          docker run -d --name node localhost/troupe
+          timeout 60 sh -c 'until docker exec node troupe topic create smoke; do sleep 1; done'
+          echo hello | docker exec -i node troupe produce smoke
+          test "$(docker exec node troupe consume smoke --from beginning --until-end)" = hello
+          docker tag localhost/troupe "localhost/troupe:$VERSION"
+          docker save localhost/troupe | gzip > "dist/troupe-$VERSION-linux-$(uname -m).image.tar.gz"
+          (cd dist && sha256sum troupe-* > SHA256SUMS)
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.machine }}
+          path: dist
+          if-no-files-found: error
+
+  draft:
+    if: github.ref_type == 'tag'
+    needs: build
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v5
+      - name: Create the draft
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          for machine in x86_64 aarch64; do
+            (cd $machine && sha256sum --check SHA256SUMS && mv troupe-* ..)
+          done
+          sha256sum troupe-* > SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See CHANGELOG.md." troupe-* SHA256SUMS

@@ -1,0 +1,39 @@
+{{- /* What the schema cannot express. */}}
+{{- $v := .Values }}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" .Release.Name) }}
+  {{- fail "the release's name becomes part of host names: start it with a letter, and use up to 40 letters, digits and dashes" }}
+{{- end }}
+{{- if lt (int $v.replicas) (int $v.controllers) }}
+  {{- fail (printf "replicas is %v, but controllers is %v: each controller is one of the replicas" $v.replicas $v.controllers) }}
+{{- end }}
+{{- if and $v.tls.requireClientCertificate (not $v.tls.secretName) }}
+  {{- fail "tls.requireClientCertificate needs tls.secretName" }}
+{{- end }}
+{{- if and $v.schemaRegistry.enabled $v.sasl.secretName (not $v.tls.secretName) }}
+  {{- fail "the schema registry accepts passwords only over TLS: set tls.secretName" }}
+{{- end }}
+{{- if and (not $v.objectStore.url) (or $v.objectStore.endpoint $v.objectStore.region $v.objectStore.secretName) }}
+  {{- fail "the values in objectStore need objectStore.url" }}
+{{- end }}
+{{- if $v.external.host }}
+  {{- if not (or (include "troupe.isSecure" .) $v.external.insecure) }}
+    {{- fail "external access needs tls.secretName, and sasl.secretName or tls.requireClientCertificate; or else external.insecure" }}
+  {{- end }}
+  {{- if and (eq $v.external.type "LoadBalancer") (not (contains "{name}" $v.external.host)) }}
+    {{- fail "each broker has its own load balancer, so external.host must contain {name}" }}
+  {{- end }}
+  {{- if and (eq $v.external.type "NodePort") $v.external.sourceRanges }}
+    {{- fail "external.sourceRanges needs the type LoadBalancer: a node port hides the client's address" }}
+  {{- end }}
+{{- else if or (eq $v.external.type "NodePort") $v.external.annotations $v.external.sourceRanges $v.external.insecure }}
+  {{- fail "the values in external need external.host" }}
+{{- end }}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+  {{- $controllers := dig "metadata" "annotations" "troupe/controllers" "3" . }}
+  {{- if ne (int $controllers) (int $v.controllers) }}
+    {{- fail (printf "controllers cannot change from %s: use `troupe cluster add-controller` and `remove-controller`" $controllers) }}
+  {{- end }}
+  {{- if and (lt (int $v.replicas) (int .spec.replicas)) (not $v.allowScaleDown) }}
+    {{- fail (printf "replicas would drop from %v to %v: drain those brokers, then set allowScaleDown" .spec.replicas $v.replicas) }}
+  {{- end }}
+{{- end }}

@@ -1,0 +1,86 @@
+# See docs/containers.md. Objects are named after the release.
+
+# Build it from the Containerfile, and push it to your registry.
+image: localhost/troupe:latest
+imagePullPolicy: IfNotPresent
+imagePullSecrets: [] # names of secrets
+
+replicas: 3 # brokers
+controllers: 3 # how many of them also vote; fixed at installation
+allowScaleDown: false # confirms that the brokers to be removed have been drained
+
+storage: # of each broker; fixed at installation
+  size: 20Gi
+  className: ""
+
+resources: # the memory limit sets a node's memory budget
+  requests: {cpu: 500m, memory: 2Gi}
+  limits: {memory: 2Gi}
+
+nodeSelector: {}
+tolerations: []
+serviceAccountName: "" # an existing one, such as for web identity
+
+# Spreads the pods over zones, and makes each one's zone its rack. Needs Kubernetes 1.35, which tells a pod its zone.
+racks:
+  enabled: false
+
+# ca.pem, node-ID.pem and node-ID.key from `troupe cert`, for mutual TLS between the nodes.
+peerCertificates:
+  secretName: "" # by default RELEASE-certificates
+
+# TLS for clients.
+tls:
+  secretName: "" # with tls.crt and tls.key
+  requireClientCertificate: false # signed by ca.crt of that secret
+
+# Logins for clients.
+sasl:
+  secretName: "" # with `password`, the first password of the user below
+  user: admin # a super user
+  superUsers: [] # further ones, such as "User:native" for actors
+  acls: true # other users may do only what ACLs allow
+
+# A Service for each broker, for clients outside Kubernetes.
+external:
+  host: "" # what they connect to, such as "{name}.kafka.example.com"; {name} is the pod's name
+  type: LoadBalancer # on port 9094; or NodePort
+  firstNodePort: 30092 # plus the broker's id
+  annotations: {} # {name} expands in these too
+  sourceRanges: [] # the CIDR ranges that may connect; by default all
+  insecure: false # allows it without TLS and authentication
+
+# For tiered storage and backups.
+objectStore:
+  url: "" # s3://BUCKET/PREFIX
+  endpoint: ""
+  region: ""
+  secretName: "" # with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
+
+schemaRegistry:
+  enabled: false # on port 8081
+
+# Nodes that run only actors. Their ids start at 100.
+workers:
+  replicas: 0
+  image: "" # with your own actors; by default the brokers' image
+  storage:
+    size: 5Gi
+    className: ""
+  resources:
+    requests: {cpu: 250m, memory: 1Gi}
+    limits: {memory: 1Gi}
+
+monitoring:
+  podMonitor: false # for the Prometheus Operator
+  rules: false # the alerts, as a PrometheusRule
+  dashboard: false # a ConfigMap for Grafana's sidecar
+  labels: {} # on those three
+
+networkPolicy:
+  enabled: true
+
+# Further options of every node, such as `log_retention_ms: 3d`. The nodes check them when they start.
+options:
+  log_format: json
+  auto_balance: true

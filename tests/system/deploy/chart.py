@@ -1,0 +1,83 @@
+"""What the chart renders and refuses. containers.py runs its pods, and rollout.py installs it."""
+
+import pathlib
+
+import helm
+import process
+import yaml
+from commands import troupe
+from manifests import PYTHON_TOOLS, RULES, passes
+from report import Cases, check_contains, check_equal, main
+
+cases = Cases("chart")
+CLOUD = {
+    **helm.SECURE,
+    "imagePullSecrets": ["registry"],
+    "storage": {"size": "1Ti", "className": "fast"},
+    "resources": {"limits": {"cpu": 4, "memory": "8Gi"}},
+    "nodeSelector": {"disk": "nvme"},
+    "tolerations": [{"key": "kafka", "operator": "Exists"}],
+    "serviceAccountName": "archive",
+    "tls": {"secretName": "server", "requireClientCertificate": True},
+    "external": {"host": "{name}.example.test", "annotations": {"dns": "{name}"}, "sourceRanges": ["10.0.0.0/8"]},
+    "objectStore": {"url": "s3://bucket/a", "endpoint": "https://127.0.0.1:9", "region": "here", "secretName": "keys"},
+    "workers": {"replicas": 2, "image": "localhost/shop:1"},
+    "monitoring": {"podMonitor": True, "rules": True, "dashboard": True, "labels": {"release": "prometheus"}},
+}
+
+
+@cases.case
+def the_manifest_is_the_rendered_default():
+    check_equal(
+        helm.objects_of(helm.MANIFEST.read_text()), helm.objects_of(helm.render({})), "see the manifest's first lines"
+    )
+    chart = yaml.safe_load((helm.CHART / "Chart.yaml").read_text())
+    check_equal({chart["version"], chart["appVersion"]}, {troupe("--version").out.split()[1]}, "Chart.yaml's versions")
+
+
+@cases.case
+def all_values_give_valid_objects():
+    objects = helm.objects_of(helm.render(CLOUD, "events"))
+    check_equal(objects.pop("PrometheusRule/events")["spec"], yaml.safe_load(RULES.read_text()), "the alerts")
+    check_equal(objects.pop("PodMonitor/events")["metadata"]["labels"], {"release": "prometheus"}, "labels")
+    check_equal(objects["Service/events-3-external"]["metadata"]["annotations"], {"dns": "events-3"}, "annotations")
+    check_contains(str(objects["StatefulSet/events"]), "1Ti", "fast", "8Gi", "nvme", "Exists", "archive", "keys")
+    check_contains(str(objects["StatefulSet/events-worker"]), "localhost/shop:1", "5Gi", "events-certificates")
+    file = pathlib.Path(process.workdir("chart")) / "objects.yaml"
+    file.write_text(yaml.safe_dump_all(objects.values()))
+    said = passes(PYTHON_TOOLS / "kubernetes-validate", "--strict", file)
+    check_equal(said.count("passed"), len(objects), said)
+
+
+@cases.case
+def nodes_accept_each_kind_of_listener():
+    file = pathlib.Path(process.workdir("chart")) / "troupe.toml"
+    registry = {"schemaRegistry": {"enabled": True}}
+    for values in (
+        CLOUD,
+        {"replicas": 1, "controllers": 1, "external": {"host": "{name}.test", "insecure": True}, **registry},
+        {"tls": {"secretName": "server"}, **registry},
+        {"tls": CLOUD["tls"], **registry},
+        {"sasl": {"secretName": "admin", "acls": False}},
+    ):
+        file.write_text(helm.objects_of(helm.render(values))["ConfigMap/troupe"]["data"]["troupe.toml"])
+        troupe("config", "check", file, env={"POD_NAMESPACE": "shop", "POD_ZONE": "a"})
+
+
+@cases.case
+def mistakes_are_named():
+    for values, message in (
+        ({"replica": 5}, "'replica'"),
+        ({"tls": {"secretname": "server"}}, "'secretname'"),
+        ({"storage": {"size": "20GB"}}, "storage/size"),
+        ({"replicas": 2}, "controllers is 3"),
+        ({"external": {"host": "{name}.test"}}, "external access needs tls.secretName"),
+        ({"external": {"host": "kafka.test", "insecure": True}}, "must contain {name}"),
+        ({"objectStore": {"region": "here"}}, "objectStore.url"),
+        ({"options": {"log.dirs": "/tmp"}}, "options.log.dirs cannot be set"),
+    ):
+        check_contains(helm.run("template", helm.CHART, values=values, code=1).err, message)
+
+
+if __name__ == "__main__":
+    main(cases)
