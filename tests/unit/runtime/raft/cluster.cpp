@@ -214,6 +214,11 @@ void cluster::deliver(std::size_t which) {
     return;
   to.core->step(std::move(letter));
   check_leader(to);
+  const auto& log = to.core->log();
+  if (const auto index = log.members_index();
+      index >= log.first_index()
+      && (index > log.last_index() || log.range(index, index).front().kind != entry_kind::members))
+    complain("node " + number(to.id) + " uses the membership of entry " + number(index) + ", which was truncated");
 }
 
 std::optional<position> cluster::propose(int id, const std::string& payload) {
