@@ -91,6 +91,7 @@ struct call_progress {
   std::atomic<bool> should_yield{false};            ///< ends the step after the current call
   std::atomic<int> thread{0};                       ///< the kernel's id of the handler's own thread
   std::atomic<std::int64_t> shared_watermark_ms{0}; ///< set by the instance
+  std::atomic<bool> are_others_idle{false};         ///< likewise: no instance has a record left to forward
 };
 
 class call_state {

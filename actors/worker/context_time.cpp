@@ -1,5 +1,6 @@
 // The out-of-line parts of stored timers, windows and joins.
 #include "actors/worker/call_state.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/worker/join_table.hpp"
 #include "runtime/worker/window_table.hpp"
 
@@ -40,6 +41,10 @@ void context::schedule_encoded(std::string_view key, const timer_time& when, std
   require_stores();
   if (!state_->takes_timers)
     detail::reject_use(*this, "schedule() needs a handler with expired(const troupe::timer&, troupe::context&)");
+  if (state_->settings.is_entity && state_->key && *state_->key != key && !state_->has_warned)
+    state_->warn_once("entity '" + printable(*state_->key) + "' has set a timer with the key '" + printable(key)
+                      + "', which calls another entity and may create it: use context.schedule_named() for a second "
+                        "timer, or context.tell() for another entity");
   auto domain = worker::time_domain::wall;
   std::int64_t due_ms = 0;
   if (const auto* delay = std::get_if<std::chrono::milliseconds>(&when)) {

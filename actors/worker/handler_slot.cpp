@@ -74,7 +74,7 @@ handler_slot::due_timers handler_slot::check_timers() {
   auto wall_ms = times.wall_due_ms();
   if (wall_ms) // the wall clock may be set meanwhile
     wall_ms = now_ms + std::min(*wall_ms - state_->wall_ms(), wall_clock_check_ms);
-  auto idle_ms = times.idle_due_ms();
+  auto idle_ms = !state_->shares_watermark || state_->progress.are_others_idle ? times.idle_due_ms() : std::nullopt;
   std::optional<std::int64_t> wake_ms;
   auto is_due = [&](std::optional<std::int64_t> at_ms) {
     if (at_ms > now_ms)

@@ -27,7 +27,6 @@ constexpr std::chrono::milliseconds commit_retry_time{20};
 /// An idle instance notes this often that its local state is complete.
 constexpr std::chrono::minutes local_state_interval{1};
 constexpr std::chrono::seconds purge_interval{30};
-constexpr std::size_t waiting_watermarks_max = 1'000;
 
 processor_settings instance_processor_settings(const instance_settings& instance) {
   processor_settings settings{.handler = handler_settings_of(instance), .stream = {.is_job = !instance.actor->node}};
@@ -395,22 +394,20 @@ private:
 
   void on_watermark(const watermark_found& found) {
     const auto end = found.repartition_ends.find(repartition_partition());
-    if (end == found.repartition_ends.end() || found.time_ms <= latest_watermark_ms_)
-      return;
-    latest_watermark_ms_ = found.time_ms;
-    if (watermarks_.size() == waiting_watermarks_max)
-      watermarks_.pop_back();
-    watermarks_.emplace_back(end->second, found.time_ms);
+    if (end == found.repartition_ends.end())
+      watermarks_.note_unknown();
+    else
+      watermarks_.add(end->second, found.time_ms, found.is_all_input_read);
     pass_watermarks();
     processor_.advance();
   }
 
   /// The offsets are those of the latest commit, so all records before them are handled.
   void pass_watermarks() {
-    const auto handled = watermarks_.empty() ? offsets_.end() : offsets_.find(repartition_partition());
-    for (; handled != offsets_.end() && !watermarks_.empty() && watermarks_.front().first <= handled->second.next;
-         watermarks_.pop_front())
-      processor_.share_watermark(watermarks_.front().second);
+    const auto handled = actor_.has_repartition_topic() ? offsets_.find(repartition_partition()) : offsets_.end();
+    if (handled != offsets_.end())
+      processor_.share_watermark(watermarks_.time_ms_at(handled->second.next),
+                                 watermarks_.is_idle_at(handled->second.next));
   }
 
   // --- reads ---
@@ -461,8 +458,7 @@ private:
   client::partition_set unread_; ///< their offsets are placeholders
   offset changelog_end_{0};
   std::int64_t input_time_ms_ = 0;
-  std::deque<std::pair<offset, std::int64_t>> watermarks_; ///< each holds from that offset of the repartition topic on
-  std::int64_t latest_watermark_ms_ = 0;
+  watermark_queue watermarks_;
   bool has_commit_ = false;
   bool has_seen_changelog_end_ = false;
   bool is_state_ahead_ = false; ///< the changelog has committed records beyond the mark, as after a loss of offsets

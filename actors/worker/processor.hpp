@@ -46,7 +46,10 @@ public:
   std::int64_t input_time_ms() { return driver_.state().input_time_ms; }
   /// Before start().
   void note_reset(std::int64_t at_ms) { driver_.state().reset_at_ms = std::max(driver_.state().reset_at_ms, at_ms); }
-  void share_watermark(std::int64_t time_ms) { driver_.state().progress.shared_watermark_ms = time_ms; }
+  void share_watermark(std::int64_t time_ms, bool are_others_idle) {
+    driver_.state().progress.shared_watermark_ms = time_ms;
+    driver_.state().progress.are_others_idle = are_others_idle;
+  }
   void divert(std::string topic, client::producer_actor to) { driver_.divert(std::move(topic), std::move(to)); }
 
   /// The owner loads it, and commits its marks with the offsets.

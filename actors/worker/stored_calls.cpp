@@ -65,6 +65,7 @@ bool stored_calls::fire_next(handler_step& step) {
     expire();
   if (state_.trails_shared_watermark()) {
     state_.times.set_watermark(state_.progress.shared_watermark_ms);
+    state_.times.note_activity(state_.monotonic_ms());
     state_.stores.accept();
   }
   if (step.is_input_idle) {

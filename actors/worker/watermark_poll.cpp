@@ -47,8 +47,13 @@ void watermark_poll::poll() {
                                             if (const auto commits = commits_in(response))
                                               on_commits(*commits);
                                             else
-                                              start();
+                                              finish({});
                                           });
+}
+
+void watermark_poll::finish(const watermark_found& found) {
+  owner_.on_found(found);
+  start();
 }
 
 /// The repartition topic's end includes open transactions, because committed records may lie behind them.
@@ -56,13 +61,12 @@ void watermark_poll::on_commits(const client::offset_map& commits) {
   const auto& topics = actor_->definition.inputs;
   list_ends({topics.begin(), topics.end() - 1}, true, [this, commits](const std::optional<end_offsets>& inputs) {
     if (!inputs)
-      return start();
+      return finish({});
+    const auto is_read = std::ranges::none_of(*inputs, [&](const auto& end) { return has_unread_input(commits, end); });
     list_ends({actor_->definition.inputs.back()}, false,
-              [this, time_ms = shared_watermark_ms(commits, *inputs)](std::optional<end_offsets> ends) {
+              [this, is_read, time_ms = shared_watermark_ms(commits, *inputs)](std::optional<end_offsets> ends) {
                 image_ = nullptr;
-                if (ends)
-                  owner_.on_found({time_ms, std::move(*ends)});
-                start();
+                finish({time_ms, std::move(ends).value_or(end_offsets{}), is_read});
               });
   });
 }

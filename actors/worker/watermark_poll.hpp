@@ -11,6 +11,7 @@ namespace troupe::worker {
 struct watermark_found {
   std::int64_t time_ms = 0;
   end_offsets repartition_ends{};
+  bool is_all_input_read = false; ///< by every instance
 };
 
 class watermark_poll {
@@ -24,13 +25,14 @@ public:
   watermark_poll(caf::event_based_actor* self, std::shared_ptr<const placed_settings> actor, owner events)
       : self_(self), actor_(std::move(actor)), owner_(std::move(events)) {}
 
-  /// It polls until the actor ends. A poll that fails has no result.
+  /// It polls until the actor ends. A poll that fails has an empty result.
   void start();
 
 private:
   using ends_callback = std::function<void(std::optional<end_offsets>)>;
 
   void poll();
+  void finish(const watermark_found& found);
   void on_commits(const client::offset_map& commits);
   void list_ends(const std::vector<std::string>& topics, bool read_committed, const ends_callback& done);
 

@@ -75,6 +75,19 @@ struct per_second {
   static void closed(const window& done, context& in) { in.send("out", done.key(), done.value()); }
 };
 
+/// Its windows close when the input is idle. It cannot forward a record with the key "stuck" while `is_stuck` is set.
+struct idling_per_second : per_second {
+  static inline bool is_stuck = false;
+
+  idling_per_second() : per_second{{"seconds", tumbling{1s}, {.idle = 2s}}} {}
+
+  static new_key key_of(const message& input) {
+    if (is_stuck && input.key() == "stuck")
+      throw retry_later{"stuck"};
+    return per_second::key_of(input);
+  }
+};
+
 } // namespace
 
 CAF_TEST(an entity gets its records from every partition once) {
@@ -212,6 +225,7 @@ CAF_TEST(a timer for another entity fires at its home) {
   for (int key = 0; key < entity_count; ++key)
     cluster.ask("ada", encoded(key));
   CAF_CHECK(cluster.all_have(1));
+  CHECK_CONTAINS(cluster.instances("a").at(worker::home_of("ada", 3)).last_error, "use context.schedule_named()");
 }
 
 CAF_TEST(no ordered record is late after a repartition) {
@@ -225,4 +239,20 @@ CAF_TEST(no ordered record is late after a repartition) {
   cluster.place();
   CAF_REQUIRE(cluster.run_until([&] { return cluster.records("out").size() == 3 * seconds; }));
   CAF_CHECK(std::ranges::all_of(cluster.records("out"), [](const auto& one) { return one.value() == "2"; }));
+}
+
+CAF_TEST(idle windows close once every instance has read its input) {
+  divided cluster{idling_per_second{}};
+  const auto home = worker::home_of("x", 3);
+  cluster.put("", "x", home, 1'000'000'000);
+  cluster.put("", "x", (home + 1) % 3, 1'000'000'001);
+  cluster.put("stuck", "x", (home + 1) % 3, 1'000'000'002);
+  CAF_REQUIRE(cluster.writer.flush());
+  idling_per_second::is_stuck = true;
+  cluster.place();
+  cluster.advance(20s);
+  CAF_CHECK(cluster.contents("out").empty());
+  idling_per_second::is_stuck = false;
+  CAF_CHECK(cluster.run_until([&] { return !cluster.contents("out").empty(); }));
+  CAF_CHECK_EQUAL(cluster.contents("out"), lines{"x=3"});
 }
