@@ -124,7 +124,11 @@ void disaster_course::start_older_copy(site& next) {
   for (auto& node : next.nodes)
     node->wipe(std::move(older_.at(static_cast<std::size_t>(node->number()))));
   keep_only(next.present_nodes(), *older_image_, no_record);
-  if (!next.drawn.tiering) // nothing tells the registry of the loss: see docs/schemas.md
+  const auto has_newer_head = std::ranges::any_of(driver_.world.put_at_ms, [this](const auto& put) {
+    return put.second >= copied_at_ms_ && put.first.starts_with(cluster_id_of(victim_))
+           && put.first.find("/heads/") != std::string::npos;
+  });
+  if (!next.drawn.tiering || !has_newer_head) // nothing tells the registry of the loss: see docs/schemas.md
     driver_.world.records.forget_ids(next.drawn.name, schema_id_kind);
   driver_.heal();
   await_service(driver_, next);

@@ -38,6 +38,7 @@ private:
   disaster kind_;
   disk_list older_;
   metadata::image_ptr older_image_ = victim_.faults.newest();
+  std::int64_t copied_at_ms_ = driver_.world.clock.ms();
   aftermath result_;
 };
 
