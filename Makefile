@@ -90,7 +90,7 @@ object-stores: ## test the S3 client against MinIO, SeaweedFS and Garage (with m
 	@$(call programs,object-store-client)
 	@PYTHONPATH=tests/support python3 -B tests/system/object_store/servers.py $(CASES)
 
-ecosystem: build ## test MirrorMaker 2 from Apache Kafka, Kafka Connect and Kafka Streams; compare Avro with its Java library
+ecosystem: build ## test MirrorMaker 2, Kafka Connect, Debezium, Kafka Streams and Spring Kafka; compare Avro with its Java library
 	@$(install) ecosystem
 	@$(call programs,avro-cases)
 	@$(if $(CASES),true,PYTHONPATH=tests/support python3 -B tests/system/avro/against_java.py)

@@ -28,8 +28,8 @@ packages_of() {
     arm64) echo "${tests[@]}" g++-aarch64-linux-gnu qemu-user ;;
     image) echo "${build[@]}" busybox ca-certificates ;;
     deploy) echo "$(packages_of image)" python3-venv iproute2 util-linux kcat openssl ;;
-    ecosystem) echo "${tests[@]}" kcat default-jdk-headless maven ;;
-    migration) echo "$(packages_of ecosystem)" openssl python3-venv golang-go ;;
+    ecosystem) echo "${tests[@]}" kcat default-jdk-headless maven postgresql ;;
+    migration) echo "${tests[@]}" kcat default-jdk-headless maven openssl python3-venv golang-go ;;
     clients-sample) echo "${tests[@]}" kcat openssl python3-venv nodejs npm golang-go ;;
     clients) echo "$(packages_of clients-sample)" default-jdk-headless maven ;;
     tiering-sample) echo "${tests[@]}" kcat openssl libfaketime ;;

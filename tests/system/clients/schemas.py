@@ -14,7 +14,7 @@ import process
 from libraries import HERE, go_binary, npm_program
 from packages import environment
 from report import check, check_equal
-from schema_registry import RegistryCluster
+from schema_registry import RegistryCluster, RegistryNode
 
 FORMATS = ("avro", "json", "protobuf")
 
@@ -92,6 +92,15 @@ def across_a_failover(*names):
         )
 
 
+def python_schema_registry_client(_):
+    python = environment("schema-registry-client", ["python-schema-registry-client==2.6.1"])
+    with RegistryNode() as broker:
+        # Isolated, because tests/support has a module with the name of its package.
+        done = process.run([python, "-I", HERE / "python_registry_client.py", broker.registry.url], 120)
+        check_equal(done.returncode, 0, done.stderr.decode()[-2000:])
+
+
 def add_cases(cases):
+    cases.add("schemas_python_registry_client", python_schema_registry_client)
     cases.add("schemas_confluent_kafka", lambda _: across_a_failover("confluent_kafka"))
     cases.add("schemas_all_clients", lambda _: across_a_failover(*CLIENTS))

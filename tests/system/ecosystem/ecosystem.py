@@ -1,4 +1,4 @@
-"""`make ecosystem`: a migration with MirrorMaker 2, Kafka Connect and Kafka Streams, each against three nodes."""
+"""`make ecosystem`: MirrorMaker 2, Kafka Connect, Debezium, Kafka Streams and Spring Kafka, each against three nodes."""
 
 import collections
 import contextlib
@@ -8,11 +8,13 @@ import urllib.request
 
 import cluster
 import node
+import postgres
 import process
 import wire
 from report import Cases, check, check_equal, main
 
 cases = Cases("ecosystem")
+HERE = pathlib.Path(__file__).resolve().parent
 SETTINGS = {
     "offsets_topic_num_partitions": 3,
     "transaction_state_log_num_partitions": 3,
@@ -37,7 +39,7 @@ def java(folder, *arguments, jars=()):
             *JVM,
             f"-Djava.io.tmpdir={folder}",
             "-cp",
-            ":".join([f"{node.Kafka.home}/libs/*", *map(str, jars)]),
+            ":".join([*map(str, jars), f"{node.Kafka.home}/libs/*"]),
             *arguments,
         ],
         log,
@@ -122,6 +124,10 @@ def mirror_maker_moves_records_configs_and_group_offsets():
         check_equal(sorted(read), [*(f"1-{i}" for i in range(100, 110)), "new"], "what the group reads after the move")
 
 
+def jars_of(name):
+    return node.maven_jars(HERE / "maven" / f"{name}.xml", node.Kafka.home.with_name(name))
+
+
 def file_connectors():
     version = node.Kafka.fetch()
     jar = node.Kafka.home / f"connect-file-{version}.jar"
@@ -155,37 +161,31 @@ def put_connector(url, name, config):
     return "accepted"
 
 
+def connect_worker(brokers, url, settings=(), jars=()):
+    file = brokers.folder / "worker.properties"
+    values = {
+        **WORKER,
+        "bootstrap.servers": brokers.address,
+        "group.id": "connect",
+        "listeners": url,
+        "exactly.once.source.support": "enabled",
+        "consumer.isolation.level": "read_committed",
+        "consumer.session.timeout.ms": 10000,
+        "offset.flush.interval.ms": 1000,
+        **{f"{kind}.storage.topic": f"connect-{kind}" for kind in ("config", "offset", "status")},
+        **{f"{part}.converter": "org.apache.kafka.connect.storage.StringConverter" for part in ("key", "value")},
+    }
+    file.write_text(properties(values | dict(settings)))
+    return java(brokers.folder, "org.apache.kafka.connect.cli.ConnectDistributed", file, jars=jars)
+
+
 @cases.case
 def connect_resumes_after_losing_its_worker_and_a_broker():
     with cluster.Cluster(process.workdir("connect"), settings=SETTINGS) as brokers:
-        source, sink, file = (brokers.folder / name for name in ("source.txt", "sink.txt", "worker.properties"))
+        source, sink = (brokers.folder / name for name in ("source.txt", "sink.txt"))
         url = f"http://127.0.0.1:{process.free_port()}"
-        file.write_text(
-            properties(
-                {
-                    **WORKER,
-                    "bootstrap.servers": brokers.address,
-                    "group.id": "connect",
-                    "listeners": url,
-                    "exactly.once.source.support": "enabled",
-                    "consumer.isolation.level": "read_committed",
-                    "consumer.session.timeout.ms": 10000,
-                    "offset.flush.interval.ms": 1000,
-                    **{f"{kind}.storage.topic": f"connect-{kind}" for kind in ("config", "offset", "status")},
-                    **{
-                        f"{part}.converter": "org.apache.kafka.connect.storage.StringConverter"
-                        for part in ("key", "value")
-                    },
-                }
-            )
-        )
         lines = []
         sink.touch()
-
-        def worker():
-            return java(
-                brokers.folder, "org.apache.kafka.connect.cli.ConnectDistributed", file, jars=[file_connectors()]
-            )
 
         def copy_more(expect):
             lines.extend(map(str, range(len(lines), len(lines) + 500)))
@@ -194,7 +194,7 @@ def connect_resumes_after_losing_its_worker_and_a_broker():
             expect(lambda: set(sink.read_text().split()), set(lines), "the sink, at least once")
             expect(lambda: consume(brokers, "lines"), lines, "the topic, exactly once")
 
-        with worker() as expect:
+        with connect_worker(brokers, url, jars=[file_connectors()]) as expect:
             expect(
                 lambda: put_connector(
                     url, "in", {"connector.class": "FileStreamSource", "file": str(source), "topic": "lines"}
@@ -211,8 +211,78 @@ def connect_resumes_after_losing_its_worker_and_a_broker():
             )
             copy_more(expect)
         brokers.member(brokers.leaders("connect-config")[0]).kill()
-        with worker() as expect:
+        with connect_worker(brokers, url, jars=[file_connectors()]) as expect:
             copy_more(expect)
+
+
+@cases.case
+def debezium_captures_each_change_once_across_crashes():
+    plugins = {"plugin.path": jars_of("debezium").parent}
+    with (
+        cluster.Cluster(process.workdir("debezium"), settings=SETTINGS) as brokers,
+        postgres.server(brokers.folder / "postgres.log") as port,
+    ):
+        url = f"http://127.0.0.1:{process.free_port()}"
+        connector = {
+            "connector.class": "io.debezium.connector.postgresql.PostgresConnector",
+            "plugin.name": "pgoutput",
+            "database.hostname": "127.0.0.1",
+            "database.port": str(port),
+            "database.user": "postgres",
+            "database.dbname": "postgres",
+            "topic.prefix": "shop",
+            "topic.creation.default.partitions": "1",
+            "topic.creation.default.replication.factor": "3",
+            "exactly.once.support": "required",
+            "decimal.handling.mode": "string",
+            "value.converter": "org.apache.kafka.connect.json.JsonConverter",
+            "value.converter.schemas.enable": "false",
+        }
+        wanted = []
+
+        def insert(first, operation="c"):
+            postgres.execute(port, f"INSERT INTO orders SELECT generate_series({first}, {first + 199}), 1.5")
+            wanted.extend((operation, {"id": i, "price": "1.50"}) for i in range(first, first + 200))
+
+        def changes():
+            events = (json.loads(line or "null") for line in consume(brokers, "shop.public.orders"))
+            return [(event["op"], event["after"]) if event else "tombstone" for event in events]
+
+        postgres.execute(port, "CREATE TABLE orders (id int PRIMARY KEY, price numeric(10, 2))")
+        insert(0, "r")
+        with connect_worker(brokers, url, plugins) as expect:
+            expect(lambda: put_connector(url, "shop", connector), "accepted", "the connector")
+            expect(changes, wanted, "the snapshot")
+            insert(200)
+            expect(changes, wanted, "streamed inserts")
+            insert(400)  # in flight when the worker is killed
+        brokers.member(brokers.leaders("shop.public.orders")[0]).kill()
+        postgres.execute(port, "UPDATE orders SET price = 2.25 WHERE id = 7; DELETE FROM orders WHERE id = 8")
+        wanted += [("u", {"id": 7, "price": "2.25"}), ("d", None), "tombstone"]
+        with connect_worker(brokers, url, plugins) as expect:
+            expect(changes, wanted, "every change, once and in order")
+
+
+@cases.case
+def spring_relays_each_record_once_across_crashes():
+    jars = [jars_of("spring") / "*"]
+    with cluster.Cluster(
+        process.workdir("spring"), settings=SETTINGS | {"auto_create_topics_enable": "false"}
+    ) as brokers:
+        brokers.create_topic("orders", 2)
+        orders = [f"bad-{i}" if i % 50 == 25 else str(i) for i in range(300)]
+
+        def relay(part):
+            produce(brokers, "orders", (f"{order}:{order}" for order in part))
+            return java(brokers.folder, HERE / "SpringRelay.java", brokers.address, jars=jars)
+
+        with relay(orders[:200]) as expect:
+            expect(lambda: bool(consume(brokers, "orders-dlt")), True, "the first dead letter")
+        brokers.member(brokers.leaders("invoices")[0]).kill()
+        with relay(orders[200:]) as expect:
+            good = set(filter(str.isdigit, orders))
+            expect(lambda: sorted(consume(brokers, "invoices")), sorted(good), "the invoices")
+            expect(lambda: sorted(consume(brokers, "orders-dlt")), sorted(set(orders) - good), "the dead letters")
 
 
 @cases.case
@@ -237,7 +307,7 @@ def streams_restores_windows_and_purges_its_repartition_topic():
             produce(brokers, "orders", (f"{i}:{i % 3}" for i in range(300)))
             with java(
                 brokers.folder,
-                pathlib.Path(__file__).with_name("StreamsOrders.java"),
+                HERE / "StreamsOrders.java",
                 brokers.address,
                 brokers.folder / f"state-{run}",
             ) as expect:
