@@ -2,6 +2,7 @@
 
 #include "actors/interface/peer_call.hpp"
 #include "runtime/base/cursor.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 namespace troupe::registry {
@@ -30,6 +31,13 @@ namespace {
 constexpr std::chrono::milliseconds call_timeout{10'000};
 constexpr std::chrono::milliseconds retry_delay{25};
 
+/// A client that gives up sooner says so, to get the cause of a failure instead of its own timeout.
+std::chrono::milliseconds retry_time_of(const request& what) {
+  auto given = what.query.find("retry_ms");
+  auto time_ms = given == what.query.end() ? std::nullopt : strings::to_number<std::int32_t>(given->second);
+  return std::min(call_timeout, std::chrono::milliseconds{time_ms.value_or(INT32_MAX)});
+}
+
 peer_send message_to(node_id node, bool is_reply, std::uint64_t id, const std::vector<char>& body) {
   std::vector<char> head;
   write_cursor out{head};
@@ -55,7 +63,7 @@ public:
     self_->send(settings_.cache, metadata_subscription{caf::actor_cast<metadata_subscriber>(self_)});
     return {
         [this](call_message& m) {
-          attempt({std::move(m.pending), self_->clock().now() + call_timeout});
+          attempt({m.pending, self_->clock().now() + retry_time_of(m.pending->call->what)});
         },
         [this](local_reply& m) { calls_->complete(settings_.self, m.id, std::move(m.reply)); },
         [this](const peer_received& m) { on_received(m); },
@@ -117,10 +125,12 @@ private:
     auto is_late = why == errc::timed_out;
     auto text = "Broker " + std::to_string(node.value()) + " serves the schema registry, but " + why.detail;
     if (const auto* broker = image_->find_broker(node); broker && broker->is_sick())
-      text += "; it is sick: " + metadata::sickness_text(broker->sickness);
+      text += "; it is sick: " + metadata::sickness_text({broker->sickness.cause, {}}); // the detail has paths
     else if (is_late)
       text += node == settings_.self ? "; check its disk and the other replicas of _schemas"
                                      : "; check its log, and that it has schema_registry_listener";
+    else
+      text += "; another broker can take over only while the controller quorum has a leader";
     return call_reply::failure(fate, is_late ? api_code::timed_out : api_code::forwarding_failed, text);
   }
 

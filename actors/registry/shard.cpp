@@ -42,6 +42,9 @@ constexpr std::size_t group_max_bytes = 256 * limits::kib;
 constexpr std::size_t group_calls_max = 256;
 constexpr std::size_t queued_changes_max = 4'096;
 constexpr std::int64_t skip_retry_ms = 1'000;
+constexpr std::string_view no_lease_reason =
+    "The leader of _schemas has lost contact with the controller quorum, so it "
+    "serves only lookups of known schemas by id, version number or text";
 
 using registry_shard_actor =
     shard_actor::extend<caf::reacts_to<call_message>, caf::reacts_to<change_proposed>, caf::reacts_to<group_decided>>;
@@ -150,13 +153,13 @@ private:
 
   // --- requests ---
 
-  /// Fails the call unless this shard is certain to have the latest state.
-  bool is_current(pending_call& pending) const {
+  /// Fails the call unless this shard is certain to have the latest state, or `may_be_old`.
+  bool can_serve(pending_call& pending, bool may_be_old = false) const {
     // A topic that becomes a mirror or stops being one gets a new leader epoch, and so a new shard.
     if (status() != errc::none || is_mirror_ != is_mirror_in(*context().image))
       pending.retry(api_code::no_leader, "The schema registry is loading _schemas");
-    else if (!context().holds_lease())
-      pending.retry(api_code::no_leader, "The leader of _schemas has lost contact with the controller");
+    else if (!may_be_old && !context().holds_lease())
+      pending.retry(api_code::no_leader, no_lease_reason);
     else
       return true;
     return false;
@@ -173,12 +176,15 @@ private:
   }
 
   void serve(const pending_ptr& pending) {
-    if (!is_current(*pending))
+    auto may_be_old = !context().holds_lease() && is_stable_lookup(pending->call->what);
+    if (!can_serve(*pending, may_be_old))
       return;
     rules_.run(pending, [pending, rules = rules_, state = state_, image = context().image, reason = read_only_reason(),
-                         generation = generation(), shard = self_->address()] {
+                         may_be_old, generation = may_be_old ? 0 : generation(), shard = self_->address()] {
       auto made = rules.decide(state, *image, *pending->call, reason);
-      if (made.records.empty())
+      if (may_be_old && (made.answer.status != 200 || !made.records.empty()))
+        pending->retry(api_code::no_leader, no_lease_reason);
+      else if (made.records.empty())
         pending->reply({call_fate::answered, std::move(made.answer), made.is_cacheable, generation});
       else
         caf::anon_send(caf::actor_cast<caf::actor>(shard), change_proposed{pending});
@@ -186,7 +192,7 @@ private:
   }
 
   void enqueue_change(pending_ptr pending) {
-    if (!is_current(*pending))
+    if (!can_serve(*pending))
       return;
     if (changes_.size() >= queued_changes_max)
       return pending->retry(api_code::timed_out, "The schema registry has too many changes waiting");

@@ -22,6 +22,25 @@ bool writes_latest(const record_type& type) {
   return type.options.writer == writer_schema::latest || (type.schema.empty() && !type.descriptor);
 }
 
+/// A lookup also finds a version that numbers nested messages differently. So this tries a registration first, which
+/// keeps the numbers, and takes the indexes from the version that it gets.
+reply<record_writer_ptr> nested_writer(const schema_client::schema_cache& schemas, const record_type& type,
+                                       const std::string& subject, const schema_client::schema_source& source) {
+  reply<std::int32_t> id = fail(errc::not_found);
+  if (type.options.writer == writer_schema::register_own)
+    id = schemas.registry().register_schema(subject, source, normalization_of(type.options));
+  if (!id && !id.error().is_transient())
+    id = id_under(schemas.registry(), subject, source, type.options);
+  auto stored = id.and_then([&](std::int32_t found) { return schemas.by_id(found); });
+  if (!stored)
+    return fail(std::move(stored));
+  auto indexes = indexes_in(*(*stored)->parsed, type);
+  if (!indexes)
+    return fail(std::move(indexes));
+  return std::make_shared<const record_writer>(
+      record_writer{.subject = subject, .schema = *stored, .protobuf_prefix = schema::frame(*id, *indexes)});
+}
+
 } // namespace
 
 schema::format format_of(const record_type& type) {
@@ -67,6 +86,8 @@ reply<record_writer_ptr> codec_session::own_writer(const record_type& type, cons
   if (!own)
     return fail(std::move(own));
   auto source = type.descriptor ? generated_source(registry, type) : declared_source(type);
+  if (source && type.descriptor && message_of(type).containing_type())
+    return nested_writer(schemas_, type, subject, *source);
   auto id = source.and_then([&](const auto& valid) { return id_under(registry, subject, valid, type.options); });
   return id.map([&](std::int32_t found) {
     record_writer made{subject, std::make_shared<known_schema>(known_schema{found, *own})};

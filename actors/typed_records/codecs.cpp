@@ -113,8 +113,8 @@ std::string_view protobuf_data(const record_type& type, std::string_view data, c
   if (record.writer->parsed->type() != schema::format::protobuf)
     throw decode_error{expected, data, wrong_format(*record.writer)};
   const auto is_in_header = !record.header_rest.empty();
-  auto found = schema::protobuf::read_indexes(schema::protobuf::file_of(*record.writer->parsed),
-                                              is_in_header ? record.header_rest : record.data);
+  auto found =
+      schema::protobuf::written_message(*record.writer->parsed, is_in_header ? record.header_rest : record.data);
   if (!found)
     throw decode_error{expected, data, found.error().detail};
   if (found->type->full_name() != expected)

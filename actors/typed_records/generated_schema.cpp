@@ -14,10 +14,6 @@ namespace {
 namespace protobuf = schema::protobuf;
 using schema_client::reply;
 
-schema_client::normalized normalization_of(const schema_options& options) {
-  return options.normalize ? schema_client::normalized::yes : schema_client::normalized::no;
-}
-
 class import_registration {
 public:
   import_registration(const schema_client::registry_client& registry, const schema_options& options)
@@ -25,7 +21,7 @@ public:
 
   reply<schema_client::schema_source> source_of(const google::protobuf::FileDescriptor& file) {
     schema_client::schema_source source{schema::format::protobuf,
-                                        protobuf::print(file, protobuf::declaration_order::as_written)};
+                                        protobuf::print(file, protobuf::declaration_order::as_indexed)};
     for (int i = 0; i < file.dependency_count(); ++i) {
       const auto& imported = *file.dependency(i);
       if (protobuf::built_in_file(imported.name()))

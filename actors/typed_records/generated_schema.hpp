@@ -13,6 +13,10 @@ inline const google::protobuf::Descriptor& message_of(const detail::record_type&
   return *static_cast<const google::protobuf::Descriptor*>(type.descriptor);
 }
 
+inline schema_client::normalized normalization_of(const schema_options& options) {
+  return options.normalize ? schema_client::normalized::yes : schema_client::normalized::no;
+}
+
 /// Registers the schema, or looks it up, as the options say.
 schema_client::reply<std::int32_t> id_under(const schema_client::registry_client& registry, const std::string& subject,
                                             const schema_client::schema_source& source, const schema_options& options);

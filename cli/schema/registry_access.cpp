@@ -86,6 +86,18 @@ endpoint registry_of_broker(admin_client& admin, std::int32_t broker, http_setti
   return {"broker " + std::to_string(broker), std::move(exchange)};
 }
 
+/// The node would retry for longer than a command waits, and the cause of a failure would be lost.
+endpoint with_short_retries(const endpoint& server) {
+  return {server.name, [exchange = server.exchange](schema_client::request call) {
+            call.target += call.target.find('?') == std::string::npos ? '?' : '&';
+            call.target += "retry_ms=" + std::to_string(call.timeout_ms / 2);
+            auto got = exchange(call);
+            if (!got && got.error() == errc::timed_out)
+              got.error().detail += " (`troupe status` shows whether the controller quorum has a leader)";
+            return got;
+          }};
+}
+
 result<opened_registry> open_built_in(const http_settings& settings, admin_client& admin) {
   auto endpoints = schema_client::http_endpoints(settings);
   if (!endpoints)
@@ -93,6 +105,7 @@ result<opened_registry> open_built_in(const http_settings& settings, admin_clien
   if (auto brokers = admin.live_brokers(); brokers && brokers->size() > 1)
     for (auto broker : *brokers)
       endpoints->push_back(registry_of_broker(admin, broker, settings));
+  std::ranges::transform(*endpoints, endpoints->begin(), with_short_retries);
   return opened_registry{
       schema_client::registry_client{std::move(*endpoints), {.deadline_ms = admin.options().timeout_ms}}, true};
 }

@@ -7,13 +7,16 @@ namespace troupe::registry {
 namespace {
 
 /// The text in the `format` that the request asks for, or as it is stored if that does not apply or it does not parse.
-std::string formatted_text(const route_call& call, const stored_version& version) {
+route_result formatted_text(const route_call& call, const stored_version& version) {
   if (strings::equal_ignoring_case(call.argument("format"), "serialized") && version.content->type == "PROTOBUF")
     if (auto parsed = schema_loader{call.state}.load(version))
       return (*parsed)->serialized();
-  if (strings::equal_ignoring_case(call.argument("format"), "resolved") && !version.content->references.empty())
+  if (strings::equal_ignoring_case(call.argument("format"), "resolved") && !version.content->references.empty()) {
+    if (!call.may_see_references(*version.content))
+      return refuse(api_code::forbidden, "Not authorized: " + std::string{hidden_reason});
     if (auto parsed = schema_loader{call.state}.load(version))
       return (*parsed)->resolved();
+  }
   return version.content->text;
 }
 
@@ -52,10 +55,13 @@ outcome<const stored_version*> schema_with_guid(const route_call& call) {
   return visible_schema(call, guid ? call.state.find_guid(*guid) : nullptr);
 }
 
-std::string schema_response(route_call& call, const stored_version& found) {
+route_result schema_response(route_call& call, const stored_version& found) {
+  auto text = formatted_text(call, found);
+  if (!text)
+    return text;
   auto object = content_json(*found.content);
   object["id"] = found.id;
-  object["schema"] = formatted_text(call, found);
+  object["schema"] = std::move(*text);
   call.made.is_cacheable = !call.flag("fetchMaxId");
   if (call.flag("fetchMaxId"))
     object["maxId"] = call.state.highest_id();
@@ -99,16 +105,22 @@ route_result list_versions(route_call& call) {
   return listing.finish();
 }
 
-route_result get_version(route_call& call) {
-  return call.selected_version(call.flag("deleted")).map([&](const stored_version* version) {
-    auto object = version_json(*version);
-    object["schema"] = formatted_text(call, *version);
+route_result formatted_version(const route_call& call, const stored_version& version) {
+  return formatted_text(call, version).map([&](std::string text) {
+    auto object = version_json(version);
+    object["schema"] = std::move(text);
     return to_text(object);
   });
 }
 
+route_result get_version(route_call& call) {
+  return call.selected_version(call.flag("deleted")).and_then([&](auto* one) { return formatted_version(call, *one); });
+}
+
 route_result get_version_text(route_call& call) {
-  return call.selected_version(call.flag("deleted")).map([&](auto* version) { return formatted_text(call, *version); });
+  return call.selected_version(call.flag("deleted")).and_then([&](auto* version) {
+    return formatted_text(call, *version);
+  });
 }
 
 route_result list_referrers(route_call& call) {
@@ -127,15 +139,15 @@ route_result list_referrers(route_call& call) {
 }
 
 route_result get_by_id(route_call& call) {
-  return schema_with_id(call).map([&](const auto* found) { return schema_response(call, *found); });
+  return schema_with_id(call).and_then([&](const auto* found) { return schema_response(call, *found); });
 }
 
 route_result get_text_by_id(route_call& call) {
-  return schema_with_id(call).map([&](const auto* found) { return formatted_text(call, *found); });
+  return schema_with_id(call).and_then([&](const auto* found) { return formatted_text(call, *found); });
 }
 
 route_result get_by_guid(route_call& call) {
-  return schema_with_guid(call).map([&](const auto* found) { return schema_response(call, *found); });
+  return schema_with_guid(call).and_then([&](const auto* found) { return schema_response(call, *found); });
 }
 
 route_result list_ids_of_guid(route_call& call) {

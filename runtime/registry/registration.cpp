@@ -1,6 +1,7 @@
 // The routes that take a schema: register, import, look up, and test compatibility.
 #include "runtime/base/strings.hpp"
 #include "runtime/registry/submission.hpp"
+#include "runtime/schema/protobuf/protobuf_schema.hpp"
 
 namespace troupe::registry {
 
@@ -9,18 +10,24 @@ namespace {
 using problems = std::vector<std::string>;
 
 /// `against` is oldest first.
-outcome<problems> problems_with(schema::compatibility level, const submission& sent,
+outcome<problems> problems_with(const route_call& call, const submission& sent,
                                 const std::vector<const stored_version*>& against, schema_loader& loader) {
+  auto level = *call.state.effective_config(call.subject).level;
   if (level == schema::compatibility::none)
     return {};
   for (auto i = against.size(); i-- > 0;) { // one at a time, because a subject may have thousands
+    auto may_explain = [&] {
+      return call.may_see_references(sent.content) && call.may_see_references(*against[i]->content);
+    };
     auto earlier = loader.load(*against[i]);
+    if (!earlier && !may_explain())
+      earlier.error().message = "Invalid schema in " + label_of(call.subject, against[i]->version);
     if (!earlier)
       return refuse(earlier.error().code,
                     earlier.error().message + "; delete that version or set the compatibility level to NONE");
     const schema::schema_version one{against[i]->version, std::move(*earlier)};
     if (auto found = schema::check_compatibility(level, **sent.parsed, {&one, 1}); !found.empty())
-      return found;
+      return may_explain() ? found : problems{std::string{hidden_reason}};
   }
   return {};
 }
@@ -31,7 +38,7 @@ outcome<problems> problems_in_subject(const route_call& call, const submission& 
   std::erase_if(against, [](const auto* version) { return version->is_deleted; });
   if (!schema::is_transitive(level) && !against.empty())
     against = {against.back()};
-  return problems_with(level, sent, against, loader);
+  return problems_with(call, sent, against, loader);
 }
 
 outcome<void> require_compatible(const route_call& call, const submission& sent, schema_loader& loader) {
@@ -47,11 +54,13 @@ outcome<void> require_compatible(const route_call& call, const submission& sent,
   return refuse(api_code::incompatible, std::move(message));
 }
 
-outcome<void> require_valid(const submission& sent) {
+outcome<void> require_valid(const route_call& call, const submission& sent) {
   if (!sent.parsed)
     return refuse(sent.parsed.error().code, sent.parsed.error().message);
   if (auto valid = (*sent.parsed)->check_strictly(); !valid)
-    return refuse(api_code::invalid_schema, "Invalid schema: " + valid.error().detail);
+    return refuse(api_code::invalid_schema,
+                  "Invalid schema: "
+                      + (call.may_see_references(sent.content) ? valid.error().detail : std::string{hidden_reason}));
   return {};
 }
 
@@ -117,12 +126,19 @@ route_result import_schema(route_call& call, const submission& sent, schema_load
                               owner ? owner->content : new_content(call.state, sent, sent.content.text)});
 }
 
-/// Replaces a submission's schema by its normalized form.
+/// Replaces a submission's schema by its normalized form, unless the client's records would name other messages there.
 outcome<void> normalize(submission& sent, schema_loader& loader) {
-  sent.content.text = (*sent.parsed)->normalized();
-  std::ranges::sort(sent.content.references);
-  sent.parsed = loader.parse(sent.content);
-  return sent.parsed.map([&](const auto& parsed) { sent.prints = fingerprints_of(*parsed); });
+  auto content = sent.content;
+  content.text = (*sent.parsed)->normalized();
+  std::ranges::sort(content.references);
+  return loader.parse(content).map([&](const schema::schema_ptr& parsed) {
+    if (schema::protobuf::nested_positions(*parsed) != sent.positions)
+      return;
+    sent.content.text = std::move(content.text);
+    sent.content.references = std::move(content.references);
+    sent.parsed = parsed;
+    sent.prints = fingerprints_of(*parsed);
+  });
 }
 
 route_result add_version(route_call& call, submission& sent, schema_loader& loader) {
@@ -162,6 +178,11 @@ route_result register_schema(route_call& call) {
   auto is_import = call.state.effective_mode(call.subject) == import_mode;
   auto wants_new_version = !is_import && sent->version && sent->version == next_version(call).value_or(0);
   if (const auto* found = wants_new_version ? nullptr : find_in_subject(call, *sent, loader, false)) {
+    // Few clients write nested messages, so one is not refused for its numbering, and no old schema becomes the latest.
+    if (!is_import && found == call.state.latest(call.subject) && call.rules.read_only_reason.empty()
+        && call.require_writable() && !numbers_alike(*sent, *found, loader))
+      if (auto added = add_version(call, *sent, loader))
+        return added;
     if (sent->id.value_or(found->id) == found->id
         && (!is_import || sent->version.value_or(found->version) == found->version))
       return to_text(version_json(*found));
@@ -170,7 +191,7 @@ route_result register_schema(route_call& call) {
   }
   if (is_import)
     return import_schema(call, *sent, loader);
-  return call.require_writable().and_then([&] { return require_valid(*sent); }).and_then([&] {
+  return call.require_writable().and_then([&] { return require_valid(call, *sent); }).and_then([&] {
     return add_version(call, *sent, loader);
   });
 }
@@ -183,7 +204,7 @@ route_result look_up_schema(route_call& call) {
   if (!sent)
     return refuse(std::move(sent));
   if (const auto* found = find_in_subject(call, *sent, loader, call.flag("deleted")))
-    return to_text(version_json(*found));
+    return formatted_version(call, *found);
   if (!sent->parsed)
     return refuse(std::move(sent->parsed));
   return refuse(api_code::no_schema, "Schema not found under subject " + cited(call.subject));
@@ -194,14 +215,14 @@ route_result test_compatibility(route_call& call) {
   auto sent = read_submission(call, loader);
   if (!sent)
     return refuse(std::move(sent));
-  if (auto valid = require_valid(*sent); !valid && call.flag("verbose"))
+  if (auto valid = require_valid(call, *sent); !valid && call.flag("verbose"))
     return to_text({{"is_compatible", false}, {"messages", json::array({valid.error().message})}});
   else if (!valid)
     return refuse(std::move(valid));
   auto against_one = [&]() -> outcome<problems> {
     auto version = call.selected_version(false);
     if (version)
-      return problems_with(*call.state.effective_config(call.subject).level, *sent, {*version}, loader);
+      return problems_with(call, *sent, {*version}, loader);
     if (version.error().code == api_code::no_subject
         && strings::to_number<std::int32_t>(call.selector).value_or(-1) == -1)
       return {}; // it would be the first version

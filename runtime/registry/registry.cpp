@@ -1,6 +1,7 @@
 #include "runtime/registry/registry.hpp"
 
 #include "runtime/base/check.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/registry/route_call.hpp"
 
@@ -152,6 +153,15 @@ bool is_quick(const request& what) {
   return !found
          || ((found->handle == get_by_id || found->handle == get_by_guid || found->handle == get_version)
              && !what.query.contains("format"));
+}
+
+bool is_stable_lookup(const request& what) {
+  auto match = find_route(what);
+  auto* handle = match.found ? match.found->handle : nullptr;
+  if (handle == get_version || handle == get_version_text)
+    return strings::to_number<std::int32_t>(match.selector).value_or(0) > 0;
+  return handle == get_by_id || handle == get_text_by_id || handle == get_by_guid || handle == look_up_schema
+         || handle == register_schema;
 }
 
 coordinator::encoded_record skip_ids(const registry_state& state, std::int32_t count) {

@@ -39,6 +39,9 @@ decision decide(const registry_state& state, const request& what, const request_
 /// Whether decide() neither parses a schema nor goes through a list, so that it needs no thread of its own.
 bool is_quick(const request& what);
 
+/// Whether a success without records stays right when more schemas are registered, so that an old state may give it.
+bool is_stable_lookup(const request& what);
+
 /// The record that keeps the next `count` ids unused, because lost registrations may have had them.
 coordinator::encoded_record skip_ids(const registry_state& state, std::int32_t count);
 

@@ -5,6 +5,7 @@
 #include "runtime/base/text.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace troupe::registry {
 
@@ -92,6 +93,22 @@ outcome<void> route_call::require(acl_operation operation, std::string_view of_s
 
 bool route_call::may_see(std::string_view of_subject) const {
   return !rules.allows || rules.allows(acl_operation::describe, topic_of_subject(of_subject), false);
+}
+
+bool route_call::may_see_references(const schema_content& content) const {
+  std::set<const schema_content*> seen;
+  for (std::vector waiting{&content}; rules.allows && !waiting.empty();) {
+    const auto& references = waiting.back()->references;
+    waiting.pop_back();
+    for (const auto& reference : references) {
+      if (!may_see(reference.subject))
+        return false;
+      if (const auto* target = state.find(reference.subject, reference.version);
+          target && seen.insert(target->content.get()).second)
+        waiting.push_back(target->content.get());
+    }
+  }
+  return true;
 }
 
 outcome<void> route_call::require_writable() const {

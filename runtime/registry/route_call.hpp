@@ -6,6 +6,8 @@
 
 namespace troupe::registry {
 
+constexpr std::string_view hidden_reason = "the details need Describe on the topics of all referenced subjects";
+
 struct api_error {
   api_code code;
   std::string message;
@@ -63,6 +65,8 @@ struct route_call {
   /// An empty subject stands for the cluster. Error: forbidden.
   outcome<void> require(acl_operation operation, std::string_view of_subject) const;
   bool may_see(std::string_view of_subject) const;
+  /// Also the indirect ones. Otherwise no response may show their types or fields.
+  bool may_see_references(const schema_content& content) const;
   /// Error: not_permitted unless the mode of `subject` is READWRITE or IMPORT.
   outcome<void> require_writable() const;
 
@@ -81,6 +85,8 @@ using route_result = outcome<std::string>;
 route_result list_subjects(route_call& call);
 route_result list_schemas(route_call& call);
 route_result list_versions(route_call& call);
+/// In the `format` that the request asks for.
+route_result formatted_version(const route_call& call, const stored_version& version);
 route_result get_version(route_call& call);
 route_result get_version_text(route_call& call);
 route_result list_referrers(route_call& call);

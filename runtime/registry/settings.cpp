@@ -17,7 +17,16 @@ constexpr std::pair<const char*, std::string_view> fixed_settings[]{{"alias", R"
                                                                     {"defaultRuleSet", ""},
                                                                     {"overrideRuleSet", ""},
                                                                     {"validateFields", "false"},
-                                                                    {"validateNewSchemas", "true"}};
+                                                                    {"validateNewSchemas", "true"},
+                                                                    {"validateRules", "true"}};
+
+/// `rest` is a body without the settings that have been applied.
+outcome<void> require_no_other_setting(const json& rest) {
+  for (const auto& setting : rest.items())
+    if (!is_blank(setting.value()))
+      return refuse(api_code::not_permitted, "The setting " + cited(setting.key()) + " is not supported");
+  return {};
+}
 
 bool falls_back(const route_call& call) { return call.subject.empty() || call.flag("defaultToGlobal"); }
 
@@ -55,11 +64,16 @@ route_result set_config(route_call& call) {
   if (!normalize)
     return refuse(api_code::bad_request, "Invalid request body: " + normalize.error().detail);
   auto level_name = take_string(*body, "compatibility").value_or("");
+  // The name in a response, which some clients send back beside the new level.
+  if (auto returned = take_string(*body, "compatibilityLevel").value_or(""); !level_name)
+    level_name = returned;
   auto level = schema::parse_compatibility(level_name.value_or(""));
   if (!level && (level_name || !*normalize))
     return refuse(api_code::invalid_level,
                   "Invalid compatibility level: set \"compatibility\" to NONE, BACKWARD, FORWARD, "
                   "FULL, BACKWARD_TRANSITIVE, FORWARD_TRANSITIVE or FULL_TRANSITIVE");
+  if (auto known = require_no_other_setting(*body); !known)
+    return refuse(std::move(known));
   const auto* before = call.state.config_of(call.subject);
   auto config = before ? *before : stored_config{};
   auto echo = json::object();
@@ -102,6 +116,8 @@ route_result set_mode(route_call& call) {
   if (mode == modes.end())
     return refuse(api_code::invalid_mode,
                   "Invalid mode: set \"mode\" to READWRITE, READONLY, READONLY_OVERRIDE or IMPORT");
+  if (auto known = require_no_other_setting(*body); !known)
+    return refuse(std::move(known));
   if (*mode == import_mode) {
     // An import chooses ids, which all subjects share.
     if (auto allowed = call.require(acl_operation::alter_configs, global_scope); !allowed)

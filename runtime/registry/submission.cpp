@@ -1,6 +1,8 @@
 #include "runtime/registry/submission.hpp"
 
 #include "runtime/schema/limits.hpp"
+#include "runtime/schema/protobuf/protobuf_schema.hpp"
+#include "runtime/schema/protobuf/source.hpp"
 
 #include <algorithm>
 #include <ranges>
@@ -52,6 +54,17 @@ bool inlines(const submission& sent, const stored_version& stored, schema_loader
   return inlined && digest_of(inlined->identity()) == sent.prints.identity;
 }
 
+/// Java's serializer, which sends text, counts no map entries if it asks for normalization. Other clients count as in
+/// what they send.
+std::vector<int> positions_for_client(const route_call& call, schema_content content, const schema::schema_ptr& parsed,
+                                      schema_loader& loader) {
+  auto positions = schema::protobuf::nested_positions(*parsed);
+  if (positions.empty() || !call.flag("normalize") || schema::protobuf::is_serialized(content.text))
+    return positions;
+  content.text = parsed->normalized();
+  return schema::protobuf::nested_positions(*loader.parse(content).value_or(parsed));
+}
+
 } // namespace
 
 outcome<submission> read_submission(const route_call& call, schema_loader& loader) {
@@ -72,11 +85,21 @@ outcome<submission> read_submission(const route_call& call, schema_loader& loade
   auto version = take_positive(*body, "version");
   if (!version)
     return refuse(std::move(version));
-  auto guid = parse_digest(take_string(*body, "guid").value_or("").value_or(""));
+  auto guid_text = take_string(*body, "guid").value_or("not a string").value_or("");
+  auto guid = parse_digest(guid_text);
+  if (!guid && !guid_text.empty())
+    return refuse(api_code::bad_request, R"(Invalid request body: "guid" must be a UUID)");
+  for (const auto* name : {"schemaTagsToAdd", "schemaTagsToRemove"})
+    if (!take_text(*body, name).empty())
+      return refuse(api_code::not_permitted, "The setting " + std::string{name} + " is not supported");
   auto normalize = call.flag("normalize") || call.state.effective_config(call.subject).normalize.value_or(false);
   auto parsed = loader.parse(*content);
   auto prints = parsed ? fingerprints_of(**parsed) : fingerprints{};
-  return submission{std::move(*content), *id, *version, guid, normalize, std::move(parsed), prints, has_metadata};
+  if (!parsed && !call.may_see_references(*content))
+    parsed.error().message = "Invalid schema: " + std::string{hidden_reason};
+  auto positions = parsed ? positions_for_client(call, *content, *parsed, loader) : std::vector<int>{};
+  return submission{std::move(*content), *id, *version, guid, normalize, std::move(parsed), prints, has_metadata,
+                    std::move(positions)};
 }
 
 bool matches(const submission& sent, const stored_version& stored, schema_loader& loader) {
@@ -95,18 +118,27 @@ bool matches(const submission& sent, const stored_version& stored, schema_loader
              || (sent.normalize && prints->normalized == sent.prints.normalized));
 }
 
+bool numbers_alike(const submission& sent, const stored_version& stored, schema_loader& loader) {
+  auto parsed = sent.positions.empty() ? nullptr : loader.load(stored).value_or(nullptr);
+  return !parsed || schema::protobuf::nested_positions(*parsed) == sent.positions;
+}
+
 const stored_version* find_in_subject(const route_call& call, const submission& sent, schema_loader& loader,
                                       bool with_deleted) {
   const stored_version* deleted = nullptr;
+  const stored_version* renumbered = nullptr;
   auto versions = call.state.versions_of(call.subject);
   for (const auto* version : versions | std::views::reverse) {
     if ((version->is_deleted && (!with_deleted || deleted)) || !matches(sent, *version, loader))
       continue;
-    if (!version->is_deleted)
+    if (version->is_deleted)
+      deleted = version;
+    else if (numbers_alike(sent, *version, loader))
       return version;
-    deleted = version;
+    else if (!renumbered)
+      renumbered = version;
   }
-  return deleted;
+  return renumbered ? renumbered : deleted;
 }
 
 const stored_version* find_anywhere(const registry_state& state, const submission& sent, schema_loader& loader) {
@@ -114,7 +146,7 @@ const stored_version* find_anywhere(const registry_state& state, const submissio
   auto visit = [&](const stored_version& candidate) {
     const auto* owner = state.find_id(candidate.id);
     if (owner->content->metadata == sent.content.metadata && owner->content->rule_set == sent.content.rule_set
-        && matches(sent, *owner, loader))
+        && matches(sent, *owner, loader) && numbers_alike(sent, *owner, loader))
       found = owner;
     return !found;
   };

@@ -4,6 +4,8 @@
 #include "runtime/schema/fault.hpp"
 
 #include <google/protobuf/descriptor.pb.h>
+#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
+#include <google/protobuf/wire_format.h>
 
 namespace troupe::schema::protobuf {
 
@@ -11,21 +13,38 @@ namespace {
 
 namespace pb = google::protobuf;
 
-const pb::Descriptor* nested_message(const pb::Descriptor& outer, int index) {
-  if (index < 0 || index >= outer.nested_type_count())
+const pb::Descriptor* nested_message(const pb::Descriptor& outer, int index, const implicit_entries& skipped) {
+  auto counting = [&](auto is_counted) -> const pb::Descriptor* {
+    for (int i = 0, position = 0; i < outer.nested_type_count(); ++i)
+      if (is_counted(outer.nested_type(i)) && position++ == index)
+        return outer.nested_type(i);
     return nullptr;
-  if (!outer.nested_type(index)->options().map_entry())
-    return outer.nested_type(index);
-  // No record is a map entry, so this writer has counted only the messages that the text declares.
-  for (int i = 0; i < outer.nested_type_count(); ++i)
-    if (!outer.nested_type(i)->options().map_entry() && index-- == 0)
-      return outer.nested_type(i);
-  return nullptr;
+  };
+  auto is_record = [](const pb::Descriptor* type) { return !type->options().map_entry(); };
+  const auto* found = counting([&](const pb::Descriptor* type) { return !skipped.contains(type); });
+  // No record is a map entry, so a writer that names one has not counted them.
+  return !found || is_record(found) ? found : counting(is_record);
 }
 
-} // namespace
+/// Whether the message declares each field of the data, with that wire type.
+bool declares_all(const pb::Descriptor& type, std::string_view data) {
+  using wire = pb::internal::WireFormatLite;
+  pb::io::ArrayInputStream bytes{data.data(), static_cast<int>(data.size())};
+  pb::io::CodedInputStream in{&bytes};
+  while (const auto tag = in.ReadTag()) {
+    const auto* field = type.FindFieldByNumber(wire::GetTagFieldNumber(tag));
+    const auto sent = wire::GetTagWireType(tag);
+    const auto is_declared = field ? sent == pb::internal::WireFormat::WireTypeForFieldType(field->type())
+                                         || (field->is_packable() && sent == wire::WIRETYPE_LENGTH_DELIMITED)
+                                   : type.IsExtensionNumber(wire::GetTagFieldNumber(tag));
+    if (!is_declared || !wire::SkipField(&in, tag))
+      return false;
+  }
+  return true;
+}
 
-result<indexed_message> read_indexes(const pb::FileDescriptor& file, std::string_view payload) {
+result<indexed_message> follow_indexes(const pb::FileDescriptor& file, std::string_view payload,
+                                       const implicit_entries& skipped) {
   read_cursor in{payload};
   const auto count = in.varint();
   auto index = count > 0 ? in.varint() : 0;
@@ -34,7 +53,7 @@ result<indexed_message> read_indexes(const pb::FileDescriptor& file, std::string
   for (auto level = 1; level < count && type && in.ok(); ++level) {
     outer = type;
     index = in.varint();
-    type = nested_message(*outer, index);
+    type = nested_message(*outer, index, skipped);
   }
   if (!in.ok() || count < 0)
     return fail(errc::invalid_record, "the message indexes after the schema id are truncated or malformed");
@@ -44,10 +63,29 @@ result<indexed_message> read_indexes(const pb::FileDescriptor& file, std::string
   return indexed_message{type, payload.substr(in.position())};
 }
 
-std::string indexes_of(const pb::Descriptor& type) {
+} // namespace
+
+result<indexed_message> read_indexes(const pb::FileDescriptor& file, std::string_view payload,
+                                     const implicit_entries& implicit) {
+  auto counted = follow_indexes(file, payload, {});
+  auto declared = implicit.empty() ? counted : follow_indexes(file, payload, implicit);
+  if (!counted)
+    return declared;
+  if (!declared || declared->type == counted->type)
+    return counted;
+  if (auto fits = declares_all(*counted->type, counted->data); fits != declares_all(*declared->type, declared->data))
+    return fits ? counted : declared;
+  counted->alternative = declared->type;
+  return counted;
+}
+
+std::string indexes_of(const pb::Descriptor& type, const implicit_entries& skipped) {
   std::vector<int> indexes;
-  for (const auto* at = &type; at; at = at->containing_type())
+  for (const auto* at = &type; at; at = at->containing_type()) {
     indexes.insert(indexes.begin(), at->index());
+    for (int i = 0; at->containing_type() && i < at->index(); ++i)
+      indexes.front() -= skipped.contains(at->containing_type()->nested_type(i));
+  }
   if (indexes == std::vector{0})
     indexes.clear();
   std::vector<char> data;

@@ -28,20 +28,15 @@ auto list_of(const Owner& owner, int (Owner::*count)() const, Item (Owner::*at)(
 
 bool is_group(const pb::FieldDescriptor& field) { return field.type() == pb::FieldDescriptor::TYPE_GROUP; }
 
-bool declares_type(const pb::FieldDescriptor& field) { return field.is_map() || is_group(field); }
+bool is_plain_message(const pb::Descriptor* type) { return !type->options().map_entry(); }
 
 std::string type_text(const pb::FieldDescriptor& field) {
-  if (field.is_map())
-    return "map<" + type_text(*field.message_type()->field(0)) + ", " + type_text(*field.message_type()->field(1))
-           + ">";
   if (field.message_type())
     return "." + field.message_type()->full_name();
   return field.enum_type() ? "." + field.enum_type()->full_name() : field.type_name();
 }
 
 std::string label_text(const pb::FieldDescriptor& field) {
-  if (field.is_map())
-    return "";
   if (field.is_optional())
     return field.has_optional_keyword() ? "optional " : "";
   return field.is_repeated() ? "repeated " : "required ";
@@ -63,6 +58,11 @@ struct pending_messages {
   std::vector<const pb::Descriptor*> all;
   std::set<const pb::Descriptor*> declared_by_fields{};
   std::size_t next = 0;
+  bool spells_entries = false;
+
+  bool declares_type(const pb::FieldDescriptor& field) const {
+    return is_group(field) || (field.is_map() && !spells_entries);
+  }
 
   void note(const field_list& fields) {
     for (const auto* field : fields)
@@ -151,20 +151,24 @@ private:
 
   /// A block of fields, or a single field if `head` is empty.
   void print_fields(const std::string& head, const field_list& fields, pending_messages& messages) {
-    if (auto taken = std::ranges::count_if(fields, [](const auto* field) { return declares_type(*field); }); taken > 0)
+    if (auto taken = std::ranges::count_if(fields, [&](const auto* field) { return messages.declares_type(*field); });
+        taken > 0)
       print_messages(messages, taken);
     if (!head.empty())
       open(head);
     if (const auto* oneof = fields.front()->real_containing_oneof())
       print_options(oneof->options());
     for (const auto* field : fields)
-      print_field(*field);
+      print_field(*field, messages);
     if (!head.empty())
       close();
   }
 
-  void print_field(const pb::FieldDescriptor& field) {
+  void print_field(const pb::FieldDescriptor& field, const pending_messages& messages) {
     auto tail = " = " + std::to_string(field.number()) + in_brackets(options_.of(field));
+    if (const auto* entry = field.message_type(); field.is_map() && !messages.spells_entries)
+      return line("map<" + type_text(*entry->field(0)) + ", " + type_text(*entry->field(1)) + "> " + field.name() + tail
+                  + ";");
     if (!is_group(field))
       return line(label_text(field) + type_text(field) + " " + field.name() + tail + ";");
     open(label_text(field) + "group " + field.message_type()->name() + tail);
@@ -199,8 +203,13 @@ private:
     auto fields = list_of(type, &pb::Descriptor::field_count, &pb::Descriptor::field);
     auto extensions = list_of(type, &pb::Descriptor::extension_count, &pb::Descriptor::extension);
     pending_messages messages{list_of(type, &pb::Descriptor::nested_type_count, &pb::Descriptor::nested_type)};
+    messages.spells_entries =
+        order_ == declaration_order::as_indexed && !std::ranges::is_partitioned(messages.all, is_plain_message);
     messages.note(fields);
     messages.note(extensions);
+    // A group cannot move without its field.
+    if (order_ == declaration_order::sorted && std::ranges::none_of(messages.declared_by_fields, is_plain_message))
+      std::ranges::stable_partition(messages.all, is_plain_message);
     for (const auto& unit : units_of(fields)) {
       const auto* oneof = unit.front()->real_containing_oneof();
       print_fields(oneof ? "oneof " + oneof->name() : "", unit, messages);

@@ -44,6 +44,12 @@ std::string type_label(const pb::FieldDescriptor& field) {
   return field.enum_type() ? field.enum_type()->full_name() : field.type_name();
 }
 
+/// Records do not name the types of their fields, so such a type may move to another package.
+std::string name_in_package(const pb::Descriptor& type) {
+  const auto& package = type.file()->package();
+  return type.full_name().substr(package.empty() ? 0 : package.size() + 1);
+}
+
 std::string number_label(const pb::FieldDescriptor& field) { return "field " + std::to_string(field.number()); }
 
 class comparison {
@@ -128,7 +134,7 @@ private:
                std::string{"numbers are repeated only in the "} + (read.is_repeated() ? "reader" : "writer"));
     } else if (read.type() != written.type() || read.is_map() != written.is_map()) {
       report_change("FIELD_KIND_CHANGED");
-    } else if (read.message_type()->full_name() != written.message_type()->full_name()) {
+    } else if (name_in_package(*read.message_type()) != name_in_package(*written.message_type())) {
       report_change("FIELD_NAMED_TYPE_CHANGED");
     } else {
       enqueue(read.message_type(), written.message_type());

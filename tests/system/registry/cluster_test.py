@@ -114,6 +114,24 @@ def every_node_serves_and_validates():
 
 
 @cases.case
+def known_schemas_are_served_without_a_quorum():
+    with RegistryCluster(nodes=1, controllers=1) as brokers:
+        (broker,) = brokers.members
+        registry, schema = broker.registry, avro_record("a")
+        registry.register("orders-value", schema)
+        brokers.controllers[0].kill()
+        process.wait_until(lambda: registry.error("GET", "/subjects?retry_ms=0"), 60, "the lease to end", step_s=0.1)
+        for path in ("/schemas/ids/1", "/subjects/orders-value/versions/1"):
+            check_equal(registry.ok("GET", path)["id"], 1, path)
+        check_equal(registry.register("orders-value", schema), 1, "a producer that starts now")
+        for path in ("/schemas/ids/2", "/subjects/orders-value/versions/latest"):
+            check_equal(registry.error("GET", path + "?retry_ms=0"), 50004, f"{path}, which may have changed")
+        check_equal(registry.error("POST", "/subjects/new/versions?retry_ms=0", {"schema": schema}), 50004, "a change")
+        refusal = broker.run("schema", "list", "--timeout", "4s", code=None).err
+        check("lost contact with the controller quorum" in refusal, refusal)
+
+
+@cases.case
 def an_unclean_election_reuses_no_id():
     with RegistryCluster(nodes=2, controllers=1, offsets_topic_replication_factor=2, min_insync_replicas=1) as brokers:
         registry, (lagging, lost) = brokers.controllers[0].registry, brokers.members

@@ -187,6 +187,14 @@ CAF_TEST(protobuf_checks_the_message_and_reads_headers) {
   CAF_CHECK(mentions(read(2), "it is malformed"));
 }
 
+CAF_TEST(a_nested_message_is_registered_with_the_map_entries_that_its_indexes_count) {
+  fixture at;
+  CAF_CHECK_EQUAL(at.write("copies", protobuf_order{}), "ok");
+  CAF_CHECK(at.cluster.records("copies").at(0).value().ends_with("\4\2\2"));
+  CAF_CHECK(
+      mentions(at.cluster.call_schema_registry("GET", "/subjects/copies-value/versions/1", ""), "message CountsEntry"));
+}
+
 CAF_TEST(options_choose_the_subject_and_the_schema) {
   fixture at;
   auto& cluster = at.cluster;

@@ -220,23 +220,67 @@ CAF_TEST(a subject is authorized as its topic) {
   CAF_CHECK_EQUAL(add("orders-key", one), 1);
 }
 
+CAF_TEST(no response shows a referenced schema that the client may not describe) {
+  add("order", avro_record({"secret"}));
+  add("invoice", invoice, referring_to("order", 1));
+  auto changed = json::parse(invoice);
+  changed["fields"][0]["type"] = json::parse(avro_record({}));
+  call("PUT /config", {{"compatibility", "FULL"}});
+  for (auto is_allowed : {true, false}) {
+    rules.allows = [&](auto, auto topic, bool) { return is_allowed || topic == "invoice"; };
+    for (const auto* line :
+         {"GET /schemas/ids/2?format=resolved", "GET /subjects/invoice/versions/1?format=resolved",
+          "POST /subjects/invoice/versions", "POST /compatibility/subjects/invoice/versions?verbose=true"})
+      CAF_CHECK_EQUAL(mentions(call(line, {{"schema", changed.dump()}}), "secret"), is_allowed);
+  }
+}
+
+CAF_TEST(a client gets a text that numbers nested messages as it does) {
+  const std::string text = "syntax = 'proto3'; message E { map<int32, int32> m = 1; message A {} message B {} }";
+  const auto descriptor = schema::parse(schema::format::protobuf, text).value()->serialized();
+  const auto spelled = schema::parse(schema::format::protobuf, descriptor).value()->text();
+  auto counts_entry = [&](const std::string& target, const std::string& sent) {
+    return mentions(call("POST /subjects/" + target, {{"schemaType", "PROTOBUF"}, {"schema", sent}}).at("schema"),
+                    "map_entry");
+  };
+  CAF_CHECK(!counts_entry("a/versions", text));
+  CAF_CHECK(!counts_entry("a", descriptor)); // a lookup takes what there is
+  for (const std::string subject : {"a", "a", "b"}) {
+    CAF_CHECK(counts_entry(subject + "/versions?normalize=true", descriptor));
+    CAF_CHECK(counts_entry(subject + "/versions", spelled));
+    CAF_CHECK(!counts_entry(subject + "/versions?normalize=true", spelled));
+    CAF_CHECK(counts_entry(subject, descriptor));
+    CAF_CHECK_EQUAL(call("GET /subjects/" + subject + "/versions").size(), 2u);
+    compact_and_reload();
+  }
+  call("PUT /config/c", {{"normalize", true}}); // the client does not know of that
+  CAF_CHECK(counts_entry("c/versions", spelled));
+  call("PUT /mode/c", {{"mode", "READONLY"}});
+  CAF_CHECK(counts_entry("c/versions", text));
+}
+
 CAF_TEST(an Avro schema equals its references inlined) {
   add("order", one);
   auto id = add("invoice", invoice, {{"references", {{{"name", "Order"}, {"subject", "order"}, {"version", "1"}}}}});
   const std::string inlined = call("GET /subjects/invoice/versions/1?format=resolved")["schema"];
   CAF_CHECK(json::parse(inlined)["fields"][0]["type"] == json::parse(one));
   CAF_CHECK_EQUAL(add("invoice", inlined), id);
+  CAF_CHECK(call("POST /subjects/invoice?format=resolved", {{"schema", inlined}})["schema"] == inlined);
   CAF_CHECK_EQUAL(text("GET /subjects/invoice/versions"), "[1]");
 }
 
 CAF_TEST(a setting is refused unless it says what the registry does) {
   for (const json& setting : {json{{"compatibilityPolicy", "LENIENT"}}, json{{"validateNewSchemas", false}},
-                              json{{"validateFields", true}}}) {
+                              json{{"validateFields", true}}, json{{"normalise", true}}}) {
     auto body = setting;
     body["compatibility"] = "FULL";
     CAF_CHECK_EQUAL(error_of("PUT /config/a", body), 42205);
   }
   CAF_CHECK_EQUAL(error_of("PUT /config/a", {{"compatibility", "FULL"}, {"alias", ""}, {"validateFields", false}}), 0);
+  CAF_CHECK(call("PUT /config/a", {{"compatibilityLevel", "NONE"}, {"normalize", true}})["compatibility"] == "NONE");
+  CAF_CHECK_EQUAL(error_of("PUT /mode", {{"mode", "READONLY"}, {"subject", "a"}}), 42205);
+  CAF_CHECK_EQUAL(add("a", one, {{"schemaTagsToAdd", {{{"tags", {"PII"}}}}}}), -42205);
+  CAF_CHECK_EQUAL(add("a", one, {{"guid", "12"}}), -400);
 }
 
 CAF_TEST(empty metadata count only as a whole and a version number asks for a new version) {

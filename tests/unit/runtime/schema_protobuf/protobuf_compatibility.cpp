@@ -91,3 +91,12 @@ CAF_TEST(a_change_in_an_import_counts_where_it_is_used) {
   CAF_CHECK_EQUAL(problems(with_import("message Used { Used next = 1; int64 n = 2; }"), writer), "");
   CAF_CHECK_EQUAL(problems(with_import("message Used { float n = 2; }"), writer), "FIELD_SCALAR_KIND_CHANGED Used.n");
 }
+
+CAF_TEST(the_type_of_a_field_may_move_to_another_package) {
+  auto in = [](const std::string& package, const std::string& type) {
+    return protobuf_of(proto3 + "import 'x'; message M { " + package + ".Id f = 1; }",
+                       {{"x", protobuf_of(proto3 + "package " + package + "; message Id { " + type + " n = 1; }")}});
+  };
+  CAF_CHECK_EQUAL(problems(in("b.v2", "int64"), in("a", "int32")), "");
+  CAF_CHECK_EQUAL(problems(in("b", "string"), in("a", "int32")), "FIELD_SCALAR_KIND_CHANGED b.Id.n");
+}

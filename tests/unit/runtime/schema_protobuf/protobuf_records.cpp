@@ -127,7 +127,7 @@ CAF_TEST(message_indexes) {
     message B { map<int32, int32> m = 1; message C { int32 c = 1; } })");
   CAF_CHECK_EQUAL(shown(parsed->encode(R"({"a":1})")), "\0\x08\x01"s);
   CAF_CHECK_EQUAL(shown(parsed->encode("{}", "p.B")), "\x02\x02");
-  CAF_CHECK_EQUAL(shown(parsed->encode(R"({"c":1})", "B.C")), "\x04\x02\x02\x08\x01");
+  CAF_CHECK_EQUAL(shown(parsed->encode(R"({"c":1})", "B.C")), "\x04\x02\x00\x08\x01"s);
   CAF_CHECK_EQUAL(shown(parsed->decode("\x04\x02\x02\x08\x01")), R"({"c":1})");
   CAF_CHECK_EQUAL(parsed->record_name("\x02\x00"s), "p.A");
   CAF_CHECK_EQUAL(parsed->record_name("\x04\x02\x00"s), "p.B.C"); // from a writer that does not count map entries
@@ -137,6 +137,29 @@ CAF_TEST(message_indexes) {
     CHECK_CONTAINS(shown(parsed->decode(broken)), "the message indexes after the schema id are truncated");
   CAF_CHECK_EQUAL(shown(parsed->encode("{}", "X")),
                   R"(invalid_record: the schema has no message "X"; it has p.A, p.B)");
+}
+
+CAF_TEST(a_message_behind_a_map_is_not_taken_for_its_neighbour) {
+  auto text = protobuf_of(proto3 + R"(message E { map<int32, int32> m = 1;
+    message A { int32 a = 1; int32 x = 2; } message B { int32 b = 1; string y = 2; } })");
+  const auto second = "\x04\x00\x02"s;
+  CAF_CHECK_EQUAL(shown(text->decode(second + "\x10\x07")), R"({"a":0,"x":7})");
+  CAF_CHECK_EQUAL(shown(text->decode(second + "\x12\x01z")), R"({"b":0,"y":"z"})");
+  CHECK_CONTAINS(shown(text->decode(second + "\x08\x07")), "can mean E.A or E.B");
+  CHECK_CONTAINS(shown(text->encode(R"({"b":7})", "E.B")), "declare nested messages before map fields");
+  for (const auto& counted : {text->serialized(), text->identity()}) // 0.3.0 stored the first as the second
+    CAF_CHECK_EQUAL(shown(protobuf_of(counted)->decode(second + "\x08\x07")), R"({"a":7,"x":0})");
+  auto normalized = protobuf_of(text->normalized());
+  CAF_CHECK_EQUAL(shown(normalized->decode(second + "\x08\x07")), R"({"b":7,"y":""})");
+  CAF_CHECK_EQUAL(normalized->normalized(), normalized->text());
+}
+
+CAF_TEST(a_decimal_column_of_kafka_connect) {
+  auto parsed = protobuf_of(proto3 + R"(package shop.public.orders; import "confluent/type/decimal.proto";
+    message Envelope { Value after = 2; string op = 4; message Value { confluent.type.Decimal price = 1
+      [(confluent.field_meta) = { params: [{ value: "10", key: "precision" }, { value: "2", key: "scale" }] }]; } })");
+  const std::string json = R"({"after":{"price":{"value":"AJY=","precision":3,"scale":2}},"op":"c"})";
+  CAF_CHECK_EQUAL(shown(protobuf_of(parsed->normalized())->decode(parsed->encode(json).value())), json);
 }
 
 CAF_TEST(a_reader_gives_its_names) {

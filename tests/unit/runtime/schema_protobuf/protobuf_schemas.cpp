@@ -1,6 +1,7 @@
 #define CAF_SUITE protobuf_schemas
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/schema/protobuf/printer.hpp"
 #include "runtime/schema/protobuf/protobuf_schema.hpp"
 #include "tests/unit/runtime/schema_protobuf/protobuf_helpers.hpp"
 
@@ -77,7 +78,9 @@ CAF_TEST(text_and_descriptor_have_one_identity) {
     auto parsed = protobuf_of(text);
     auto from_descriptor = protobuf_of(parsed->serialized() + "\n");
     CAF_CHECK_EQUAL(from_descriptor->identity(), parsed->identity());
-    CAF_CHECK_EQUAL(from_descriptor->text(), parsed->identity());
+    CAF_CHECK_EQUAL(from_descriptor->text(),
+                    protobuf::print(protobuf::file_of(*parsed), protobuf::declaration_order::as_indexed));
+    CAF_CHECK_EQUAL(from_descriptor->text() == parsed->identity(), text == all_types); // no message follows its maps
     CAF_CHECK_EQUAL(from_descriptor->normalized(), parsed->normalized());
     CAF_CHECK_EQUAL(protobuf_of(parsed->normalized())->normalized(), parsed->normalized());
   }
