@@ -33,7 +33,9 @@ std::optional<http_response> check_acls(const admin_environment& environment, co
   using metadata::acl_resource;
   auto require = [&](acl_operation operation, acl_resource resource, std::string_view name,
                      const char* needed) -> std::optional<http_response> {
-    if (is_authorized(environment, image, client, operation, resource, name, "GET " + request.path))
+    // /health is not refused but shortened, so there is no denial to audit.
+    if (is_authorized(environment, image, client, operation, resource, name,
+                      request.path == "/health" ? "" : "GET " + request.path))
       return std::nullopt;
     // An anonymous client is asked to log in.
     return refusal(has_credentials(request) ? 403 : 401, client.name + " is not authorized: this page needs " + needed);

@@ -16,9 +16,17 @@ struct admin_site final : http::site {
     return screen_request(request, allowed_hosts);
   }
 
-  // Health is answered here, so that it does not wait for a large page or a password check.
+  // Health is answered here, so that it does not wait for a large page or a password check, unless it has
+  // details that this client may or may not see.
   void handle(http_request request, http::responder respond) override {
-    if (auto health = health_page(environment, request))
+    const auto& access = environment.access;
+    auto health = health_page(environment, request);
+    if (health && (access.requires_login || access.enforces_acls() || !access.is_known)) {
+      auto brief = public_health_page(environment, request);
+      auto is_stranger = access.requires_login && !access.listener.insecure && !has_credentials(request);
+      health = brief && (is_stranger || brief->body == health->body) ? brief : std::nullopt;
+    }
+    if (health)
       respond(std::move(*health));
     else
       caf::anon_send(pages, page_request{std::move(request), std::move(respond)});

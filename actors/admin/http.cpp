@@ -3,6 +3,9 @@
 #include "actors/http/router.hpp"
 #include "runtime/net/address.hpp"
 
+#include <algorithm>
+#include <array>
+
 #include <nlohmann/json.hpp>
 
 namespace troupe::admin {
@@ -103,7 +106,9 @@ bool is_own_host(std::string_view host, std::string_view allowed) {
 }
 
 bool is_forwarded(const http_request& request) {
-  return request.header_count("forwarded") + request.header_count("x-forwarded-for") > 0;
+  constexpr std::array names{"forwarded",         "via",      "x-forwarded-for", "x-forwarded-host",
+                             "x-forwarded-proto", "x-real-ip"};
+  return std::ranges::any_of(names, [&](const char* name) { return request.header_count(name) > 0; });
 }
 
 bool is_addressed_locally(const http_request& request) {

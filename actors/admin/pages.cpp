@@ -4,6 +4,7 @@
 #include "actors/admin/assets.hpp"
 #include "actors/admin/console/api.hpp"
 #include "actors/admin/console/security_probe.hpp"
+#include "actors/admin/health.hpp"
 #include "actors/admin/v1_cluster.hpp"
 #include "actors/admin/v1_pages.hpp"
 #include "actors/interface/threads.hpp"
@@ -123,7 +124,8 @@ void pages_state::request(page_request& request) {
   if (serve_probe(request))
     return;
   probe();
-  if (is_probing_ && !environment_.access.is_known && awaiting_probe_.size() < awaiting_probe_max)
+  if (is_probing_ && request.what.path != "/health" && !environment_.access.is_known
+      && awaiting_probe_.size() < awaiting_probe_max)
     awaiting_probe_.push_back(std::move(request));
   else
     serve(request);
@@ -132,10 +134,13 @@ void pages_state::request(page_request& request) {
 void pages_state::serve(page_request& request) {
   const auto& respond = request.respond;
   auto user = admit(environment_, *view_->image, request.what);
+  auto refused = [&] { return public_health_page(environment_, request.what).value_or(user.error()); };
   if (!user && user.error().status == 401 && has_credentials(request.what))
-    respond(std::move(user.error()), std::chrono::milliseconds{environment_.failed_login_delay_ms});
+    respond(refused(), std::chrono::milliseconds{environment_.failed_login_delay_ms});
   else if (!user)
-    respond(std::move(user.error()));
+    respond(refused());
+  else if (auto health = health_page(environment_, request.what))
+    respond(std::move(*health));
   else if (const auto* route = find_route(request.what).target)
     console_.submit({route, std::move(request.what), std::move(*user), environment_, view_, respond});
   else if (request.what.path == ok_to_stop_path)

@@ -25,6 +25,9 @@ struct api_call {
   bool may_describe(std::string_view topic) const {
     return allows(metadata::acl_operation::describe, metadata::acl_resource::topic, topic);
   }
+  bool may_describe_cluster() const {
+    return allows(metadata::acl_operation::describe, metadata::acl_resource::cluster);
+  }
   /// Whether the name contains the argument `filter`, ignoring case.
   bool matches_filter(std::string_view name) const;
   /// False once a handler that loops should return what it has.

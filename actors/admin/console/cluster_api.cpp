@@ -16,7 +16,7 @@ result<json> get_session(api_call& call) {
               {"can_log_in", !has_credentials(call.request.http)
                                  && (environment.access.enforces_acls() || call.request.http.client.uses_tls)},
               {"read_only", or_null(read_only_reason(environment, call.request.http))},
-              {"describes_cluster", call.allows(metadata::acl_operation::describe, metadata::acl_resource::cluster)},
+              {"describes_cluster", call.may_describe_cluster()},
               {"node", environment.self.value()},
               {"cluster_id", environment.cluster->get()},
               {"version", environment.version}};

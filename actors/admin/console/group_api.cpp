@@ -63,9 +63,11 @@ result<group_snapshot> snapshot_of(api_call& call, const std::string& name) {
   auto positions = info.and_then([&](const auto& found) { return positions_of(call, found); });
   if (!positions)
     return fail(std::move(positions));
+  for (auto& member : info->members)
+    std::erase_if(member.assignment, [&](const auto& entry) { return !call.may_describe(entry.first); });
   for (const auto& member : info->members)
     for (const auto& [topic, partitions] : member.assignment)
-      if (call.image().find_topic(topic) && call.may_describe(topic))
+      if (call.image().find_topic(topic))
         for (auto partition : partitions)
           (*positions)[topic].try_emplace(partition);
   return group_snapshot{std::move(*info), std::move(*positions)};

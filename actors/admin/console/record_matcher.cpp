@@ -34,6 +34,19 @@ result<record_matcher> record_matcher::open(const api_call& call) {
   return made;
 }
 
+schema_client::reply<void> record_matcher::authorize(const schema_client::registry_client& registry, std::int32_t id) {
+  auto [verdict, is_new] = verdicts_.try_emplace(id);
+  if (!is_new)
+    return verdict->second;
+  auto uses = registry.versions_of_id(id);
+  if (!uses && uses.error() != errc::not_found)
+    verdict->second = schema_client::fail(std::move(uses));
+  else if (!uses || std::ranges::none_of(*uses, [&](const auto& use) { return may_see_subject(*call_, use.subject); }))
+    verdict->second = schema_client::reply<void>{
+        fail(errc::permission_denied, "the record's schema needs Describe on a topic that uses it")};
+  return verdict->second;
+}
+
 record_matcher::decoding record_matcher::decode(const client::received_record& record, record_part part) {
   if (!has_schema_registry(call_->request.environment) || !schema_client::has_schema_id(record, part))
     return std::nullopt;
@@ -45,6 +58,15 @@ record_matcher::decoding record_matcher::decode(const client::received_record& r
     return decoding{std::in_place, tl::unexpect, schemas_->error()};
   if (!call_->has_time())
     return decoding{std::in_place, tl::unexpect, error{errc::timed_out, "looking up schemas took too long"}};
+  if (!call_->request.environment.schemas && !call_->may_describe_cluster()) {
+    const auto& schemas = **schemas_;
+    auto data = (part == record_part::key ? record.key : record.value).value_or("");
+    auto allowed = schemas.open(data, schema_client::id_header_of(record, part)).and_then([&](const auto& opened) {
+      return authorize(schemas.registry(), opened.writer->id);
+    });
+    if (!allowed)
+      return decoding{std::in_place, tl::unexpect, allowed.error()};
+  }
   return schema_client::decode_part(**schemas_, record, part);
 }
 

@@ -30,6 +30,8 @@ private:
 
   explicit record_matcher(const api_call& call) : call_(&call) {}
   decoding decode(const client::received_record& record, schema_client::record_part part);
+  /// A record can name any id, and an external registry does not know the user.
+  schema_client::reply<void> authorize(const schema_client::registry_client& registry, std::int32_t id);
 
   const api_call* call_;
   std::shared_ptr<const re2::RE2> pattern_;
@@ -37,6 +39,7 @@ private:
   std::vector<schema_client::field_condition> conditions_;
   /// Of this request alone, because what it holds depends on the user's ACLs. Opened for the first schema id.
   std::optional<result<schema_client::schema_cache>> schemas_;
+  std::map<std::int32_t, schema_client::reply<void>> verdicts_;
   std::string blind_spot_;
 };
 

@@ -1,6 +1,7 @@
 #include "actors/admin/console/schema_access.hpp"
 
 #include "actors/registry/gateway.hpp"
+#include "runtime/registry/registry.hpp"
 
 namespace troupe::admin {
 
@@ -13,6 +14,10 @@ constexpr std::int64_t registry_deadline_ms = 3'000;
 
 bool has_schema_registry(const admin_environment& environment) {
   return environment.schemas || !environment.schema_registry_url.empty();
+}
+
+bool may_see_subject(const api_call& call, std::string_view subject) {
+  return call.may_describe(troupe::registry::topic_of_subject(subject));
 }
 
 result<schema_client::registry_client> registry_for(const api_call& call) {
@@ -28,6 +33,8 @@ result<schema_client::registry_client> registry_for(const api_call& call) {
   }
   const auto& path = environment.schema_registry_properties_file;
   auto settings = path.empty() ? schema_client::http_settings{} : schema_client::read_registry_properties(path);
+  if (!settings && !call.may_describe_cluster())
+    settings.error().detail = "cannot use schema_registry_properties_file; the cause needs Describe on the cluster";
   if (!settings)
     return fail(std::move(settings));
   settings->urls = environment.schema_registry_url;

@@ -8,6 +8,9 @@ namespace troupe::admin {
 
 bool has_schema_registry(const admin_environment& environment);
 
+/// The built-in registry's rule. The console applies it to an external registry too, which does not know the user.
+bool may_see_subject(const api_call& call, std::string_view subject);
+
 /// The built-in registry sees the console's user. An external one sees only the login from the node's options.
 /// Error: not_found if the node has neither.
 result<schema_client::registry_client> registry_for(const api_call& call);

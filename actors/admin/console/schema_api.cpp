@@ -1,6 +1,5 @@
 // Subjects, their versions, and schemas by id.
 #include "actors/admin/console/schema_access.hpp"
-#include "runtime/registry/registry.hpp"
 
 namespace troupe::admin {
 
@@ -10,11 +9,6 @@ using schema_client::registered_schema;
 using schema_client::registry_client;
 
 constexpr std::size_t subject_rows_max = 50;
-
-/// The built-in registry's rule. The console applies it to an external registry too, which does not know the user.
-bool may_see_subject(const api_call& call, std::string_view subject) {
-  return call.may_describe(troupe::registry::topic_of_subject(subject));
-}
 
 json source_json(const schema_client::schema_source& source) {
   auto references = json::array();
@@ -101,8 +95,7 @@ result<json> get_schema_by_id(api_call& call) {
   for (const auto& [subject, version] : uses.value_or(std::vector<schema_client::subject_version>{}))
     if (may_see_subject(call, subject))
       versions.push_back({{"subject", subject}, {"version", version}});
-  if (versions.empty() && !call.request.environment.schemas
-      && !call.allows(metadata::acl_operation::describe, metadata::acl_resource::cluster))
+  if (versions.empty() && !call.request.environment.schemas && !call.may_describe_cluster())
     return fail(errc::permission_denied, "schema " + std::to_string(id) + " needs Describe on a topic that uses it");
   auto out = source_json(found->source);
   out["versions"] = std::move(versions);

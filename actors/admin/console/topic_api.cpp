@@ -113,6 +113,9 @@ result<json> get_topic(api_call& call) {
   out["list"] = partition_rows(call, {name, false, call.arguments.integer<std::uint64_t>("skip"),
                                       call.arguments.integer<std::uint64_t>("limit", topic_rows_default)});
   out["tier"] = topic_tier_json(*topic, call.stats());
+  if (out["tier"].is_object() && !out["tier"]["problems"].empty() && !call.may_describe_cluster())
+    out["tier"]["problems"] =
+        json::array({"Requests to the object store fail; the cause needs Describe on the cluster"});
   for (auto& row : out["list"])
     row["tier"] = partition_tier_json(*topic, row.at("partition").get<std::int32_t>(), call.stats());
   return out;

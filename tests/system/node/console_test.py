@@ -28,6 +28,7 @@ WRITES = {
     "groups/delete": {"name": "g"},
     "transactions/abort": {"id": "x"},
     **{f"actors/{verb}": {"name": "a"} for verb in ("pause", "resume", "restart")},
+    **{f"links/{verb}": {"name": "l"} for verb in ("pause", "resume")},
 }
 
 
@@ -231,7 +232,7 @@ def configs_take_units_and_a_dry_run_warns():
 @cases.case
 def anonymous_changes_need_loopback():
     with serving(admin_allowed_hosts="*") as (_, console):
-        for headers in ({"Host": "rebound.example"}, {"X-Forwarded-For": "192.0.2.1"}):
+        for headers in ({"Host": "rebound.example"}, {"X-Forwarded-For": "192.0.2.1"}, {"X-Real-IP": "192.0.2.1"}):
             Console(console.port, headers=headers).refuses(403, "need a login", "topics/delete", name="t")
         Console(console.port, "nobody:x", {"Host": "rebound.example"}).refuses(
             401, "invalid credentials", "topics/delete", name="t"
@@ -286,6 +287,51 @@ def the_users_acls_apply():
         ),
         "the audit log",
     )
+
+
+@cases.case
+def paths_and_other_topics_need_a_permission():
+    folder = pathlib.Path(process.workdir("private"))
+    settings = {
+        "extra_data_directories": folder / "hidden-disk",
+        "object_store": f"file://{folder}/hidden-store",
+        "file_directories": folder,
+        "remote_upload_interval_ms": 100,
+        "schema_registry_url": f"http://127.0.0.1:{process.free_port()}",
+        "schema_registry_properties_file": folder / "hidden.properties",
+        "group_initial_rebalance_delay_ms": 0,
+    }
+    (folder / "hidden-store").mkdir()
+    with serving(True, authorizer_enable="true", super_users="User:ANONYMOUS", **settings) as (one, root):
+        user = Console(root.port, LOGIN)
+        one.run("acl", "add", "--user", USER, "--topic", "tiered", "--consumer", "--group", "g")
+        one.create_topic("tiered", configs={"remote.storage.enable": "true"})
+        (folder / "hidden-store").rename(folder / "moved")
+        (folder / "hidden-store").touch()
+        produce(one, "tiered", ["a"])
+        member = process.launch(["kcat", "-b", one.address, "-G", "g", one.create_topic("hidden")], folder / "kcat.log")
+        for route, name in (("topic", "tiered"), ("group", "g")):
+            root.until(lambda body: "hidden" in str(body), route, name=name)
+            check("hidden" not in str(page := user(route, name=name)), page)
+        member.kill()
+        errors = [client.send("GET", "subjects")[1]["error"] for client in (root, user)]
+        check_equal(["hidden" in error for error in errors], [True, False], errors)
+        for client in (root, user, Console(root.port, f"{USER}:wrong")):
+            status, _, body = admin_http.get(root.port, "/health", headers=client.headers)
+            check_equal((status, b"online" in body, b"hidden" in body), (200, True, client is root), body)
+        (folder / "a.toml").write_text(
+            '[[topic]]\nname = "hidden"\n[[actor]]\nname = "a"\ntype = "file_sink"\ninputs = ["hidden"]\n'
+            f'options = {{ path = "{folder}/out" }}\n'
+        )
+        one.run("apply", folder / "a.toml")
+        for route, arguments in (
+            ("actors/ask", {"key": "k"}),
+            ("actors/tell", {"key": "k"}),
+            ("entries", {}),
+            ("link", {}),
+        ):
+            status, body = user.request(route, {"name": "a", **arguments})
+            check(status == 403 and "hidden" not in body["error"], f"{route}: {status} {body}")
 
 
 @cases.case

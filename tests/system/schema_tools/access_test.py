@@ -11,13 +11,16 @@ import process
 import secure_node
 from commands import troupe
 from report import Cases, check, check_equal, main
+from schema_registry import avro_record, framed
 from schema_samples import MONEY, SchemaCommands, SchemaNode
 
 cases = Cases("schema_access")
 RESPONSES = {
     "/subjects": ["open-value", "secret-value"],
     "/schemas/ids/1": {"schema": json.dumps(MONEY)},
-    "/schemas/ids/1/versions": [{"subject": "secret-value", "version": 1}],
+    "/schemas/ids/1/versions": [{"subject": "open-value", "version": 1}],
+    "/schemas/ids/2": {"schema": avro_record("salary")},
+    "/schemas/ids/2/versions": [{"subject": "secret-value", "version": 1}],
     "/subjects/open-value/versions": [1],
     "/subjects/open-value/versions/1/referencedby": "not a list",
     "/subjects/open-value/versions/latest": {
@@ -145,7 +148,10 @@ def an_external_registry_gets_only_its_own_login():
             1,
             "the record",
         )
-        broker.bob.refuses(403, "Describe", "schema", id=1)
+        broker.bob.refuses(403, "Describe", "schema", id=2)
+        broker.bob("records/produce", topic="open", value=framed(2).decode())
+        page = str(broker.bob("records/search", topic="open"))
+        check("needs Describe" in page and "salary" not in page, page)
         broker.bob.refuses(400, "url", "subjects", url=url)
         check_equal(set(logins), {basic("node:pw")}, "the console's login")
 

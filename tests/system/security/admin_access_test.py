@@ -204,6 +204,19 @@ def a_controller_is_closed_while_no_broker_has_reported():
 
 
 @cases.case
+def health_shows_paths_only_after_a_login():
+    nodes = Nodes(("both",))
+    with nodes.configure([SASL], {}, {"extra_data_directories": str(nodes.folder / "hidden")}):
+        await_ready(*nodes.members)
+
+        def health(headers):
+            return admin_http.get(nodes.members[0].admin_port, "/health", headers=headers)[2]
+
+        process.wait_until(lambda: b"hidden" in health(LOGIN), 20, "the path for a user", 0.05)
+        check(b"online" in (page := health(None)) and b"hidden" not in page, page)
+
+
+@cases.case
 def a_large_bearer_token_is_accepted():
     provider = IdentityProvider()
     port = process.free_port()
