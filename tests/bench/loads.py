@@ -263,7 +263,9 @@ def replay_while_producing(broker: node.Broker, topic: str, options: argparse.Na
         for name in ("cold_p99_ms", "warm_p99_ms"):
             beside = pool.submit(p99_ms)
             while not beside.done():
-                load(broker, "consume", topic, 12, program=LEAN)
+                replayed = load(broker, "consume", topic, 12, program=LEAN)
+                if name == "warm_p99_ms":  # The first pass overlaps the producer most.
+                    figures.setdefault("warm_mb_s", replayed["mb_s"])
             figures[name] = beside.result()
     with broker.connect(120) as connection:
         connection.delete_topic(hot)

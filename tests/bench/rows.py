@@ -74,7 +74,7 @@ ROWS = [
     Row(
         "fetch-cold",
         "1,000 records/s beside a replay",
-        ("cold_p99_ms", "warm_p99_ms", "alone_p99_ms"),
+        ("cold_p99_ms", "warm_p99_ms", "alone_p99_ms", "warm_mb_s"),
         loads.replay_while_producing,
         warm_up=False,
         runs=2,

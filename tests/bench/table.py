@@ -16,7 +16,7 @@ from variants import PAIRS, VARIANTS
 BEGIN, END = "<!-- measured: written by `make compare` -->", "<!-- end of measured -->"
 UNITS = {"mb_s": "MB/s", "broker_cpu_s_per_gb": "CPU s/GB", "p50_ms": "p50 ms", "p99_ms": "p99 ms",
          "bare_p50_ms": "bare 4 KiB write, ms", "alone_p99_ms": "alone, p99 ms", "times": "factor",
-         "cold_p99_ms": "cold, p99 ms", "warm_p99_ms": "warm, p99 ms",
+         "cold_p99_ms": "cold, p99 ms", "warm_p99_ms": "warm, p99 ms", "warm_mb_s": "warm replay, MB/s",
          "start_ms": "ms", "restart_ms": "ms", "rss_mb": "MB", "cpu_percent": "% CPU"}
 GLANCE_BEGIN, GLANCE_END = "<!-- at a glance: written by `make compare` -->", "<!-- end of at a glance -->"
 # The first table of the page: a title, a row and one of its figures.
