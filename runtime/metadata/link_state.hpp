@@ -107,7 +107,7 @@ struct mirror_progress {
   offset promoted_at = no_offset;
   leader_epoch promoted_source_epoch = no_leader_epoch; ///< of the record before `promoted_at`
   bool is_closed = false;  ///< the transactions that were open at `promoted_at` are aborted
-  offset caught_up_end{0}; ///< where the log ended at `caught_up_at`; from metadata.version 10 on
+  offset caught_up_end{0}; ///< where the log ended at `caught_up_at`, or -1 in a first copy; from metadata.version 10
 
   void add_cut(log_cut cut) {
     cuts.push_back(cut);

@@ -247,10 +247,15 @@ std::optional<wire::fetch_request> fetch_core::next_fetch(source_broker& source,
   fetch.min_bytes = 1;
   fetch.max_bytes = static_cast<std::int32_t>(max_bytes);
   request sent{++round_};
-  // The source fills a response in the order of the request, so those that got nothing last time come first.
-  auto names = source.partitions;
-  std::ranges::rotate(names, std::ranges::upper_bound(names, source.last_served));
-  for (const auto& name : names) {
+  // The source fills a response in the order of the request, and only its first batch may exceed the limits. So a
+  // partition that got no room moves up until it is the first.
+  std::vector<std::tuple<bool, std::uint64_t, topic_partition>> queue;
+  for (const auto& name : source.partitions) {
+    const auto& partition = partitions_.at(name);
+    queue.emplace_back(!partition.is_crowded_out, partition.served_round, name);
+  }
+  std::ranges::sort(queue);
+  for (const auto& [can_wait, served_round, name] : queue) {
     auto& partition = partitions_.at(name);
     auto position = partition.mirror.position(now_ms);
     if (partition.mirror.is_copying() && (!position || !partition.mirror.is_checked()))
@@ -307,9 +312,13 @@ fetch_effects fetch_core::on_fetch(node_id node, const result<wire::fetch_respon
       if (partition->mirror.position(now.ms) == partition->asked)
         partition->mirror.on_fetch(*part->second, now, is_crowded);
       advance(name, *partition, now, out);
+      auto has_batch = record::batch_cursor{batches_in(*part->second)}.next().has_value();
+      auto is_behind = offset{part->second->high_watermark} > partition->asked.at;
+      partition->is_crowded_out = is_crowded && is_behind && !has_batch;
+      if (is_behind && !partition->is_crowded_out)
+        partition->served_round = sent.round;
       if (auto size_bytes = part->second->records ? part->second->records->size() : 0; size_bytes > 0) {
         rate_.pay(static_cast<std::int64_t>(size_bytes), now.ms * ns_per_ms);
-        source.last_served = name;
         is_crowded = true;
       }
       if (partition->mirror.is_writing())

@@ -70,6 +70,8 @@ private:
     std::uint64_t source_round = 0; ///< of its last request to the source
     fetch_position asked{};
     node_id last_leader = metadata::no_leader; ///< at the source
+    std::uint64_t served_round = 0;            ///< of the last fetch that had room for its records
+    bool is_crowded_out = false;               ///< the source has records for it, and the last response had no room
   };
   /// The partitions of a request in flight.
   struct request {
@@ -80,7 +82,6 @@ private:
     std::vector<topic_partition> partitions{}; ///< ascending
     std::optional<request> fetch{};
     std::optional<request> lookup{};
-    topic_partition last_served{};
     std::set<topic_partition> writing{}; ///< what the last response brought; the next fetch waits a moment for them
     std::int64_t waits_until_ms = 0;
     std::int64_t throttled_until_ms = 0;

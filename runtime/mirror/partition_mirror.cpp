@@ -20,12 +20,12 @@ constexpr std::int64_t caught_up_commit_min_ms = 5'000;
 /// A mirror that has not fetched for this long may have missed a restart of its source.
 constexpr std::int64_t unwatched_max_ms = 5'000;
 
+} // namespace
+
 std::string_view batches_in(const wire::fetch_response::partition_data& response) {
   return response.records && !response.records->slices.empty() ? response.records->slices.front().view()
                                                                : std::string_view{};
 }
-
-} // namespace
 
 partition_mirror::partition_mirror(leader_epoch epoch, mirror_orders orders, instant now)
     : epoch_(epoch), orders_(std::move(orders)), meter_(now), ready_at_ms_(now.ms),
@@ -82,7 +82,7 @@ void partition_mirror::propose_changes() {
   const auto& known = orders_.progress;
   auto [current_at, current_end] = current_;
   auto is_time_due = current_at != no_timestamp
-                     && (is_new()
+                     && (is_new() || (known.caught_up_end == no_offset && !is_first_copy_)
                          || (orders_.delete_retention_ms
                              && current_at - known.caught_up_at
                                     > std::max(*orders_.delete_retention_ms / 4, caught_up_commit_min_ms)));
@@ -99,6 +99,12 @@ void partition_mirror::propose_changes() {
     next.caught_up_at = current_at;
     next.caught_up_end = orders_.stores_caught_up_end ? current_end : offset{0};
   }
+  // A compacted mirror needs its end more than the mark of a first copy.
+  if (orders_.stores_caught_up_end && is_first_copy_
+      && (!orders_.delete_retention_ms || next.caught_up_end <= offset{0}))
+    next.caught_up_end = no_offset;
+  else
+    next.caught_up_end = std::max(next.caught_up_end, offset{0});
   if (first_offset_ > offset{0})
     next.skip_until = std::max(next.skip_until, first_offset_);
   propose(std::move(next));
@@ -149,6 +155,7 @@ void partition_mirror::on_log(errc code, local_log log, instant now) {
       problem_.clear();
     log_ = std::move(log);
     pause_ms_ = 0;
+    is_first_copy_ |= current_.first == no_timestamp && log_->start == log_->end;
     // The log or the metadata have gone back in time.
     if (log_->end < current_.second || (current_.first == no_timestamp && log_->start < log_->end))
       current_ = {timestamp_ms{0}, offset{0}};
@@ -324,6 +331,8 @@ void partition_mirror::take(const wire::fetch_response::partition_data& response
   meter_.copied(copied.size_bytes, copied.records, std::max<std::int64_t>(copied.end - next_offset(), 0));
   auto caught_up_at = meter_.caught_up_at();
   meter_.fetched(copied.end, source_end, now);
+  is_first_copy_ &= copied.end < source_end;
+  has_copied_ |= !copied.batches.empty();
   if (log_->start == log_->end)
     current_ = {now.wall, log_->end};
   if (meter_.caught_up_at() != caught_up_at && !uncommitted_current_)
@@ -352,17 +361,30 @@ std::optional<std::int64_t> partition_mirror::lookup(std::int64_t now_ms) const 
   return is_idle(now_ms) ? lookup_ : std::nullopt;
 }
 
+/// Skipping leaves a first copy as it would be had it begun now. That deletes what the log has, so it must be a copy:
+/// after a promotion that the metadata have lost, it ends in this cluster's own records.
+bool partition_mirror::may_skip() const {
+  if (log_->start == log_->end)
+    return is_first_copy_ || is_new();
+  return is_first_copy_ && orders_.follows_start
+         && (has_copied_
+             || std::ranges::count(orders_.progress.epochs, log_->last_epoch, &metadata::source_epoch::local_epoch)
+                    > 0);
+}
+
 void partition_mirror::on_lookup(offset found, instant now) {
   if (!lookup(now.ms))
     return;
   if (std::exchange(lookup_, std::nullopt) == list_offset::earliest) {
     source_start_ = found;
-    if (found <= next_offset())
+    if (found <= next_offset()) {
       lookup_ = list_offset::latest;
-    else if (is_new() && log_->start == log_->end)
+    } else if (may_skip()) {
+      skipped_ += is_new() ? 0 : found - next_offset();
       first_offset_ = found;
-    else
+    } else {
       failure_ = {metadata::mirror_fault::records_lost, next_offset(), found};
+    }
     return;
   }
   // With the offset in range, it is the mirror's last epoch that the source does not know.
@@ -398,6 +420,7 @@ wire::mirror_report partition_mirror::report(std::int64_t now_ms) {
     report.problem = problem_;
   if (is_copying() && problem_.empty() && is_scanning)
     report.problem = "behind for longer than delete.retention.ms; comparing with the source to find deleted keys";
+  report.skipped = skipped_;
   report.is_unchecked = !is_checked_;
   report.differs = is_copying() && differs_since_ms_ && !problem_.empty();
   return report;

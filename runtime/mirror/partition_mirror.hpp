@@ -3,7 +3,7 @@
 //     copying   read the log's state -> fetch -> commit new source epochs -> append -> fetch ...
 //               after an interruption, or if the source's epochs differ -> history_check -> go on or fail
 //               at a gap, if it has been behind for delete.retention.ms -> deletion_scan -> go on or fail
-//               OFFSET_OUT_OF_RANGE -> look up the source's start, then its end -> skip (a new mirror), retry or fail
+//               OFFSET_OUT_OF_RANGE -> look up the source's start, then its end -> skip (a first copy), retry or fail
 //     failed    commit the failure; nothing more is fetched
 //     closing   wait until the log is committed -> commit its end -> abort open transactions -> commit "closed"
 //
@@ -41,6 +41,9 @@ struct fetch_position {
 
   bool operator==(const fetch_position&) const = default;
 };
+
+/// The last one may be incomplete.
+std::string_view batches_in(const wire::fetch_response::partition_data& response);
 
 class partition_mirror {
 public:
@@ -88,6 +91,7 @@ private:
   const metadata::mirror_failure& failure() const { return failure_ ? failure_ : orders_.progress.failure; }
   offset next_offset() const { return std::max({log_->end, orders_.progress.skip_until, first_offset_}); }
   bool is_new() const { return orders_.progress.caught_up_at == no_timestamp; }
+  bool may_skip() const;
   leader_epoch last_source_epoch() const;
   bool is_idle(std::int64_t now_ms) const;
   bool is_stale(timestamp_ms since, timestamp_ms now) const;
@@ -119,9 +123,12 @@ private:
   std::optional<std::int64_t> lookup_;
   std::optional<std::int64_t> differs_since_ms_;
   offset source_start_{0};
-  offset first_offset_{0};     ///< the source's start, if this leadership began the copy
+  offset first_offset_{0};     ///< the source's start, if this leadership has skipped to it
   offset start_{0};            ///< where the log is to start
   bool needs_refresh_ = false; ///< of `log_`, or of the log's start
+  bool is_first_copy_ = orders_.progress.caught_up_end == no_offset; ///< it has never reached the source's end
+  bool has_copied_ = false;                                          ///< this and the next: in this leadership
+  std::int64_t skipped_ = 0;
   bool is_checked_ = false;
   bool ignores_epoch_ = false; ///< the stored epoch of the last record is outdated
   std::int64_t ready_at_ms_;   ///< when it could last have fetched

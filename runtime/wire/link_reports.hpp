@@ -18,6 +18,7 @@ struct mirror_report {
   std::string problem{};      ///< why it is not copying; it keeps trying
   bool is_unchecked = false;  ///< it has yet to confirm that the source still has the mirror's records
   bool differs = false;       ///< `problem` is a difference from the source, which fails the mirror if it lasts
+  std::int64_t skipped = 0;   ///< offsets that the source deleted ahead of the first copy, in this leadership
 
   bool operator==(const mirror_report&) const = default;
 };
@@ -35,6 +36,7 @@ void describe(F& f, mirror_report& m) {
   f("problem", m.problem);
   f("is_unchecked", m.is_unchecked, since(0).tagged(0));
   f("differs", m.differs, since(0).tagged(1));
+  f("skipped", m.skipped, since(0).tagged(2));
 }
 
 /// -1 where an offset could not be read.
@@ -114,6 +116,10 @@ struct group_sync_report {
   std::int64_t lag = 0;        ///< how far its offsets here are below those at the source, in sum
   bool is_synced = false;      ///< all of them are equal
   std::string problem{};
+  std::string obstacle{};                       ///< why a promotion would have to wait for the group
+  std::vector<std::string> obstructed_topics{}; ///< sorted; empty: any topic
+  bool needs_operator = false;                  ///< waiting does not remove the obstacle
+  std::int64_t stale_ms = 0; ///< the round could not read the group, and this is from a round that much earlier
 
   bool operator==(const group_sync_report&) const = default;
 };
@@ -128,6 +134,10 @@ void describe(F& f, group_sync_report& m) {
   f("lag", m.lag);
   f("is_synced", m.is_synced);
   f("problem", m.problem);
+  f("obstacle", m.obstacle, since(0).tagged(0));
+  f("obstructed_topics", m.obstructed_topics, since(0).tagged(1));
+  f("needs_operator", m.needs_operator, since(0).tagged(2));
+  f("stale_ms", m.stale_ms, since(0).tagged(3));
 }
 
 /// The last round of a link's coordinator.

@@ -72,6 +72,44 @@ CAF_TEST(records that retention took are skipped only on request) {
   CAF_CHECK_EQUAL(shape_of(batches), "0-2:data 3-9:gap 10-10:data");
 }
 
+CAF_TEST(a first copy follows retention until it has reached the end of the source) {
+  orders.stores_caught_up_end = true;
+  elect();
+  fetch(source_batch(0, 3, 0, 1, true), 30);
+  out_of_range(10, 30);
+  fetch(source_batch(10, 1), 30, 10);
+  CAF_CHECK_EQUAL(shape_of(batches), "0-2:data 3-3:abort 4-9:gap 10-10:data");
+  CAF_CHECK(log.start == offset{10} && mirror->report(now_ms).skipped == 7);
+  elect();
+  out_of_range(20, 30);
+  fetch(source_batch(20, 10), 30, 20);
+  CAF_CHECK(log.start == offset{20} && log.end == offset{30});
+  elect();
+  out_of_range(40, 50);
+  CAF_CHECK(orders.progress.failure == (mirror_failure{mirror_fault::records_lost, offset{30}, offset{40}}));
+}
+
+CAF_TEST(a first copy that keeps deleted records skips only while it is empty) {
+  orders.follows_start = false;
+  elect();
+  fetch("", 30);
+  out_of_range(10, 30);
+  fetch(source_batch(10, 1), 30, 10);
+  out_of_range(20, 30);
+  CAF_CHECK(orders.progress.failure == (mirror_failure{mirror_fault::records_lost, offset{11}, offset{20}}));
+  CAF_CHECK(orders.progress.caught_up_end == offset{0});
+}
+
+CAF_TEST(a first copy does not skip the records of a lost promotion) {
+  orders.stores_caught_up_end = true;
+  elect();
+  fetch(source_batch(0, 3), 30);
+  apply({.batches = {bytes::copy_of(source_batch(3, 2, epoch + 1))}});
+  elect();
+  out_of_range(10, 30);
+  CAF_CHECK(orders.progress.failure.fault == mirror_fault::records_lost && log.start == offset{0});
+}
+
 CAF_TEST(a diverging source fails the partition) {
   fetch(source_batch(0, 5, 1) + source_batch(5, 5, 2), 10);
   diverging = {1, 8};
