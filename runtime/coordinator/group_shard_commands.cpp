@@ -10,6 +10,8 @@ namespace troupe::coordinator {
 
 namespace {
 
+constexpr std::string_view gone_at_source = "the source of their cluster link no longer has them";
+
 bool fits(const std::string& text) { return text.size() <= text_max_bytes; }
 
 errc check_join(const join_group& what, const group_settings& settings) {
@@ -157,12 +159,26 @@ void group_shard::on(ticket who, const std::string& id, commit_offsets& what, mo
     code = errc::illegal_generation;
   else if (!has_room_for(id))
     code = errc::coordinator_not_available;
+  // A link deletes only its own copies, and so nothing from before a failback.
+  auto is_copied = [&](const partition_name& name) {
+    if (of == groups_.end() || !of->second.offsets.committed().contains(name))
+      return false;
+    const auto& stored = of->second.offsets.committed().at(name);
+    return stored.link_version >= 0 && stored.committed_at >= *cluster_->mirrored_since(name.topic);
+  };
   commit_offsets_reply reply;
   std::vector<group_record> records;
   if (code == errc::none)
     for (auto& one : what.offsets) {
-      auto fits = one.metadata.size() <= settings_->offset_metadata_max_bytes;
+      // The source has accepted what a link commits.
+      auto fits =
+          one.metadata.size() <= (what.link_version < 0 ? settings_->offset_metadata_max_bytes : text_max_bytes);
       reply.offsets.push_back(fits ? errc::none : errc::offset_metadata_too_large);
+      if (what.link_version >= 0 && one.at == no_offset) {
+        if (is_copied(one.of))
+          records.emplace_back(offset_record{id, std::move(one.of), {}});
+        continue;
+      }
       // The controller's clock dates a cut, and may be ahead of this one.
       auto committed_at = std::max(now.wall, cluster_->last_cut_time(one.of.topic, one.of.partition));
       if (fits)
@@ -171,7 +187,7 @@ void group_shard::on(ticket who, const std::string& id, commit_offsets& what, mo
                                                          one.topic, expiry_of(what, now), what.link_version}});
     }
   given_answer then{who, code, std::move(reply)};
-  write_or_answer({id, std::move(records), std::move(then), std::move(what.transaction)}, out);
+  write_or_answer({id, std::move(records), std::move(then), std::move(what.transaction), gone_at_source}, out);
 }
 
 void group_shard::on(ticket who, const std::string& id, fetch_offsets& what, moment, shard_output& out) {

@@ -97,7 +97,7 @@ public:
     what.generation = request.generation_id_or_member_epoch;
     what.retention_ms = request.retention_time_ms;
     what.knows_member_epochs = header.version >= member_epochs_since;
-    if (request.link_version > 0)
+    if (request.link_version > 0 && context.environment.principal.is_internal)
       what.link_version = request.link_version;
     for (auto& topic : request.topics) {
       auto match = header.version < topics_have_ids_since ? find_topic(context.view, topic.name)

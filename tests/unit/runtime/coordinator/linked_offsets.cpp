@@ -80,6 +80,19 @@ CAF_TEST(a commit from before a failback for a topic that is no mirror does not 
   CAF_CHECK_EQUAL(copy(1, 5, "new"), "none");
 }
 
+CAF_TEST(a link deletes only what it has copied) {
+  copy(7);
+  CAF_CHECK_EQUAL(copy(-1), "none");
+  fail_over();
+  CAF_CHECK_EQUAL(committed(), -1);
+  commit("", -1, 20);
+  CAF_CHECK_EQUAL(copy(-1), "group_not_empty");
+  pass(1);
+  cluster().mirrors["t"] = now().wall;
+  CAF_CHECK_EQUAL(copy(-1), "none");
+  CAF_CHECK_EQUAL(committed(), 20);
+}
+
 CAF_TEST(a late commit of a link is refused) {
   copy(7, 6);
   CAF_CHECK_EQUAL(copy(3, 5), "busy");
