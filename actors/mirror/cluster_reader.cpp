@@ -14,22 +14,27 @@ namespace {
 constexpr wire::api_version offset_fetch_by_name_version = 9;
 
 void take_group_error(surveyed_group& group, const error& why) {
-  if (why == errc::unstable_offset_commit)
-    group.failure = {why.code, "a transaction that commits some of them is open"};
-  else if (why != errc::none && why != errc::group_not_found && why != errc::topic_authorization_failed)
+  group.is_read = why == errc::none || why == errc::group_not_found;
+  if (!group.is_read)
     group.failure = why;
+}
+
+void take_offset(surveyed_group& group, const named_partition& partition, std::int16_t error_code, group_offset found) {
+  if (auto why = client::broker_error(error_code); why == errc::unstable_offset_commit)
+    group.unreadable[partition] = {why.code, "a transaction that commits some of them is open"};
+  else if (why != errc::none && why != errc::group_not_found)
+    group.unreadable[partition] = why;
+  else if (why == errc::none && found.at >= offset{0})
+    group.offsets[partition] = std::move(found);
 }
 
 void take_offsets(surveyed_group& group, std::int16_t error_code,
                   const std::vector<wire::offset_fetch_response::offset_fetch_topic_response>& topics) {
   take_group_error(group, client::broker_error(error_code));
   for (const auto& topic : topics)
-    for (const auto& one : topic.partitions) {
-      take_group_error(group, client::broker_error(one.error_code));
-      if (one.error_code == 0 && one.committed_offset >= 0)
-        group.offsets[{topic.name, partition_id{one.partition_index}}] = {offset{one.committed_offset},
-                                                                          one.metadata.value_or("")};
-    }
+    for (const auto& one : topic.partitions)
+      take_offset(group, {topic.name, partition_id{one.partition_index}}, one.error_code,
+                  {offset{one.committed_offset}, one.metadata.value_or("")});
 }
 
 } // namespace
@@ -37,6 +42,7 @@ void take_offsets(surveyed_group& group, std::int16_t error_code,
 void cluster_reader::read_groups(node_id broker, const metadata::name_filter& filter, std::size_t per_request,
                                  group_table& into) const {
   auto failed = std::bind_front(problem, "list the groups of broker " + std::to_string(broker.value()));
+  auto to = client::destination::broker(broker);
   auto take = [=, *this, &into](const wire::list_groups_response& response) {
     if (response.error_code != 0)
       failed(client::broker_error(response.error_code));
@@ -48,20 +54,27 @@ void cluster_reader::read_groups(node_id broker, const metadata::name_filter& fi
       group.is_share_group = one.protocol_type == "share";
       group.has_members = one.group_state != "Empty" && one.group_state != "Dead";
       if (group.is_share_group)
-        read_share_offsets(broker, one.group_id, into);
+        read_share_offsets(to, one.group_id, into);
       else
         batch.push_back(one.group_id);
       if (batch.size() == per_request)
-        read_offsets(broker, std::exchange(batch, {}), into);
+        read_offsets(to, std::exchange(batch, {}), into);
     }
     if (!batch.empty())
-      read_offsets(broker, batch, into);
+      read_offsets(to, batch, into);
   };
-  stage.ask<wire::list_groups_response>(cluster, client::destination::broker(broker), wire::list_groups_request{}, take,
-                                        failed);
+  stage.ask<wire::list_groups_response>(cluster, to, wire::list_groups_request{}, take, failed);
 }
 
-void cluster_reader::read_offsets(node_id broker, const std::vector<std::string>& groups, group_table& into) const {
+void cluster_reader::read_group(const std::string& name, group_table& into) const {
+  if (auto to = client::destination::group_coordinator(name); into.at(name).is_share_group)
+    read_share_offsets(to, name, into);
+  else
+    read_offsets(to, {name}, into);
+}
+
+void cluster_reader::read_offsets(const client::destination& to, const std::vector<std::string>& groups,
+                                  group_table& into) const {
   wire::offset_fetch_request request{groups.front(), {}, {}, true};
   for (const auto& group : groups)
     request.groups.push_back({group, {}, -1, {}});
@@ -76,24 +89,22 @@ void cluster_reader::read_offsets(node_id broker, const std::vector<std::string>
     for (const auto& group : groups)
       take_group_error(into[group], why);
   };
-  stage.ask<wire::offset_fetch_response>(cluster, client::destination::broker(broker), request, take, failed,
-                                         offset_fetch_by_name_version);
+  stage.ask<wire::offset_fetch_response>(cluster, to, request, take, failed, offset_fetch_by_name_version);
 }
 
-void cluster_reader::read_share_offsets(node_id broker, const std::string& name, group_table& into) const {
+void cluster_reader::read_share_offsets(const client::destination& to, const std::string& name,
+                                        group_table& into) const {
   auto& group = into[name];
   auto take = [&group](const wire::describe_share_group_offsets_response& response) {
     for (const auto& described : response.groups) {
       take_group_error(group, client::broker_error(described.error_code));
       for (const auto& topic : described.topics)
-        for (const auto& one : topic.partitions) {
-          take_group_error(group, client::broker_error(one.error_code));
-          if (one.error_code == 0 && one.start_offset >= 0)
-            group.offsets[{topic.topic_name, partition_id{one.partition_index}}] = {offset{one.start_offset}};
-        }
+        for (const auto& one : topic.partitions)
+          take_offset(group, {topic.topic_name, partition_id{one.partition_index}}, one.error_code,
+                      {offset{one.start_offset}});
     }
   };
-  stage.ask<wire::describe_share_group_offsets_response>(cluster, client::destination::broker(broker),
+  stage.ask<wire::describe_share_group_offsets_response>(cluster, to,
                                                          wire::describe_share_group_offsets_request{{{name, {}}}}, take,
                                                          [&group](const error& why) { take_group_error(group, why); });
 }

@@ -19,12 +19,14 @@ struct cluster_reader {
   /// `per_request`: for how many groups one OffsetFetch may ask.
   void read_groups(node_id broker, const metadata::name_filter& filter, std::size_t per_request,
                    group_table& into) const;
+  /// Asks the coordinator of a group that is in the table already.
+  void read_group(const std::string& name, group_table& into) const;
   enum class bound : std::uint8_t { start, stable, end };
   void read_bounds(const partitions_by_broker& partitions, bound which, offset_table& into) const;
 
 private:
-  void read_offsets(node_id broker, const std::vector<std::string>& groups, group_table& into) const;
-  void read_share_offsets(node_id broker, const std::string& group, group_table& into) const;
+  void read_offsets(const client::destination& to, const std::vector<std::string>& groups, group_table& into) const;
+  void read_share_offsets(const client::destination& to, const std::string& group, group_table& into) const;
 };
 
 } // namespace troupe::mirror

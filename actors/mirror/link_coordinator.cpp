@@ -52,6 +52,8 @@ private:
     auto is_another = !before || before->source != link->source || before->settings.source != link->settings.source
                       || before->settings.source_config != link->settings.source_config;
     auto has_changed = is_another || before->settings != link->settings || before->is_paused != link->is_paused;
+    if (before && before->source != link->source)
+      memory_ = {};
     image_ = std::move(image);
     auto promoting = closed_mirrors(*image_, link_, metadata::mirror_state::promoting);
     auto failing_over = closed_mirrors(*image_, link_, metadata::mirror_state::failing_over);
@@ -82,7 +84,7 @@ private:
       send(environment_.controller,
            controller_request{{last_request_}, std::move(what), caf::actor_cast<controller_client>(this)});
     };
-    round_.emplace(round_ports{environment_, *source_, *local_, ask_controller, missing_}, image_, link_,
+    round_.emplace(round_ports{environment_, *source_, *local_, ask_controller, memory_}, image_, link_,
                    completes_failover_, [this](wire::link_sync_report report) { on_round(std::move(report)); });
     round_->start();
   }
@@ -120,7 +122,7 @@ private:
   metadata::image_ptr image_ = metadata::metadata_image::empty(); ///< the latest one with the link
   std::optional<cluster_requests> source_;
   std::optional<cluster_requests> local_;
-  std::set<std::string> missing_;
+  round_memory memory_;
   std::set<std::string> promoting_; ///< this and the next: mirrors that are closed
   std::set<std::string> failing_over_;
   std::optional<sync_round> round_;

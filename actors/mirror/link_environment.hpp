@@ -25,6 +25,7 @@ struct link_environment {
   supervision_log_ptr supervision{};
   /// Called for each ACL that a link has added or removed. May be null.
   std::function<void(const std::string& link, const metadata::acl_binding&, bool is_added)> audit_acl{};
+  std::int64_t offset_metadata_max_bytes = INT64_MAX;
 };
 
 /// Supervises the broker's link actors. It implements controller_actor for metadata::alter_link, which it passes on to

@@ -3,6 +3,7 @@
 #include "actors/interface/controller_messages.hpp"
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/metadata/link_queries.hpp"
+#include "runtime/metadata/topic_name.hpp"
 #include "runtime/mirror/acl_plan.hpp"
 #include "runtime/mirror/failback.hpp"
 #include "runtime/mirror/fault_text.hpp"
@@ -18,6 +19,8 @@ namespace troupe::mirror {
 namespace {
 
 constexpr std::size_t names_per_request = 200;
+constexpr std::size_t link_commit_bytes = 256 * 1'024;
+constexpr std::size_t offset_record_overhead_bytes = 100;
 constexpr wire::api_version batched_offset_fetch_version = 8;
 constexpr wire::api_version offset_commit_by_name_version = 9;
 
@@ -27,19 +30,6 @@ void for_each_chunk(const std::vector<Item>& items, const auto& take) {
     auto last = first + std::min<std::ptrdiff_t>(names_per_request, items.end() - first);
     take(std::vector<Item>{std::exchange(first, last), last});
   }
-}
-
-wire::offset_commit_request commit_request_of(const group_plan& plan, const metadata::metadata_image& image) {
-  wire::offset_commit_request request;
-  request.group_id = plan.report.name;
-  request.link_version = static_cast<std::int64_t>(image.version().value());
-  for (const auto& [name, written] : plan.writes) {
-    if (request.topics.empty() || request.topics.back().name != name.topic)
-      request.topics.push_back({name.topic, {}, {}});
-    // Never with the source's leader epoch, which means something else here.
-    request.topics.back().partitions.push_back({name.partition.value(), written.at.value(), -1, written.metadata});
-  }
-  return request;
 }
 
 wire::alter_share_group_offsets_request share_request_of(const group_plan& plan) {
@@ -139,14 +129,10 @@ void sync_round::read_details() {
   if (!link_.is_promoted && !link_.settings.groups.empty())
     note_hidden_groups();
   if (has_mirrors && !link_.settings.groups.empty()) {
-    const metadata::name_filter filter{link_.settings.groups, link_.settings.excluded_groups};
-    auto is_batched = max_version_of(versions_, wire::api_key::offset_fetch) >= batched_offset_fetch_version;
-    for (auto broker : source_brokers_)
-      reader_of(ports_.source, true)
-          .read_groups(broker, filter, is_batched ? names_per_request : 1, survey_.source_groups);
+    read_source_groups();
     read_local_groups();
   }
-  then(&sync_round::read_source_ends);
+  then(&sync_round::read_unlisted_groups);
 }
 
 void sync_round::read_configs(const std::vector<std::string>& topics) {
@@ -194,12 +180,33 @@ void sync_round::note_hidden_groups() {
       [](const error&) {}); // the round's other requests report an unreachable source
 }
 
+void sync_round::read_source_groups() {
+  const metadata::name_filter filter{link_.settings.groups, link_.settings.excluded_groups};
+  auto is_batched = max_version_of(versions_, wire::api_key::offset_fetch) >= batched_offset_fetch_version;
+  auto reader = reader_of(ports_.source, true);
+  for (auto broker : source_brokers_)
+    reader.read_groups(broker, filter, is_batched ? names_per_request : 1, survey_.source_groups);
+  if (auto offsets = survey_.topics.find(std::string{metadata::offsets_topic_name});
+      offsets != survey_.topics.end()
+      && std::ranges::any_of(offsets->second.partitions, [](const auto& one) { return one.leader_id < 0; }))
+    reader.problem("list all groups", {errc::not_leader, "a partition of " + offsets->first + " has no leader"});
+}
+
 void sync_round::read_local_groups() {
   const metadata::name_filter filter{link_.settings.groups, link_.settings.excluded_groups};
   image_->for_each_broker([&](const metadata::broker& broker) {
     if (!broker.fenced)
       reader_of(ports_.local, true).read_groups(broker.node, filter, names_per_request, survey_.local_groups);
   });
+}
+
+void sync_round::read_unlisted_groups() {
+  for (const auto& name : has_all_groups_ ? unlisted_groups(context()) : std::vector<std::string>{}) {
+    survey_.source_groups[name] = {.is_share_group = survey_.local_groups.at(name).is_share_group,
+                                   .is_listed = ports_.memory.groups.contains(name)};
+    reader_of(ports_.source, true).read_group(name, survey_.source_groups);
+  }
+  then(&sync_round::read_source_ends);
 }
 
 void sync_round::read_source_ends() {
@@ -269,17 +276,18 @@ void sync_round::read_epoch_ends(const metadata::topic& topic) {
 void sync_round::write_changes() {
   if (!completes_failover_)
     write_topics();
-  groups_ = plan_groups(context(), closed_);
+  groups_ = plan_groups(context(), closed_, ports_.memory.offsets);
   for (auto& plan : groups_)
     if (!plan.writes.empty())
-      write_offsets(plan);
+      plan.report.is_share_group ? write_share_offsets(plan) : write_offsets(plan, plan.writes.begin()->first);
   then(&sync_round::complete_promotions);
 }
 
 void sync_round::write_topics() {
-  auto plan = plan_topics(context(), ports_.missing);
-  ports_.missing = std::move(plan.missing);
+  auto plan = plan_topics(context(), ports_.memory.missing_topics);
+  ports_.memory.missing_topics = std::move(plan.missing);
   report_.topics = std::move(plan.reports);
+  std::ranges::move(plan.notes, std::back_inserter(report_.notes));
   if (topics_.empty() && report_.topics.empty())
     report_.notes.emplace_back(
         "no topic at the source matches the link's patterns, of those that its user may describe");
@@ -291,41 +299,104 @@ void sync_round::write_topics() {
     ask_controller({.acls = std::move(acls_)});
 }
 
-void sync_round::write_offsets(group_plan& plan) {
-  auto to = client::destination::group_coordinator(plan.report.name);
-  auto take = [&plan](const error& outcome) { plan.on_written(outcome); };
-  if (plan.report.is_share_group)
-    stage_.ask<wire::alter_share_group_offsets_response>(
-        ports_.local, to, share_request_of(plan),
-        [take](const auto& response) {
-          auto code = response.error_code;
-          for (const auto& topic : response.responses)
-            for (const auto& one : topic.partitions)
-              code = code == 0 ? one.error_code : code;
-          take(client::broker_error(code));
-        },
-        take);
-  else
-    stage_.ask<wire::offset_commit_response>(
-        ports_.local, to, commit_request_of(plan, *image_),
-        [take](const auto& response) { take(client::first_partition_error(response.topics)); }, take,
-        offset_commit_by_name_version);
+void sync_round::write_share_offsets(group_plan& plan) {
+  auto take = [&plan](const wire::alter_share_group_offsets_response& response) {
+    auto code = response.error_code;
+    for (const auto& topic : response.responses)
+      for (const auto& one : topic.partitions)
+        code = code == 0 ? one.error_code : code;
+    plan.on_written(client::broker_error(code));
+  };
+  stage_.ask<wire::alter_share_group_offsets_response>(
+      ports_.local, client::destination::group_coordinator(plan.report.name), share_request_of(plan), take,
+      [&plan](const error& why) { plan.on_written(why); });
+}
+
+/// A commit is one batch, and all offsets of a group may not fit into one.
+void sync_round::write_offsets(group_plan& plan, const named_partition& first) {
+  wire::offset_commit_request request;
+  request.group_id = plan.report.name;
+  request.link_version = report_.metadata_version;
+  auto next = plan.writes.find(first);
+  for (std::size_t size_bytes = 0; next != plan.writes.end() && size_bytes < link_commit_bytes; ++next) {
+    const auto& [name, written] = *next;
+    if (request.topics.empty() || request.topics.back().name != name.topic)
+      request.topics.push_back({name.topic, {}, {}});
+    // Never with the source's leader epoch, which means something else here.
+    request.topics.back().partitions.push_back({name.partition.value(), written.at.value(), -1, written.metadata});
+    size_bytes += offset_record_overhead_bytes + request.group_id.size() + name.topic.size() + written.metadata.size();
+  }
+  auto take = [this, &plan, next](const wire::offset_commit_response& response) {
+    if (auto outcome = client::first_partition_error(response.topics);
+        outcome != errc::none || next == plan.writes.end())
+      plan.on_written(outcome);
+    else
+      write_offsets(plan, next->first);
+  };
+  stage_.ask<wire::offset_commit_response>(
+      ports_.local, client::destination::group_coordinator(plan.report.name), request, take,
+      [&plan](const error& why) { plan.on_written(why); }, offset_commit_by_name_version);
 }
 
 void sync_round::complete_promotions() {
-  if (!closed_.empty() && has_all_groups_ && std::ranges::none_of(groups_, &group_plan::delays_promotion)) {
-    std::vector<topic_id> ids;
-    for (const auto& name : closed_)
+  std::vector<topic_id> ids;
+  for (const auto& name : closed_)
+    if (has_all_groups_ && std::ranges::none_of(groups_, [&](const auto& one) { return one.delays_promotion(name); }))
       ids.push_back(image_->find_topic(name)->id);
-    for_each_chunk(ids, [this](const auto& promoted) { ask_controller({.promoted = promoted}); });
-  }
+  for_each_chunk(ids, [this](const auto& promoted) { ask_controller({.promoted = promoted}); });
   then(&sync_round::finish);
 }
 
-void sync_round::finish() {
-  for (auto& plan : groups_)
-    if (survey_.source_groups.contains(plan.report.name))
+void sync_round::report_groups() {
+  auto& memory = ports_.memory;
+  memory.offsets.clear();
+  for (auto& plan : groups_) {
+    auto note = [&](const std::string& text) { report_.notes.push_back("group '" + plan.report.name + "': " + text); };
+    if (auto max_bytes = ports_.environment.offset_metadata_max_bytes;
+        std::cmp_greater(plan.longest_metadata_bytes, max_bytes))
+      note(long_metadata_text(plan.longest_metadata_bytes, max_bytes));
+    if (plan.keeps_missing && !plan.report.has_moved)
+      note("it has offsets here that the source lacks; if it is to start over, delete them here too");
+    if (!plan.missing.empty())
+      memory.offsets[plan.report.name] = std::move(plan.missing);
+    if (plan.report.partitions > 0 || !plan.report.obstacle.empty())
       report_.groups.push_back(std::move(plan.report));
+  }
+  report_last_known_groups();
+}
+
+/// Those that this round could not list. One that it lists but cannot read is only remembered.
+void sync_round::report_last_known_groups() {
+  auto& known = ports_.memory.groups;
+  auto elapsed_ms = began_ms_ - std::exchange(ports_.memory.began_ms, began_ms_);
+  auto has_mirrors =
+      std::ranges::any_of(topics_of_link(*image_, link_.name), [](const auto& one) { return one->is_mirror(); });
+  const metadata::name_filter filter{link_.settings.groups, link_.settings.excluded_groups};
+  std::erase_if(known, [&](const auto& one) {
+    auto found = survey_.source_groups.find(one.first);
+    return !has_mirrors || !filter.matches(one.first)
+           || (found == survey_.source_groups.end() ? report_.is_source_reachable && has_all_groups_
+                                                    : found->second.is_read);
+  });
+  for (auto& [name, group] : known) {
+    group.stale_ms += std::max<std::int64_t>(elapsed_ms, 1);
+    group.problem.clear();
+    group.obstacle.clear();
+  }
+  auto unreported = known;
+  for (const auto& group : report_.groups) {
+    unreported.erase(group.name);
+    if (group.partitions > 0)
+      known[group.name] = group;
+  }
+  for (auto& [name, group] : unreported)
+    report_.groups.push_back(std::move(group));
+  std::ranges::sort(report_.groups, {}, &wire::group_sync_report::name);
+}
+
+void sync_round::finish() {
+  if (!completes_failover_)
+    report_groups();
   std::exchange(done_, {})(std::move(report_));
 }
 

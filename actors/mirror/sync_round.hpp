@@ -12,13 +12,21 @@
 
 namespace troupe::mirror {
 
+/// What a round leaves for the next one.
+struct round_memory {
+  std::set<std::string> missing_topics; ///< see plan_topics()
+  missing_offsets offsets;
+  std::map<std::string, wire::group_sync_report> groups;
+  std::int64_t began_ms = 0;
+};
+
 /// What a round uses of its actor. All of it outlives the round.
 struct round_ports {
   const link_environment& environment;
   cluster_requests& source;
   cluster_requests& local;
   std::function<void(metadata::sync_link, std::function<void(metadata::link_reply)>)> ask_controller;
-  std::set<std::string>& missing; ///< see plan_topics()
+  round_memory& memory;
 };
 
 /// The link's mirrors in that state whose partitions are all closed.
@@ -39,17 +47,22 @@ private:
   void read_configs(const std::vector<std::string>& topics);
   void read_acls();
   void audit_acls(const std::vector<metadata::acl_binding>& wanted) const;
+  void read_unlisted_groups();
   void read_source_ends();
   void read_local_ends();
   /// Those whose topic at the source is, or was, a mirror of the local one.
   partitions_by_broker copied_to_source(const partitions_by_broker& partitions) const;
   void read_epoch_ends(const metadata::topic& topic);
   void note_hidden_groups();
+  void read_source_groups();
   void read_local_groups();
   void write_changes();
   void write_topics();
-  void write_offsets(group_plan& plan);
+  void write_share_offsets(group_plan& plan);
+  void write_offsets(group_plan& plan, const named_partition& first);
   void complete_promotions();
+  void report_groups();
+  void report_last_known_groups();
   void finish();
 
   void ask_controller(metadata::sync_link what);
@@ -73,6 +86,7 @@ private:
   source_survey survey_;
   std::optional<std::vector<metadata::acl_binding>> acls_;
   std::vector<group_plan> groups_;
+  std::int64_t began_ms_ = ports_.environment.clock->monotonic_ns() / ns_per_ms;
   bool has_all_groups_ = true;
   wire::link_sync_report report_;
   request_stage stage_;

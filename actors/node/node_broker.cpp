@@ -180,7 +180,8 @@ mirror::link_environment link_environment_of(const node_parts& parts, const meta
           .memory_bytes = parts.ports.pools->plan.replication_bytes / 4,
           .board = parts.watch.links,
           .supervision = parts.watch.supervision,
-          .audit_acl = std::bind_front(audit_link_acl, parts.ports.security)};
+          .audit_acl = std::bind_front(audit_link_acl, parts.ports.security),
+          .offset_metadata_max_bytes = parts.options.offset_metadata_max_bytes};
 }
 
 kafka::session_environment session_environment_of(const node_parts& parts, const node_shared& shared,

@@ -1,10 +1,14 @@
 // Checks what the source's clients rely on besides topics: groups, ACLs, users and quotas.
+#include "actors/admin_client/group_commits.hpp"
 #include "cli/link/check_steps.hpp"
+#include "cli/link/link_groups.hpp"
 #include "runtime/metadata/link_settings.hpp"
 #include "runtime/mirror/acl_plan.hpp"
+#include "runtime/mirror/group_plan.hpp"
 #include "runtime/mirror/source_access.hpp"
 #include "runtime/security/wire_conversion.hpp"
 
+#include <charconv>
 #include <set>
 #include <troupe/security_admin.hpp>
 
@@ -21,6 +25,59 @@ void check_group_configs(link_check& check, const std::string& group) {
         entry.source == admin_client::config_source::group && (own == here.end() || own->value != entry.value))
       check.add(finding_severity::warning, "group", group,
                 "its config " + entry.name + " is not copied; set it here if you need it");
+}
+
+/// Kafka's default if the user may not read the brokers' configs.
+std::int64_t offset_metadata_limit(admin_client& admin) {
+  std::int64_t max_bytes = 4'096;
+  auto brokers = admin.describe_cluster().value_or(admin_client::cluster_info{}).brokers;
+  auto active = std::ranges::find_if(brokers, [](const auto& one) { return !one.is_fenced; });
+  if (active == brokers.end())
+    return max_bytes;
+  if (auto entries = admin.describe_configs({admin_client::resource_type::broker, std::to_string(active->id)}))
+    for (const auto& entry : *entries)
+      if (entry.name == "offset.metadata.max.bytes" && entry.value)
+        std::from_chars(entry.value->data(), entry.value->data() + entry.value->size(), max_bytes);
+  return max_bytes;
+}
+
+/// The longest metadata of the group's offsets for the selected topics; nothing if it has no such offsets.
+result<std::optional<std::size_t>> read_selected_offsets(link_check& check, const admin_client::group_listing& group) {
+  std::optional<std::size_t> longest;
+  auto take = [&](const std::string& topic, std::size_t size_bytes) {
+    if (std::ranges::binary_search(check.topics, topic, {}, [](const checked_topic& one) { return one.info.name; }))
+      longest = std::max(longest.value_or(0), size_bytes);
+  };
+  if (group.is_share())
+    return offsets_of_group(check.source, group).map([&](const admin_client::topic_offsets& starts) {
+      for (const auto& [topic, partitions] : starts)
+        take(topic, 0);
+      return longest;
+    });
+  return fetch_group_commits(check.source, group.name, false).map([&](const client::offset_map& commits) {
+    for (const auto& [partition, commit] : commits)
+      take(partition.topic, commit.metadata.size());
+    return longest;
+  });
+}
+
+/// `local`: this cluster's group of that name, or null.
+void check_group_offsets(link_check& check, const admin_client::group_listing& group,
+                         const admin_client::group_listing* local, std::int64_t metadata_max_bytes) {
+  auto longest = read_selected_offsets(check, group).map_error(at_the_source);
+  if (!longest && is_denied(longest.error()))
+    return check.add(finding_severity::error, "permission", group.name,
+                     "the link's user may not read the group's offsets, which stops a promotion: give it Describe on "
+                     "the group, or use --exclude-groups");
+  if (!check.checked(longest, "the offsets of group " + group.name) || !*longest)
+    return;
+  if (std::cmp_greater(**longest, metadata_max_bytes))
+    check.add(finding_severity::warning, "group", group.name,
+              mirror::long_metadata_text(**longest, metadata_max_bytes));
+  if (local && local->is_share() != group.is_share())
+    check.add(finding_severity::error, "group", group.name,
+              "only one of the clusters has it as a share group, which stops a promotion: delete it here, or use "
+              "--exclude-groups");
 }
 
 /// A cluster without an authorizer has no ACLs.
@@ -97,16 +154,20 @@ void check_source_groups(link_check& check) {
   if (!check.checked(here, "groups"))
     return;
   const metadata::name_filter filter{check.settings.groups, check.settings.excluded_groups};
+  auto metadata_max_bytes = offset_metadata_limit(check.destination);
   for (const auto& group : *there) {
     if (!filter.matches(group.name))
       continue;
     ++check.groups;
+    check.shown->show([&] { return "checked " + counted(check.groups, "group"); });
     if (group.type == "streams")
       check.add(finding_severity::warning, "group", group.name,
                 "Troupe has no streams group protocol: restart the application with group.protocol=classic");
     if (group.type != "classic")
       check_group_configs(check, group.name);
-    if (std::ranges::binary_search(*here, group.name, {}, &admin_client::group_listing::name))
+    auto local = std::ranges::equal_range(*here, group.name, {}, &admin_client::group_listing::name);
+    check_group_offsets(check, group, local.empty() ? nullptr : &local.front(), metadata_max_bytes);
+    if (!local.empty())
       check.add(finding_severity::warning, "group", group.name,
                 "it exists here already, and gets no offsets if it has members or has committed here");
   }

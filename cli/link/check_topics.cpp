@@ -90,12 +90,14 @@ result<void> check_source_topics(link_check& check) {
   auto listed = list_topics_by_name(check.source).map_error(at_the_source);
   if (!listed)
     return fail(std::move(listed));
-  const metadata::name_filter filter{check.settings.topics, check.settings.excluded_topics};
+  const mirror::topic_selection selection{check.settings};
   std::vector<std::string> names;
   for (auto& [name, topic] : *listed)
-    if (is_selected_topic(filter, topic)) {
+    if (selection.contains(name, topic.is_internal)) {
       names.push_back(name);
       check.topics.push_back({std::move(topic)});
+    } else if (selection.judge(name, topic.is_internal) == mirror::topic_selection::verdict::must_be_named) {
+      check.add(finding_severity::warning, "selection", name, mirror::topic_selection::must_be_named_text);
     } else if (metadata::traits_of(name).is_backed_up_first) {
       check.add(finding_severity::warning, "selection", name,
                 "it is not selected, and consumers may need its schemas to read the other topics");
@@ -132,6 +134,11 @@ void check_source_partitions(link_check& check) {
   });
   std::set<std::pair<std::size_t, std::string>> reported; // one finding of a kind for each topic
   for (const auto& probe : probes) {
+    if (check.settings.keeps_deleted && probe.bounds && probe.bounds->start > offset{0}
+        && reported.emplace(probe.topic, "retention").second)
+      check.add(finding_severity::warning, "retention", check.topics[probe.topic].info.name,
+                "the source has been deleting its records, and with --keep-deleted the mirror stops if that overtakes "
+                "the first copy: set the flag once the link has caught up");
     if (probe.bounds && probe.bounds->stable >= probe.bounds->end)
       continue;
     auto finding = probe_finding(check.topics[probe.topic].info.name, probe);

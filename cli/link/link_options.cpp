@@ -118,7 +118,7 @@ void add_link_settings_options(CLI::App& app, link_arguments& arguments) {
   app.add_flag_function(
       "--keep-deleted,!--no-keep-deleted",
       [set = link_setter(arguments, &link_fields::keeps_deleted)](std::int64_t count) { set(count > 0); },
-      "Keep records that the source deletes, until the mirror's own retention removes them");
+      "Keep group offsets that the source deletes, and records until the mirror's own retention removes them");
   add_quantity_setting("--sync-interval", &link_fields::sync_interval_ms, config::parse_duration_ms,
                        "duration such as 500ms or 30s", "How often to copy new topics, configs, group offsets and ACLs")
       ->type_name("DURATION [1s]");

@@ -76,8 +76,11 @@ result<void> close_mirrors(admin_client& admin, const link_arguments& arguments,
       return topic.is_mirror && (arguments.topics.empty() || awaited.contains(topic.name));
     });
   });
-  if (!closed && closed.error() == errc::timed_out)
-    closed.error().detail += "; that continues in the background: see `troupe link status " + arguments.name + '`';
+  if (closed || closed.error() != errc::timed_out)
+    return closed;
+  if (!watch.status().problems.empty())
+    closed.error().detail += " (" + watch.status().problems.front().text() + ')';
+  closed.error().detail += "; that continues in the background: see `troupe link status " + arguments.name + '`';
   return closed;
 }
 
@@ -92,13 +95,16 @@ int promote_link(const link_arguments& arguments, const streams& to, admin_clien
   if (auto allowed = alter_link(admin, metadata::link_action::promote, {.name = arguments.name, .validate_only = true});
       !allowed && allowed.error() == errc::permission_denied)
     return report(to, allowed.error());
-  auto is_closed = [](const links::topic_status& topic) {
-    return topic.state >= links::topic_state::promoting && topic.state <= links::topic_state::promoted;
+  auto is_closed = [&](const links::topic_status& topic) {
+    return topic.state == links::topic_state::promoted || (topic.is_closing() && !arguments.only_shows);
   };
   auto has_begun = !watch->status().topics.empty() && std::ranges::all_of(watch->status().topics, is_closed);
   auto obstacles = has_begun ? std::vector<links::problem>{} : await_promotable(*watch, arguments);
   auto topics = links::plan_failover(watch->status()).topics;
+  auto notes = watch->status().link.sync.value_or(wire::link_sync_report{}).notes;
   watch.emplace(admin, arguments, to.err);
+  for (const auto& note : notes)
+    report(to, "note: " + note);
   if (!obstacles)
     return report(to, obstacles.error());
   if (obstacles->empty() && arguments.only_shows)

@@ -52,7 +52,9 @@ std::string link_heading_text(const links::link_status& status) {
                            + (settings.keeps_deleted ? " (deleted records are kept)" : "")});
   table.row({"Groups", link_selection_text(settings.groups, settings.excluded_groups)});
   if (!settings.acl_principals.empty())
-    table.row({"ACLs", (status.state() == "active" && link.sync ? std::to_string(link.sync->acls) + " of " : "")
+    table.row({"ACLs", (status.state() == "active" && link.sync && link.sync->is_source_reachable
+                            ? std::to_string(link.sync->acls) + " of "
+                            : "")
                            + link_selection_text(settings.acl_principals, {})});
   if (settings.bytes_per_second > 0)
     table.row({"Rate limit", link_rate_text(settings.bytes_per_second)});
@@ -93,27 +95,35 @@ std::vector<links::problem> link_group_obstacles(const links::link_status& statu
 }
 
 /// Ends early if waiting cannot help. Groups are judged by a new round, since they may have committed a moment ago.
+/// A busy source is ahead when a round ends, so the mirrors have until the next one to reach the ends that it has seen.
 result<void> await_link_status(link_watch& watch, const link_arguments& arguments) {
-  for (;;) {
-    const auto& now = watch.status();
+  result<void> outcome;
+  auto refuse_paused = [&](const std::string& what) {
+    outcome = fail(errc::invalid_request, what + " is paused; run " + links::command_text("resume", watch.status()));
+    return true;
+  };
+  auto is_decided = [&](const links::link_status& now) {
     auto is_paused = [](const links::topic_status& topic) {
       return topic.state == links::topic_state::paused && !topic.progress.is_caught_up;
     };
     if (now.link.is_paused)
-      return fail(errc::invalid_request, "the link is paused; run " + links::command_text("resume", now));
-    if (auto round = watch.await_round(); !round)
-      return round;
+      return refuse_paused("the link");
     auto obstacles = link_group_obstacles(now, arguments);
     if (!arguments.waits || (arguments.groups.empty() ? now.progress.is_caught_up : obstacles.empty())
         || std::ranges::any_of(arguments.groups.empty() ? now.problems : obstacles, &links::problem::has_failed))
-      return {};
+      return true;
     if (auto paused = std::ranges::find_if(now.topics, is_paused); paused != now.topics.end() && obstacles.empty())
-      return fail(errc::invalid_request, paused->name + " is paused; run " + links::command_text("resume", now));
+      return refuse_paused(paused->name);
     watch.waits_for(obstacles.empty()
                         ? "waiting for the mirrors: "
                               + (now.problems.empty() ? link_progress_text(now.progress) : now.problems.front().text())
                         : "waiting because " + obstacles.front().message);
-  }
+    return false;
+  };
+  auto waited = watch.status().link.is_paused ? result<void>{} : watch.await_round();
+  if (waited && !is_decided(watch.status()))
+    waited = watch.await(is_decided);
+  return waited ? outcome : waited;
 }
 
 } // namespace

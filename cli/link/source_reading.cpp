@@ -1,7 +1,6 @@
 #include "cli/link/source_reading.hpp"
 
 #include "runtime/metadata/configs/config_option.hpp"
-#include "runtime/mirror/topic_plan.hpp"
 
 #include <charconv>
 
@@ -30,10 +29,6 @@ result<topics_by_name> list_topics_by_name(admin_client& admin) {
       all.emplace(topic.name, topic);
     return all;
   });
-}
-
-bool is_selected_topic(const metadata::name_filter& filter, const admin_client::topic_info& topic) {
-  return mirror::is_selected(filter, {0, topic.name, topic.id, topic.is_internal, {}});
 }
 
 result<std::map<std::string, described_configs>> describe_topic_configs(admin_client& admin,

@@ -21,8 +21,6 @@ using topics_by_name = std::map<std::string, admin_client::topic_info>;
 
 result<topics_by_name> list_topics_by_name(admin_client& admin);
 
-bool is_selected_topic(const metadata::name_filter& filter, const admin_client::topic_info& topic);
-
 using described_configs = wire::describe_configs_response::describe_configs_result;
 
 /// By topic; a topic's own error is left in its entry.

@@ -2,6 +2,7 @@
 #include "actors/admin_client/link_admin.hpp"
 #include "cli/link/link_groups.hpp"
 #include "cli/link/verify_steps.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/link_settings.hpp"
 #include "runtime/mirror/descriptions.hpp"
@@ -63,10 +64,13 @@ private:
         pair_topic(described, *there, *here);
       there->erase(described.name);
     }
-    const metadata::name_filter selection{settings_.topics, settings_.excluded_topics};
+    const mirror::topic_selection selection{settings_};
     for (const auto& [name, topic] : *there)
-      if (chosen.matches(name) && is_selected_topic(selection, topic))
+      if (chosen.matches(name) && selection.contains(name, topic.is_internal))
         add_unmirrored(name);
+    if (found_.link.sync)
+      for (const auto& note : found_.link.sync->notes)
+        found_.notes.push_back("Note: " + printable(note) + '.');
     return {};
   }
 

@@ -15,7 +15,9 @@ constexpr std::size_t link_text_max_bytes = 4'096;
 constexpr std::size_t link_patterns_max = 1'000;
 
 std::shared_ptr<const RE2> compile_name_pattern(const std::string& pattern) {
-  return std::make_shared<const RE2>(pattern, RE2::Quiet);
+  RE2::Options options{RE2::Quiet};
+  options.set_dot_nl(true);
+  return std::make_shared<const RE2>(pattern, options);
 }
 
 result<void> check_patterns(const std::string& what, const std::vector<std::string>& patterns) {
@@ -68,7 +70,10 @@ name_filter::name_filter(const std::vector<std::string>& included, const std::ve
 }
 
 bool name_filter::matches(std::string_view name) const {
-  auto fits = [name](const auto& pattern) { return RE2::FullMatch({name.data(), name.size()}, *pattern); };
+  // To RE2, a name that is not UTF-8 does not even match the default.
+  auto fits = [name](const auto& pattern) {
+    return pattern->pattern() == ".*" || RE2::FullMatch({name.data(), name.size()}, *pattern);
+  };
   return std::ranges::any_of(included_, fits) && std::ranges::none_of(excluded_, fits);
 }
 

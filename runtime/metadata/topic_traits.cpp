@@ -27,6 +27,10 @@ constexpr traits_row traits_rows[] = {
       .is_prunable = false}},
     {schemas_topic_name,
      {.is_always_synced = true, .is_backed_up_first = true, .gives_out_ids = true, .is_prunable = false}},
+    // Kafka's own.
+    {"__cluster_metadata", {.is_mirrored = false}},
+    {"__remote_log_metadata", {.is_mirrored = false}},
+    {"__share_group_state", {.is_mirrored = false}},
 };
 
 } // namespace
@@ -35,9 +39,8 @@ topic_traits traits_of(std::string_view topic_name) noexcept {
   for (const auto& [name, traits] : traits_rows)
     if (name == topic_name)
       return traits;
-  // The suffixes are those of actors and of Kafka Streams, and the prefix marks other brokers' own topics.
-  return {.is_always_synced = topic_name.ends_with("-changelog") || topic_name.ends_with("-repartition"),
-          .is_mirrored = !topic_name.starts_with("__")};
+  // The suffixes are those of actors and of Kafka Streams.
+  return {.is_always_synced = topic_name.ends_with("-changelog") || topic_name.ends_with("-repartition")};
 }
 
 } // namespace troupe::metadata

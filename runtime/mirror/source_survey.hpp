@@ -24,7 +24,10 @@ struct surveyed_group {
   bool is_share_group = false;
   bool has_members = false;
   std::map<named_partition, group_offset> offsets{};
-  error failure{}; ///< some offsets are missing because of this
+  error failure{}; ///< of the group as a whole
+  std::map<named_partition, error> unreadable{};
+  bool is_read = false;  ///< its coordinator has responded, so the group has no offsets for other partitions
+  bool is_listed = true; ///< in this round or an earlier one; otherwise it may not exist
 };
 
 using group_table = std::map<std::string, surveyed_group>;

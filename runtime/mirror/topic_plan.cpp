@@ -48,6 +48,11 @@ public:
       if (report != wire::topic_sync_report{name})
         plan_.reports.push_back(std::move(report));
     }
+    const topic_selection selection{context_.link.settings};
+    for (const auto& [name, topic] : context_.survey.topics)
+      if (!context_.image.find_topic(name)
+          && selection.judge(name, topic.is_internal) == topic_selection::verdict::must_be_named)
+        plan_.notes.push_back(name + ": " + topic_selection::must_be_named_text);
     std::ranges::stable_partition(plan_.changes,
                                   [](const auto& one) { return metadata::traits_of(one.name).is_backed_up_first; });
     return std::move(plan_);
@@ -205,11 +210,21 @@ private:
   topic_plan plan_;
 };
 
+std::vector<std::string> underscored_patterns(std::vector<std::string> patterns) {
+  std::erase_if(patterns, [](const std::string& one) { return one.find("__") == std::string::npos; });
+  return patterns;
+}
+
 } // namespace
 
-bool is_selected(const metadata::name_filter& filter, const listed_topic& topic) {
-  return topic.name && !topic.is_internal && metadata::traits_of(*topic.name).is_mirrored && filter.matches(*topic.name)
-         && metadata::check_topic_name(*topic.name) == errc::none;
+topic_selection::topic_selection(const metadata::link_settings& settings)
+    : all_(settings.topics, settings.excluded_topics), underscored_(underscored_patterns(settings.topics)) {}
+
+topic_selection::verdict topic_selection::judge(std::string_view name, bool is_internal) const {
+  if (is_internal || !metadata::traits_of(name).is_mirrored || !all_.matches(name)
+      || metadata::check_topic_name(name) != errc::none)
+    return verdict::ignored;
+  return !name.starts_with("__") || underscored_.matches(name) ? verdict::selected : verdict::must_be_named;
 }
 
 config_plan plan_configs(const wire::describe_configs_response::describe_configs_result& source) {
@@ -240,11 +255,11 @@ config_plan plan_configs(const wire::describe_configs_response::describe_configs
 }
 
 std::set<std::string> surveyed_topics(const topic_context& context) {
-  const metadata::name_filter filter{context.link.settings.topics, context.link.settings.excluded_topics};
+  const topic_selection selection{context.link.settings};
   std::set<std::string> names;
   for (const auto& [name, topic] : context.survey.topics)
     if (const auto* local = context.image.find_topic(name);
-        (local && local->mirror->link == context.link.name) || is_selected(filter, topic))
+        (local && local->mirror->link == context.link.name) || selection.contains(name, topic.is_internal))
       names.insert(name);
   return names;
 }

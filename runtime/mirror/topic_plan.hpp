@@ -9,8 +9,24 @@
 
 namespace troupe::mirror {
 
-/// Internal topics are never selected. `filter` has the link's topic patterns.
-bool is_selected(const metadata::name_filter& filter, const wire::metadata_response::metadata_response_topic& topic);
+/// Brokers keep their own data in topics whose names start with two underscores, and so do some applications. Such a
+/// topic is selected only by a pattern that spells out the underscores, and a known internal one never.
+class topic_selection {
+public:
+  enum class verdict : std::uint8_t { ignored, selected, must_be_named };
+  static constexpr auto must_be_named_text =
+      "it is not copied, because its name starts with two underscores; if an "
+      "application owns it, add it to --topics, and otherwise to --exclude-topics";
+
+  explicit topic_selection(const metadata::link_settings& settings);
+
+  verdict judge(std::string_view name, bool is_internal) const;
+  bool contains(std::string_view name, bool is_internal) const { return judge(name, is_internal) == verdict::selected; }
+
+private:
+  metadata::name_filter all_;
+  metadata::name_filter underscored_;
+};
 
 struct config_plan {
   std::vector<std::pair<std::string, std::string>> configs{}; ///< sorted
@@ -26,6 +42,7 @@ struct topic_plan {
   std::vector<metadata::sync_link::topic> changes{};
   std::vector<wire::topic_sync_report> reports{}; ///< by name
   std::set<std::string> missing{};                ///< mirrors whose topic or records the source lacked
+  std::vector<std::string> notes{};               ///< on topics that are left behind
 };
 
 struct topic_context {

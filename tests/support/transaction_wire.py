@@ -7,7 +7,7 @@ import process
 import wire
 from report import check_equal
 
-INIT_PRODUCER_ID, ADD_PARTITIONS, END_TXN = 22, 24, 26
+INIT_PRODUCER_ID, ADD_PARTITIONS, ADD_OFFSETS, END_TXN, TXN_OFFSET_COMMIT = 22, 24, 25, 26, 28
 RETRIABLE = {6, 14, 15, 16, 19, 51}
 TRANSACTIONAL, CONTROL = 0x10, 0x20
 
@@ -56,6 +56,15 @@ class Producer:
             2,
             body,
             lambda r: r.array(lambda: (r.string(), dict(r.array(lambda: (r.number("i"), r.number("h"))))))[0][1][0],
+        )
+
+    def commit_offset(self, group, topic, offset):
+        """Needs a single broker, which coordinates both the group and the transaction."""
+        identity = struct.pack(">qh", *self.identity)
+        body = wire.string(group) + identity + struct.pack(">i", 1) + wire.string(topic)
+        body += struct.pack(">iiqh", 1, 0, offset, 0)
+        return self.ask(ADD_OFFSETS, 1, identity + wire.string(group)) or self.ask(
+            TXN_OFFSET_COMMIT, 1, body, lambda reader: struct.unpack(">h", reader.data[-2:])[0]
         )
 
     def end(self, commits, version=2):

@@ -110,7 +110,7 @@ interface ClusterLink extends CopyProgress {
 interface ClusterLinkDetails extends ClusterLink {
   notes: string[];
   topics: (CopyProgress & { name: string; state: string; partitions: unknown[] })[];
-  groups: { name: string; is_share_group: boolean; state: string; partitions: number; lag: number; can_move: boolean }[];
+  groups: { name: string; is_share_group: boolean; state: string; partitions: number; lag: number; can_move: boolean; is_stale: boolean; age_ms: number }[];
 }
 
 interface SchemaReference { name: string; subject: string; version: number }

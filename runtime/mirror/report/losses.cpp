@@ -98,9 +98,10 @@ loss_plan plan_failover(const link_status& status) {
     plan.topics.push_back(topic.name);
     std::int32_t number = 0;
     for (const auto& partition : topic.partitions) {
-      if (partition.progress.lag != 0)
+      auto is_known = partition.source_end >= 0 && partition.local_end >= 0;
+      if (!is_known || partition.source_end > partition.local_end)
         plan.losses.push_back({topic.name, number, false, std::max<std::int64_t>(partition.local_end, 0),
-                               partition.progress.lag ? partition.source_end : -1, "not copied yet"});
+                               is_known ? partition.source_end : -1, "not copied yet"});
       ++number;
     }
   }

@@ -135,7 +135,7 @@ void add_link_problems(const overview& all, link_status& into) {
   const auto& round = *into.link.sync;
   into.notes = round.notes;
   if (into.link.is_promoted)
-    into.notes.emplace_back("the link is promoted, so it copies no new topics; create another link for them");
+    into.notes.emplace_back("after a promotion or failover, a link copies no new topics; create another link for them");
   if (into.link.is_promoted && std::ranges::none_of(all.topics, [&](const wire::described_mirror& topic) {
         return topic.link == into.link.name && static_cast<topic_state>(topic.state) != topic_state::promoted;
       }))
@@ -147,9 +147,14 @@ void add_link_problems(const overview& all, link_status& into) {
                              false,
                              "the last finished sync round began " + std::to_string(round.age_ms / 1000) + " s ago",
                              "see the log of broker " + std::to_string(into.link.coordinator_id)});
-  for (const auto& group : round.groups)
-    if (!group.problem.empty())
-      into.problems.push_back({{}, {}, false, "group '" + group.name + "': " + group.problem, "the link keeps trying"});
+}
+
+problem group_problem(const wire::group_sync_report& group, const link_status& status) {
+  return {{},
+          {},
+          false,
+          "group '" + group.name + "': " + (group.problem.empty() ? group.obstacle : group.problem),
+          "to go on without the group, add it to --exclude-groups with " + command_text("alter", status)};
 }
 
 void add_topic_problems(const topic_status& topic, const wire::topic_sync_report& round, link_status& into) {

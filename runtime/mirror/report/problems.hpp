@@ -5,9 +5,11 @@
 
 namespace troupe::links {
 
-/// Those of the link as a whole and of its groups, with the notes.
+/// Those of the link as a whole, with the notes.
 void add_link_problems(const overview& all, link_status& into);
 void add_topic_problems(const topic_status& topic, const wire::topic_sync_report& round, link_status& into);
+
+problem group_problem(const wire::group_sync_report& group, const link_status& status);
 
 /// What has happened to a failed partition.
 std::string fault_text(const partition_status& partition);

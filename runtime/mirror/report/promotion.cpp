@@ -1,6 +1,7 @@
 #include "runtime/mirror/report/promotion.hpp"
 
 #include "runtime/metadata/link_settings.hpp"
+#include "runtime/mirror/group_plan.hpp"
 #include "runtime/mirror/report/problems.hpp"
 
 #include <algorithm>
@@ -55,6 +56,18 @@ void add_reported_obstacles(const link_status& status, const std::string& topic,
         {topic, {}, false, topic.empty() ? "the sync round was incomplete" : "the mirror does not exist yet"});
 }
 
+void add_group_obstacles(const link_status& status, std::vector<problem>& into) {
+  for (const auto& group : status.groups) {
+    auto is_obstructed = [&](const topic_status& topic) {
+      return topic.is_mirror && mirror::obstructs(group.report, topic.name);
+    };
+    // A broker of 0.3.0 reports only problems.
+    if (std::ranges::any_of(status.topics, is_obstructed)
+        || (group.state == group_state::failed && group.report.obstacle.empty()))
+      into.emplace_back(group_problem(group.report, status)).has_failed = group.report.needs_operator;
+  }
+}
+
 } // namespace
 
 std::vector<problem> promotion_obstacles(const link_status& first, const link_status& second) {
@@ -77,6 +90,7 @@ std::vector<problem> promotion_obstacles(const link_status& first, const link_st
     else if (topic.state == topic_state::mirroring || topic.state >= topic_state::failed)
       add_reported_obstacles(second, topic.name, found);
   }
+  add_group_obstacles(second, found);
   return found;
 }
 
@@ -96,17 +110,21 @@ std::optional<problem> group_obstacle(const link_status& status, const std::stri
   if (found == status.groups.end())
     return about(status.progress.is_caught_up, std::string{"has no offsets at the source for the link's "}
                                                    + (promoted > 0 ? "topics that are not promoted yet" : "topics"));
+  if (found->report.stale_ms > 0)
+    return about(false, "cannot be read at the source");
   if (found->can_move())
     return std::nullopt;
   if (found->report.is_active_at_source)
     return about(false, "has members at the source", "stop them");
   if (found->state == group_state::failed)
-    return about(false, "cannot be synced: " + found->report.problem);
+    return about(found->report.needs_operator, "cannot be synced: " + found->report.problem);
+  if (found->state == group_state::syncing && !found->report.obstacle.empty())
+    return about(false, "is not synced yet: " + found->report.obstacle);
   auto behind = "is " + std::to_string(found->report.lag) + " offset(s) behind its position at the source";
   if (found->state == group_state::moved)
     return about(true, "has run here, and " + behind,
                  "stop it and delete it here with `troupe group delete`, so that its offsets are copied again");
-  return about(false, behind);
+  return about(false, found->report.lag > 0 ? behind : "has other offsets here than at the source");
 }
 
 } // namespace troupe::links

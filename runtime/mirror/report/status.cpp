@@ -2,6 +2,7 @@
 
 #include "runtime/metadata/link_settings.hpp"
 #include "runtime/mirror/fault_text.hpp"
+#include "runtime/mirror/group_plan.hpp"
 #include "runtime/mirror/report/problems.hpp"
 
 #include <algorithm>
@@ -60,8 +61,11 @@ topic_status mirror_status(const wire::described_link& link, const wire::describ
     one.source_end = std::max(one.round.source_end, report.source_end);
     one.local_end = std::max({one.round.local_end, report.high_watermark, report.log_end});
     one.progress = progress_of(one, state);
-    if (one.progress.lag != 0
-        && (state == topic_state::paused || link.is_paused || (link.sync && !link.sync->is_source_reachable)))
+    // The source may have grown since it was last read.
+    auto is_unread = !report.problem.empty() || one.round.source_end < 0;
+    if (topic.is_mirror && ((link.sync && !link.sync->is_source_reachable) || (one.progress.lag == 0 && is_unread)))
+      one.progress.lag.reset();
+    if (!one.progress.lag || (one.progress.lag != 0 && (state == topic_state::paused || link.is_paused)))
       one.progress.seconds_left.reset();
     if (state == topic_state::mirroring && !link.is_paused && one.is_in_doubt())
       one.progress.is_caught_up = false;
@@ -107,6 +111,26 @@ group_state state_of(const wire::group_sync_report& group) {
   return group.is_synced ? group_state::synced : group_state::syncing;
 }
 
+bool has_skipped(const partition_status& partition) {
+  return partition.described.report && partition.described.report->skipped > 0;
+}
+
+void add_groups(const wire::link_sync_report& round, link_status& into) {
+  std::map<std::int64_t, std::vector<std::string>> stale_by_age;
+  for (const auto& group : round.groups) {
+    into.groups.push_back({group, state_of(group)});
+    if (group.stale_ms > 0)
+      stale_by_age[(round.age_ms + group.stale_ms) / 1'000].push_back(group.name);
+    if (!group.problem.empty() || std::ranges::any_of(into.topics, [&](const topic_status& topic) {
+          return topic.is_closing() && mirror::obstructs(group, topic.name);
+        }))
+      into.problems.push_back(group_problem(group, into));
+  }
+  for (const auto& [age_s, names] : stale_by_age)
+    into.notes.push_back(abridged(names, ", ") + ": the last known state of the group is shown, from "
+                         + std::to_string(age_s) + " s ago");
+}
+
 } // namespace
 
 std::string_view name_of(topic_state state) {
@@ -142,8 +166,8 @@ std::string problem::text() const {
 }
 
 std::string_view link_status::state() const {
-  if (link.is_promoted)
-    return "promoted";
+  if (auto closing = std::ranges::find_if(topics, &topic_status::is_closing); link.is_promoted)
+    return closing == topics.end() ? "promoted" : name_of(closing->state);
   return link.is_paused ? "paused" : "active";
 }
 
@@ -154,7 +178,7 @@ bool link_status::has_complete_round() const {
 bool link_status::has_failed() const {
   return std::ranges::any_of(problems, &problem::has_failed)
          || std::ranges::any_of(topics, &topic_status::has_left_records_behind)
-         || (state() == "active" && link.sync && !link.sync->is_source_reachable);
+         || ((state() == "active" || state() == "promoting") && link.sync && !link.sync->is_source_reachable);
 }
 
 link_status status_of(const overview& all, const wire::described_link& link, const std::vector<std::string>& topics) {
@@ -182,12 +206,17 @@ link_status status_of(const overview& all, const wire::described_link& link, con
     status.progress.add(topic.state == topic_state::conflict ? copy_progress{.is_caught_up = false} : topic.progress);
     for (const auto& note : known.round.notes)
       topics_by_note[note].push_back(name);
+    if (topic.is_mirror && std::ranges::any_of(topic.partitions, has_skipped))
+      topics_by_note["the source deleted its oldest records ahead of the first copy, so the mirror starts later too; "
+                     "if the lag does not fall, raise the rate limit"]
+          .push_back(name);
     status.topics.push_back(std::move(topic));
   }
   for (const auto& [note, names] : topics_by_note)
     status.notes.push_back(abridged(names, ", ") + ": " + note);
-  for (const auto& group : round.groups)
-    status.groups.push_back({group, state_of(group)});
+  add_groups(round, status);
+  if (!round.is_source_reachable && !link.is_promoted)
+    status.progress.add(unknown_progress);
   if (!status.has_complete_round() && !link.is_promoted)
     status.progress.is_caught_up = false;
   return status;

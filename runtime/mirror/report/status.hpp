@@ -57,6 +57,7 @@ struct topic_status {
   std::optional<wire::restart_offer> restart{};
   copy_progress progress{};
 
+  bool is_closing() const { return state == topic_state::promoting || state == topic_state::failing_over; }
   bool has_left_records_behind() const { return progress.left_behind > 0 && !restart; }
   /// The source took this topic over from this cluster.
   bool can_fail_back() const { return restart && !restart->promoted_offsets.empty(); }
@@ -68,8 +69,9 @@ struct group_status {
 
   /// A group that has moved once may have gone back to the source since.
   bool can_move() const {
-    return state == group_state::synced
-           || (state == group_state::moved && report.lag == 0 && !report.is_active_at_source);
+    return report.stale_ms == 0
+           && (state == group_state::synced
+               || (state == group_state::moved && report.lag == 0 && !report.is_active_at_source));
   }
 };
 
@@ -92,11 +94,11 @@ struct link_status {
   std::vector<std::string> notes{};
   copy_progress progress{};
 
-  /// "active", "paused" or "promoted"
+  /// "active", "paused", "promoting", "failing_over" or "promoted"
   std::string_view state() const;
   /// Whether the last sync round could read all that it needed.
   bool has_complete_round() const;
-  /// Something needs an operator, or an active link cannot reach its source.
+  /// Something needs an operator, or the link needs its source and cannot reach it.
   bool has_failed() const;
 };
 

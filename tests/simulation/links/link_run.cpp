@@ -101,6 +101,32 @@ public:
         outcome::correctness);
   }
 
+  /// The audits check that the other groups keep their offsets.
+  void delete_group_at_source() {
+    const std::string group = "retired";
+    auto await_copy = [&](bool exists) {
+      driver_.await_admin(link.mirror, "the link to follow group " + group, [&](admin_client& admin) {
+        return admin.committed_offsets(group).and_then([&](const auto& offsets) -> result<void> {
+          if (offsets.empty() == exists)
+            return fail(errc::invalid_request, exists ? "it has no offsets" : "it still has offsets");
+          return {};
+        });
+      });
+    };
+    operator_.resume();
+    driver_.await_admin(link.source, "a commit of group " + group, [&](admin_client& admin) {
+      return admin.commit_offsets(group, {{linked_topic, {{partition_id{0}, offset{0}}}}});
+    });
+    await_copy(true);
+    driver_.await_admin(link.source, "the deletion of group " + group, [&](admin_client& admin) {
+      auto deleted = admin.delete_group(group);
+      return !deleted && deleted.error() == errc::group_not_found ? result<void>{} : deleted;
+    });
+    driver_.run_for(3 * driver_.drawn.link->sync_interval_ms);
+    await_copy(driver_.drawn.link->keeps_deleted
+               || link.mirror.image().level() < metadata::metadata_level::release_0_4);
+  }
+
   void restart_clients() {
     start_admins();
     start_source();
@@ -317,6 +343,7 @@ void linked_clusters::finish() {
   const auto& drawn = *driver_.drawn.link;
   auto& forward = *forward_;
   std::vector<std::function<void()>> steps{[&] { forward.audit(link_phase::mirroring); }};
+  steps.emplace_back([&] { forward.delete_group_at_source(); });
   if (driver_.first().drawn.has(feature::actor))
     steps.emplace_back([&] {
       driver_.await_admin(driver_.first(), "the pause of the actor", [](admin_client& admin) {

@@ -71,7 +71,7 @@ export function LinkPage({ query }) {
   const poll = usePoll("link", { name: query.name });
   const [filter, filterBox] = useFilter("Filter topics and groups");
   const isShown = (/** @type {{name: string}} */ row) => matches(row.name, filter);
-  return page(query.name, poll.data && poll.data.state !== "promoted" && pauseAction(poll.data), loaded(poll, one => [
+  return page(query.name, poll.data && /^(active|paused)$/.test(poll.data.state) && pauseAction(poll.data), loaded(poll, one => [
     tiles({ State: stateOf(one), Lag: count(one.lag), Rate: byteRate(one.bytes_per_second), "Time left": timeLeft(one.seconds_left), Coordinator: nodeLink(one.coordinator) }),
     problemsOf(one),
     card("Topics", toolbar(filterBox), table("Mirrors", one.topics.filter(isShown), [
@@ -82,6 +82,7 @@ export function LinkPage({ query }) {
     card("Groups", table("Groups", one.groups.filter(isShown), [
       { title: "Group", sort: "name", cell: group => link(group.is_share_group ? "queue" : "group", group.name) },
       { title: "State", sort: "state", width: 10, cell: group => linkBadge(group.state) },
+      { title: "As of", width: 9, cell: group => (group.is_stale ? `${duration(group.age_ms)} ago` : "Now") },
       numberColumn("Partitions", "partitions"), numberColumn("Lag", "lag", count, 9),
       { title: "Can move", width: 7, numeric: true, cell: group => (group.can_move ? "Yes" : "No") },
     ], { rowKey: group => group.name, empty: "No groups found." })),

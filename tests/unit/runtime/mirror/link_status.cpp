@@ -227,4 +227,31 @@ CAF_TEST(a promoted link has not failed when its source is shut down) {
   CAF_CHECK(!status().has_failed() && status().problems.empty());
 }
 
+CAF_TEST(a group that would delay a promotion prevents it and is named while it lasts) {
+  round.groups = {{.name = "job", .obstacle = "open", .obstructed_topics = {"theirs"}}};
+  CAF_CHECK_EQUAL(obstacles(), "");
+  round.groups[0].obstructed_topics = {"orders"};
+  CAF_CHECK(obstacles().starts_with("group 'job': open; ") && status().problems.empty());
+  link.is_promoted = true;
+  mirror.state = static_cast<std::int8_t>(metadata::mirror_state::promoting);
+  CAF_CHECK(status().state() == "promoting" && status().problems.at(0).text() == obstacles());
+  round = {};
+  CAF_CHECK(status().has_failed());
+}
+
+CAF_TEST(the lag behind a source that cannot be read is unknown) {
+  for (auto& partition : mirror.partitions)
+    partition.report = {.high_watermark = 10, .source_end = 10};
+  auto is_unknown = [this] { return !status().progress.lag && !status().progress.seconds_left; };
+  CAF_CHECK(!is_unknown());
+  mirror.partitions[1].report->problem = "cannot read from the source";
+  CAF_CHECK(is_unknown());
+  mirror.partitions[1].report->problem.clear();
+  round = {.age_ms = 1'000, .groups = {{.name = "idle", .is_synced = true, .stale_ms = 41'000}}};
+  CAF_CHECK(is_unknown() && !status().topics.at(0).progress.lag && links::plan_failover(status()).losses.empty());
+  CAF_CHECK(!status().groups.at(0).can_move() && status().notes.at(0).ends_with("from 42 s ago"));
+  mirror.link.clear();
+  CAF_CHECK(is_unknown());
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -201,16 +201,90 @@ CAF_TEST(a failover clamps what is here to the promotion offset) {
   act(action::failover);
   report("t", {.promoted_at = offset{8}, .is_closed = true});
   survey.local_groups["g"].offsets[t0] = {offset{9}};
-  CAF_CHECK(group({"t"}).writes.at(t0).at == offset{8} && group({"t"}).is_promoted);
+  CAF_CHECK(group({"t"}).writes.at(t0).at == offset{8});
 }
 
-CAF_TEST(a passing error is reported only if it delays a promotion) {
+CAF_TEST(an unreadable offset delays only the promotion of its topic) {
+  for (const auto* name : {"t", "u"}) {
+    mirror(name);
+    list(name);
+  }
+  auto& source = survey.source_groups["g"];
+  source.unreadable[{"theirs", partition_id{0}}] = {errc::unstable_offset_commit, "open"};
+  CAF_CHECK(plan_groups(context(), {"t"}).empty());
+  source.unreadable[t0] = {errc::unstable_offset_commit, "open"};
+  CAF_CHECK(group().report.problem.empty() && !group().report.is_synced);
+  CAF_CHECK_EQUAL(group().report.obstacle, "cannot read the group's offsets at the source: open");
+  CAF_CHECK(group().delays_promotion("t") && !group().delays_promotion("u"));
+  source.failure = {errc::permission_denied, "denied"};
+  CAF_CHECK(group().delays_promotion("u") && group().report.needs_operator);
+  survey.local_groups["g"].has_members = true;
+  CAF_CHECK(!group().delays_promotion("t"));
+}
+
+CAF_TEST(a write that fails or would fail is an obstacle before the promotion) {
   mirror("t");
   list("t");
-  survey.source_groups["g"].failure = {errc::unstable_offset_commit, "open"};
-  CAF_CHECK(group().report.problem.empty() && !group().report.is_synced);
-  CAF_CHECK(group({"t"}).delays_promotion());
-  CAF_CHECK_EQUAL(group({"t"}).report.problem, "cannot read the group's offsets: open");
+  survey.local_ends[t0] = offset{10};
+  survey.source_groups["g"].offsets[t0] = {offset{5}};
+  auto plan = group();
+  plan.on_written({errc::coordinator_not_available, "full"});
+  CAF_CHECK(obstructs(plan.report, "t") && !obstructs(plan.report, "u"));
+  survey.local_groups["g"] = {.is_share_group = true, .offsets = {{t0, {offset{5}}}}};
+  CAF_CHECK(obstructs(group().report, "t") && group().report.needs_operator);
+}
+
+CAF_TEST(an offset is deleted only if the source confirms twice that it is gone) {
+  mirror("t");
+  list("t");
+  survey.source_ends[t0] = survey.local_ends[t0] = offset{10};
+  survey.local_groups["g"].offsets[t0] = {offset{5}};
+  CAF_CHECK(unlisted_groups(context()) == std::vector<std::string>{"g"});
+  survey.source_groups["g"] = {.is_read = true, .is_listed = false};
+  auto deletes = [this] {
+    auto plans = plan_groups(context(), {}, {{"g", {t0}}});
+    return !plans.empty() && plans[0].writes.contains(t0) && plans[0].writes.at(t0).at == no_offset;
+  };
+  CAF_CHECK(!deletes() && group().keeps_missing);
+  commit({metadata::feature_level_record{"metadata.version", 10}});
+  CAF_CHECK(deletes() && group().writes.empty());
+  const std::vector<std::function<void()>> doubts{
+      [this] { survey.source_groups.clear(); },
+      [this] { survey.source_groups["g"].is_read = false; },
+      [this] {
+        survey.source_groups["g"].unreadable[t0] = {errc::unstable_offset_commit, "open"};
+      },
+      [this] { survey.source_ends.clear(); },
+      [this] { list("t", 2); },
+      [this] { survey.local_groups["g"].is_share_group = true; },
+      [this] { survey.local_groups["g"].has_members = true; }};
+  for (const auto certain = survey; const auto& doubt : doubts) {
+    doubt();
+    CAF_CHECK(!deletes());
+    survey = certain;
+  }
+  act(action::pause);
+  CAF_CHECK(!deletes());
+  act(action::resume);
+  act(action::promote);
+  CAF_CHECK(plan_groups(context(), {"t"}, {{"g", {t0}}}).at(0).writes.at(t0).at == offset{5});
+}
+
+CAF_TEST(a topic with two underscores is copied if a pattern has them and is reported otherwise) {
+  for (const auto* name : {"__connect", "__consumer_offsets", "__remote_log_metadata", "__vendor"})
+    list(name);
+  CAF_CHECK(topics().changes.empty() && topics().notes.size() == 2);
+  change({action::alter,
+          "old",
+          {.source = "127.0.0.1:1", .topics = {"__.*"}, .excluded_topics = {"__vendor"}},
+          {"there"}});
+  CAF_CHECK(topics().changes.size() == 1 && topics().notes.empty());
+  CAF_CHECK(sync({.topics = topics().changes}).topics.empty() && topic("__connect").is_mirror());
+}
+
+CAF_TEST(patterns match unusual names) {
+  const metadata::name_filter filter{{".*"}, {"private.*"}};
+  CAF_CHECK(filter.matches("a\nb") && filter.matches("\xff") && filter.matches("") && !filter.matches("private\n"));
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
