@@ -291,6 +291,9 @@ struct node_options {
   // --- write caching: docs/write-caching.md ---
   std::int64_t unclean_recovery_timeout_ms = 30'000;
 
+  // --- data directories: docs/disks.md ---
+  std::string cordoned_log_dirs{}; ///< separated by commas, or *
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }

@@ -154,9 +154,10 @@ json directories_json(const directory_board& board) {
   for (const auto& one : board.summaries()) {
     json out{
         {"path", one.path}, {"online", one.is_online}, {"replicas", one.replicas}, {"future_replicas", one.futures}};
-    if (one.is_online)
+    out["cordoned"] = one.condition.is_cordoned;
+    if (one.responds())
       add_disk_space(out, one.path);
-    else
+    else if (!one.is_online)
       out["failure"] = one.failure;
     all.push_back(std::move(out));
   }

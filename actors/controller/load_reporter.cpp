@@ -22,7 +22,11 @@ public:
     send(settings_.cache, metadata_subscription{caf::actor_cast<metadata_subscriber>(this)});
     return {
         [this](const metadata_update& update) { on_metadata(update); },
-        [this](const controller_reply&) { awaits_reply_ = false; },
+        [this](const controller_reply&) {
+          awaits_reply_ = false;
+          if (is_urgent_)
+            report();
+        },
     };
   }
 
@@ -36,25 +40,42 @@ private:
       interval_ms = std::min(interval_ms, full_disk_interval_ms);
     if (std::exchange(interval_ms_, interval_ms) != interval_ms && interval_ms > 0)
       timer_.set(timer_.now_ms() + first_delay_ms);
+    for (const auto& change : update.delta->topics)
+      for (auto id : change.partitions)
+        if (const auto* state = image_->find_partition({change.id, id}); state && reports_room())
+          is_urgent_ |= state->leader == settings_.self && !state->adding.empty() && state->move_bytes < 0;
+    if (is_urgent_)
+      report();
   }
 
+  bool reports_room() const { return image_->level() >= metadata::metadata_level::release_0_4; }
+
   void report() {
-    if (interval_ms_ <= 0)
+    if (interval_ms_ <= 0 && !is_urgent_)
       return;
     const auto* self = image_->find_broker(settings_.self);
     auto is_serving = self && !self->fenced;
-    timer_.set(timer_.now_ms() + (is_serving ? interval_ms_ : first_delay_ms));
+    timer_.set(timer_.now_ms() + (is_serving && interval_ms_ > 0 ? interval_ms_ : first_delay_ms));
     if (!is_serving || std::exchange(awaits_reply_, true))
       return;
+    is_urgent_ = false;
     metadata::report_load load{settings_.self, self->epoch};
-    if (self->sickness.cause != metadata::sickness_cause::hung_disk)
+    std::vector<std::int64_t> room_bytes;
+    if (self->sickness.cause != metadata::sickness_cause::hung_disk) {
       settings_.measure_disks(load);
+      room_bytes = settings_.measure_room();
+    }
     settings_.partitions->for_each([&load](const metrics::partition_facts& one) {
       if (load.topics.empty() || load.topics.back().id != one.id)
         load.topics.push_back({one.id, {}});
       load.topics.back().sizes.emplace_back(one.partition, one.counters.size_bytes.value());
     });
-    send(settings_.controller, controller_request{{}, std::move(load), caf::actor_cast<controller_client>(this)});
+    metadata::command what;
+    if (reports_room())
+      what = metadata::report_directory_load{std::move(load), std::move(room_bytes)};
+    else
+      what = std::move(load);
+    send(settings_.controller, controller_request{{}, std::move(what), caf::actor_cast<controller_client>(this)});
   }
 
   static constexpr std::int64_t first_delay_ms = 500;
@@ -65,6 +86,7 @@ private:
   metadata::image_ptr image_;
   std::int32_t interval_ms_ = 0;
   bool awaits_reply_ = false;
+  bool is_urgent_ = false;
   deadline_timer timer_{this, [this] { report(); }};
 };
 

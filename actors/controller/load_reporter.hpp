@@ -1,5 +1,5 @@
 // Reports a broker's replica sizes and disk usage to the active controller, as often as the metadata asks for it.
-// While it asks for none, the actor has no timer.
+// While it asks for none, the actor has no timer. It reports at once when a new replica waits to learn its size.
 #pragma once
 
 #include "actors/interface/controller_messages.hpp"
@@ -17,6 +17,8 @@ struct load_reporter_settings {
   std::shared_ptr<metrics::partition_table> partitions;
   /// Fills in the capacity and the free space of the data directories.
   std::function<void(metadata::report_load&)> measure_disks;
+  /// Returns report_directory_load::room_bytes.
+  std::function<std::vector<std::int64_t>()> measure_room = [] { return std::vector<std::int64_t>{}; };
 };
 
 caf::actor spawn_load_reporter(caf::actor_system& system, load_reporter_settings settings);

@@ -24,7 +24,7 @@ public:
   /// As the metadata has it, except for this node's own broker.
   metadata::sickness sickness_of(const metadata::broker& which, node_id self) const {
     auto own = which.node == self ? sickness() : metadata::sickness{};
-    return own ? own : which.sickness;
+    return own ? own : which.is_sick() ? which.sickness : which.directory_sickness;
   }
 
   /// The cluster has newer metadata, which this node fails to apply. Clients must not rely on this node's.

@@ -71,8 +71,34 @@ private:
     });
   }
 
+  /// Of the disk with the metadata log.
+  sickness_cause first_disk_cause() const { return settings_.disks->front().cause; }
+
   bool disk_blocks() const {
-    return sickness_.cause == sickness_cause::hung_disk || sickness_.cause == sickness_cause::full_disk;
+    return first_disk_cause() == sickness_cause::hung_disk || first_disk_cause() == sickness_cause::full_disk;
+  }
+
+  /// Whether the node can go on leading the replicas in its healthy directories.
+  bool is_confined() const {
+    if (!sickness_ || !settings_.directories || image_->level() < metadata::metadata_level::release_0_4
+        || staleness_.state().cause() != sickness_cause::none || first_disk_cause() == sickness_cause::hung_disk)
+      return false;
+    auto has_healthy = false;
+    std::size_t sick_replicas = 0;
+    for (const auto& one : settings_.directories->summaries()) {
+      has_healthy |= one.is_online && !one.condition.is_sick;
+      sick_replicas += one.condition.is_sick ? one.replicas : 0;
+    }
+    return has_healthy && sick_replicas <= metadata::report_sick_directories::replicas_max;
+  }
+
+  metadata::report_sick_directories sick_directories(const metadata::broker& own) const {
+    metadata::report_sick_directories report{own.node, own.epoch, sickness_};
+    auto all = settings_.directories->lock();
+    for (const auto& [name, at] : all->replicas())
+      if (at.is_assigned && all->is_online(at.home) && all->condition(at.home).is_sick)
+        report.replicas.emplace_back(name.topic, name.partition);
+    return report;
   }
 
   bool records_sickness() const { return image_->level() >= metadata::metadata_level::release_0_3; }
@@ -95,6 +121,11 @@ private:
                           .pending_write = sample.pending_write,
                           .pending_other = sample.pending_other});
     one.cause = one.detector.state().cause();
+    if (!settings_.directories)
+      return;
+    auto all = settings_.directories->lock();
+    all->condition(one.index).is_sick = one.cause != sickness_cause::none;
+    all->condition(one.index).is_hung = one.cause == sickness_cause::hung_disk;
   }
 
   /// Returns the most severe sickness.
@@ -143,9 +174,14 @@ private:
     if (!records_sickness()) {
       if (is_full || known->full)
         ask(metadata::report_room{known->node, known->epoch, !is_full});
+    } else if (is_confined()) {
+      if (is_acute_ || known->is_sick() || known->directory_sickness != sickness_)
+        ask(sick_directories(*known));
     } else if (sickness_) {
       if (is_acute_ || known->sickness != sickness_)
         ask(metadata::report_sickness{known->node, known->epoch, sickness_});
+    } else if (known->directory_sickness) {
+      ask(metadata::report_sick_directories{known->node, known->epoch});
     } else if (known->is_sick() && known->sickness.cause != sickness_cause::network) {
       ask(metadata::report_sickness{known->node, known->epoch, known->sickness, true});
     }
@@ -166,13 +202,14 @@ private:
   void step_back_in_quorum() {
     if (std::exchange(is_searching_, disk_blocks()) || is_searching_)
       caf::anon_send(settings_.search, leader_search{is_searching_});
-    if (!sickness_) {
+    if (!sickness_ || (is_confined() && first_disk_cause() == sickness_cause::none)) {
       led_while_sick_ = 0;
       hand_over_after_ = first_hand_over_after;
       return;
     }
     const auto* known = own_broker();
-    auto may_stay = known && known->is_sick() && !metadata::steps_aside(*image_, *known);
+    auto may_stay = known && (known->is_sick() || known->directory_sickness) && !metadata::steps_aside(*image_, *known)
+                    && !metadata::directories_step_aside(*image_, *known);
     if (!leads_quorum_ || ++led_while_sick_ < hand_over_after_ || !is_acute_ || may_stay)
       return;
     led_while_sick_ = 0;
@@ -186,7 +223,8 @@ private:
     for (const auto& member : quorum.nodes) {
       const auto* known = image_->find_broker(member.node);
       if (member.votes && member.node != settings_.self && member.silent_ticks * raft_tick_ms < successor_silence_max_ms
-          && !(known && known->is_sick()) && (!best || member.match > best->match))
+          && !(known && (known->is_sick() || (known->directory_sickness && is_confined())))
+          && (!best || member.match > best->match))
         best = &member;
     }
     if (!best)

@@ -6,6 +6,7 @@
 #include "actors/interface/broker_lease.hpp"
 #include "actors/interface/disk_wait.hpp"
 #include "actors/interface/node_health.hpp"
+#include "runtime/directories/directory_board.hpp"
 #include "runtime/metrics/registry.hpp"
 #include "runtime/monitoring/sickness_detectors.hpp"
 #include "runtime/storage/fs/watched_disk.hpp"
@@ -22,6 +23,7 @@ struct monitored_disk {
   std::atomic<metadata::sickness_cause> cause{}; ///< for the metrics
   /// A failed directory has no replicas to serve, so it does not make the node sick.
   std::function<bool()> is_online = [] { return true; };
+  std::size_t index = 0; ///< its directory number
 };
 
 using monitored_disks = std::deque<monitored_disk>;
@@ -40,6 +42,7 @@ struct health_monitor_settings {
       driver{};
   caf::typed_actor<caf::reacts_to<leader_search>> search{};
   broker_lease_ptr lease = std::make_shared<broker_lease>();
+  std::shared_ptr<directory_board> directories{}; ///< may be null if there is one disk
 };
 
 caf::actor spawn_health_monitor(caf::actor_system& system, health_monitor_settings settings);

@@ -16,6 +16,7 @@
 #include "config/node/listener_security.hpp"
 #include "config/node/registry_listener.hpp"
 #include "runtime/security/acl.hpp"
+#include "runtime/storage/directories/directory_space.hpp"
 #include "runtime/storage/scheduling/read_pacer.hpp"
 
 #include <mutex>
@@ -144,14 +145,27 @@ load_reporter_settings load_reporter_settings_of(const node_parts& parts, const 
   auto measure = [files = parts.ports.files, lock = parts.lock,
                   board = parts.directories](metadata::report_load& load) {
     for (const auto& directory : board->summaries()) {
-      auto capacity_bytes = directory.is_online ? files->capacity_bytes(directory.path) : 0;
+      auto capacity_bytes = directory.responds() ? files->capacity_bytes(directory.path) : 0;
       if (auto free_bytes = capacity_bytes > 0 ? files->free_bytes(directory.path) : 0; free_bytes) {
         load.capacity_bytes += static_cast<std::int64_t>(capacity_bytes);
         load.available_bytes += static_cast<std::int64_t>(std::min(*free_bytes, capacity_bytes));
       }
     }
   };
-  return {node_id{parts.options.node_id}, cluster.controller, cluster.cache, parts.watch.partitions, measure};
+  auto measure_room = [files = parts.ports.files, lock = parts.lock, board = parts.directories,
+                       reserve_bytes = parts.journal->options().disk_reserve_bytes] {
+    auto spaces = storage::measure_room(*files, *board, reserve_bytes);
+    std::vector<std::int64_t> rooms;
+    auto all = board->lock();
+    for (std::size_t i = 0; i < spaces.size(); ++i)
+      if (all->is_open(i))
+        rooms.push_back(all->condition(i).is_sick
+                            ? 0
+                            : static_cast<std::int64_t>(std::min<std::uint64_t>(spaces[i].size_bytes, INT64_MAX)));
+    return rooms;
+  };
+  return {
+      node_id{parts.options.node_id}, cluster.controller, cluster.cache, parts.watch.partitions, measure, measure_room};
 }
 
 void audit_link_acl(const std::shared_ptr<const security::node_security>& services, const std::string& link,
@@ -290,6 +304,7 @@ void plan_storage(broker_plan& plan, caf::actor_system& system, const node_parts
   auto& directories = plan.partitions.directories;
   directories.board = parts.directories;
   directories.files = files;
+  directories.cordoned = parts.options.cordoned_log_dirs;
   directories.controller = plan.registration.controller;
   directories.disk_reserve_bytes = parts.journal->options().disk_reserve_bytes;
   directories.make_mover = [&system, own_thread = parts.ports.own_threads, lock = parts.lock, files] {

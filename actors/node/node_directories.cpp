@@ -237,12 +237,14 @@ void collect_directories(const directory_board& board, metrics::sink& to) {
   auto space = [](std::uintmax_t std::filesystem::space_info::*part) {
     return [part](const directory_board::summary& one) -> std::optional<std::uintmax_t> {
       std::error_code failed;
-      auto value = one.is_online ? std::filesystem::space(one.path, failed).*part : 0;
-      return one.is_online && !failed ? std::optional{value} : std::nullopt;
+      auto value = one.responds() ? std::filesystem::space(one.path, failed).*part : 0;
+      return one.responds() && !failed ? std::optional{value} : std::nullopt;
     };
   };
   family("troupe_data_directory_online", "1 while the data directory works, 0 once it has failed.",
          [](const auto& one) { return one.is_online ? 1u : 0u; });
+  family("troupe_data_directory_cordoned", "1 while cordoned.log.dirs keeps new replicas out of the data directory.",
+         [](const auto& one) { return one.condition.is_cordoned ? 1u : 0u; });
   family("troupe_data_directory_replicas", "Replicas in the data directory; in a failed one they are offline.",
          [](const auto& one) { return one.replicas; });
   family("troupe_data_directory_future_replicas", "Replicas that are moving into the data directory.",

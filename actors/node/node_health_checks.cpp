@@ -18,6 +18,7 @@ struct disk_prober_state {
   static inline const char* name = "disk_prober";
   std::shared_ptr<storage::watched_disk> disk;
   std::function<bool()> is_online;
+  std::shared_ptr<const directory_board> directories;
 };
 
 using disk_prober_actor = caf::stateful_actor<disk_prober_state>;
@@ -25,12 +26,18 @@ using disk_prober_actor = caf::stateful_actor<disk_prober_state>;
 void probe_disk(disk_prober_actor* self) {
   if (!self->state.is_online())
     return;
+  auto is_sick_sibling = [&path = self->state.disk->options().directory](const directory_board::summary& one) {
+    return one.is_online && one.condition.is_sick && one.path != path;
+  };
+  if (std::ranges::any_of(self->state.directories->summaries(), is_sick_sibling))
+    self->state.disk->probe_write();
   auto pause = self->state.disk->probe() ? probe_interval_while_slow : probe_interval;
   supervision::run_after(self, pause, [self] { probe_disk(self); });
 }
 
 caf::behavior disk_prober(disk_prober_actor* self, std::shared_ptr<storage::watched_disk> disk,
-                          std::function<bool()> is_online) {
+                          std::function<bool()> is_online, std::shared_ptr<const directory_board> directories) {
+  self->state.directories = std::move(directories);
   self->state.is_online = std::move(is_online);
   self->state.disk = std::move(disk);
   probe_disk(self);
@@ -76,12 +83,14 @@ void start_health_checks(caf::actor_system& system, supervision::supervisor& roo
     const auto& disk = parts.ports.disks[i];
     auto& monitored = disks->emplace_back();
     monitored.disk = disk;
+    monitored.index = i;
     monitored.wait = (i == 0 ? parts.storage_metrics : parts.extra_directories[i - 1].metrics)->wait;
     monitored.is_online = is_online;
-    auto start = [&system, own_thread = parts.ports.own_threads, lock = parts.lock, disk,
+    auto start = [&system, own_thread = parts.ports.own_threads, lock = parts.lock, disk, board = parts.directories,
                   check = presence_check(parts, i)]() -> result<caf::actor> {
-      return spawn_for_disk(system, own_thread, lock,
-                            [disk, check](disk_prober_actor* self) { return disk_prober(self, disk, check); });
+      return spawn_for_disk(system, own_thread, lock, [disk, check, board](disk_prober_actor* self) {
+        return disk_prober(self, disk, check, board);
+      });
     };
     root.add(supervision::tree::disk_prober, {.instance = i == 0 ? "" : disk->options().directory, .start = start});
   }
@@ -92,6 +101,7 @@ void start_health_checks(caf::actor_system& system, supervision::supervisor& roo
                                    disks,
                                    cluster.cache,
                                    cluster.controller};
+  settings.directories = parts.directories;
   if (cluster.gate) {
     settings.lease = shared.lease;
     settings.driver = cluster.driver;

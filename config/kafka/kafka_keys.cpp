@@ -29,7 +29,6 @@ constexpr kafka_key_rule key_rules[] = {
     {"transaction.state.log.min.isr share.coordinator.state.topic.min.isr", "1 2",
      "internal topics follow min.insync.replicas, by default a majority"},
     {"delegation.token.secret.key delegation.token.master.key", "", "there are no delegation tokens"},
-    {"cordoned.log.dirs", "", "a broker cannot be cordoned; use `troupe cluster reassign --without`"},
     {"*ssl.keystore.type *ssl.truststore.type", "pem pkcs12 jks", "PEM, PKCS #12 and JKS are recognized by content"},
     {"*.oauthbearer.sasl.server.callback.handler.class", "*.oauthbearervalidatorcallbackhandler",
      "tokens are always validated against sasl.oauthbearer.jwks.endpoint.url"},

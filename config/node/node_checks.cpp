@@ -167,6 +167,10 @@ void node_reading::check() {
     found.push_back({where("data_directory"), "'data_directory' is empty", "specify a directory"});
   else if (auto conflict = directories::path_conflict(data_directories_of(options)))
     found.push_back({where("extra_data_directories"), std::move(*conflict), "list one directory for each disk"});
+  if (auto problem = directories::cordon_problem(options.cordoned_log_dirs, data_directories_of(options));
+      problem && options.is_broker())
+    found.push_back(
+        {where("cordoned_log_dirs"), std::move(*problem), "list some of this node's data directories, or *"});
   if (auto admin = parse_admin_listener(options.admin_listener, where("admin_listener")); !admin)
     append(found, std::move(admin.error()));
   else if (auto problem = *admin ? security_problem(admin_security(**admin, options)) : ""; !problem.empty())

@@ -32,7 +32,7 @@ std::vector<directory_board::summary> directory_board::summaries() const {
   std::vector<summary> all;
   std::size_t shown = 0;
   for (const auto& one : locations_.directories()) {
-    all.push_back({one.path, one.is_online(), one.failure, one.replicas, one.futures});
+    all.push_back({one.path, one.is_online(), one.failure, one.replicas, one.futures, one.condition});
     if (one.state != directories::directory_state::removed || one.replicas > 0)
       shown = all.size();
   }

@@ -40,6 +40,9 @@ public:
     std::string failure;
     std::size_t replicas = 0;
     std::size_t futures = 0;
+    directories::directory_condition condition = {};
+
+    bool responds() const { return is_online && !condition.is_hung; }
   };
   /// By directory number. Leaves out the last ones if they are no longer configured and have no replica left.
   std::vector<summary> summaries() const;

@@ -1,7 +1,9 @@
 #include "runtime/directories/directory_paths.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 
+#include <algorithm>
 #include <filesystem>
 
 namespace troupe::directories {
@@ -23,6 +25,36 @@ std::string normal_path(const std::string& path) {
   if (normal.size() > 1 && normal.back() == '/')
     normal.pop_back();
   return normal;
+}
+
+bool is_same_path(const std::string& a, const std::string& b) {
+  auto full = [](const std::string& path) {
+    std::error_code failed;
+    auto absolute = std::filesystem::absolute(path, failed);
+    return normal_path(failed ? path : absolute.string());
+  };
+  return full(a) == full(b);
+}
+
+bool is_cordoned(std::string_view list, const std::string& path) {
+  return std::ranges::any_of(strings::split(list, ','), [&](std::string_view entry) {
+    entry = strings::trim(entry);
+    return entry == "*" || (!entry.empty() && is_same_path(std::string{entry}, path));
+  });
+}
+
+std::optional<std::string> cordon_problem(std::string_view list, const std::vector<std::string>& paths) {
+  auto entries = strings::split(list, ',');
+  for (auto entry : entries) {
+    entry = strings::trim(entry);
+    if (entry == "*" && entries.size() > 1)
+      return "cordoned.log.dirs cannot have other entries besides *";
+    if (entry.empty() || std::ranges::any_of(paths, [&](const auto& path) { return is_cordoned(entry, path); }))
+      continue;
+    return "cordoned.log.dirs names " + printable(entry)
+           + ", which is not one of the data directories: " + strings::join(paths, ", ", printable);
+  }
+  return std::nullopt;
 }
 
 std::optional<std::string> path_conflict(const std::vector<std::string>& paths) {

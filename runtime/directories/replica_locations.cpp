@@ -1,6 +1,7 @@
 #include "runtime/directories/replica_locations.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 namespace troupe::directories {
 
@@ -67,20 +68,43 @@ void replica_locations::set_broker_epoch(std::size_t index, std::int64_t epoch) 
   ++version_;
 }
 
+bool replica_locations::is_open(std::size_t index) const {
+  auto rank = [](const directory& one) {
+    return std::tuple{!one.is_online(), one.condition.is_cordoned, one.condition.is_sick};
+  };
+  return is_online(index) && std::ranges::none_of(directories_, [&](const auto& other) {
+           return rank(other) < rank(directories_[index]);
+         });
+}
+
 std::size_t replica_locations::choose(std::span<const free_space> spaces) const {
   std::uint64_t most = 0;
   for (std::size_t i = 0; i < directories_.size(); ++i)
-    if (is_online(i))
+    if (is_open(i))
       most = std::max(most, spaces[i].size_bytes);
   auto rank = [&](std::size_t i) {
-    return std::pair{directories_[i].replicas + directories_[i].futures, most - spaces[i].size_bytes};
+    auto logs = directories_[i].replicas + directories_[i].futures + 1;
+    return std::pair{most - spaces[i].size_bytes / logs, logs};
   };
   auto best = nowhere;
   for (std::size_t i = 0; i < directories_.size(); ++i)
-    if (is_online(i) && !(spaces[i].is_low && spaces[i].size_bytes < most / 2)
+    if (is_open(i) && !(spaces[i].is_low && spaces[i].size_bytes < most / 2)
         && (best == nowhere || rank(i) < rank(best)))
       best = i;
   return best;
+}
+
+std::size_t replica_locations::choose(std::span<const free_space> spaces, std::uint64_t size_bytes,
+                                      std::size_t preferred) const {
+  if (is_open(preferred) && spaces[preferred].size_bytes >= size_bytes)
+    return preferred;
+  auto best = choose(spaces);
+  if (best == nowhere || size_bytes <= spaces[best].size_bytes / 100)
+    return best;
+  for (std::size_t i = 0; i < directories_.size(); ++i)
+    if (is_open(i) && spaces[i].size_bytes > spaces[best].size_bytes)
+      best = i;
+  return spaces[best].size_bytes >= size_bytes ? best : nowhere;
 }
 
 void replica_locations::settle(const topic_partition& name, std::size_t index) {
@@ -101,6 +125,11 @@ void replica_locations::set_assigned(const topic_partition& name, bool is_assign
 void replica_locations::set_target(const topic_partition& name, std::size_t index) {
   if (auto known = find(name); known.target != index)
     put(name, {known.home, index, known.is_assigned, known.version});
+}
+
+void replica_locations::refuse_move(const topic_partition& name) {
+  set_target(name, nowhere);
+  replicas_[name].was_refused = true;
 }
 
 void replica_locations::set_progress(const topic_partition& name, std::uint64_t copied_bytes, offset copied_end) {

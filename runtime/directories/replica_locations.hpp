@@ -20,6 +20,14 @@ enum class directory_state : std::uint8_t {
   removed, ///< failed and no longer configured: its replicas are given up
 };
 
+/// What decides whether an online directory gets more replicas. It is not in the catalog.
+struct directory_condition {
+  bool is_cordoned = false;
+  bool is_sick = false;
+  bool is_hung = false;             ///< even asking for its free space may block
+  std::uint64_t promised_bytes = 0; ///< that replicas on their way here have yet to write
+};
+
 struct directory {
   std::string path;
   topic_id id = {};
@@ -30,6 +38,7 @@ struct directory {
   std::size_t futures = 0;
   std::set<topic_partition> stale = {};   ///< it has a superseded log of these
   std::set<topic_partition> retired = {}; ///< it had one, and its journal may still have batches of it
+  directory_condition condition = {};
 
   bool is_online() const { return state == directory_state::online; }
   /// Whether a log can start here only by being installed, which voids what is left of an earlier one.
@@ -43,6 +52,7 @@ struct location {
   std::uint64_t version = 0;    ///< of the catalog that has `home`
   std::uint64_t copied_bytes = 0;
   offset copied_end{0};
+  bool was_refused = false; ///< the last move that was asked for did not fit
 
   bool is_moving() const { return home != nowhere && target != nowhere && target != home; }
 };
@@ -70,13 +80,21 @@ public:
   bool fail(std::size_t index, std::string why);
   void set_broker_epoch(std::size_t index, std::int64_t epoch);
 
-  /// For a new log: the online directory with the fewest replicas, then the most room. One that is low on space is
-  /// passed over if another has twice as much. `spaces` is by directory.
+  directory_condition& condition(std::size_t index) { return directories_[index].condition; }
+  /// Whether it takes new replicas. A sick directory does only if all others are sick or cordoned, and a cordoned one
+  /// only if all are.
+  bool is_open(std::size_t index) const;
+  /// For a new log: the open directory with the most room for each of its replicas. One that is low on space is passed
+  /// over if another has twice as much. `spaces` is by directory.
   std::size_t choose(std::span<const free_space> spaces) const;
+  /// For a copy of an existing log: `preferred` if that is open and has room, or else the one with the most room. A
+  /// small log is placed like a new one. Returns nowhere if it does not fit.
+  std::size_t choose(std::span<const free_space> spaces, std::uint64_t size_bytes, std::size_t preferred) const;
   /// Makes `index` the home. What the former home has becomes stale.
   void settle(const topic_partition& name, std::size_t index);
   void set_assigned(const topic_partition& name, bool is_assigned);
   void set_target(const topic_partition& name, std::size_t index);
+  void refuse_move(const topic_partition& name);
   void set_progress(const topic_partition& name, std::uint64_t copied_bytes, offset copied_end);
   void erase(const topic_partition& name);
 

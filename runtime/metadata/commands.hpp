@@ -424,6 +424,31 @@ struct report_load {
   std::vector<topic_sizes> topics = {};
 };
 
+/// Takes the place of report_load. This command and the next two are answered with a fencing_reply, and exist since
+/// metadata.version 10.
+struct report_directory_load {
+  report_load load;
+  std::vector<std::int64_t> room_bytes = {}; ///< for more replicas, in each data directory that takes new ones
+};
+
+/// Only some of a broker's data directories are sick, or none if there is no cause. Ends any sickness that the broker
+/// has reported before. Repeat it like report_sickness.
+struct report_sick_directories {
+  static constexpr std::size_t replicas_max = 40'000;
+
+  node_id node;
+  broker_epoch epoch;
+  sickness what = {};
+  std::vector<std::pair<topic_id, partition_id>> replicas = {}; ///< all in those directories
+};
+
+/// Sets broker::cordoned.
+struct report_cordon {
+  node_id node;
+  broker_epoch epoch;
+  bool cordoned = true;
+};
+
 /// A broker's logs of the partitions for which awaits_longest_log() holds. Answered with a fencing_reply. Since
 /// metadata.version 10.
 struct report_logs {
@@ -482,13 +507,13 @@ struct restore_topic {
 
 /// The position in these lists is the tag on the wire (commands_archive.hpp): new ones go to the end.
 struct command
-    : compiled_variant<
-          std::variant<form_cluster, register_broker, fence_broker, unfence_broker, create_topics, delete_topics,
-                       create_partitions, alter_configs, allocate_producer_ids, broker_heartbeat, unregister_broker,
-                       alter_partition, elect_leaders, alter_reassignments, describe_quorum, change_quorum, report_room,
-                       update_features, alter_security, report_sickness, report_replicas, report_connections,
-                       move_replicas, alter_placement, report_load, describe_moves, register_unsynced_broker,
-                       commit_tiers, restore_topic, alter_link, sync_link, commit_mirrors, report_logs>> {
+    : compiled_variant<std::variant<
+          form_cluster, register_broker, fence_broker, unfence_broker, create_topics, delete_topics, create_partitions,
+          alter_configs, allocate_producer_ids, broker_heartbeat, unregister_broker, alter_partition, elect_leaders,
+          alter_reassignments, describe_quorum, change_quorum, report_room, update_features, alter_security,
+          report_sickness, report_replicas, report_connections, move_replicas, alter_placement, report_load,
+          describe_moves, register_unsynced_broker, commit_tiers, restore_topic, alter_link, sync_link, commit_mirrors,
+          report_logs, report_directory_load, report_sick_directories, report_cordon>> {
   using compiled_variant::compiled_variant;
 };
 struct reply

@@ -41,9 +41,14 @@ struct broker {
   bool drained = false;             ///< an operator wants it empty; outlasts its registrations
   /// For how long it has been fenced or sick, as the balancer last recorded. Outlasts its registrations.
   std::int64_t absent_ms = 0;
+  /// Of only some of its data directories. It concerns the replicas in partition::sick, and is_sick() ignores it.
+  metadata::sickness directory_sickness = {};
+  bool cordoned = false; ///< all its online data directories are (KIP-1066); outlasts its registrations
 
   /// It should get no new replicas. For leadership, see steps_aside() in partition_queries.hpp.
   bool is_sick() const { return static_cast<bool>(sickness); }
+  /// An operator keeps new replicas away from it.
+  bool is_closed() const { return drained || cordoned; }
   /// Nothing if the broker has no listener of that name.
   const endpoint* find_endpoint(std::string_view listener) const;
   friend bool operator==(const broker&, const broker&) = default;
@@ -66,6 +71,9 @@ struct partition {
   std::vector<node_id> unsynced = {};
   shared_state<tier_state> tier = {};
   shared_state<mirror_progress> mirror = {};
+  /// Of `replicas`: in a sick data directory. An entry counts only while its broker has a directory_sickness.
+  std::vector<node_id> sick = {};
+  std::int64_t move_bytes = -1; ///< about what each of `adding` has to store; -1: the leader has not reported it
 
   bool is_reassigned() const { return !adding.empty() || !removing.empty(); }
   /// How many replicas the partition is to have: those that a reassignment adds count once it is done.

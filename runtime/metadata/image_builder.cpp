@@ -63,6 +63,7 @@ public:
     broker registered{r.node, r.incarnation, r.epoch, r.endpoints, r.rack, r.fenced, false, r.served_epoch};
     if (known) {
       registered.drained = known->drained;
+      registered.cordoned = known->cordoned;
       registered.absent_ms = known->absent_ms;
     }
     put_broker(std::move(registered));
@@ -92,6 +93,12 @@ public:
     });
   }
 
+  result<void> on(const directory_sickness_record& r) {
+    return change_broker(r.node, r.epoch, [&r](broker& b) { b.directory_sickness = r.what; });
+  }
+  result<void> on(const broker_cordon_record& r) {
+    return change_broker(r.node, std::nullopt, [&r](broker& b) { b.cordoned = r.cordoned; });
+  }
   result<void> on(const broker_drain_record& r) {
     return change_broker(r.node, std::nullopt, [&r](broker& b) { b.drained = r.drained; });
   }
@@ -161,6 +168,9 @@ public:
     std::erase_if(state.offline, [&r](node_id node) { return !contains(r.replicas, node); });
     state.unsynced = std::move(before.unsynced);
     std::erase_if(state.unsynced, [&r](node_id node) { return !contains(r.last_known_elr, node); });
+    state.sick = std::move(before.sick);
+    std::erase_if(state.sick, [&r](node_id node) { return !contains(r.replicas, node); });
+    state.move_bytes = state.adding.empty() ? -1 : before.move_bytes;
     state.pinned = before.pinned;
     state.tier = std::move(before.tier);
     state.mirror = std::move(before.mirror);
@@ -175,6 +185,12 @@ public:
 
   result<void> on(const offline_replicas_record& r) {
     return change_partition(r, "offline replicas of unknown partition", [&r](partition& p) { p.offline = r.offline; });
+  }
+  result<void> on(const sick_replicas_record& r) {
+    return change_partition(r, "sick replicas of unknown partition", [&r](partition& p) { p.sick = r.sick; });
+  }
+  result<void> on(const move_size_record& r) {
+    return change_partition(r, "size of unknown partition", [&r](partition& p) { p.move_bytes = r.size_bytes; });
   }
   result<void> on(const unsynced_replicas_record& r) {
     return change_partition(r, "unsynced replicas of unknown partition",

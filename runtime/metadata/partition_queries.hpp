@@ -11,6 +11,8 @@ namespace troupe::metadata {
 /// The broker is sick and leaves its work to healthy ones. A slow disk does not count while most brokers are sick:
 /// moving their work to the few others would make things worse.
 bool steps_aside(const metadata_image& image, const broker& which);
+/// The same for the replicas in its sick data directories.
+bool directories_step_aside(const metadata_image& image, const broker& which);
 
 /// The registered brokers that new replicas may be placed on.
 std::size_t undrained_broker_count(const metadata_image& image);

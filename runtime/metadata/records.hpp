@@ -287,6 +287,37 @@ struct store_writer_record {
   friend bool operator==(const store_writer_record&, const store_writer_record&) = default;
 };
 
+/// Sets broker::directory_sickness. Since metadata.version 10.
+struct directory_sickness_record {
+  node_id node;
+  broker_epoch epoch;
+  sickness what;
+  friend bool operator==(const directory_sickness_record&, const directory_sickness_record&) = default;
+};
+
+/// Sets partition::sick. Since metadata.version 10.
+struct sick_replicas_record {
+  topic_id topic;
+  partition_id partition;
+  std::vector<node_id> sick;
+  friend bool operator==(const sick_replicas_record&, const sick_replicas_record&) = default;
+};
+
+/// Sets broker::cordoned. Since metadata.version 10.
+struct broker_cordon_record {
+  node_id node;
+  bool cordoned = true;
+  friend bool operator==(const broker_cordon_record&, const broker_cordon_record&) = default;
+};
+
+/// Sets partition::move_bytes. Since metadata.version 10.
+struct move_size_record {
+  topic_id topic;
+  partition_id partition;
+  std::int64_t size_bytes = 0;
+  friend bool operator==(const move_size_record&, const move_size_record&) = default;
+};
+
 /// The position in this list is the tag on disk: new ones go to the end, none is ever taken out.
 struct record
     : compiled_variant<std::variant<
@@ -297,7 +328,8 @@ struct record
           quota_record, client_metrics_record, excluded_brokers_record, broker_sickness_record, offline_replicas_record,
           broker_drain_record, broker_absence_record, partition_placement_record, move_settings_record,
           unsynced_replicas_record, tier_record, retired_topic_record, link_record, topic_mirror_record,
-          mirror_progress_record, store_writer_record>> {
+          mirror_progress_record, store_writer_record, directory_sickness_record, sick_replicas_record,
+          broker_cordon_record, move_size_record>> {
   using compiled_variant::compiled_variant;
 };
 

@@ -21,6 +21,10 @@ void append_topic(std::vector<record>& records, const topic& t, metadata_level l
       records.push_back(unsynced_replicas_record{t.id, next, p.unsynced});
     if (p.pinned || p.cause != move_cause::manual)
       records.push_back(partition_placement_record{t.id, next, p.pinned, p.cause});
+    if (!p.sick.empty())
+      records.push_back(sick_replicas_record{t.id, next, p.sick});
+    if (p.move_bytes != -1)
+      records.push_back(move_size_record{t.id, next, p.move_bytes});
     if (p.tier)
       records.push_back(tier_record{t.id, next, *p.tier});
     if (p.mirror)
@@ -53,6 +57,10 @@ std::vector<record> records_of(const metadata_image& image) {
       records.push_back(broker_sickness_record{b.node, b.epoch, b.sickness});
     else if (b.full)
       records.push_back(broker_room_record{b.node, b.epoch, false});
+    if (b.directory_sickness != sickness{})
+      records.push_back(directory_sickness_record{b.node, b.epoch, b.directory_sickness});
+    if (b.cordoned)
+      records.push_back(broker_cordon_record{b.node, true});
     if (b.drained)
       records.push_back(broker_drain_record{b.node, true});
     if (b.absent_ms != 0)

@@ -429,7 +429,7 @@ result<std::uint64_t> simulated_file_system::free_bytes(const std::string& path)
   auto verdict = begin("free_bytes", path);
   if (verdict.what != outcome::normal)
     return failed(verdict, "free_bytes", path);
-  return room();
+  return free_by_path_.contains(path) ? free_by_path_.at(path) : room();
 }
 
 // --- content ---

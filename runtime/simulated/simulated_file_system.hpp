@@ -76,6 +76,8 @@ public:
   void set_modified_at(timestamp_ms time) { modified_at_ = time; }
   /// ENOSPC beyond so many bytes of file content.
   void set_capacity(std::uint64_t size_bytes) { capacity_ = size_bytes; }
+  /// What free_bytes() says of exactly that path, as if it were a mount point. Writes are not limited.
+  void set_free_bytes(const std::string& path, std::uint64_t size_bytes) { free_by_path_[path] = size_bytes; }
   std::uint64_t used_bytes() const noexcept { return used_; }
   /// Whether open_options::direct is granted.
   void set_direct(bool available) { direct_ = available; }
@@ -142,6 +144,7 @@ private:
   std::vector<standing_failure> standing_;
   random_source random_;
   std::uint64_t capacity_ = ~std::uint64_t{0};
+  std::map<std::string, std::uint64_t> free_by_path_;
   std::uint64_t used_ = 0;
   std::uint64_t generation_ = 1;
   std::uint64_t boot_ = 1;

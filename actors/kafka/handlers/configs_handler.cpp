@@ -4,6 +4,8 @@
 #include "actors/kafka/handlers/config_numbers.hpp"
 #include "actors/kafka/handlers/controller_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
+#include "runtime/directories/directory_board.hpp"
+#include "runtime/directories/directory_paths.hpp"
 #include "runtime/metadata/configs/client_metrics_config.hpp"
 #include "runtime/metadata/configs/group_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
@@ -162,13 +164,38 @@ metadata::alter_configs command_of(Request& request) {
   return what;
 }
 
+/// Only a broker itself knows its data directories. The controller checks the rest.
+error check_cordons(const session_options& options, const metadata::altered_resource& wanted) {
+  using metadata::config_operation;
+  auto change = std::ranges::find(wanted.changes, metadata::cordoned_directories_key, &metadata::config_change::key);
+  if (wanted.kind != resource_kind::broker || wanted.name.empty() || change == wanted.changes.end()
+      || (change->operation != config_operation::set && change->operation != config_operation::append))
+    return {};
+  auto list = change->value.value_or("");
+  if (list.empty() || list == "*")
+    return {};
+  if (wanted.name != std::to_string(options.self.value()))
+    return {errc::invalid_request,
+            "only the broker itself can add directories to " + change->key + ": send it the request"};
+  std::vector<std::string> paths{options.data_directory};
+  if (options.directories)
+    for (auto all = options.directories->summaries(); const auto& one : std::span{all}.subspan(1))
+      paths.push_back(one.path);
+  auto problem = directories::cordon_problem(list, paths);
+  return problem ? error{errc::invalid_request, *problem} : error{};
+}
+
 template <class Request, class Response>
 class alter_operation final : public controller_operation<Response> {
 public:
   void start(const operation_context& context, Request& request) {
     for (auto& resource : request.resources)
       names_.emplace_back(resource.resource_type, resource.resource_name);
-    this->ask(context, command_of(request), alter_timeout_ms);
+    auto what = command_of(request);
+    for (auto& resource : what.resources)
+      if (refusals_.emplace_back(check_cordons(*context.environment.options, resource)) != errc::none)
+        resource = {resource.kind, resource.name, {}}; // keeps its place in the reply
+    this->ask(context, std::move(what), alter_timeout_ms);
   }
 
 private:
@@ -178,6 +205,9 @@ private:
       refuse_all(reply.code);
       return;
     }
+    for (std::size_t i = 0; i < std::min(refusals_.size(), done->resources.size()); ++i)
+      if (refusals_[i] != errc::none)
+        done->resources[i].what = refusals_[i];
     for (auto& item : done->resources)
       add(static_cast<std::int8_t>(item.kind), item.name, item.what);
   }
@@ -196,6 +226,7 @@ private:
   }
 
   std::vector<std::pair<std::int8_t, std::string>> names_;
+  std::vector<error> refusals_; ///< by resource
 };
 
 } // namespace

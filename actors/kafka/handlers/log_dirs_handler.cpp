@@ -105,10 +105,13 @@ private:
   static wire::describe_log_dirs_response::describe_log_dirs_result describe(const directory_board::summary& one) {
     wire::describe_log_dirs_response::describe_log_dirs_result directory;
     directory.log_dir = one.path;
+    directory.is_cordoned = one.condition.is_cordoned;
     std::error_code failed;
-    if (!one.is_online) {
+    if (!one.is_online)
       directory.error_code = wire::number(wire::error_code::kafka_storage_error);
-    } else if (auto volume = std::filesystem::space(one.path, failed); !failed) {
+    if (!one.responds())
+      return directory;
+    if (auto volume = std::filesystem::space(one.path, failed); !failed) {
       directory.total_bytes = static_cast<std::int64_t>(volume.capacity);
       directory.usable_bytes = static_cast<std::int64_t>(volume.available);
     }
@@ -172,14 +175,9 @@ private:
   static constexpr auto check_interval = std::chrono::milliseconds{10};
   static constexpr int checks_max = 1'000;
 
-  /// Kafka's tools send absolute paths.
   std::size_t index_of(const std::string& path) const {
-    auto full = [](const std::string& one) {
-      std::error_code unused;
-      return directories::normal_path(std::filesystem::absolute(one, unused).string());
-    };
     for (std::size_t i = 0; i < directories_.size(); ++i)
-      if (full(directories_[i].path) == full(path))
+      if (directories::is_same_path(directories_[i].path, path))
         return i;
     return directories::nowhere;
   }
@@ -199,6 +197,8 @@ private:
     auto home = location_of(options, name).home;
     if (is_replica && home != directories::nowhere && (home >= directories_.size() || !directories_[home].is_online))
       return wire::error_code::kafka_storage_error;
+    if (directories_[target].condition.is_cordoned && !(is_replica && target == home)) // that cancels a move
+      return wire::error_code::invalid_replica_assignment;
     if (directories_.size() > 1) { // as in Kafka, a replica that is assigned later starts there
       options.directories->request_move(name, target);
       version_ = options.directories->lock()->version();
@@ -207,14 +207,18 @@ private:
   }
 
   void wait_for_catalog(const operation_context& context) {
-    if (version_ != 0 && !context.environment.options->directories->lock()->is_stored(version_)) {
-      if (++checks_ < checks_max)
-        return context.wake_after(check_interval);
-      for (auto& [name, answers] : by_topic_)
-        for (auto& one : answers.partitions)
-          if (one.error_code == 0)
-            one.error_code = wire::number(wire::error_code::kafka_storage_error);
-    }
+    if (version_ == 0)
+      return;
+    const auto& options = *context.environment.options;
+    auto is_stored = options.directories->lock()->is_stored(version_);
+    if (!is_stored && ++checks_ < checks_max)
+      return context.wake_after(check_interval);
+    for (auto& [name, answers] : by_topic_)
+      for (const auto* topic = context.view.image->find_topic(name); auto& one : answers.partitions) {
+        auto was_refused = topic && location_of(options, {topic->id, partition_id{one.partition_index}}).was_refused;
+        if (one.error_code == 0 && (!is_stored || was_refused))
+          one.error_code = wire::number(wire::error_code::kafka_storage_error);
+      }
     version_ = 0;
   }
 

@@ -279,7 +279,9 @@ void partition_manager_state::stop(const caf::error& reason) {
 /// Another broker's counts too, because a follower deletes what its leader deletes.
 bool partition_manager_state::any_disk_is_full() const {
   auto is_full = settings_.health->sickness().cause == metadata::sickness_cause::full_disk;
-  next_.image->for_each_broker([&](const metadata::broker& b) { is_full |= b.full && !b.fenced; });
+  next_.image->for_each_broker([&](const metadata::broker& b) {
+    is_full |= (b.full || b.directory_sickness.cause == metadata::sickness_cause::full_disk) && !b.fenced;
+  });
   return is_full;
 }
 

@@ -82,7 +82,8 @@ partition_role partition_manager_state::role_of(const metadata::partition& state
 void partition_manager_state::tell_roles(const std::vector<node_id>& brokers) {
   auto affected = brokers;
   next_.image->for_each_broker([&](const metadata::broker& b) {
-    if (b.sickness.cause == metadata::sickness_cause::slow_disk) // whether it steps aside depends on the others
+    // Whether it steps aside depends on the others.
+    if (b.sickness.cause == metadata::sickness_cause::slow_disk || b.directory_sickness)
       affected.push_back(b.node);
   });
   for (auto& [name, child] : children_) {

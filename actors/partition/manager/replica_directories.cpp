@@ -46,6 +46,8 @@ void replica_directories::update(const metadata_update& update, bool everything)
     *move_rate_ =
         metadata::dynamic_number("replica.alter.log.dirs.io.max.bytes.per.second", image_->overrides_of(node_))
             .value_or(INT64_MAX);
+  if (everything || update.delta->broker_configs)
+    apply_cordons();
   auto review_all = [this](const metadata::topic& topic) {
     for (std::size_t i = 0; i < topic.partitions.size(); ++i)
       review({topic.id, partition_id{static_cast<std::int32_t>(i)}});
@@ -98,15 +100,16 @@ void replica_directories::review(const topic_partition& name) {
   drop_if_outdated(name, at, is_replica);
   if (!is_replica)
     review_former(name, at);
-  else if (at.home == nowhere)
-    place(name, at);
-  else if (!board().lock()->is_online(at.home))
+  else if (at.home != nowhere && !board().lock()->is_online(at.home))
     review_offline(name, *state, at);
-  if (is_replica && board().lock()->is_online(board().lock()->find(name).home))
+  else if (!at.is_assigned || waiting_.contains(name) || awaits_first_batch(name, *state))
+    place(name, *state, at);
+  if (is_replica && !waiting_.contains(name) && board().lock()->is_online(board().lock()->find(name).home))
     review_online(name, *state);
 }
 
 void replica_directories::review_former(const topic_partition& name, const location& at) {
+  waiting_.erase(name);
   if (moves_.contains(name))
     return;
   if (board().lock()->is_online(at.home)) {
@@ -121,6 +124,8 @@ void replica_directories::review_former(const topic_partition& name, const locat
 
 void replica_directories::review_online(const topic_partition& name, const metadata::partition& state) {
   board().lock()->set_assigned(name, true);
+  if (is_incoming(state) && state.move_bytes > 0)
+    incoming_[name] = static_cast<std::uint64_t>(state.move_bytes);
   auto at = board().lock()->find(name);
   if (!board().lock()->is_stored(at.version))
     due_.insert(name);
@@ -130,7 +135,7 @@ void replica_directories::review_online(const topic_partition& name, const metad
     report(name, replica_state::online);
   else if (metadata::contains(state.isr, node_))
     remove_stale(name);
-  if (at.is_moving() && board().lock()->is_online(at.target))
+  if (at.is_moving() && board().lock()->is_online(at.target) && admit_move(name, at))
     begin_move(name, at);
   else
     board().lock()->set_target(name, nowhere);
@@ -152,41 +157,8 @@ void replica_directories::review_offline(const topic_partition& name, const meta
     report(name, replica_state::lost);
   else if (calls_.child(name)) // the manager stops it first
     due_.insert(name);
-  else {
-    place(name, at);
+  else if (place(name, state, at))
     ++recreated_;
-  }
-}
-
-void replica_directories::place(const topic_partition& name, const location& at) {
-  if (moves_.contains(name))
-    return;
-  auto target = choose(at);
-  if (board().lock()->directories()[target].has_known(name)) {
-    board().lock()->set_target(name, target);
-    install(name, moves_[name] = {++last_move_id_, nowhere, target}, {});
-    return;
-  }
-  board().lock()->settle(name, target);
-}
-
-std::size_t replica_directories::choose(const location& at) {
-  if (settings_.actors.size() == 1 || image_->level() < metadata::metadata_level::release_0_3)
-    return 0;
-  if (board().lock()->is_online(at.target))
-    return at.target;
-  for (auto i = spaces_.size(); i < settings_.actors.size(); ++i)
-    spaces_.push_back(space_of(i));
-  return board().lock()->choose(spaces_);
-}
-
-directories::free_space replica_directories::space_of(std::size_t index) const {
-  if (!board().lock()->is_online(index))
-    return {};
-  auto path = path_of(index);
-  auto free_bytes = settings_.files->free_bytes(path).value_or(0);
-  return {free_bytes,
-          free_bytes < std::max(settings_.files->capacity_bytes(path) / 10, 2 * settings_.disk_reserve_bytes)};
 }
 
 void replica_directories::report(const topic_partition& name, replica_state state) {
@@ -204,6 +176,7 @@ void replica_directories::remove_stale(const topic_partition& name) {
 
 void replica_directories::conclude() {
   spaces_.clear();
+  count_promises();
   if (auto count = std::exchange(recreated_, 0))
     spdlog::info("partition_manager: recreating {} offline replica(s) in other data directories", count);
   auto is_stored = store_catalog();
@@ -223,7 +196,8 @@ void replica_directories::conclude() {
     });
   }
   send_reports();
-  if ((due_.empty() && is_stored) || std::exchange(is_timer_set_, true))
+  auto is_settled = report_cordon() && is_stored && due_.empty() && incoming_.empty() && moves_.empty();
+  if (is_settled || std::exchange(is_timer_set_, true))
     return;
   supervision::run_after(self_, review_again_after, [this] {
     is_timer_set_ = false;
@@ -272,7 +246,7 @@ replica_directories::verdict replica_directories::verdict_on(const topic_partiti
   auto moving = moves_.find(name);
   if (!all->is_online(at.home) || (moving != moves_.end() && moving->second.at != move::phase::copying))
     return verdict::stop;
-  return all->is_stored(at.version) ? verdict::run : verdict::wait;
+  return all->is_stored(at.version) && !waiting_.contains(name) ? verdict::run : verdict::wait;
 }
 
 partition_environment replica_directories::environment_of(const topic_partition& name,
@@ -305,6 +279,7 @@ caf::actor_id replica_directories::forget(const topic_partition& name, removals&
   }
   recovered_->erase(name);
   resumed_.erase(name);
+  waiting_.erase(name);
   auto all = board().lock();
   if (auto home = all->find(name).home; all->is_online(home))
     into[home].partitions.push_back(name);

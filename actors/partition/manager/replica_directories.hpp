@@ -1,5 +1,6 @@
-// The partition manager's part in having several data directories: it places new replicas, takes those of a failed
-// directory offline and recreates them, and moves replicas (replica_moves.cpp). See docs/design/storage.md.
+// The partition manager's part in having several data directories: it places new replicas (replica_placement.cpp),
+// takes those of a failed directory offline and recreates them, and moves replicas (replica_moves.cpp). See
+// docs/design/storage.md.
 #pragma once
 
 #include "actors/partition/partition_context.hpp"
@@ -32,6 +33,7 @@ struct directory_settings {
   controller_actor controller;
   std::function<replica_mover_actor()> make_mover;
   std::uint64_t disk_reserve_bytes = 0;
+  std::string cordoned = {}; ///< cordoned.log.dirs of the node's configuration
 };
 
 class replica_directories {
@@ -100,15 +102,23 @@ private:
   void review_former(const topic_partition& name, const directories::location& at);
   void review_offline(const topic_partition& name, const metadata::partition& state, const directories::location& at);
   void review_online(const topic_partition& name, const metadata::partition& state);
-  void place(const topic_partition& name, const directories::location& at);
-  std::size_t choose(const directories::location& at);
-  directories::free_space space_of(std::size_t index) const;
   void report(const topic_partition& name, metadata::replica_state state);
   void remove_stale(const topic_partition& name);
   void apply(std::set<topic_partition> names);
   void conclude();
   bool store_catalog();
   void send_reports();
+
+  bool place(const topic_partition& name, const metadata::partition& state, const directories::location& at);
+  std::size_t choose(const topic_partition& name, const metadata::partition& state, const directories::location& at);
+  bool admit_move(const topic_partition& name, const directories::location& at);
+  bool is_incoming(const metadata::partition& state) const;
+  bool awaits_first_batch(const topic_partition& name, const metadata::partition& state) const;
+  std::uint64_t size_of(const topic_partition& name) const;
+  std::vector<directories::free_space>& spaces();
+  void count_promises();
+  void apply_cordons();
+  bool report_cordon();
 
   void begin_move(const topic_partition& name, const directories::location& at);
   void drop_if_outdated(const topic_partition& name, const directories::location& at, bool is_replica);
@@ -142,6 +152,8 @@ private:
   std::vector<metadata::report_replicas::item> reports_;
   std::map<topic_partition, move> moves_;
   std::map<std::uint64_t, supervision::child_id> installers_; ///< by move id
+  std::map<topic_partition, std::uint64_t> incoming_; ///< the final sizes of replicas that are copied from a leader
+  std::map<topic_partition, bool> waiting_;           ///< for their size or for room; true once that is logged
   std::set<topic_partition> resumed_;
   std::set<topic_partition> finished_; ///< their moves have ended, and the manager has yet to hear of it
   std::size_t recreated_ = 0;          ///< in this round

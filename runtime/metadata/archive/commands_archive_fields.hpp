@@ -389,6 +389,21 @@ void serialize(Archive& archive, report_load& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, report_directory_load& r, unsigned version) {
+  fields<report_directory_load>(archive, version, r.load, r.room_bytes);
+}
+
+template <class Archive>
+void serialize(Archive& archive, report_sick_directories& r, unsigned version) {
+  fields<report_sick_directories>(archive, version, r.node, r.epoch, r.what.cause, r.what.detail, r.replicas);
+}
+
+template <class Archive>
+void serialize(Archive& archive, report_cordon& r, unsigned version) {
+  fields<report_cordon>(archive, version, r.node, r.epoch, r.cordoned);
+}
+
+template <class Archive>
 void serialize(Archive& archive, report_logs::item& r, unsigned version) {
   fields<report_logs::item>(archive, version, r.topic, r.partition, r.leader_epoch, r.last_epoch, r.end);
 }
@@ -490,6 +505,9 @@ TROUPE_ARCHIVED_CLASS(alter_placement, 1)
 TROUPE_ARCHIVED_CLASS(alter_placement_reply, 1)
 TROUPE_ARCHIVED_CLASS(report_load::topic_sizes, 1)
 TROUPE_ARCHIVED_CLASS(report_load, 1)
+TROUPE_ARCHIVED_CLASS(report_directory_load, 1)
+TROUPE_ARCHIVED_CLASS(report_sick_directories, 1)
+TROUPE_ARCHIVED_CLASS(report_cordon, 1)
 TROUPE_ARCHIVED_CLASS(report_logs::item, 1)
 TROUPE_ARCHIVED_CLASS(report_logs, 1)
 TROUPE_ARCHIVED_CLASS(describe_moves, 1)

@@ -216,6 +216,26 @@ void serialize(Archive& archive, tier_state& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, directory_sickness_record& r, unsigned version) {
+  fields<directory_sickness_record>(archive, version, r.node, r.epoch, r.what.cause, r.what.detail);
+}
+
+template <class Archive>
+void serialize(Archive& archive, sick_replicas_record& r, unsigned version) {
+  fields<sick_replicas_record>(archive, version, r.topic, r.partition, r.sick);
+}
+
+template <class Archive>
+void serialize(Archive& archive, broker_cordon_record& r, unsigned version) {
+  fields<broker_cordon_record>(archive, version, r.node, r.cordoned);
+}
+
+template <class Archive>
+void serialize(Archive& archive, move_size_record& r, unsigned version) {
+  fields<move_size_record>(archive, version, r.topic, r.partition, r.size_bytes);
+}
+
+template <class Archive>
 void serialize(Archive& archive, store_writer_record& r, unsigned version) {
   fields<store_writer_record>(archive, version, r.token);
 }
@@ -268,6 +288,10 @@ TROUPE_ARCHIVED_CLASS(partition_placement_record, 1)
 TROUPE_ARCHIVED_CLASS(move_settings_record, 1)
 TROUPE_ARCHIVED_CLASS(tier_writer, 1)
 TROUPE_ARCHIVED_CLASS(tier_state, 1)
+TROUPE_ARCHIVED_CLASS(directory_sickness_record, 1)
+TROUPE_ARCHIVED_CLASS(sick_replicas_record, 1)
+TROUPE_ARCHIVED_CLASS(broker_cordon_record, 1)
+TROUPE_ARCHIVED_CLASS(move_size_record, 1)
 TROUPE_ARCHIVED_CLASS(store_writer_record, 1)
 TROUPE_ARCHIVED_CLASS(tier_record, 1)
 TROUPE_ARCHIVED_CLASS(retired_topic_record, 1)

@@ -13,6 +13,8 @@
 
 namespace troupe::metadata {
 
+constexpr std::string_view cordoned_directories_key = "cordoned.log.dirs";
+
 struct broker_option {
   config_option is;
   const config_option* topic; // gives topics their default of this option; null: concerns the broker itself

@@ -14,7 +14,7 @@ error check_drain(const metadata_image& image, node_id node) {
   auto name = "cannot drain broker " + std::to_string(node.value());
   std::vector<node_id> serving;
   image.for_each_broker([&](const broker& b) {
-    if (!b.drained && !b.fenced)
+    if (!b.is_closed() && !b.fenced)
       serving.push_back(b.node);
   });
   if (serving.empty())
@@ -97,6 +97,20 @@ fencing_reply balance_control::decide(const report_load& what) {
   if (wrong.code == errc::none)
     balancer_.take(what, now_ms());
   return {std::move(wrong)};
+}
+
+fencing_reply balance_control::decide(const report_directory_load& what) {
+  auto refusal = check_directory_report(what.load.node, what.load.epoch);
+  if (refusal == errc::none)
+    add(balancer_.take(what, image(), now_ms()));
+  return {std::move(refusal)};
+}
+
+fencing_reply balance_control::decide(const report_cordon& what) {
+  auto refusal = check_directory_report(what.node, what.epoch);
+  if (refusal == errc::none && image().find_broker(what.node)->cordoned != what.cordoned)
+    add({broker_cordon_record{what.node, what.cordoned}});
+  return {std::move(refusal)};
 }
 
 describe_moves_reply balance_control::decide(const describe_moves&) {

@@ -14,6 +14,8 @@ public:
   alter_reassignments_reply decide(const move_replicas& what);
   alter_placement_reply decide(const alter_placement& what);
   fencing_reply decide(const report_load& what);
+  fencing_reply decide(const report_directory_load& what);
+  fencing_reply decide(const report_cordon& what);
   describe_moves_reply decide(const describe_moves& what);
 
   /// Decides the balancer's next step, and returns the lines for the node's log.

@@ -15,6 +15,8 @@ namespace {
 constexpr std::int32_t idle_report_interval_ms = 10'000;
 constexpr std::int32_t moving_report_interval_ms = 2'000;
 constexpr std::int64_t report_lifetime_ms = 60'000;
+/// A drain waits this long for the first reports. After that, only the target checks whether a replica fits.
+constexpr std::int64_t report_patience_ms = 5'000;
 /// A move waits this long for its target to return, because a restart should not waste what was copied.
 constexpr std::int64_t target_patience_ms = 60'000;
 constexpr std::int64_t moved_lately_ms = 60ll * 60 * 1000;
@@ -24,7 +26,11 @@ constexpr std::int64_t absence_records = 10;
 /// A broker with a full disk is not away: it is relieved of data instead.
 bool is_away(const metadata_image& image, const broker& b) { return b.fenced || (!b.full && steps_aside(image, b)); }
 
-bool accepts_replicas(const broker& b) { return !b.fenced && !b.shutting_down && !b.is_sick() && !b.drained; }
+bool accepts_replicas(const broker& b) { return !b.fenced && !b.shutting_down && !b.is_sick() && !b.is_closed(); }
+
+bool is_in_sick_directory(const broker& b, const partition& p) {
+  return b.directory_sickness && contains(p.sick, b.node);
+}
 
 std::string brokers_text(const std::vector<node_id>& nodes) {
   std::string text;
@@ -45,7 +51,7 @@ std::string obstacle_of(const metadata_image& image, const partition& p) {
   if (p.leader == no_leader)
     return "the partition has no leader";
   for (auto node : p.adding)
-    if (const auto* b = image.find_broker(node); !b || b->fenced || b->is_sick())
+    if (const auto* b = image.find_broker(node); !b || b->fenced || b->is_sick() || is_in_sick_directory(*b, p))
       return brokers_text({node}) + (b && !b->fenced ? " is sick" : " is offline");
   if (auto behind = without(without(p.replicas, p.removing), p.isr);
       without(p.adding, p.isr).empty() && !behind.empty())
@@ -112,18 +118,19 @@ balancer::step balancer::advance(const image_ptr& image, const balancer_options&
   }
   image->for_each_broker([&](const broker& b) { now.drains |= b.drained; });
   auto is_needed = options.auto_balance || now.drains;
-  for_each_partition(*image, [&](const topic&, partition_id, const partition& p) {
+  for_each_partition(*image, [&](const topic& t, partition_id id, const partition& p) {
     if (is_needed)
       now.holders.insert(p.replicas.begin(), p.replicas.end());
     if (!p.is_reassigned())
       return;
     ++now.moving;
-    auto copies = obstacle_of(*image, p).empty();
+    auto copies = obstacle_of(*image, p).empty() && reports_.lack_of_room({t.id, id}, p).empty();
     now.moves_by_hand |= p.cause == move_cause::manual && copies;
     now.copying += is_automatic(p.cause) && copies ? 1U : 0U;
   });
   reports_.expire(*image, now_ms - report_lifetime_ms);
   count_absences(now);
+  watch_directories(now);
   if (now.moving > 0)
     cancel_pointless_moves(now);
   check_stability(now);
@@ -177,6 +184,23 @@ void balancer::count_absences(round& now) {
   });
 }
 
+void balancer::watch_directories(const round& now) {
+  auto before = std::exchange(directory_sick_since_ms_, {});
+  now.image.for_each_broker([&](const broker& b) {
+    if (!b.fenced && b.directory_sickness.cause != sickness_cause::full_disk && directories_step_aside(now.image, b))
+      directory_sick_since_ms_[b.node] = before.try_emplace(b.node, now.now_ms).first->second;
+  });
+}
+
+bool balancer::awaits_reports(const round& now) {
+  auto is_missing = now.drains && !now.knows_disks;
+  now.image.for_each_broker(
+      [&](const broker& b) { is_missing |= b.drained && !b.fenced && !reports_.disks_of(b.node); });
+  if (!is_missing || queued_ == 0)
+    unreported_since_ms_ = now.now_ms;
+  return is_missing && now.now_ms - unreported_since_ms_ < report_patience_ms;
+}
+
 /// A broker that was unregistered with its replicas will not return.
 bool balancer::is_lost(const round& now, node_id node) const {
   auto absent = absent_ms_.find(node);
@@ -221,7 +245,7 @@ void balancer::cancel_pointless_moves(round& now) {
   auto is_bad_target = [&](node_id node) {
     const auto* b = now.image.find_broker(node);
     auto absent = absent_ms_.find(node);
-    return !b || b->drained || b->full
+    return !b || b->is_closed() || b->full
            || (absent != absent_ms_.end()
                && absent->second >= std::min(target_patience_ms, now.options.broker_replace_after_ms));
   };
@@ -231,22 +255,32 @@ void balancer::cancel_pointless_moves(round& now) {
       return;
     auto may_stay = [&](node_id node) {
       const auto* b = now.image.find_broker(node);
-      return b && !b->drained && !is_away(now.image, *b) && contains(p.isr, node);
+      return b && !b->drained && !is_away(now.image, *b) && !is_in_sick_directory(*b, p) && contains(p.isr, node);
+    };
+    auto is_stuck = [&](node_id node) {
+      return is_bad_target(node) || is_in_sick_directory(*now.image.find_broker(node), p);
     };
     auto is_required = p.cause == move_cause::drain || p.cause == move_cause::lost_broker;
-    if (std::ranges::any_of(p.adding, is_bad_target) || (is_required && std::ranges::all_of(p.removing, may_stay)))
+    if (std::ranges::any_of(p.adding, is_stuck) || !reports_.lack_of_room({t.id, id}, p).empty()
+        || (is_required && std::ranges::all_of(p.removing, may_stay)))
       cancelled.what.partitions.push_back({{t.name, id}, std::nullopt});
   });
   if (cancelled.what.partitions.empty())
     return;
   now.made.news.push_back("cancelling " + std::to_string(cancelled.what.partitions.size())
-                          + " move(s) whose target is unavailable or that are no longer needed");
+                          + " move(s) whose target is unavailable or lacks disk space, or that are no longer needed");
   now.made.moves.push_back(std::move(cancelled));
 }
 
-planned_partition balancer::load_of(const topic_partition& name, const partition& state) const {
+planned_partition balancer::load_of(const round& now, const topic_partition& name, const partition& state) const {
   planned_partition load{std::max<std::int64_t>(reports_.size_of(name, state), 0)};
   load.moved_lately = moved_at_ms_.contains(name);
+  load.unstarted = state.adding;
+  std::erase_if(load.unstarted, [&](node_id node) { return reports_.has_started(node, name); });
+  for (auto [node, since_ms] : directory_sick_since_ms_)
+    if (now.options.auto_balance && !now.is_paused && contains(state.sick, node)
+        && now.now_ms - since_ms >= now.options.broker_replace_after_ms)
+      load.lost.push_back(node);
   if (state.leader == no_leader || (state.is_reassigned() && is_automatic(state.cause)))
     load.mobility = mobility::fixed;
   else if (state.pinned || state.is_reassigned() || state.isr.size() + 1 < state.replicas.size())
@@ -262,13 +296,13 @@ cluster_load balancer::load_of(const round& now, std::vector<topic_partition>& n
   now.image.for_each_broker([&](const broker& b) {
     if (!b.fenced)
       nodes.insert(b.node);
-    if (!cluster.spare && b.drained && !b.fenced && !b.is_sick() && !now.holders.contains(b.node))
+    if (!cluster.spare && b.drained && !b.cordoned && !b.fenced && !b.is_sick() && !now.holders.contains(b.node))
       cluster.spare = b.node;
   });
   for (auto node : nodes) {
     const auto* b = now.image.find_broker(node);
     auto disks = reports_.disks_of(node).value_or(load_reports::disk_usage{});
-    planned_broker load{b && accepts_replicas(*b), {}, disks.capacity_bytes, disks.other_bytes};
+    planned_broker load{b && accepts_replicas(*b), {}, disks.capacity_bytes, disks.other_bytes, disks.room_bytes};
     if (b && b->drained)
       load.leaves = move_cause::drain;
     else if (is_lost(now, node))
@@ -281,7 +315,7 @@ cluster_load balancer::load_of(const round& now, std::vector<topic_partition>& n
     topics += id.value() == 0 ? 1U : 0U;
     names.push_back({t.id, id});
     cluster.partitions.push_back({topics - 1, without(p.replicas, p.removing)});
-    cluster.partition_loads.push_back(load_of(names.back(), p));
+    cluster.partition_loads.push_back(load_of(now, names.back(), p));
   });
   return cluster;
 }
@@ -309,6 +343,10 @@ void balancer::plan(round& now) {
   limits.evens_out = limits.relieves_disks && now.waits_for.empty();
   limits.evens_out_leaders = elects_leaders_;
   limits.is_idle = now.copying == 0;
+  if (awaits_reports(now)) {
+    limits.moves_max = 0;
+    limits.is_idle = false;
+  }
   std::vector<topic_partition> names;
   auto planned = plan_moves(load_of(now, names), limits);
   if (planned.obstacle.empty())
@@ -347,7 +385,7 @@ void balancer::plan(round& now) {
 void balancer::publish_settings(round& now) const {
   auto wanted = now.image.move_settings();
   wanted.report_interval_ms = 0;
-  if (now.moving > 0 || !now.made.moves.empty())
+  if (now.moving > 0 || queued_ > 0 || !now.made.moves.empty())
     wanted.report_interval_ms = moving_report_interval_ms;
   else if ((now.options.auto_balance && now.image.broker_count() > 1) || state_ == balancer_state::blocked)
     wanted.report_interval_ms = idle_report_interval_ms;
@@ -374,6 +412,8 @@ move_status balancer::describe(const metadata_image& image, const balancer_optio
       return;
     auto sharers = is_automatic(p.cause) && !p.adding.empty() ? throttled[p.adding.front()] : 0;
     auto move = reports_.measure(t, id, sharers > 0 ? options.bytes_per_second / sharers : 0, now_ms);
+    if (auto obstacle = reports_.lack_of_room({t.id, id}, p); !obstacle.empty())
+      move.obstacle = std::move(obstacle);
     if (auto obstacle = obstacle_of(image, p); !obstacle.empty())
       move.obstacle = std::move(obstacle);
     if (!move.obstacle.empty())

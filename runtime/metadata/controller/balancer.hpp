@@ -42,6 +42,9 @@ public:
   };
 
   void take(const report_load& report, std::int64_t now_ms) { reports_.take(report, now_ms); }
+  std::vector<record> take(const report_directory_load& report, const metadata_image& image, std::int64_t now_ms) {
+    return reports_.take(report, image, now_ms);
+  }
   /// An operator has reassigned partitions: optional moves wait, so that the result can be seen.
   void defer(std::int64_t now_ms) { calm_since_ms_ = now_ms; }
   /// To be called about once a second. The caller applies the step to the image before the next call.
@@ -52,11 +55,13 @@ private:
   struct round;
 
   void count_absences(round& now);
+  void watch_directories(const round& now);
+  bool awaits_reports(const round& now);
   void check_stability(round& now);
   void cancel_pointless_moves(round& now);
   void plan(round& now);
   cluster_load load_of(const round& now, std::vector<topic_partition>& names) const;
-  planned_partition load_of(const topic_partition& name, const partition& state) const;
+  planned_partition load_of(const round& now, const topic_partition& name, const partition& state) const;
   bool is_lost(const round& now, node_id node) const;
   std::string leaderless_obstacle(const round& now) const;
   void publish_settings(round& now) const;
@@ -67,6 +72,8 @@ private:
   std::int64_t calm_since_ms_;
   load_reports reports_;
   std::map<node_id, std::int64_t> absent_ms_;
+  std::map<node_id, std::int64_t> directory_sick_since_ms_; ///< slow or hung
+  std::int64_t unreported_since_ms_ = 0;
   std::vector<std::pair<node_id, broker_epoch>> accepting_; ///< at the last call
   std::map<topic_partition, std::int64_t> moved_at_ms_;
   image_ptr planned_image_; ///< null: plan again even if nothing has changed

@@ -28,6 +28,7 @@ public:
   unregister_broker_reply decide(const unregister_broker& what);
   fencing_reply decide(const report_room& what);
   fencing_reply decide(const report_sickness& what);
+  fencing_reply decide(const report_sick_directories& what);
   fencing_reply decide(const report_connections& what);
 
 private:

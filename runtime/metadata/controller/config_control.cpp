@@ -36,7 +36,7 @@ const config_option* broker_option_of(std::string_view name) {
 
 std::string effective_value(const option_owner& owner, const config_option& option) {
   for (auto& config : owner.effective)
-    if (config.option->name == option.name)
+    if (config.option->name == option.name && option.name != cordoned_directories_key) // that is the controller's own
       return config.value;
   return std::string{option.default_value};
 }
@@ -126,6 +126,12 @@ error check_broker_change(node_id node, const std::string& key, const std::optio
     return {errc::invalid_config, key + " cannot be set for one broker: set it for all of them, or for topics"};
   if (node != every_broker && balancer_options::has(key))
     return {errc::invalid_config, key + " cannot be set for one broker: set it for all of them"};
+  if (key == cordoned_directories_key) {
+    if (node == every_broker)
+      return {errc::invalid_request, key + " cannot be set for all brokers: name one"};
+    if (auto paths = split_list(*value); paths.size() > 1 && std::ranges::count(paths, std::string_view{"*"}) > 0)
+      return {errc::invalid_request, key + " cannot have other entries besides *"};
+  }
   if (!option->dynamic)
     return not_dynamic(key, *value);
   if (auto valid = validate_value(option->is, *value); !valid)

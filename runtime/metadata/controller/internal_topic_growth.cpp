@@ -10,7 +10,7 @@ namespace {
 std::vector<node_id> growth_candidates(const topic& t, const metadata_image& image) {
   std::vector<node_id> candidates;
   image.for_each_broker([&](const broker& b) {
-    if (!b.fenced && !b.shutting_down && !b.is_sick() && !b.drained && !contains(t.excluded_brokers, b.node))
+    if (!b.fenced && !b.shutting_down && !b.is_sick() && !b.is_closed() && !contains(t.excluded_brokers, b.node))
       candidates.push_back(b.node);
   });
   return candidates;

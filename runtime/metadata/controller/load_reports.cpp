@@ -39,6 +39,38 @@ void load_reports::take(const report_load& report, std::int64_t now_ms) {
   brokers_[report.node] = std::move(load);
 }
 
+std::vector<record> load_reports::take(const report_directory_load& report, const metadata_image& image,
+                                       std::int64_t now_ms) {
+  auto node = report.load.node;
+  take(report.load, now_ms);
+  for (auto room_bytes : report.room_bytes)
+    brokers_[node].disks.room_bytes.push_back(std::clamp<std::int64_t>(room_bytes, 0, disks_max_bytes));
+  std::vector<record> records;
+  image.for_each_topic([&](const topic& t) {
+    for (partition_id id{0}; const auto* p = t.find_partition(id); ++id) {
+      auto size_bytes = p->leader == node && !p->adding.empty() ? size_on(node, {t.id, id}) : -1;
+      auto tolerance_bytes = p->move_bytes < 0 ? 0 : std::max<std::int64_t>(size_bytes / 16, limits::mib);
+      if (size_bytes >= 0 && std::abs(size_bytes - p->move_bytes) > tolerance_bytes)
+        records.push_back(move_size_record{t.id, id, size_bytes});
+    }
+  });
+  return records;
+}
+
+std::string load_reports::lack_of_room(const topic_partition& name, const partition& state) const {
+  constexpr std::int64_t mib = limits::mib;
+  for (auto node : without(state.adding, state.isr)) {
+    auto disks = disks_of(node);
+    if (!disks || disks->room_bytes.empty() || has_started(node, name))
+      continue;
+    if (auto most = std::ranges::max(disks->room_bytes); most < state.move_bytes)
+      return "it needs " + std::to_string((state.move_bytes + mib - 1) / mib) + " MiB, and no data directory of broker "
+             + std::to_string(node.value()) + " has room for more than " + std::to_string(most / mib)
+             + " MiB; free some space or cancel the move";
+  }
+  return {};
+}
+
 void load_reports::expire(const metadata_image& image, std::int64_t oldest_ms) {
   // A fenced broker's disks may be freed or replaced before it returns.
   std::erase_if(brokers_, [&](const auto& entry) {

@@ -1,6 +1,7 @@
 #include "runtime/metadata/controller/move_planner.hpp"
 
 #include "runtime/metadata/controller/replica_layout.hpp"
+#include "runtime/metadata/node_list.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -37,10 +38,14 @@ public:
         brokers_(layout_.broker_count()), held_(brokers_.size()), bytes_(brokers_.size()),
         is_planned_(layout_.partition_count()) {
     std::iota(brokers_.begin(), brokers_.end(), std::size_t{0});
+    for (auto broker : brokers_)
+      rooms_.push_back(load_of(broker).room_bytes);
     for (std::size_t partition = 0; partition < layout_.partition_count(); ++partition)
       for (auto broker : layout_.brokers_of(partition)) {
         held_[broker].push_back(partition);
         bytes_[broker] += size_of(partition);
+        if (contains(cluster.partition_loads[partition].unstarted, cluster.brokers[broker].node))
+          take_room(partition, broker);
       }
   }
 
@@ -109,7 +114,22 @@ private:
                && excess(to, disk_ceiling_percent, size_bytes) == 0);
   }
 
+  /// A replica lies in one directory, and its broker chooses the one with the most room.
+  bool fits(std::size_t partition, std::size_t to) const {
+    return rooms_[to].empty() || std::ranges::max(rooms_[to]) >= size_of(partition);
+  }
+
+  void take_room(std::size_t partition, std::size_t to) {
+    if (!rooms_[to].empty() && fits(partition, to))
+      *std::ranges::max_element(rooms_[to]) -= size_of(partition);
+  }
+
   // --- what may move ---
+
+  std::optional<move_cause> must_leave(std::size_t partition, std::size_t from) const {
+    auto is_lost = contains(cluster_.partition_loads[partition].lost, cluster_.brokers[from].node);
+    return is_lost ? move_cause::lost_broker : load_of(from).leaves;
+  }
 
   bool is_free(std::size_t partition, std::size_t from) const {
     const auto& load = cluster_.partition_loads[partition];
@@ -118,7 +138,7 @@ private:
   }
 
   bool may_hold(std::size_t partition, std::size_t to) const {
-    return load_of(to).accepts && !layout_.has(partition, to);
+    return load_of(to).accepts && !layout_.has(partition, to) && fits(partition, to);
   }
 
   /// Negative if the move spreads the partition over more racks.
@@ -154,6 +174,7 @@ private:
     layout_.move(partition, from, to);
     bytes_[from] -= size_of(partition);
     bytes_[to] += size_of(partition);
+    take_room(partition, to);
   }
 
   void commit(std::size_t partition, move_cause cause) {
@@ -185,15 +206,14 @@ private:
 
   void evacuate(move_cause cause) {
     for (auto from : brokers_) {
-      if (load_of(from).leaves != cause)
-        continue;
       std::size_t stuck = 0;
       for (auto partition : held_[from])
-        if (!is_full_ && !is_planned_[partition] && cluster_.partition_loads[partition].mobility != mobility::fixed)
+        if (must_leave(partition, from) == cause && !is_full_ && !is_planned_[partition]
+            && cluster_.partition_loads[partition].mobility != mobility::fixed)
           stuck += replace_leaving(partition, cause) ? 0U : 1U;
       if (stuck > 0)
         note(std::to_string(stuck) + (stuck == 1 ? " replica" : " replicas") + " cannot move off " + name_of(from)
-             + ": every other broker has the partition already, is unavailable or lacks disk space; "
+             + ": every other broker has the partition already, is cordoned, is unavailable or lacks disk space; "
              + advice_to_grow());
     }
   }
@@ -202,7 +222,7 @@ private:
   bool replace_leaving(std::size_t partition, move_cause cause) {
     auto is_changed = false;
     for (auto from : layout_.brokers_of(partition)) {
-      if (!load_of(from).leaves)
+      if (!must_leave(partition, from))
         continue;
       auto to = target_for(partition, from, [&](std::size_t broker) {
         return excess(broker, disk_ceiling_percent, size_of(partition)) == 0;
@@ -372,8 +392,9 @@ private:
   const plan_limits& limits_;
   replica_layout layout_;
   std::vector<std::size_t> brokers_;
-  std::vector<std::vector<std::size_t>> held_; ///< each broker's partitions, before the plan
-  std::vector<std::int64_t> bytes_;            ///< each broker's, after it
+  std::vector<std::vector<std::size_t>> held_;   ///< each broker's partitions, before the plan
+  std::vector<std::int64_t> bytes_;              ///< each broker's, after it
+  std::vector<std::vector<std::int64_t>> rooms_; ///< of each broker's directories, after it
   std::vector<bool> is_planned_;
   move_plan plan_;
   bool is_full_ = false; ///< a move did not fit

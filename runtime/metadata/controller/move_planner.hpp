@@ -24,10 +24,11 @@
 namespace troupe::metadata {
 
 struct planned_broker {
-  bool accepts = true;                   ///< new replicas and leaderships
-  std::optional<move_cause> leaves = {}; ///< drain or lost_broker: all its replicas are to move
-  std::int64_t capacity_bytes = 0;       ///< of its disks; 0: unknown
-  std::int64_t other_bytes = 0;          ///< used on them by anything but replicas
+  bool accepts = true;                       ///< new replicas and leaderships
+  std::optional<move_cause> leaves = {};     ///< drain or lost_broker: all its replicas are to move
+  std::int64_t capacity_bytes = 0;           ///< of its disks; 0: unknown
+  std::int64_t other_bytes = 0;              ///< used on them by anything but replicas
+  std::vector<std::int64_t> room_bytes = {}; ///< of each data directory that takes new replicas; empty: unknown
 };
 
 enum class mobility : std::uint8_t {
@@ -41,6 +42,8 @@ struct planned_partition {
   metadata::mobility mobility = mobility::free;
   std::optional<node_id> lagging = {}; ///< not in sync: any other replica moves only if required
   bool moved_lately = false;           ///< it is not moved for its size, which may only fluctuate
+  std::vector<node_id> lost = {};      ///< replicas that leave as if their broker were lost
+  std::vector<node_id> unstarted = {}; ///< replicas that are being added, and that `room_bytes` does not count yet
 };
 
 /// Partitions that are moving are listed with the replicas that they will have.

@@ -15,7 +15,8 @@ std::int32_t min_insync_of(const replica_rules& rules, const partition& p) {
 
 broker_standing::broker_standing(const metadata_image& image) {
   image.for_each_broker([&](const broker& b) {
-    brokers_.push_back({b.node, !b.fenced, !b.fenced && !b.shutting_down, !steps_aside(image, b), b.drained});
+    brokers_.push_back({b.node, !b.fenced, !b.fenced && !b.shutting_down, !steps_aside(image, b), b.drained,
+                        directories_step_aside(image, b)});
   });
 }
 
@@ -49,6 +50,10 @@ bool broker_standing::is_healthy(node_id node) const {
   return known && known->is_healthy;
 }
 
+bool broker_standing::is_healthy(node_id node, const partition& of) const {
+  return is_healthy(node) && !(contains(of.sick, node) && find(node)->has_sick_directory);
+}
+
 bool broker_standing::is_drained(node_id node) const {
   auto* known = find(node);
   return known && known->is_drained;
@@ -74,7 +79,7 @@ void partition_change::leave_unsynced(node_id node) {
 
 void partition_change::relieve(node_id node) {
   auto takes_over = [&](node_id other) {
-    return other != node && brokers_.is_ready(other) && brokers_.is_healthy(other);
+    return other != node && brokers_.is_ready(other) && brokers_.is_healthy(other, after_);
   };
   if (std::any_of(after_.isr.begin(), after_.isr.end(), takes_over))
     leave(node);
@@ -82,7 +87,7 @@ void partition_change::relieve(node_id node) {
 
 void partition_change::step_aside(node_id node) {
   auto successor = successor_of(node);
-  if (successor == no_leader || !brokers_.is_healthy(successor))
+  if (successor == no_leader || !brokers_.is_healthy(successor, after_))
     return;
   hand_over(node);
   if (std::ssize(after_.isr) > min_insync_of(rules_, after_))
@@ -90,7 +95,7 @@ void partition_change::step_aside(node_id node) {
 }
 
 void partition_change::yield_to_eligible(node_id node) {
-  auto is_usable = [this](node_id other) { return brokers_.is_ready(other) && brokers_.is_healthy(other); };
+  auto is_usable = [this](node_id other) { return brokers_.is_ready(other) && brokers_.is_healthy(other, after_); };
   auto successor = std::ranges::find_if(after_.elr, is_usable);
   if (after_.isr == std::vector{node} && successor != after_.elr.end()
       && std::ranges::count_if(after_.replicas, is_usable) >= min_insync_of(rules_, after_))
@@ -103,9 +108,9 @@ node_id partition_change::successor_of(node_id node) const {
   for (auto candidate : after_.replicas) {
     if (candidate == node || !contains(after_.isr, candidate) || !is_electable(candidate))
       continue;
-    if (brokers_.is_healthy(candidate) && !brokers_.is_drained(candidate))
+    if (brokers_.is_healthy(candidate, after_) && !brokers_.is_drained(candidate))
       return candidate;
-    if (auto& fallback = brokers_.is_healthy(candidate) ? drained : sick; fallback == no_leader)
+    if (auto& fallback = brokers_.is_healthy(candidate, after_) ? drained : sick; fallback == no_leader)
       fallback = candidate;
   }
   return drained != no_leader ? drained : sick;
@@ -118,7 +123,7 @@ void partition_change::hand_over(node_id from) {
 
 void partition_change::elect_preferred() {
   auto preferred = after_.replicas.front();
-  if (contains(after_.isr, preferred) && is_electable(preferred) && brokers_.is_healthy(preferred))
+  if (contains(after_.isr, preferred) && is_electable(preferred) && brokers_.is_healthy(preferred, after_))
     after_.leader = preferred;
 }
 

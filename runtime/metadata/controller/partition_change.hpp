@@ -40,6 +40,8 @@ public:
   bool is_ready(node_id node) const;
   /// It does not step aside for a sickness.
   bool is_healthy(node_id node) const;
+  /// Nor does its replica of that partition.
+  bool is_healthy(node_id node, const partition& of) const;
   bool is_drained(node_id node) const;
 
 private:
@@ -49,6 +51,7 @@ private:
     bool is_ready;
     bool is_healthy;
     bool is_drained = false;
+    bool has_sick_directory = false;
   };
   const state* find(node_id node) const;
   void change(node_id node, bool serves, bool is_ready);

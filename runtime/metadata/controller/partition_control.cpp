@@ -172,7 +172,7 @@ std::vector<named_partition> preferred_leaders_due(const metadata_image& image,
       auto& p = t.partitions[i];
       auto preferred = p.replicas.front();
       if (p.leader != preferred && contains(p.isr, preferred) && !contains(p.offline, preferred)
-          && standing.is_ready(preferred) && standing.is_healthy(preferred) && !standing.is_drained(preferred)
+          && standing.is_ready(preferred) && standing.is_healthy(preferred, p) && !standing.is_drained(preferred)
           && may_lead(preferred))
         due.push_back({t.name, partition_id{static_cast<std::int32_t>(i)}});
     }

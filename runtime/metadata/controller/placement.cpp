@@ -80,22 +80,25 @@ std::string too_few(std::int32_t wanted, std::int32_t ready, std::size_t registe
 
 result<std::vector<std::vector<node_id>>> place(const metadata_image& image, std::int32_t partitions,
                                                 std::int32_t replication_factor, random_source& random) {
-  std::map<std::string, std::vector<node_id>> ready, offline;
+  std::map<std::string, std::vector<node_id>> ready, sick, offline;
   std::int32_t ready_count = 0;
   image.for_each_broker([&](const broker& b) {
-    if (b.drained)
+    if (b.is_closed())
       return;
     auto serves = !b.fenced && !b.shutting_down;
-    (serves ? ready : offline)[b.rack.value_or("")].push_back(b.node);
+    (!serves ? offline : steps_aside(image, b) ? sick : ready)[b.rack.value_or("")].push_back(b.node);
     ready_count += serves ? 1 : 0;
   });
   auto usable = undrained_broker_count(image);
   if (ready_count == 0 || replication_factor > static_cast<std::int32_t>(usable))
     return fail(errc::invalid_replication_factor,
                 too_few(replication_factor, ready_count, image.broker_count())
-                    + (usable < image.broker_count() ? "; drained brokers get no new replicas" : ""));
+                    + (usable < image.broker_count() ? "; cordoned and drained brokers get no new replicas" : ""));
+  if (ready.empty())
+    ready.swap(sick);
   auto leaders = interleaved(ready, random);
   auto reserve = interleaved(offline, random);
+  auto second_choice = interleaved(sick, random);
   std::vector<std::vector<node_id>> placed;
   for (std::size_t i = 0; i < static_cast<std::size_t>(partitions); ++i) {
     auto at = i % leaders.size();
@@ -103,6 +106,7 @@ result<std::vector<std::vector<node_id>>> place(const metadata_image& image, std
     replica_choice choice{{leaders[at]}, static_cast<std::size_t>(replication_factor)};
     auto shift = leaders.size() > 1 ? round % (leaders.size() - 1) : 0;
     choice.fill(leaders, at + 1 + shift);
+    choice.fill(second_choice, i);
     choice.fill(reserve, i);
     placed.push_back(std::move(choice.nodes));
   }
@@ -111,7 +115,7 @@ result<std::vector<std::vector<node_id>>> place(const metadata_image& image, std
 
 std::size_t undrained_broker_count(const metadata_image& image) {
   std::size_t count = 0;
-  image.for_each_broker([&count](const broker& b) { count += b.drained ? 0U : 1U; });
+  image.for_each_broker([&count](const broker& b) { count += b.is_closed() ? 0U : 1U; });
   return count;
 }
 
@@ -119,6 +123,13 @@ error drained_error(node_id node) {
   auto id = std::to_string(node.value());
   return {errc::invalid_replica_assignment,
           "broker " + id + " is drained: choose another, or run `troupe cluster undrain " + id + "`"};
+}
+
+error closed_error(const broker& which) {
+  if (which.drained)
+    return drained_error(which.node);
+  return {errc::invalid_replica_assignment, "all data directories of broker " + std::to_string(which.node.value())
+                                                + " are cordoned: choose another, or change its cordoned.log.dirs"};
 }
 
 std::vector<node_id> add_replicas(const metadata_image& image, const std::vector<node_id>& replicas,

@@ -19,8 +19,8 @@ error balance_control::check_target(const std::vector<node_id>& target, const pa
     auto name = "broker " + std::to_string(node.value());
     if (!image().find_broker(node))
       return {errc::invalid_replica_assignment, "there is no " + name};
-    if (image().find_broker(node)->drained && !contains(known.replicas, node))
-      return drained_error(node);
+    if (image().find_broker(node)->is_closed() && !contains(known.replicas, node))
+      return closed_error(*image().find_broker(node));
     if (!named.insert(node).second)
       return {errc::invalid_replica_assignment, name + " is named twice"};
   }

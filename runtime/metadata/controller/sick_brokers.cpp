@@ -4,6 +4,8 @@
 #include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/partition_queries.hpp"
 
+#include <set>
+
 namespace troupe::metadata {
 
 namespace {
@@ -17,23 +19,55 @@ sickness sickness_after(const sickness& before, const report_sickness& report) {
   return {report.what.cause, report.what.detail.substr(0, sickness_detail_max_bytes)};
 }
 
-} // namespace
-
-bool steps_aside(const metadata_image& image, const broker& which) {
-  if (which.sickness.cause != sickness_cause::slow_disk)
-    return which.is_sick();
+bool is_reason_to_step_aside(const metadata_image& image, const sickness& what) {
+  if (what.cause != sickness_cause::slow_disk)
+    return static_cast<bool>(what);
   std::size_t serving = 0, healthy = 0;
   image.for_each_broker([&](const broker& b) {
     serving += !b.fenced;
-    healthy += !b.fenced && !b.is_sick();
+    healthy += !b.fenced && !b.is_sick() && b.directory_sickness.cause != sickness_cause::slow_disk;
   });
   return 2 * healthy >= serving;
+}
+
+/// If all disks are slow or full, the other brokers report that before this one repeats its report.
+bool awaits_repetition(const broker& before, const sickness& after) {
+  return !before.is_sick() && !before.directory_sickness
+         && (after.cause == sickness_cause::slow_disk || after.cause == sickness_cause::full_disk);
+}
+
+std::vector<record> mark_sick_replicas(const metadata_image& image, const report_sick_directories& report) {
+  const std::set listed(report.replicas.begin(), report.replicas.end());
+  std::vector<record> records;
+  image.for_each_topic([&](const topic& t) {
+    for (partition_id id{0}; const auto* p = t.find_partition(id); ++id) {
+      auto is_sick = contains(p->replicas, report.node) && listed.contains({t.id, id});
+      if (is_sick == contains(p->sick, report.node))
+        continue;
+      auto sick = without(p->sick, {report.node});
+      if (is_sick)
+        sick.push_back(report.node);
+      records.push_back(sick_replicas_record{t.id, id, std::move(sick)});
+    }
+  });
+  return records;
+}
+
+} // namespace
+
+bool steps_aside(const metadata_image& image, const broker& which) {
+  return is_reason_to_step_aside(image, which.sickness);
+}
+
+bool directories_step_aside(const metadata_image& image, const broker& which) {
+  return is_reason_to_step_aside(image, which.directory_sickness);
 }
 
 // A partition has eligible replicas only below min.insync.replicas. report_room would remove the broker again.
 bool is_too_sick_for_isr(const metadata_image& image, const broker& which, const partition& of) {
   auto is_needed = (!of.elr.empty() || !of.last_known_elr.empty()) && image.level() >= metadata_level::release_0_3;
-  return !is_needed && steps_aside(image, which);
+  return !is_needed
+         && (steps_aside(image, which) || (contains(of.sick, which.node) && directories_step_aside(image, which)));
 }
 
 fencing_reply broker_control::decide(const report_sickness& what) {
@@ -46,8 +80,7 @@ fencing_reply broker_control::decide(const report_sickness& what) {
   auto after = sickness_after(before, what);
   if (after != before)
     add({broker_sickness_record{what.node, what.epoch, after}});
-  // If all disks are slow or full, the other brokers report that before this one repeats its report.
-  if (!before && (after.cause == sickness_cause::slow_disk || after.cause == sickness_cause::full_disk))
+  if (awaits_repetition(*into().base().find_broker(what.node), after))
     return {};
   broker_standing standing{image()};
   if (standing.is_healthy(what.node))
@@ -60,6 +93,26 @@ fencing_reply broker_control::decide(const report_sickness& what) {
         if (after.cause == sickness_cause::network)
           change.yield_to_eligible(what.node);
       });
+  return {};
+}
+
+fencing_reply broker_control::decide(const report_sick_directories& what) {
+  if (auto refusal = check_directory_report(what.node, what.epoch); refusal != errc::none)
+    return {std::move(refusal)};
+  const auto& before = *into().base().find_broker(what.node);
+  const sickness after{what.what.cause, what.what.detail.substr(0, sickness_detail_max_bytes)};
+  auto records = mark_sick_replicas(image(), what);
+  if (after != before.directory_sickness)
+    records.push_back(directory_sickness_record{what.node, what.epoch, after});
+  if (before.is_sick() && before.sickness.cause != sickness_cause::network)
+    records.push_back(broker_sickness_record{what.node, what.epoch, {}});
+  add(std::move(records));
+  const broker_standing standing{image()};
+  if (!awaits_repetition(before, after))
+    add_changes(
+        {}, standing,
+        [&](const partition& p) { return contains(p.isr, what.node) && !standing.is_healthy(what.node, p); },
+        [&](partition_change& change) { change.step_aside(what.node); });
   return {};
 }
 

@@ -43,8 +43,8 @@ error check_replicas(const metadata_image& image, const std::vector<node_id>& re
     auto* b = image.find_broker(node);
     if (!b)
       return {errc::invalid_replica_assignment, "there is no broker " + std::to_string(node.value())};
-    if (b->drained)
-      return drained_error(node);
+    if (b->is_closed())
+      return closed_error(*b);
     if (std::count(replicas.begin(), replicas.end(), node) > 1)
       return {errc::invalid_replica_assignment, "broker " + std::to_string(node.value()) + " is named twice"};
     leader = leader || is_ready(*b);

@@ -59,6 +59,11 @@ bool watched_disk::seems_slow() {
   return last_was_slow_ || std::ranges::any_of(pending_, is_late);
 }
 
+void watched_disk::probe_write() {
+  if (auto written = write_probe(); !written && written.error() == errc::no_space)
+    note_refusal();
+}
+
 bool watched_disk::probe() {
   {
     const operation timed{*this, false, 0};

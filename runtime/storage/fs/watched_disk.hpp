@@ -54,6 +54,8 @@ public:
   /// Measures the free space and refills the reserve. If the disk seems slow, also times a synced write, so that an
   /// idle disk is judged too; it returns true then. Blocks.
   bool probe();
+  /// Times a synced write in any case. For a directory that may share its device with a sick one. Blocks.
+  void probe_write();
 
   /// Whether the last probe found the disk close to full, so that what has a copy elsewhere should leave it.
   bool is_filling() const noexcept { return is_filling_; }

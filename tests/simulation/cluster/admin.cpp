@@ -1,5 +1,6 @@
 #include "tests/simulation/cluster/admin.hpp"
 
+#include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/alter_replica_log_dirs.hpp"
 #include "runtime/wire/elect_leaders.hpp"
 #include "runtime/wire/error_code.hpp"
@@ -161,6 +162,14 @@ void admin::reassign(wire_client& by) {
 }
 
 void admin::move_between_directories(wire_client& by, int node) {
+  if (random_.one_in(4)) {
+    const std::string list = random_.one_in(3) ? second_directory : "";
+    auto broker = std::to_string(world_.drawn.nodes.at(static_cast<std::size_t>(node)).node_id);
+    note("cordons [" + list + "] on broker " + broker);
+    constexpr std::int8_t broker_resource = 4;
+    by.send(wire::incremental_alter_configs_request{{{broker_resource, broker, {{"cordoned.log.dirs", 0, list}}}}});
+    return;
+  }
   auto places = world_.known.live_places(std::nullopt);
   if (places.empty())
     return;
@@ -228,6 +237,9 @@ void admin::on_answer(int node, const answer& from) {
   } else if (from.key == wire::api_key::alter_replica_log_dirs) {
     if (auto said = link_to(node)->open<wire::alter_replica_log_dirs_response>(from))
       note("move: " + error_name(said->results.at(0).partitions.at(0).error_code));
+  } else if (from.key == wire::api_key::incremental_alter_configs) {
+    if (auto said = link_to(node)->open<wire::incremental_alter_configs_response>(from))
+      note("cordon: " + error_name(said->responses.at(0).error_code));
   } else if (auto said = link_to(node)->open<wire::elect_leaders_response>(from)) {
     note("election: " + error_name(said->error_code));
   }

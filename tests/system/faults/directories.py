@@ -85,3 +85,34 @@ def a_second_disk_fails_under_load():
         checked = first.tool("log", "verify", f"{first.data},{second_disk}")
         check(checked.returncode == 0 and b"8 partitions" in checked.stdout, str(checked))
         return verdict
+
+
+@cases.case
+def a_second_disk_hangs():
+    """Only its own replica stops leading, and the node goes on taking records for the other."""
+    folder = pathlib.Path(process.workdir("dirs-hang"))
+    orders, cluster = Orders(folder), Cluster(folder, settings={"journal_file_bytes": 32 << 20, "slow_disk_ms": 0})
+    first, second_disk = cluster.members[0], folder / "data"
+    first.lines, first.env = [f'extra_data_directories = ["{second_disk}"]'], orders.env
+    cluster.write()
+
+    def led():
+        return sum(leader == 1 for leader, _ in cluster.ask(lambda c: c.in_sync("sick")).values())
+
+    with cluster:
+        for topic, cordoned in (("sick", first.data), ("well", second_disk)):
+            cluster.run("cluster", "config", "alter", "--broker", 1, "--config", f"cordoned.log.dirs={cordoned}")
+            cluster.create_topic(topic, 3)
+        before = cluster.ask(lambda c: c.in_sync("well"))
+        orders.give("stall")
+        try:
+            for topic in ("sick", "well"):
+                for partition in range(3):
+                    cluster.produce(topic, ["x" * 100_000] * 100, "--partition", partition, deadline_s=90)
+            check_equal(led(), 0, "leaderships on the hung disk")
+            check_equal(cluster.ask(lambda c: c.in_sync("well")), before, "leaders and ISRs on the other disk")
+            said = cluster.members[1].run("status", "--admin=none", code=1).text
+            check(f"the disk does not respond: {second_disk}" in said, said)
+        finally:
+            orders.withdraw()
+        process.wait_until(lambda: led() == 1, 90, "the leadership to return", step_s=0.2)

@@ -24,6 +24,9 @@ constexpr node_row general_rows[] = {
              "Directory for the metadata log and the replicas; created if missing."},
     node_row{"extra_data_directories", option_kind::list, &node_options::extra_data_directories, 0, 0, "",
              "More directories for replicas, one for each disk. If one fails, only its replicas go offline."},
+    node_row{"cordoned_log_dirs", option_kind::list, &node_options::cordoned_log_dirs, 0, 0, "",
+             "Data directories that get no new replicas, or * for all of this broker's.",
+             dynamic_since(metadata_level::release_0_4)},
     node_row{"admin_listener", text, &node_options::admin_listener, 0, 0, "",
              "Where health, metrics and the console are served over HTTP: auto (127.0.0.1:9644 if that is free), off, "
              "or HOST:PORT[,tls][,insecure]."},

@@ -19,14 +19,15 @@ replica_locations three_directories() {
 
 } // namespace
 
-CAF_TEST(a new log goes where there are fewest and then where there is most room) {
+CAF_TEST(a new log goes where there is most room for each log) {
   auto all = three_directories();
   CAF_CHECK_EQUAL(all.choose(spaces{{5}, {90}, {70}}), 1u);
   all.settle(log_number(0), 1);
   CAF_CHECK_EQUAL(all.choose(spaces{{5}, {90}, {70}}), 2u);
   CAF_CHECK_EQUAL(all.choose(spaces{{5, true}, {90}, {8, true}}), 1u);
   all.fail(2, "broken");
-  CAF_CHECK_EQUAL(all.choose(spaces{{5}, {90}, {70}}), 0u);
+  CAF_CHECK_EQUAL(all.choose(spaces{{5}, {90}, {70}}), 1u);
+  CAF_CHECK_EQUAL(all.choose(spaces{{50}, {90}, {70}}), 0u);
 }
 
 CAF_TEST(the catalog decides between two logs of a partition) {

@@ -14,6 +14,7 @@ public:
   struct disk {
     std::int64_t capacity_bytes = 0;
     std::int64_t other_bytes = 0;
+    std::vector<std::int64_t> room_bytes = {}; ///< a new replica that exceeds it does not start
   };
 
   explicit balanced_cluster(int brokers, bool auto_balance = true, int racks = 0) : racks_(racks) {
@@ -137,6 +138,9 @@ private:
     });
     each_partition([&](const topic& t, partition_id id, const partition& p) {
       for (auto node : p.replicas) {
+        if (const auto& rooms = disks[node.value()].room_bytes;
+            contains(p.adding, node) && !rooms.empty() && std::ranges::max(rooms) < size_of(t, id))
+          continue;
         auto size_bytes = contains(p.isr, node) ? size_of(t, id) : size_of(t, id) * copied_percent / 100;
         auto& own = reports[node];
         own.available_bytes -= size_bytes;
@@ -145,7 +149,7 @@ private:
     });
     for (const auto& [node, load] : reports)
       if (const auto* b = image().find_broker(node); b && !b->fenced)
-        run<fencing_reply>(load);
+        run<fencing_reply>(report_directory_load{load, disks[node.value()].room_bytes});
   }
 
   int racks_;

@@ -159,7 +159,7 @@ CAF_TEST(a move whose target dies gets another target) {
   cluster.spread("t", {1, 2, 3});
   cluster.copies = false;
   cluster.drain(3);
-  cluster.pass(1);
+  cluster.pass(2);
   CAF_REQUIRE(cluster.first("t").adding == nodes({4}));
   cluster.fence(4);
   cluster.pass(30);
@@ -262,7 +262,7 @@ CAF_TEST(a drain is refused if too few brokers remain and undrain cancels its mo
   cluster.join(4);
   cluster.copies = false;
   CAF_CHECK(cluster.drain(3) == errc::none);
-  cluster.pass(1);
+  cluster.pass(2);
   CAF_CHECK(cluster.first("t").cause == move_cause::drain);
   cluster.undrain(3);
   cluster.pass(1);

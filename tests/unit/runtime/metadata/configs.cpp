@@ -186,7 +186,7 @@ CAF_TEST(brokers refuse what they cannot change while they run) {
 CAF_TEST(every option of a broker can be set or says that it cannot) {
   for (auto node : {1, 2})
     core.features().connected(node_id{node}, supported_features());
-  CAF_REQUIRE_EQUAL(finalize_upgrade(9), "");
+  CAF_REQUIRE_EQUAL(finalize_upgrade(10), "");
   for (auto& option : broker_options_table()) {
     std::string name{option.is.name};
     if (!option.dynamic) {
@@ -205,7 +205,8 @@ CAF_TEST(every option of a broker can be set or says that it cannot) {
     }
     CAF_CHECK(broker("1", {set(name, value)}).code == errc::none);
     CAF_CHECK_EQUAL(of_broker(1).at(name), value);
-    CAF_CHECK(broker("1", {set(name, "no such value")}).code == errc::invalid_config);
+    const auto* invalid = name == cordoned_directories_key ? "a,,b" : "no such value"; // any text can be a path
+    CAF_CHECK(broker("1", {set(name, invalid)}).code == errc::invalid_config);
   }
 }
 

@@ -114,6 +114,13 @@ public:
     case 32:
       return report_logs{
           node(), epoch(), {{id(), partition(), leader_epoch{number()}, leader_epoch{number()}, offset{number()}}}};
+    case 33:
+      return report_directory_load{{node(), epoch(), number(), number(), {{id(), {{partition(), number()}}}}},
+                                   {number()}};
+    case 34:
+      return report_sick_directories{node(), epoch(), {sickness_cause::hung_disk, text()}, {{id(), partition()}}};
+    case 35:
+      return report_cordon{node(), epoch(), flip()};
     }
     CHECK(false, "a kind that there is not");
   }

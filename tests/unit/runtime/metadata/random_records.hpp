@@ -122,6 +122,14 @@ public:
       return mirror_progress_record{id(), partition_id{number()}, progress()};
     case 35:
       return store_writer_record{writer_token{static_cast<std::uint32_t>(number())}};
+    case 36:
+      return directory_sickness_record{node_id{number()}, broker_epoch{number()}, {sickness_cause::slow_disk, text()}};
+    case 37:
+      return sick_replicas_record{id(), partition_id{number()}, {node_id{number()}}};
+    case 38:
+      return broker_cordon_record{node_id{number()}, flip()};
+    case 39:
+      return move_size_record{id(), partition_id{number()}, number()};
     }
     CHECK(false, "a kind that there is not");
   }
