@@ -1,5 +1,6 @@
 // troupe cluster drain, undrain, pin, unpin and moves
 #include "actors/admin_client/placement_admin.hpp"
+#include "cli/cluster/directory_drain.hpp"
 #include "cli/cluster/drain.hpp"
 #include "cli/cluster/move_text.hpp"
 #include "cli/commands.hpp"
@@ -21,35 +22,47 @@ struct balance_arguments {
   bool shows_progress = false;
   std::int64_t give_up_ms = 3'600'000;
   std::int32_t node = 0;
+  std::optional<std::string> directory;
   std::string topic;
   std::vector<std::int32_t> partitions;
 };
 
 int tell_drain(const balance_arguments& arguments, const streams& to, const char* state, const std::string& text) {
+  json line{{"node", arguments.node}, {"state", state}, {"dry_run", arguments.is_dry_run}};
+  if (arguments.directory)
+    line["directory"] = *arguments.directory;
   if (arguments.is_json)
-    to.out << to_line({{"node", arguments.node}, {"state", state}, {"dry_run", arguments.is_dry_run}});
+    to.out << to_line(line);
   else
-    to.out << "broker " << arguments.node << text << '\n';
+    to.out << (arguments.directory ? *arguments.directory + " of " : "") << "broker " << arguments.node << text << '\n';
   return exit_done;
 }
 
 int drain_broker(const balance_arguments& arguments, const streams& to, admin_client& client) {
-  if (auto done = set_drained(client, {arguments.node}, true, arguments.is_dry_run); !done)
+  const broker_directory disk{arguments.node, arguments.directory.value_or("")};
+  if (auto done = arguments.directory ? start_directory_drain(client, disk, arguments.is_dry_run)
+                                      : set_drained(client, {arguments.node}, true, arguments.is_dry_run);
+      !done)
     return report(to, done.error());
   if (arguments.is_dry_run)
     return tell_drain(arguments, to, "draining", " can be drained");
   if (arguments.returns_at_once)
-    return tell_drain(arguments, to, "draining", " is being drained; `troupe cluster moves` shows the progress");
+    return tell_drain(arguments, to, "draining",
+                      arguments.directory ? " is being drained; run this command without --no-wait to follow it"
+                                          : " is being drained; `troupe cluster moves` shows the progress");
   auto done = [&] {
     progress shown{to.err, arguments.shows_progress};
-    return wait_until_drained(client, arguments.node, arguments.give_up_ms, shown);
+    return arguments.directory ? wait_until_empty(client, disk, arguments.give_up_ms, shown)
+                               : wait_until_drained(client, arguments.node, arguments.give_up_ms, shown);
   }();
   return done ? tell_drain(arguments, to, "drained", " is drained: it has no replicas and gets no new ones")
               : report(to, done.error());
 }
 
 int undrain_broker(const balance_arguments& arguments, const streams& to, admin_client& client) {
-  if (auto done = set_drained(client, {arguments.node}, false); !done)
+  if (auto done = arguments.directory ? undrain_directory(client, {arguments.node, *arguments.directory})
+                                      : set_drained(client, {arguments.node}, false);
+      !done)
     return report(to, done.error());
   return tell_drain(arguments, to, "undrained", " can get replicas again");
 }
@@ -96,14 +109,25 @@ void add_balance_commands(CLI::App& cluster, invocation& chosen) {
       cluster, chosen, "drain",
       "Move all replicas off a broker, and place no new ones on it, also after restarts. Waits until it is empty;\n"
       "if this command is interrupted, the drain goes on.",
-      " 3", drain_broker);
-  drain->add_flag("--dry-run", drain.arguments->is_dry_run, "Check that enough brokers remain, but change nothing");
+      " 3\n  troupe cluster drain 3 --directory /mnt/disk2/troupe", drain_broker);
+  drain->add_flag("--dry-run", drain.arguments->is_dry_run, "Check that the drain is possible, but change nothing");
   drain->add_flag("--no-wait", drain.arguments->returns_at_once, "Return once the drain has started");
   add_duration(*drain.app, "--give-up", drain.arguments->give_up_ms,
                "Fail if the drain makes no progress within this time; it continues in the background");
   add_progress_flag(*drain.app, drain.arguments->shows_progress);
   auto undrain = add_balance_command(cluster, chosen, "undrain",
                                      "Stop draining a broker and let it get replicas again.", " 3", undrain_broker);
+  auto is_named = [](const std::string& path) { return std::string{path.empty() ? "the path is empty" : ""}; };
+  drain
+      ->add_option("--directory", drain.arguments->directory,
+                   "Empty only this data directory, into the broker's others, and cordon it")
+      ->type_name("PATH")
+      ->check(is_named);
+  undrain
+      ->add_option("--directory", undrain.arguments->directory,
+                   "Uncordon this data directory, and cancel the moves out of it")
+      ->type_name("PATH")
+      ->check(is_named);
   for (const auto& command : {drain, undrain})
     command->add_option("NODE", command.arguments->node, "The id of the broker")->required()->check(non_negative());
 

@@ -49,5 +49,35 @@ def a_drain_is_throttled_and_shown_and_outlasts_a_restart(folder):
         nodes.create_topic("wide-again", replicas=3)
 
 
+@cases.case
+def a_drained_directory_stays_empty_and_can_be_removed(folder):
+    nodes = cluster.Cluster(folder, nodes=1, peers=False, settings={"journal_file_bytes": 32 << 20})
+    (only,), going = nodes.members, nodes.folder / "going"
+    only.lines = [f'extra_data_directories = "{going}"', 'cordoned.log.dirs = "/nowhere"']
+    nodes.write()
+    said = troupe("config", "check", nodes.file, code=1).text
+    check("names /nowhere, which is not one of the data directories" in said, said)
+    only.lines.pop()
+    nodes.write()
+    drain = ("cluster", "drain", 1, "--directory")
+    with nodes:
+        nodes.create_topic("t", partitions=4, replicas=1)
+        for partition in range(4):
+            nodes.produce("t", ["a", "b"], "--partition", partition)
+        check(f"it has {only.data}, {going}" in nodes.refused(*drain, "/nowhere"), "an unknown directory")
+        nodes.refused(*drain, "", code=2)
+        nodes.run(*drain, going, "--dry-run")
+        check_equal(nodes.run(*drain, only.data, "--json").json["state"], "drained", "the first directory")
+        check("no other data directory" in nodes.refused(*drain, going), "the last directory")
+        nodes.run("cluster", "undrain", 1, "--directory", only.data)
+        check("is drained" in nodes.run(*drain, f"{going}/").out, "the second directory")
+        nodes.create_topic("later", partitions=3, replicas=1)
+        only.stop()
+        only.lines = []
+        nodes.write()
+        only.start()
+        check_equal(len(nodes.values("t")), 8, "records")
+
+
 if __name__ == "__main__":
     main(cases, process.workdir("cli-balance"))
