@@ -37,6 +37,8 @@ archiver::archiver(const tier_ports& ports, archiver_ports partition, const stor
       sweeper_(ports, others_, start_.folder, start_.epoch) {}
 
 void archiver::advance(const metadata::shared_tier_state& committed, const archiver_goal& goal) {
+  requested_start_ = std::max(requested_start_, goal.start);
+  note_start(committed->start);
   state_ = committed;
   goal_ = goal;
   sweeper_.set_removes_restored(goal.removes_restored);
@@ -50,6 +52,8 @@ void archiver::advance(const metadata::shared_tier_state& committed, const archi
     take_step();
   if (known_manifest() && goal.is_leading && succession_.is_settled())
     apply_retention();
+  else if (goal.is_leading && !succession_.is_patient())
+    apply_retention_without_store();
   if (may_sweep())
     sweeper_.advance(*state_, head_key(start_.folder, head_), manifest_);
   send_commit();
@@ -68,6 +72,8 @@ std::int64_t archiver::due_ms() const {
                      !goal_.is_leading && !has_tried_manifest() ? succession_.patient_until_ms() : INT64_MAX});
   if (!pacer_.may_begin())
     return std::min(due_ms, pacer_.earliest_ms(0));
+  if (defers_trimming())
+    due_ms = std::min(due_ms, *trim_at_ms_);
   if (!may_upload())
     return due_ms;
   if (goal_.is_eager)
@@ -155,9 +161,23 @@ void archiver::take_step() {
     bridge_gap();
   else if (auto is_due = is_upload_due(); is_due || needs_trimming())
     begin_upload(is_due);
+  else if (head_.start != state_->start && !defers_trimming())
+    write_head();
   else
     pacer_.clear();
 }
+
+// Retention drops an object for about every one that is uploaded. Its own manifest and head would double the requests.
+void archiver::note_start(offset start) {
+  if (!state_ || start <= state_->start)
+    return;
+  if (requested_start_ > state_->start || !known_manifest())
+    trim_at_ms_.reset();
+  else if (!trim_at_ms_)
+    trim_at_ms_ = ports_.now_ms() + ports_.options.upload_interval_ms;
+}
+
+bool archiver::defers_trimming() const { return trim_at_ms_ && ports_.now_ms() < *trim_at_ms_; }
 
 // This needs no store, and precedes every write to it: a deleted topic is purged only if it has a state.
 void archiver::change_kind() {
@@ -175,10 +195,13 @@ void archiver::change_kind() {
 }
 
 // A claim changes nothing that a restore reads, so a start of the cluster writes no head. That lasts until the history
-// is about to forget the old one, or until a restore has to tell this writer from a rival.
+// is about to forget the old one, or until a restore has to tell this writer from a rival. A head with an older
+// start counts too, since it leads to the same manifest.
 bool archiver::has_head() const {
   auto is_current = head_.history.writer() == state_->history.writer();
-  return head_.sequence > 0 && has_same_content(head_, *state_)
+  auto raised = head_;
+  raised.start = std::max(raised.start, state_->start);
+  return head_.sequence > 0 && has_same_content(std::move(raised), *state_)
          && (is_current
              || (!goal_.has_rival && state_->sequence < head_.sequence + metadata::tier_history::writers_max / 2));
 }
@@ -251,6 +274,20 @@ void archiver::apply_retention() {
   wanted_start_ = std::max(wanted_start_, start);
 }
 
+// The state describes the objects as a whole, and the log may have all their records. A log that starts above the
+// tiered end is left alone: the records between may be in a newer head.
+void archiver::apply_retention_without_store() {
+  if (!is_retention_due_ || !state_->is_tiered() || goal_.kind != state_->kind || proposal_ || is_manifest_lost_
+      || !others_.empty() || log_.log_start() > state_->end)
+    return;
+  auto now = ports_.clock.wall();
+  auto newest = std::max(state_->max_timestamp, state_->uploaded_at);
+  auto has_expired = goal_.retention.expires(newest, 0, log_.size_above(state_->end).at_least_bytes, now);
+  auto start = has_expired ? state_->end : state_->start;
+  if (log_.log_start() <= start)
+    wanted_start_ = std::max({wanted_start_, start, log_.retained_start(goal_.retention, now, goal_.stable_end)});
+}
+
 bool archiver::is_restored() const { return !state_->manifest.empty() && !state_->manifest.starts_with(start_.folder); }
 
 bool archiver::needs_rewrite() const {
@@ -264,8 +301,9 @@ bool archiver::needs_trimming() const {
   if (needs_rewrite())
     return false;
   const auto& parts = manifest_->parts;
+  auto kept = parts_from(parts, state_->has_records() ? state_->start : offset{INT64_MAX});
   return is_restored() || is_manifest_lost_ || (state_->history.is_adopted && !state_->manifest.empty())
-         || (!parts.empty() && (!state_->has_records() || parts.front().end <= state_->start || parts.front().is_page));
+         || (!kept.empty() && kept.front().is_page) || (kept.size() < parts.size() && !defers_trimming());
 }
 
 bool archiver::may_upload() const {
@@ -290,6 +328,7 @@ bool archiver::is_upload_due() const {
 // --- uploads ---
 
 archiver::upload_ptr archiver::new_upload(bool with_data) {
+  trim_at_ms_.reset();
   if (std::exchange(may_leave_objects_, true))
     sweeper_.search_soon();
   return std::make_shared<upload>(

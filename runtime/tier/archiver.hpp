@@ -94,7 +94,10 @@ private:
   void watch_other_heads();
   void load_committed_manifest();
   void write_head();
+  void note_start(offset start);
+  bool defers_trimming() const;
   void apply_retention();
+  void apply_retention_without_store();
   bool is_restored() const;
   bool needs_rewrite() const;
   bool needs_trimming() const;
@@ -116,6 +119,8 @@ private:
   metadata::shared_tier_state state_;
   archiver_goal goal_;
   offset wanted_start_{0};
+  offset requested_start_{0};              ///< by DeleteRecords
+  std::optional<std::int64_t> trim_at_ms_; ///< until then, a raised start waits for an upload to take it along
   manifest_ptr manifest_;
   std::string manifest_key_;
   bool is_manifest_lost_ = false;

@@ -81,6 +81,10 @@ leader_epoch succession::doubtful_epoch() const {
 
 // Older records that the head contradicts were never committed, or were given up in an unclean election.
 bool succession::may_adopt(const metadata::tier_state& head) const {
+  // Records were appended unchecked and have been deleted. The start would then cut off the head's own records.
+  if (auto since = state_->history.unchecked_epoch;
+      since > leader_epoch{0} && !state_->has_records() && state_->last_epoch >= since)
+    return false;
   if (continues(log_, head))
     return log_.epoch_at(head.end - 1) < doubtful_epoch() || head.end <= state_->end;
   return writer_ != no_writer && (log_.last_record_epoch() < doubtful_epoch() || log_.log_end() <= state_->end);

@@ -9,6 +9,13 @@ namespace troupe::tier {
 namespace {
 
 constexpr std::size_t keys_per_removal = 1'000;
+/// More than a partition discards within the pause if it uploads once per interval.
+constexpr std::size_t gathered_keys_max = 64;
+
+/// Each removal needs a listing, which costs as much as a write. An interval of seconds puts promptness before cost.
+std::int64_t removal_pause_ms(const tier_options& options) {
+  return options.upload_interval_ms < 60'000 ? 0 : 6 * options.grace_ms();
+}
 
 } // namespace
 
@@ -39,9 +46,23 @@ void sweeper::set_removes_restored(bool removes) {
 }
 
 // Removals are gathered for a while, since one request takes many keys.
+std::int64_t sweeper::removal_ms() const {
+  if (garbage_.empty())
+    return INT64_MAX;
+  auto pause_ms = removal_pause_ms(ports_.options);
+  if (failed_removals_ > 0) // a locked bucket refuses them for years
+    pause_ms = std::min(pause_ms, std::int64_t{1'000} << std::min(failed_removals_, 12));
+  else if (garbage_.size() > gathered_keys_max)
+    pause_ms = 0;
+  return std::max(garbage_.front().due_ms + ports_.options.grace_ms() / 4,
+                  removed_at_ms_ ? *removed_at_ms_ + pause_ms : 0);
+}
+
+// While removals fail, a search would only find the same objects again.
 std::int64_t sweeper::due_ms() const {
-  auto removal_ms = garbage_.empty() ? INT64_MAX : garbage_.front().due_ms + ports_.options.grace_ms() / 4;
-  return pacer_.earliest_ms(owes_search_ ? 0 : std::min(search_at_ms_, removal_ms));
+  if (failed_removals_ > 0 && !garbage_.empty())
+    return pacer_.earliest_ms(removal_ms());
+  return pacer_.earliest_ms(owes_search_ ? 0 : std::min(search_at_ms_, removal_ms()));
 }
 
 void sweeper::advance(const metadata::tier_state& state, const std::string& head, const manifest_ptr& listed) {
@@ -77,7 +98,10 @@ void sweeper::remove_due() {
   if (keys.empty())
     return pacer_.clear();
   const std::set<std::string> removed{keys.begin(), keys.end()};
+  removed_at_ms_ = ports_.now_ms();
+  ++failed_removals_; // until it succeeds
   ports_.store.remove(std::move(keys), pacer_.then<void>([this, removed] {
+    failed_removals_ = 0;
     std::erase_if(garbage_, [&](const garbage& one) { return removed.contains(one.key); });
     ports_.board.removed_objects.add(removed.size());
     pacer_.clear();

@@ -37,6 +37,7 @@ private:
   };
 
   bool may_remove_from(const std::string& key) const;
+  std::int64_t removal_ms() const;
   void remove_due();
   void list_folder(const std::shared_ptr<search>& current, std::size_t index);
   bool is_orphan(const search& current, const std::string& folder, const std::string& key) const;
@@ -47,7 +48,9 @@ private:
   leader_epoch epoch_;
   bool removes_restored_ = false;
   std::int64_t search_at_ms_;
-  bool owes_search_ = false; ///< one has begun and not succeeded
+  bool owes_search_ = false;                  ///< one has begun and not succeeded
+  std::optional<std::int64_t> removed_at_ms_; ///< of the last attempt
+  int failed_removals_ = 0;
   std::deque<garbage> garbage_;
   step_pacer pacer_{ports_};
 };

@@ -30,6 +30,19 @@ partition_client::behavior_type later_record(partition_client::pointer self, con
   };
 }
 
+/// The end of the segments whose upload is older than the local retention.
+offset long_uploaded_end(const storage::partition_log& log, const tier::manifest& listed, timestamp_ms now) {
+  const storage::retention_limits local{log.options().retention_ms};
+  auto end = log.log_start();
+  while (auto segment = log.segment_at(end)) {
+    auto parts = tier::parts_from(listed.parts, segment->end - 1);
+    if (parts.empty() || !local.expires(parts.front().uploaded_at, 0, 0, now))
+      break;
+    end = segment->end;
+  }
+  return end;
+}
+
 } // namespace
 
 tiered_log& tiered_log::of(const partition_context& context, local_replica& replica) {
@@ -108,6 +121,10 @@ void tiered_log::trim_local(bool leads) {
   if (context_.is_disk_filling() && context_.now_ms() >= evict_at_ms_)
     if (auto oldest = local().segment_at(local().log_start()); oldest && evict_local(oldest->end))
       evict_at_ms_ = context_.now_ms() + eviction_pause_ms;
+  // A timestamp in the future would keep its segment, and all later ones, on the disk.
+  if (leads && manifest_ && context_.tier().max_timestamp > context_.wall() && !replica_.has_flush_failed())
+    if (auto end = long_uploaded_end(local(), *manifest_, context_.wall()); end > local().log_start())
+      evict_local(end);
   if (local().segment_count() == 1 && awaits_upload_for_space()) // or steady writes would keep its end above the upload
     replica_.seal(local().segments().front().name());
   if (start() > local().log_start() && replica_.delete_before(std::min(start(), replica_.high_watermark()))

@@ -99,6 +99,21 @@ CAF_TEST(both histories stay if records have taken the same offsets) {
   CAF_CHECK(has_future());
 }
 
+CAF_TEST(the other history stays whole if the records at its offsets have expired) {
+  bucket.faults.is_down = true;
+  start();
+  await_leading();
+  write(100);
+  goal.retention.size_bytes = 0;
+  current().check_retention();
+  pass(1'000);
+  CAF_CHECK(state().start == offset{400});
+  bucket.faults.is_down = false;
+  settle();
+  CAF_CHECK(!current().wants_pause() && reports("another history"));
+  CAF_CHECK(has_future());
+}
+
 CAF_TEST(a rewritten backup leaves the other history whole until its head is removed) {
   goal.kind = metadata::tier_kind::backup;
   commit({metadata::topic_config_record{name.topic, "remote.storage.enable", "false"},

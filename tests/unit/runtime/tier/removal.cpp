@@ -214,4 +214,66 @@ CAF_TEST(random faults leave a restorable store and no orphan) {
   CAF_CHECK(keys() == reachable());
 }
 
+CAF_TEST(a day of trickling costs the requests that the manual lists) {
+  options = {};
+  leaders.clear();
+  elect_other();
+  goal.retention.age_ms = 3'600'000;
+  auto trickle = [&](int hours) {
+    auto before = bucket.counters();
+    for (int step = 0; step < hours * 120; ++step) {
+      write(1);
+      if (step % 10 == 0)
+        current().check_retention();
+      pass(30'000);
+    }
+    return std::pair{bucket.counters().puts - before.puts, bucket.counters().lists - before.lists};
+  };
+  trickle(2);
+  auto [puts, lists] = trickle(24);
+  CAF_CHECK_LESS_OR_EQUAL(puts, 960u);
+  CAF_CHECK_LESS_OR_EQUAL(lists, 32u);
+  CAF_CHECK_LESS(keys(".data").size(), 32u);
+  CAF_CHECK(is_restorable());
+  bucket.faults.partial_remove_one_in = 1; // as in a locked bucket
+  CAF_CHECK_LESS(trickle(24).second, 40u);
+  bucket.faults = {};
+  settle();
+  CAF_CHECK(keys() == reachable());
+}
+
+CAF_TEST(a requested deletion reaches the head at once) {
+  write(100);
+  settle();
+  for (auto start : {offset{2}, offset{150}}) {
+    goal.start = start;
+    pass(20);
+    CAF_CHECK(state().start == start && keys(".head").contains(head_key(folder(), state())));
+  }
+}
+
+CAF_TEST(a new leader applies retention while the store is down) {
+  goal.retention.age_ms = 60'000;
+  for (auto restarts : {false, true}) {
+    write(100);
+    pass(1'000);
+    remove_local(state().end - 20);
+    auto start = state().start;
+    bucket.faults.is_down = true;
+    leaders.clear();
+    restarts ? start_from(state()) : elect_other();
+    await_leading();
+    write(100);
+    for (auto expected : {start, log.log_end()}) {
+      pass(40'000);
+      current().check_retention();
+      pass(10);
+      CAF_CHECK(state().start == expected);
+    }
+    bucket.faults.is_down = false;
+    settle();
+    CAF_CHECK(keys(".data").empty() && current().report().problem.empty());
+  }
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
