@@ -163,11 +163,7 @@ int show_tier_status(const tier_status_arguments& arguments, const streams& to, 
                        {"writer", overview->writer.value()}});
   } else {
     if (store.is_string())
-      to.out << text_table{}
-                    .row({"object store", store.get<std::string>()})
-                    .row({"writer", std::to_string(overview->writer.value())})
-                    .str()
-             << '\n';
+      to.out << "object store  " << store.get<std::string>() << "  (writer " << overview->writer.value() << ")\n\n";
     to.out << (is_one ? tier_partitions_text(overview->topics[arguments.topic], known_ends)
                       : tier_topics_text(*overview));
     for (const auto& problem : problems)
