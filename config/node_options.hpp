@@ -274,6 +274,8 @@ struct node_options {
   std::string object_store_ca_file{};
   std::string object_store_credentials = "auto";
   std::string object_store_credentials_file{};
+  std::string object_store_encryption = "bucket";
+  std::string object_store_kms_key{};
   std::int64_t object_store_timeout_ms = 30'000;
   std::int64_t remote_upload_interval_ms = 5ll * 60 * 1000;
   std::int64_t remote_object_bytes = 64 * limits::mib;

@@ -35,7 +35,8 @@ constexpr word_choice word_choices[] = {
     {"--level", compatibility_words},
     {"--admin", {"none"}},
     {"--addressing", {"auto", "path", "virtual"}},
-    {"--credentials", {"auto", "file", "environment", "web_identity", "container", "instance"}},
+    {"--credentials", {"auto", "file", "environment", "web_identity", "profile", "container", "instance"}},
+    {"--encryption", {"bucket", "sse_s3", "sse_kms", "dsse_kms"}},
 };
 
 /// How far the words before the last one have come.

@@ -18,8 +18,11 @@ void store_arguments::add_to(CLI::App& app) {
   add("--region", given.region, "NAME", "The bucket's region");
   add("--addressing", given.addressing, "STYLE", "auto, path or virtual");
   add("--ca-file", given.ca_file, "FILE", "The authorities that the S3 server's certificate is checked against");
-  add("--credentials", given.credentials, "SOURCE", "auto, file, environment, web_identity, container or instance");
+  add("--credentials", given.credentials, "SOURCE",
+      "auto, file, environment, web_identity, profile, container or instance");
   add("--credentials-file", given.credentials_file, "FILE", "A file in the format of ~/.aws/credentials");
+  add("--encryption", given.encryption, "KIND", "For objects that are written: bucket, sse_s3, sse_kms or dsse_kms");
+  add("--kms-key", given.kms_key, "KEY", "The KMS key for sse_kms or dsse_kms");
 }
 
 std::optional<store_choice> choose_store(const streams& to, const store_arguments& arguments) {
@@ -40,9 +43,11 @@ std::optional<store_choice> choose_store(const streams& to, const store_argument
         chosen.servers.push_back(to_string(*address));
     }
   }
-  for (auto member :
-       {&store_settings::url, &store_settings::endpoint, &store_settings::region, &store_settings::addressing,
-        &store_settings::ca_file, &store_settings::credentials, &store_settings::credentials_file})
+  if (arguments.given.url.starts_with("file://")) // such as a local copy of the bucket
+    chosen.settings = {.url = {}, .timeout_ms = chosen.settings.timeout_ms};
+  for (auto member : {&store_settings::url, &store_settings::endpoint, &store_settings::region,
+                      &store_settings::addressing, &store_settings::ca_file, &store_settings::credentials,
+                      &store_settings::credentials_file, &store_settings::encryption, &store_settings::kms_key})
     if (!(arguments.given.*member).empty())
       chosen.settings.*member = arguments.given.*member;
   auto valid = chosen.settings.url.empty()

@@ -7,7 +7,8 @@
 namespace troupe::command {
 
 struct store_arguments {
-  objects::store_settings given{.url = {}, .addressing = {}, .credentials = {}}; ///< empty members: not given
+  objects::store_settings given{
+      .url = {}, .addressing = {}, .credentials = {}, .encryption = {}}; ///< empty members: not given
   std::string config_file{};
   std::string cluster{};
 

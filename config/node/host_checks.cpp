@@ -6,6 +6,7 @@
 #include "config/node/registry_listener.hpp"
 #include "config/node/store_settings.hpp"
 #include "runtime/directories/directory_paths.hpp"
+#include "runtime/object_store/file_store.hpp"
 #include "runtime/security/http_client.hpp"
 
 #include <cerrno>
@@ -91,7 +92,8 @@ mistakes check_local_files(const node_options& node) {
   for (const auto& directory : data_directories_of(node))
     if (!is_writable(directory))
       found.push_back({{}, "this user cannot write to the data directory " + directory, std::strerror(errno)});
-  if (auto store = store_directory_of(node); store && node.is_broker() && !is_writable(*store))
+  if (auto store = store_directory_of(node);
+      store && node.is_broker() && objects::is_responsive(*store) && !is_writable(*store))
     found.push_back({{}, "this user cannot write to the object store " + *store, std::strerror(errno)});
   append(found, unreadable_files(node));
   return found;

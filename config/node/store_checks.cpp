@@ -6,6 +6,7 @@
 #include "config/text/text.hpp"
 #include "runtime/directories/directory_paths.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
+#include "runtime/object_store/file_store.hpp"
 
 #include <filesystem>
 
@@ -34,7 +35,8 @@ std::string resolved_path(const std::string& path) {
 }
 
 void check_store_directory(node_reading& node, const std::string& directory) {
-  auto store = resolved_path(directory) + '/';
+  auto store =
+      (objects::is_responsive(directory) ? resolved_path(directory) : directories::normal_path(directory)) + '/';
   for (const auto& data : data_directories_of(node.options))
     if (!data.empty() && store.starts_with(resolved_path(data) + '/'))
       node.found.push_back(
@@ -79,14 +81,17 @@ void check_store_options(node_reading& node) {
     return;
   }
   if (node.said(kafka_encryption_key))
-    node.found.push_back(
-        {node.where(kafka_encryption_key), "Troupe does not encrypt objects",
-         "turn on the bucket's own encryption and remove '" + std::string{kafka_encryption_key} + "'"});
+    node.found.push_back({node.where(kafka_encryption_key), "Troupe does not encrypt objects",
+                          "set object_store_encryption, so that the server does, and remove '"
+                              + std::string{kafka_encryption_key} + "'"});
   if (auto valid = objects::validate(store_settings_of(options)); !valid) {
     node.found.push_back(locate_store_error(node, valid.error().detail));
   } else if (auto directory = store_directory_of(options)) {
     check_store_directory(node, *directory);
-    warn_of_unused(node, "object_store_*", "it applies to s3://, but object_store is a directory");
+    warn_of_unused(node,
+                   "object_store_endpoint object_store_region object_store_addressing object_store_ca_file "
+                   "object_store_credentials*",
+                   "it applies to s3://, but object_store is a directory");
   }
 }
 

@@ -12,7 +12,10 @@ objects::store_settings store_settings_of(const node_options& options) {
           options.object_store_ca_file,
           options.object_store_credentials,
           options.object_store_credentials_file,
-          options.object_store_timeout_ms};
+          options.object_store_timeout_ms,
+          false,
+          options.object_store_encryption,
+          options.object_store_kms_key};
 }
 
 std::optional<std::string> store_directory_of(const node_options& options) {

@@ -15,10 +15,9 @@ constexpr std::size_t error_body_max_bytes = 64 * limits::kib;
 
 } // namespace
 
-http_exchange::http_exchange(http_call call, const std::string& ca_file)
-    : curl_request(call.url), call_(std::move(call)) {
+http_exchange::http_exchange(http_call call) : curl_request(call.url), call_(std::move(call)) {
   CHECK(handle(), "libcurl is out of memory");
-  set_connection(ca_file);
+  set_connection(call_.ca_file);
   set_request();
   curl_write_callback on_data = [](char* data, std::size_t, std::size_t size, void* self) {
     return static_cast<http_exchange*>(self)->receive({data, size}) ? size : 0;
@@ -104,22 +103,25 @@ error http_exchange::failure_of(CURLcode code) const {
   auto cause = printable(curl_request::cause(code));
   if (is_too_large_)
     return {errc::too_large, "the response is larger than " + std::to_string(call_.response_max_bytes) + " bytes"};
+  auto is_bucket = call_.queue != lane::credentials;
+  const std::string ca_setting = is_bucket ? "object_store_ca_file or AWS_CA_BUNDLE" : "AWS_CA_BUNDLE";
+  const std::string endpoint = is_bucket ? "object_store_endpoint" : "the service's endpoint";
   if (code == CURLE_PEER_FAILED_VERIFICATION)
-    return {errc::invalid_config, "the server's certificate is not trusted (" + cause
-                                      + "): set object_store_ca_file to its issuer's certificate, and use a host "
-                                        "name from the certificate in object_store_endpoint"};
+    return {errc::invalid_config, "the server's certificate is not trusted (" + cause + "): set " + ca_setting
+                                      + " to its issuer's certificate, and use a host name from the certificate in "
+                                      + endpoint};
   if (code == CURLE_SSL_CACERT_BADFILE)
-    return {errc::invalid_config, "cannot load the CA certificates (" + cause
-                                      + "): set object_store_ca_file to a "
-                                        "readable PEM file"};
+    return {errc::invalid_config,
+            "cannot load the CA certificates (" + cause + "): set " + ca_setting + " to a readable PEM file"};
   if (code == CURLE_SSL_CONNECT_ERROR && cause.find("wrong version number") != std::string::npos)
-    return {errc::invalid_config, "the server does not use TLS: use http:// in object_store_endpoint"};
+    return {errc::invalid_config, "the server does not use TLS: use http:// in " + endpoint};
   return {code == CURLE_OPERATION_TIMEDOUT ? errc::timed_out : errc::io_error, cause};
 }
 
 http_outcome http_exchange::finish(CURLcode code) {
   http_outcome outcome{.status = status(), .body = buffer_.slice(0, received_bytes_)};
-  for (const char* name : {"content-length", "content-range", "date", "transfer-encoding", "x-amz-bucket-region"})
+  for (const char* name : {"content-length", "content-range", "date", "transfer-encoding", "x-amz-bucket-region",
+                           "x-amz-server-side-encryption"})
     if (curl_header* found = nullptr; curl_easy_header(handle(), name, 0, CURLH_HEADER, -1, &found) == CURLHE_OK)
       outcome.headers[name] = found->value;
   // The status of an oversized error page says more than its size.

@@ -8,7 +8,7 @@ namespace troupe::objects {
 
 class http_exchange : public security::curl_request {
 public:
-  http_exchange(http_call call, const std::string& ca_file);
+  explicit http_exchange(http_call call);
 
   std::uint64_t moved_bytes() const { return sent_bytes_ + received_bytes_; }
   /// Call once, after the handle has left the multi handle.

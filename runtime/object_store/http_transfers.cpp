@@ -39,8 +39,6 @@ public:
     std::function<void(http_outcome)> done;
   };
 
-  explicit event_loop(std::string ca_file) : ca_file_(std::move(ca_file)) {}
-
   void submit(queued_call queued) {
     std::lock_guard lock{mutex_};
     if (is_stopped_)
@@ -111,7 +109,7 @@ private:
         continue;
       }
       running_call transfer{nullptr, std::move(done), index, call.idle_max_ms, progress_at_ms};
-      transfer.exchange = std::make_unique<http_exchange>(std::move(call), ca_file_);
+      transfer.exchange = std::make_unique<http_exchange>(std::move(call));
       auto* handle = transfer.exchange->handle();
       running_.emplace(handle, std::move(transfer));
       ++state.running;
@@ -166,7 +164,6 @@ private:
     return std::max<std::int64_t>(next_ms - now_ms, 0);
   }
 
-  std::string ca_file_;
   std::unique_ptr<CURLM, security::freed_by<curl_multi_cleanup>> multi_{new_multi_handle()};
   std::array<lane_state, running_max.size()> lanes_;
   std::map<CURL*, running_call> running_;
@@ -181,8 +178,8 @@ std::string http_outcome::header(const std::string& name) const {
   return found == headers.end() ? std::string{} : found->second;
 }
 
-http_transfers::http_transfers(std::string ca_file)
-    : loop_(std::make_unique<event_loop>(std::move(ca_file))), thread_([this] {
+http_transfers::http_transfers()
+    : loop_(std::make_unique<event_loop>()), thread_([this] {
         pthread_setname_np(pthread_self(), "objects-http");
         // OpenSSL writes to its sockets without MSG_NOSIGNAL.
         sigset_t broken_pipe;

@@ -31,6 +31,7 @@ struct http_call {
   std::int64_t delay_ms = 0;
   /// The call fails after so long below the minimum speed. In the queue, the progress of its lane counts.
   std::int64_t idle_max_ms = 0;
+  std::string ca_file{}; ///< empty: the system's certificate authorities are trusted
 };
 
 struct http_outcome {
@@ -48,8 +49,7 @@ struct http_outcome {
 
 class http_transfers {
 public:
-  /// With an empty `ca_file`, the system's certificate authorities are trusted.
-  explicit http_transfers(std::string ca_file);
+  http_transfers();
   http_transfers(const http_transfers&) = delete;
   http_transfers& operator=(const http_transfers&) = delete;
   ~http_transfers();

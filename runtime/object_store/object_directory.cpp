@@ -152,10 +152,12 @@ result<bytes> object_directory::get(const std::string& key, std::optional<byte_r
       .map([&] { return content; });
 }
 
-result<object_directory::folder_content> object_directory::read_folder(const std::string& folder) const {
+result<object_directory::folder_content> object_directory::read_folder(const std::string& folder,
+                                                                       const progress& step) const {
   folder_content content;
   std::error_code code;
   for (fs::directory_iterator entry{path_of(folder), code}; !code && entry != end(entry); entry.increment(code)) {
+    step();
     std::string name = entry->path().filename();
     // ext4 puts lost+found, which only root can read, into a mount point. It is no valid key either.
     if (!is_valid_key(folder + name))
@@ -173,25 +175,25 @@ result<object_directory::folder_content> object_directory::read_folder(const std
   return content;
 }
 
-result<void> object_directory::collect(const std::string& folder, std::size_t enough,
-                                       std::vector<listed_object>& found) const {
-  auto content = read_folder(folder);
+result<void> object_directory::collect(const std::string& folder, std::size_t enough, std::vector<listed_object>& found,
+                                       const progress& step) const {
+  auto content = read_folder(folder, step);
   if (!content)
     return fail(std::move(content));
   std::ranges::move(content->objects, std::back_inserter(found));
   for (const auto& name : content->folders) {
     if (found.size() >= enough)
       break;
-    if (auto below = collect(folder + name + '/', enough, found); !below)
+    if (auto below = collect(folder + name + '/', enough, found, step); !below)
       return below;
   }
   return {};
 }
 
-result<std::vector<listed_object>> object_directory::list(const std::string& folder) const {
+result<std::vector<listed_object>> object_directory::list(const std::string& folder, const progress& step) const {
   std::vector<listed_object> found;
   auto listed = check_folder(folder).and_then([&] { return check_parent(); }).and_then([&] {
-    return collect(folder, found.max_size(), found);
+    return collect(folder, found.max_size(), found, step);
   });
   if (!listed)
     return fail(std::move(listed));
@@ -199,15 +201,15 @@ result<std::vector<listed_object>> object_directory::list(const std::string& fol
   return found;
 }
 
-result<std::vector<std::string>> object_directory::list_folders(const std::string& folder) const {
+result<std::vector<std::string>> object_directory::list_folders(const std::string& folder, const progress& step) const {
   auto content =
-      check_folder(folder).and_then([&] { return check_parent(); }).and_then([&] { return read_folder(folder); });
+      check_folder(folder).and_then([&] { return check_parent(); }).and_then([&] { return read_folder(folder, step); });
   if (!content)
     return fail(std::move(content));
   std::vector<std::string> names;
   for (const auto& name : content->folders) {
     std::vector<listed_object> found;
-    if (auto listed = collect(folder + name + '/', 1, found); !listed)
+    if (auto listed = collect(folder + name + '/', 1, found, step); !listed)
       return fail(std::move(listed));
     if (!found.empty())
       names.push_back(name);
@@ -216,11 +218,12 @@ result<std::vector<std::string>> object_directory::list_folders(const std::strin
   return names;
 }
 
-result<void> object_directory::remove(const std::vector<std::string>& keys) const {
+result<void> object_directory::remove(const std::vector<std::string>& keys, const progress& step) const {
   if (auto usable = check_keys(keys).and_then([&] { return check_parent(); }); !usable)
     return usable;
   std::set<std::string> changed;
   for (const auto& key : keys) {
+    step();
     if (::unlink(path_of(key).c_str()) != 0)
       if (std::error_code code{errno, std::generic_category()}; !is_absent(code) && code != std::errc::is_a_directory)
         return file_failure(code, "remove", path_of(key));
@@ -229,9 +232,11 @@ result<void> object_directory::remove(const std::vector<std::string>& keys) cons
       folder = folder_above(folder);
     changed.insert(folder);
   }
-  for (const auto& folder : changed)
+  for (const auto& folder : changed) {
+    step();
     if (auto synced = sync_folder(path_of(folder)); !synced)
       return synced;
+  }
   return {};
 }
 

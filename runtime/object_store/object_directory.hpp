@@ -11,13 +11,16 @@ namespace troupe::objects {
 /// Once it has been used, every call fails while it is missing or empty, because its file system is then not mounted.
 class object_directory {
 public:
+  /// Called for each file of a call that handles many.
+  using progress = std::function<void()>;
+
   object_directory(std::string root, bool was_used) : root_(std::move(root)), was_used_(was_used) {}
 
   result<void> put(const std::string& key, const std::vector<bytes>& content);
   result<bytes> get(const std::string& key, std::optional<byte_range> range) const;
-  result<std::vector<listed_object>> list(const std::string& folder) const;
-  result<std::vector<std::string>> list_folders(const std::string& folder) const;
-  result<void> remove(const std::vector<std::string>& keys) const;
+  result<std::vector<listed_object>> list(const std::string& folder, const progress& step) const;
+  result<std::vector<std::string>> list_folders(const std::string& folder, const progress& step) const;
+  result<void> remove(const std::vector<std::string>& keys, const progress& step) const;
 
 private:
   struct folder_content {
@@ -29,9 +32,10 @@ private:
   result<void> check_parent() const;
   result<void> prepare_uploads();
   result<void> publish(const std::string& upload, const std::string& key) const;
-  result<folder_content> read_folder(const std::string& folder) const;
+  result<folder_content> read_folder(const std::string& folder, const progress& step) const;
   /// Stops early once `found` has `enough` objects.
-  result<void> collect(const std::string& folder, std::size_t enough, std::vector<listed_object>& found) const;
+  result<void> collect(const std::string& folder, std::size_t enough, std::vector<listed_object>& found,
+                       const progress& step) const;
 
   std::string root_;
   std::atomic<bool> was_used_;

@@ -52,7 +52,23 @@ result<void> check_credential_options(const store_settings& settings) {
   if (settings.credentials == "file" && settings.credentials_file.empty())
     return fail(errc::invalid_argument, "object_store_credentials is 'file': set object_store_credentials_file");
   return check_choice("object_store_credentials", settings.credentials,
-                      {"auto", "file", "environment", "web_identity", "container", "instance"});
+                      {"auto", "file", "environment", "web_identity", "profile", "container", "instance"});
+}
+
+result<void> check_encryption(const store_settings& settings) {
+  if (auto known =
+          check_choice("object_store_encryption", settings.encryption, {"bucket", "sse_s3", "sse_kms", "dsse_kms"});
+      !known)
+    return known;
+  if (settings.encryption != "bucket" && !settings.url.starts_with("s3://"))
+    return fail(errc::invalid_argument, "object_store_encryption is '" + settings.encryption
+                                            + "': only S3 can encrypt; for a directory, encrypt its file system");
+  auto key_is = "object_store_kms_key is '" + printable(settings.kms_key) + "': ";
+  if (!settings.kms_key.empty() && !settings.encryption.ends_with("kms"))
+    return fail(errc::invalid_argument, key_is + "set object_store_encryption to sse_kms or dsse_kms");
+  if (!is_header_value(settings.kms_key) || settings.kms_key.find(' ') != std::string::npos)
+    return fail(errc::invalid_argument, key_is + "use the key's ARN, id or alias");
+  return {};
 }
 
 result<void> read_probe(blocking_store& store, const std::string& folder, const listed_object& probe,
@@ -82,6 +98,7 @@ result<void> validate(const store_settings& settings) {
                                             + ": use 1 to " + std::to_string(timeout_max_ms));
   return check_choice("object_store_addressing", settings.addressing, {"auto", "path", "virtual"})
       .and_then([&] { return check_server(settings); })
+      .and_then([&] { return check_encryption(settings); })
       .and_then([&] { return check_credential_options(settings); });
 }
 
@@ -98,7 +115,7 @@ result<std::shared_ptr<object_store>> open_store(const store_settings& settings)
     return fail(std::move(valid));
   auto url = *parse_store_url(settings.url);
   if (const auto* directory = std::get_if<directory_url>(&url))
-    return open_file_store(directory->path, settings.was_used);
+    return open_file_store(directory->path, settings.was_used, settings.timeout_ms);
   static const system_clock clock;
   return open_s3_store(settings, std::get<bucket_url>(url), process_variable, clock);
 }

@@ -21,6 +21,9 @@ std::optional<server_error> parse_server_error(std::string_view xml);
 /// "HTTP 403 AccessDenied: Access Denied", shortened, printable and without the `secrets`, which a server may echo.
 std::string describe(int status, const server_error& reported, std::initializer_list<std::string_view> secrets);
 
+/// The server, or the KMS behind it, limits the request rate.
+bool is_throttled(int status, std::string_view code);
+
 /// For a failure that the same request may not meet again.
 bool is_transient(int status, std::string_view code);
 

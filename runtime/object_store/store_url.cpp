@@ -51,9 +51,9 @@ result<std::variant<directory_url, bucket_url>> parse_store_url(std::string_view
   return directory_url{std::string{path}};
 }
 
-result<endpoint_url> parse_endpoint(std::string_view url) {
-  auto invalid = invalid_url("object_store_endpoint", url,
-                             "use https://HOST[:PORT] or http://HOST[:PORT], without a bucket, path or credentials");
+result<endpoint_url> parse_endpoint(std::string_view url, std::string_view option) {
+  auto invalid =
+      invalid_url(option, url, "use https://HOST[:PORT] or http://HOST[:PORT], without a bucket, path or credentials");
   auto text = strings::lower(without_trailing_slashes(url));
   std::string scheme = text.starts_with("https://") ? "https" : "http";
   if (!text.starts_with(scheme + "://"))

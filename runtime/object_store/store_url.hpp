@@ -25,7 +25,7 @@ struct endpoint_url {
 };
 
 /// http[s]://HOST[:PORT]
-result<endpoint_url> parse_endpoint(std::string_view url);
+result<endpoint_url> parse_endpoint(std::string_view url, std::string_view option = "object_store_endpoint");
 
 /// Letters, digits and `-_.`, and not empty.
 bool is_plain_name(std::string_view text);

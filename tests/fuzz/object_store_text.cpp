@@ -1,4 +1,4 @@
-// The parsers of runtime/object_store: URLs, S3's and STS's XML, the credentials file and the credentials JSON.
+// The parsers of runtime/object_store: URLs, S3's and STS's XML, AWS's profile files and the credentials JSON.
 #include "runtime/object_store/object_store_checks.hpp"
 #include "runtime/object_store/s3/refusals.hpp"
 #include "runtime/object_store/s3/responses.hpp"
@@ -40,12 +40,12 @@ void read_responses(std::string_view text) {
   response.status = 403;
   auto why = explain_refusal({bucket_location{}, credentials{"key", "secret"}, "s3:GetObject", 0}, response,
                              parse_server_error(text).value_or(server_error{}));
-  CHECK(printable(why.detail) == why.detail && why.detail.size() < 1'400);
+  CHECK(printable(why.detail) == why.detail && why.detail.size() < 2'000);
 }
 
 void read_credentials(std::string_view text) {
-  for (const auto& keys :
-       {parse_credentials_file(text, "default"), parse_credentials_json(text), parse_web_identity_response(text)}) {
+  for (const auto& keys : {parse_credentials_file(text, "default"), parse_credentials_json(text),
+                           parse_role_response(text), parse_process_output(text)}) {
     check_printable(keys);
     CHECK(!keys || is_header_value(keys->key_id + keys->session_token.reveal()));
   }

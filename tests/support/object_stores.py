@@ -8,6 +8,7 @@ build/clients or TROUPE_CLIENTS_CACHE. Without micromamba, creating one raises r
             server.objects.put(key, b"damaged")
 """
 
+import base64
 import contextlib
 import fcntl
 import http.client
@@ -165,6 +166,7 @@ class Minio(Server):
                 "MINIO_ROOT_USER": self.key,
                 "MINIO_ROOT_PASSWORD": self.secret,
                 "MINIO_SITE_REGION": self.region,
+                "MINIO_KMS_SECRET_KEY": "troupe:" + base64.b64encode(bytes.fromhex(self.secret)).decode(),
                 "MINIO_UPDATE": "off",
                 "MINIO_CALLHOME_ENABLE": "off",
                 "MINIO_BROWSER": "off",

@@ -9,7 +9,7 @@ namespace {
 constexpr std::int64_t refresh_early_ms = 15 * std::int64_t{60'000};
 /// Between reads of a file, and the least time between requests to a service.
 constexpr std::int64_t refresh_min_ms = 1'000;
-/// For credentials in their last 15 minutes.
+/// For credentials in their last 15 minutes, and at most for a source that keeps failing.
 constexpr std::int64_t refresh_again_ms = 30'000;
 
 std::int64_t refresh_interval_ms(const result<credentials>& current, std::int64_t now_ms) {
@@ -32,7 +32,8 @@ void credential_cache::request(receiver receive, bool is_refused) {
     return !refreshed_at_ms_ || std::abs(now_ms - *refreshed_at_ms_) >= age_ms;
   };
   auto is_local = current_ && !current_->expires_at_ms;
-  auto must_wait = (is_refused || !is_usable(now_ms)) && (is_local || is_older_than(refresh_min_ms));
+  auto must_wait = (is_refused || !is_usable(now_ms))
+                   && (is_local || is_older_than(current_ ? refresh_min_ms : refresh_interval_ms_));
   if ((must_wait || is_older_than(refresh_interval_ms_)) && !std::exchange(is_refreshing_, true))
     refresher_.post([this] { refresh(); });
   if (must_wait) {
@@ -48,11 +49,13 @@ void credential_cache::refresh() {
   auto obtained = obtain_();
   std::unique_lock lock{mutex_};
   auto now_ms = clock_.wall().value();
+  auto has_failed_again = !obtained && !current_ && refreshed_at_ms_;
   // The old credentials outlast a service that is down and a file that is being rewritten.
   if (obtained || !is_usable(now_ms))
     current_ = std::move(obtained);
   refreshed_at_ms_ = now_ms;
-  refresh_interval_ms_ = refresh_interval_ms(current_, now_ms);
+  refresh_interval_ms_ =
+      has_failed_again ? std::min(2 * refresh_interval_ms_, refresh_again_ms) : refresh_interval_ms(current_, now_ms);
   is_refreshing_ = false;
   auto current = current_;
   auto waiting = std::exchange(waiting_, {});

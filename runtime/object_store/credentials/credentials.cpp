@@ -1,9 +1,7 @@
 #include "runtime/object_store/credentials/credentials.hpp"
 
-#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/security/json_fields.hpp"
-#include "runtime/security/text.hpp"
 
 #include <cstring>
 #include <ctime>
@@ -13,51 +11,6 @@
 namespace troupe::objects {
 
 namespace {
-
-using security::is_same_name;
-
-std::string_view trimmed(std::string_view text) { return strings::trim(text, " \t\r"); }
-
-/// Without a comment after it, and without quotes.
-std::string ini_value(std::string_view text) {
-  text = trimmed(text.substr(0, std::min(text.find(" #"), text.find(" ;"))));
-  if (text.size() >= 2 && text.front() == text.back() && (text.front() == '"' || text.front() == '\''))
-    text = text.substr(1, text.size() - 2);
-  return std::string{text};
-}
-
-/// "[name]", or "[profile name]" as in AWS's config file.
-std::string_view section_name(std::string_view line) {
-  constexpr std::string_view prefix = "profile ";
-  auto name = trimmed(line.substr(1, line.find(']') - 1));
-  return name.starts_with(prefix) ? trimmed(name.substr(prefix.size())) : name;
-}
-
-std::optional<credentials> read_profile(std::string_view text, const std::function<bool(std::string_view)>& is_wanted) {
-  std::optional<credentials> found;
-  std::string_view section = "default";
-  for (auto line : security::split_fields(text, '\n')) {
-    line = trimmed(line);
-    if (line.starts_with('['))
-      section = section_name(line);
-    auto equals = line.find('=');
-    if (equals == std::string_view::npos || !is_wanted(section))
-      continue;
-    auto name = trimmed(line.substr(0, equals));
-    auto value = ini_value(line.substr(equals + 1));
-    auto keys = found.value_or(credentials{});
-    if (is_same_name(name, "aws_access_key_id"))
-      keys.key_id = value;
-    else if (is_same_name(name, "aws_secret_access_key"))
-      keys.secret_key = value;
-    else if (is_same_name(name, "aws_session_token"))
-      keys.session_token = value;
-    else
-      continue;
-    found = keys;
-  }
-  return found;
-}
 
 /// RFC 3339. Fractions of a second are dropped.
 std::optional<std::int64_t> parse_time_ms(const std::string& text) {
@@ -94,13 +47,19 @@ result<credentials> checked(credentials found) {
   return found;
 }
 
+std::optional<credentials> keys_in(const aws_profile& profile) {
+  credentials found{profile["aws_access_key_id"], profile["aws_secret_access_key"], profile["aws_session_token"]};
+  return found == credentials{} ? std::nullopt : std::optional{found};
+}
+
 result<credentials> parse_credentials_file(std::string_view text, std::string_view profile) {
-  auto found = read_profile(text, [&](auto section) { return section == profile; });
+  aws_profiles profiles;
+  profiles.read(text);
+  auto found = keys_in(profiles[std::string{profile}]);
   if (!found)
-    found = read_profile(text, [&](auto section) { return is_same_name(section, profile); });
-  if (!found)
-    return fail(errc::invalid_config, "no aws_access_key_id and aws_secret_access_key in the profile ["
-                                          + printable(profile) + "], which AWS_PROFILE selects");
+    return fail(errc::invalid_config,
+                "no aws_access_key_id and aws_secret_access_key in the profile [" + printable(profile)
+                    + "], which AWS_PROFILE selects; a role or a process belongs in AWS_CONFIG_FILE");
   return checked(std::move(*found));
 }
 
@@ -110,11 +69,22 @@ result<credentials> parse_credentials_json(std::string_view text) {
   return temporary({field("AccessKeyId"), field("SecretAccessKey"), field("Token")}, field("Expiration"));
 }
 
-result<credentials> parse_web_identity_response(std::string_view xml) {
+result<credentials> parse_process_output(std::string_view text) {
+  auto document = security::parse_json(text);
+  if (!document.contains("Version") || document["Version"] != 1)
+    return fail(errc::invalid_config, "credential_process must print a JSON object with \"Version\": 1");
+  auto field = [&document](const char* name) { return security::text_field(document, name); };
+  credentials found{field("AccessKeyId"), field("SecretAccessKey"), field("SessionToken")};
+  return field("Expiration").empty() ? checked(found) : temporary(found, field("Expiration"));
+}
+
+result<credentials> parse_role_response(std::string_view xml) {
   pugi::xml_document document;
   if (!document.load_buffer(xml.data(), xml.size(), pugi::parse_default | pugi::parse_trim_pcdata))
     return fail(errc::malformed, "the response is not complete XML");
-  auto keys = document.document_element().child("AssumeRoleWithWebIdentityResult").child("Credentials");
+  auto keys = document.document_element()
+                  .find_child([](auto node) { return !node.child("Credentials").empty(); })
+                  .child("Credentials");
   return temporary(
       {keys.child_value("AccessKeyId"), keys.child_value("SecretAccessKey"), keys.child_value("SessionToken")},
       keys.child_value("Expiration"));

@@ -2,6 +2,7 @@
 
 #include "runtime/base/limits.hpp"
 #include "runtime/base/random.hpp"
+#include "runtime/object_store/credentials/process.hpp"
 #include "runtime/object_store/s3/refusals.hpp"
 #include "runtime/object_store/s3/responses.hpp"
 
@@ -10,7 +11,7 @@ namespace troupe::objects {
 namespace {
 
 /// The pauses add up to 3.2 s at most, so that check_store reports the cause instead of its own timeout.
-constexpr int attempts_max = 7;
+constexpr int default_attempts_max = 7;
 constexpr std::int64_t first_backoff_ms = 50;
 /// A page of 1,000 keys of 1,024 bytes fits, even if every byte is escaped.
 constexpr std::size_t document_max_bytes = 8 * limits::mib;
@@ -25,8 +26,14 @@ bool is_checksum_mismatch(std::string_view code) {
 }
 
 std::int64_t backoff_ms(int attempts) {
-  auto half_ms = static_cast<std::uint64_t>(first_backoff_ms << (attempts - 1)) / 2;
+  auto half_ms = static_cast<std::uint64_t>(first_backoff_ms << std::min(attempts - 1, 8)) / 2;
   return static_cast<std::int64_t>(half_ms + random_source{system_seed()}.below(half_ms + 1));
+}
+
+/// What a denial is remembered for. A failed upload is repeated under a new key in the same folder.
+std::string scope_of(const s3_request& request) {
+  const auto& head = request.head;
+  return head.method == "GET" ? request.label : head.path.substr(0, head.path.rfind('/'));
 }
 
 } // namespace
@@ -49,17 +56,29 @@ struct s3_client::pending_request {
   }
 };
 
-s3_client::s3_client(const store_settings& settings, bucket_location location, environment variable,
+s3_client::s3_client(const store_settings& settings, bucket_location location, const aws_config& aws,
                      const clock_port& clock)
-    : location_(std::move(location)), timeout_ms_(settings.timeout_ms), clock_(clock), transfers_(settings.ca_file),
-      credentials_(
-          std::bind_front(obtain_credentials, credential_sources{settings.credentials, settings.credentials_file,
-                                                                 location_.region, std::move(variable),
-                                                                 std::bind_front(&http_transfers::fetch, &transfers_)}),
-          clock) {}
+    : location_(std::move(location)), timeout_ms_(settings.timeout_ms),
+      attempts_max_(aws.attempts_max.value_or(default_attempts_max)),
+      ca_file_(settings.ca_file.empty() ? aws.get("ca_bundle").value : settings.ca_file), clock_(clock),
+      credentials_(std::bind_front(obtain_credentials, sources_of(settings, aws)), clock) {}
+
+credential_sources s3_client::sources_of(const store_settings& settings, const aws_config& aws) {
+  return {
+      .choice = settings.credentials,
+      .file = settings.credentials_file,
+      .region = location_.region,
+      .variable = aws.variable,
+      .fetch = std::bind_front(&http_transfers::fetch, &transfers_),
+      .run = [this](const std::string& command) { return run_credential_process(command, timeout_ms_, is_closing_); },
+      .clock = &clock_,
+      .timeout_ms = timeout_ms_,
+      .ca_file = settings.ca_file};
+}
 
 /// The threads call each other's queues, so all stop before any member is destroyed.
 s3_client::~s3_client() {
+  is_closing_ = true;
   completions_.stop();
   transfers_.stop();
   hashers_.stop();
@@ -68,6 +87,8 @@ s3_client::~s3_client() {
 
 void s3_client::send(s3_request request, completion<void> done) {
   auto pending = std::make_shared<pending_request>(pending_request{std::move(request), std::move(done), timeout_ms_});
+  if (auto denial = hold(pending->request))
+    return finish_later(pending, std::move(*denial));
   auto& head = pending->request.head;
   head.headers["host"] = location_.host;
   if (head.method == "PUT" || head.method == "POST") {
@@ -76,6 +97,19 @@ void s3_client::send(s3_request request, completion<void> done) {
   }
   head.headers["x-amz-content-sha256"] = sha256_text("");
   attempt(pending, 0);
+}
+
+std::optional<error> s3_client::hold(const s3_request& request) {
+  const std::lock_guard lock{gates_mutex_};
+  return gates_[request.permission].hold(scope_of(request), clock_.monotonic_ns() / ns_per_ms);
+}
+
+void s3_client::note_response(const s3_request& request, const result<void>& evaluated) {
+  const std::lock_guard lock{gates_mutex_};
+  if (evaluated || evaluated.error() == errc::not_found || evaluated.error() == errc::corrupt)
+    gates_[request.permission].note_allowed(scope_of(request));
+  else if (!is_worth_retrying(evaluated.error()))
+    gates_[request.permission].note_denied(scope_of(request), evaluated.error());
 }
 
 /// An object is hashed once. The server verifies the checksum, and the signature covers its header.
@@ -108,7 +142,8 @@ void s3_client::submit(const pending_ptr& pending, std::int64_t delay_ms) {
   const auto& request = pending->request;
   const auto& head = request.head;
   // The first attempt gives up early, to leave time for another connection.
-  auto idle_max_ms = ++pending->attempts == 1 ? (pending->time_left_ms + 2) / 3 : pending->time_left_ms;
+  auto idle_max_ms =
+      ++pending->attempts == 1 && attempts_max_ > 1 ? (pending->time_left_ms + 2) / 3 : pending->time_left_ms;
   http_call call{
       .queue = head.method == "GET" ? lane::read : lane::write,
       .method = head.method,
@@ -119,7 +154,8 @@ void s3_client::submit(const pending_ptr& pending, std::int64_t delay_ms) {
       .body = request.body,
       .response_max_bytes = request.object_max_bytes.value_or(document_max_bytes),
       .delay_ms = delay_ms,
-      .idle_max_ms = idle_max_ms};
+      .idle_max_ms = idle_max_ms,
+      .ca_file = ca_file_};
   transfers_.submit(std::move(call), [this, pending](http_outcome outcome) {
     completions_.post([this, pending, outcome = std::move(outcome)] { conclude(pending, outcome); });
   });
@@ -144,6 +180,9 @@ result<void> s3_client::evaluate(const pending_request& pending, const http_outc
 
 void s3_client::conclude(const pending_ptr& pending, const http_outcome& outcome) {
   auto evaluated = evaluate(*pending, outcome);
+  if (!evaluated && is_misconfigured(evaluated.error()) && !location_.endpoint_origin.empty())
+    evaluated.error().detail += "; the endpoint is from " + location_.endpoint_origin;
+  note_response(pending->request, evaluated);
   if (evaluated)
     return pending->finish({});
   const auto& why = evaluated.error();
@@ -153,7 +192,7 @@ void s3_client::conclude(const pending_ptr& pending, const http_outcome& outcome
     return pending->finish(std::move(evaluated));
   auto delay_ms = backoff_ms(pending->attempts);
   pending->time_left_ms -= outcome.idle_ms + delay_ms;
-  if (pending->attempts >= attempts_max || pending->time_left_ms <= 0)
+  if (pending->attempts >= attempts_max_ || pending->time_left_ms <= 0)
     return pending->finish(tl::unexpected{after_retries(*pending, why)});
   attempt(pending, delay_ms);
 }
@@ -174,9 +213,10 @@ error s3_client::after_retries(const pending_request& pending, error why) const 
   if (why == errc::timed_out)
     return {why.code,
             "no progress at " + server + " within object_store_timeout_ms (" + std::to_string(timeout_ms_) + ")"};
+  auto origin = location_.endpoint_origin.empty() ? "object_store_endpoint" : location_.endpoint_origin;
   return {why == errc::busy ? errc::busy : errc::io_error, why.detail + "; gave up after "
                                                                + std::to_string(pending.attempts) + " attempts at "
-                                                               + server + " (object_store_endpoint)"};
+                                                               + server + " (" + origin + ")"};
 }
 
 void s3_client::finish_later(const pending_ptr& pending, error why) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/object_store/credentials/credential_cache.hpp"
+#include "runtime/object_store/s3/denial_gate.hpp"
 #include "runtime/object_store/s3/location.hpp"
 #include "runtime/object_store/s3/signature.hpp"
 
@@ -29,7 +30,7 @@ struct s3_request {
 /// Thread-safe. `read` and `done` run on the client's completion threads, and `done` may destroy the client.
 class s3_client {
 public:
-  s3_client(const store_settings& settings, bucket_location location, environment variable, const clock_port& clock);
+  s3_client(const store_settings& settings, bucket_location location, const aws_config& aws, const clock_port& clock);
   s3_client(const s3_client&) = delete;
   s3_client& operator=(const s3_client&) = delete;
   ~s3_client();
@@ -43,6 +44,9 @@ private:
   struct pending_request;
   using pending_ptr = std::shared_ptr<pending_request>;
 
+  credential_sources sources_of(const store_settings& settings, const aws_config& aws);
+  std::optional<error> hold(const s3_request& request);
+  void note_response(const s3_request& request, const result<void>& evaluated);
   void hash_body(const pending_ptr& pending);
   void attempt(const pending_ptr& pending, std::int64_t delay_ms);
   void submit(const pending_ptr& pending, std::int64_t delay_ms);
@@ -54,7 +58,12 @@ private:
 
   bucket_location location_;
   std::int64_t timeout_ms_;
+  int attempts_max_;
+  std::string ca_file_;
   const clock_port& clock_;
+  std::atomic<bool> is_closing_{false};
+  std::mutex gates_mutex_;
+  std::map<std::string_view, denial_gate> gates_; ///< by permission
   worker_pool completions_{"objects-done", 2};
   worker_pool hashers_{"objects-hash", 2};
   http_transfers transfers_;

@@ -1,6 +1,7 @@
 #include "runtime/object_store/s3/location.hpp"
 
-#include "runtime/base/text.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/net/address.hpp"
 
 #include <algorithm>
 
@@ -23,28 +24,27 @@ std::string bucket_location::path_of(const std::string& key) const {
   return bucket_path + '/' + url.prefix + key;
 }
 
-result<bucket_location> locate_bucket(const store_settings& settings, bucket_url url, const environment& variable) {
-  auto region = settings.region;
-  for (const char* name : {"AWS_REGION", "AWS_DEFAULT_REGION"})
-    if (region.empty())
-      region = variable(name);
-  if (region.empty())
-    region = "us-east-1";
-  if (!is_plain_name(region))
-    return fail(errc::invalid_argument, "AWS_REGION or AWS_DEFAULT_REGION is '" + printable(region)
-                                            + "': correct it, or set object_store_region");
-  auto endpoint = parse_endpoint(settings.endpoint.empty() ? "https://" + aws_host("s3", region) : settings.endpoint);
+result<bucket_location> locate_bucket(const store_settings& settings, bucket_url url, const aws_config& aws) {
+  auto region = settings.region.empty() ? aws.region("us-east-1") : settings.region;
+  if (!region)
+    return fail(std::move(region));
+  auto server = settings.endpoint.empty() ? aws.endpoint("s3") : aws_setting{settings.endpoint};
+  if (server.value.empty())
+    server = {aws.amazon_endpoint("s3", *region)};
+  auto endpoint = parse_endpoint(server.value, server.origin.empty() ? "the region's endpoint" : server.origin);
   if (!endpoint)
     return fail(std::move(endpoint));
-  auto is_aws = endpoint->host.ends_with(".amazonaws.com") || endpoint->host.ends_with(".amazonaws.com.cn");
+  auto is_address = net::canonical_ip(endpoint->host).has_value();
+  if (is_address && settings.addressing == "virtual")
+    return server.invalid("object_store_addressing is 'virtual', which needs a host name");
+  auto style = settings.addressing == "auto" && !is_address ? strings::lower(aws.get("s3.addressing_style").value)
+                                                            : settings.addressing;
+  auto is_aws = endpoint->host.find(".amazonaws.") != std::string::npos;
   auto bucket = url.bucket;
-  if (settings.addressing == "virtual" || (settings.addressing == "auto" && is_aws && is_host_label(bucket)))
-    return bucket_location{std::move(url), region, endpoint->scheme, bucket + '.' + endpoint->authority, ""};
-  return bucket_location{std::move(url), region, endpoint->scheme, endpoint->authority, '/' + bucket};
-}
-
-std::string aws_host(const std::string& service, const std::string& region) {
-  return service + '.' + region + (region.starts_with("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com");
+  if (style == "virtual" || (style != "path" && is_aws && is_host_label(bucket)))
+    return bucket_location{std::move(url), *region, endpoint->scheme, bucket + '.' + endpoint->authority, "",
+                           server.origin};
+  return bucket_location{std::move(url), *region, endpoint->scheme, endpoint->authority, '/' + bucket, server.origin};
 }
 
 } // namespace troupe::objects

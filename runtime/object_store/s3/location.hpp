@@ -11,8 +11,9 @@ struct bucket_location {
   bucket_url url;
   std::string region;
   std::string scheme;
-  std::string host;        ///< with the port, and with the bucket in virtual-hosted style
-  std::string bucket_path; ///< "/BUCKET" in path style, else empty
+  std::string host;              ///< with the port, and with the bucket in virtual-hosted style
+  std::string bucket_path;       ///< "/BUCKET" in path style, else empty
+  std::string endpoint_origin{}; ///< the setting of AWS that names the server, if one does
 
   /// Not encoded. An empty key stands for the bucket.
   std::string path_of(const std::string& key) const;
@@ -20,9 +21,7 @@ struct bucket_location {
   std::string name_of(const std::string& key) const { return "s3://" + url.bucket + '/' + url.prefix + key; }
 };
 
-/// The settings must be valid. Fails with errc::invalid_argument for a malformed region in the environment.
-result<bucket_location> locate_bucket(const store_settings& settings, bucket_url url, const environment& variable);
-
-std::string aws_host(const std::string& service, const std::string& region);
+/// The settings must be valid, and take precedence over `aws`. Fails for a malformed region or endpoint in that.
+result<bucket_location> locate_bucket(const store_settings& settings, bucket_url url, const aws_config& aws);
 
 } // namespace troupe::objects

@@ -1,5 +1,7 @@
 #include "runtime/object_store/s3/refusals.hpp"
 
+#include "runtime/base/strings.hpp"
+
 #include <algorithm>
 
 #include <curl/curl.h>
@@ -39,7 +41,8 @@ std::optional<error> explain_region(const refused_request& request, const http_o
   auto region = reported.region.empty() ? response.header("x-amz-bucket-region") : reported.region;
   auto is_named = is_plain_name(region) && region.size() <= region_max_bytes && region != request.location.region;
   auto is_malformed = reported.code == "AuthorizationHeaderMalformed";
-  auto is_wrong = is_one_of(reported.code, {"PermanentRedirect", "IllegalLocationConstraintException", "InvalidRegion"})
+  auto is_wrong = is_one_of(reported.code, {"PermanentRedirect", "IllegalLocationConstraintException", "InvalidRegion",
+                                            "InvalidRegionName"})
                   || (is_malformed && (mentions(reported, "region") || mentions(reported, "scope")))
                   || (is_named && (is_malformed || response.status / 100 == 3));
   if (!is_wrong)
@@ -60,6 +63,41 @@ std::optional<error> explain_keys(const refused_request& request, const server_e
   return std::nullopt;
 }
 
+/// A rule of the bucket, which no S3 permission overrides.
+std::optional<error> explain_rule(const refused_request& request, const server_error& reported) {
+  auto text = strings::lower(reported.code + ' ' + reported.message);
+  auto says = [&](std::initializer_list<std::string_view> parts) {
+    return std::ranges::any_of(parts, [&](auto part) { return text.find(part) != std::string::npos; });
+  };
+  auto is_put = request.permission == "s3:PutObject";
+  if (says({"object lock", "objectlock", "worm protected", "retention policy", "retentionpolicy", "legal hold",
+            "underactivehold"}))
+    return error{errc::permission_denied,
+                 "the bucket locks its objects: use one without a lock or retention policy, or one with versioning"};
+  if (reported.code == "InvalidObjectState")
+    return error{errc::invalid_config, "the object is archived: restore it, and remove the bucket's transition rule"};
+  if (text.starts_with("kms") || says({" kms:", " kms "}))
+    return error{errc::invalid_config,
+                 "the KMS key cannot be used: check object_store_encryption and object_store_kms_key, and that the key "
+                 "is enabled and allows kms:GenerateDataKey and kms:Decrypt"};
+  if (is_put && says({"side encryption", "side-encryption", "encryption method", "invalidencryption"}))
+    return error{errc::invalid_config, "the server needs another kind of encryption: check object_store_encryption"};
+  if (says({"explicit deny"}))
+    return error{
+        errc::permission_denied,
+        "a policy denies " + std::string{request.permission} + ", which no grant overrides"
+            + (is_put ? ": if it demands encryption, set object_store_encryption and object_store_kms_key to match"
+                      : "")};
+  return std::nullopt;
+}
+
+/// Servers do not always say why they deny a request.
+const char* other_cause_of_denial(std::string_view permission) {
+  if (permission == "s3:PutObject")
+    return "; if the bucket's policy demands encryption, set object_store_encryption";
+  return permission == "s3:DeleteObject" ? "; a bucket that locks its objects also refuses this" : "";
+}
+
 error explain_status(const refused_request& request, int status, const server_error& reported) {
   if (reported.code == "NoSuchKey")
     return {errc::not_found, "the object does not exist"};
@@ -72,7 +110,8 @@ error explain_status(const refused_request& request, int status, const server_er
     return {errc::no_space, "the object store is full or the bucket's quota is reached"};
   if (status == 401 || status == 403)
     return {errc::permission_denied, "access denied: check the bucket name in object_store, and grant "
-                                         + std::string{request.permission} + " to the key from " + request.keys.origin};
+                                         + std::string{request.permission} + " to the key from " + request.keys.origin
+                                         + other_cause_of_denial(request.permission)};
   if (status / 100 == 3)
     return {errc::invalid_config, "redirects are not followed: check object_store_endpoint and object_store_region"};
   if (reported.code.empty() && status / 100 == 4 && status != 405)
@@ -82,12 +121,12 @@ error explain_status(const refused_request& request, int status, const server_er
 }
 
 error explain(const refused_request& request, const http_outcome& response, const server_error& reported) {
-  if (response.status == 429 || reported.code == "SlowDown")
+  if (is_throttled(response.status, reported.code))
     return {errc::busy, "the object store limits the request rate"};
   if (is_transient(response.status, reported.code))
     return {errc::io_error, "the object store failed"};
   for (const auto& cause : {explain_clock(request, response, reported), explain_region(request, response, reported),
-                            explain_keys(request, reported)})
+                            explain_keys(request, reported), explain_rule(request, reported)})
     if (cause)
       return *cause;
   return explain_status(request, response.status, reported);

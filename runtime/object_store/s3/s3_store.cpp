@@ -15,10 +15,22 @@ namespace {
 constexpr std::size_t whole_object_max_bytes = 1'024 * limits::mib;
 constexpr std::size_t large_object_bytes = limits::mib;
 
+constexpr const char* encryption_header = "x-amz-server-side-encryption";
+
+header_map put_headers(const store_settings& settings) {
+  const header_map algorithms{{"sse_s3", "AES256"}, {"sse_kms", "aws:kms"}, {"dsse_kms", "aws:kms:dsse"}};
+  header_map headers{{"content-type", "application/octet-stream"}};
+  if (algorithms.contains(settings.encryption))
+    headers[encryption_header] = algorithms.at(settings.encryption);
+  if (!settings.kms_key.empty())
+    headers["x-amz-server-side-encryption-aws-kms-key-id"] = settings.kms_key;
+  return headers;
+}
+
 class s3_store final : public object_store {
 public:
-  s3_store(const store_settings& settings, bucket_location location, environment variable, const clock_port& clock)
-      : client_(settings, std::move(location), std::move(variable), clock) {}
+  s3_store(const store_settings& settings, bucket_location location, const aws_config& aws, const clock_port& clock)
+      : put_headers_(put_headers(settings)), client_(settings, std::move(location), aws, clock) {}
 
   void put(std::string key, std::vector<bytes> content, completion<void> done) override {
     if (refuse(check_key(key), done))
@@ -76,11 +88,21 @@ private:
   void send_put(const std::string& key, std::vector<bytes> content, body_checksum checksum, completion<void> done) {
     client_.send({.label = "put " + client_.location().name_of(key),
                   .permission = "s3:PutObject",
-                  .head = {"PUT", client_.location().path_of(key), {}, {{"content-type", "application/octet-stream"}}},
+                  .head = {"PUT", client_.location().path_of(key), {}, put_headers_},
                   .body = std::move(content),
                   .checksum = checksum,
-                  .read = [](const http_outcome& response) { return check_empty(response.body.view()); }},
+                  .read = std::bind_front(&s3_store::check_stored, this)},
                  std::move(done));
+  }
+
+  /// Some servers ignore the headers that they do not know.
+  result<void> check_stored(const http_outcome& response) const {
+    auto stored = check_empty(response.body.view());
+    auto wanted = put_headers_.find(encryption_header);
+    if (stored && wanted != put_headers_.end() && response.header(encryption_header) != wanted->second)
+      return fail(errc::invalid_config, "the server did not confirm encryption with " + wanted->second
+                                            + ": set it up there, or remove object_store_encryption");
+    return stored;
   }
 
   /// MD5 would be most of the CPU time of an upload, but some servers ignore or refuse a CRC. So the CRC
@@ -106,6 +128,7 @@ private:
     return !valid;
   }
 
+  const header_map put_headers_;
   std::atomic<bool> lacks_bulk_delete_{false};
   std::atomic<bool> has_probed_{false};
   std::atomic<body_checksum> large_checksum_{body_checksum::md5};
@@ -116,10 +139,13 @@ private:
 
 result<std::shared_ptr<object_store>> open_s3_store(const store_settings& settings, bucket_url url,
                                                     environment variable, const clock_port& clock) {
-  auto location = locate_bucket(settings, std::move(url), variable);
+  auto aws = aws_config::load(std::move(variable));
+  if (!aws)
+    return fail(std::move(aws));
+  auto location = locate_bucket(settings, std::move(url), *aws);
   if (!location)
     return fail(std::move(location));
-  return std::make_shared<s3_store>(settings, std::move(*location), std::move(variable), clock);
+  return std::make_shared<s3_store>(settings, std::move(*location), *aws, clock);
 }
 
 } // namespace troupe::objects

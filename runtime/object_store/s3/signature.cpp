@@ -65,7 +65,8 @@ std::string content_crc32c(const std::vector<bytes>& content) {
   return security::to_base64(digest);
 }
 
-header_map sign(request_head request, const credentials& keys, const std::string& region, std::int64_t now_ms) {
+header_map sign(request_head request, const credentials& keys, const std::string& region, std::int64_t now_ms,
+                const std::string& service) {
   auto time = compact_time(now_ms);
   auto date = time.substr(0, 8);
   auto& headers = request.headers;
@@ -81,7 +82,7 @@ header_map sign(request_head request, const credentials& keys, const std::string
   canonical += '\n' + names + '\n' + headers.at("x-amz-content-sha256");
   auto key = "AWS4" + keys.secret_key.reveal();
   std::string scope;
-  for (const auto& part : std::initializer_list<std::string>{date, region, "s3", "aws4_request"}) {
+  for (const auto& part : std::initializer_list<std::string>{date, region, service, "aws4_request"}) {
     key = hmac_sha256(key, part);
     scope.append(scope.empty() ? "" : "/").append(part);
   }

@@ -1,4 +1,4 @@
-// AWS Signature Version 4 for S3, in the Authorization header.
+// AWS Signature Version 4, in the Authorization header.
 #pragma once
 
 #include "runtime/object_store/credentials/credentials.hpp"
@@ -28,6 +28,7 @@ result<std::string> content_md5(const std::vector<bytes>& content);
 std::string content_crc32c(const std::vector<bytes>& content);
 
 /// All headers to send. Every one of them is signed.
-header_map sign(request_head request, const credentials& keys, const std::string& region, std::int64_t now_ms);
+header_map sign(request_head request, const credentials& keys, const std::string& region, std::int64_t now_ms,
+                const std::string& service = "s3");
 
 } // namespace troupe::objects

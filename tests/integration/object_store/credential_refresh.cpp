@@ -2,6 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/object_store/credentials/credential_cache.hpp"
+#include "runtime/object_store/credentials/process.hpp"
 #include "tests/support/object_store_helpers.hpp"
 
 #include <atomic>
@@ -85,6 +86,27 @@ CAF_TEST(a_file_is_read_again_after_a_second) {
   CAF_CHECK_EQUAL(get_at_once(), "first");
   refreshes.wait(1);
   CAF_CHECK_EQUAL(refresh_with(credentials{"second", "s"}), "second");
+}
+
+CAF_TEST(a_source_that_keeps_failing_is_asked_less_often) {
+  for (std::int64_t pause_ms : {1'000, 2'000, 4'000}) {
+    refresh_with(fail(errc::io_error, "down"));
+    now_ms += pause_ms - 1;
+    CAF_CHECK_EQUAL(get_at_once(), "io_error: down");
+    ++now_ms;
+  }
+  CAF_CHECK_EQUAL(refresh_with(credentials{"first", "s"}), "first");
+}
+
+CAF_TEST(a_credential_process_is_bounded) {
+  auto run = [](const char* command, std::int64_t timeout_ms = minute_ms, bool is_cancelled = false) {
+    return run_credential_process(command, timeout_ms, std::atomic{is_cancelled});
+  };
+  CAF_CHECK_EQUAL(run("cat; printf %s 'a b'").value(), "a b");
+  CHECK_FAILS(run("exit 3"), "exited with status 3");
+  CHECK_FAILS(run("yes"), "more than 64 KiB");
+  CHECK_FAILS(run("sleep 30", 20), "did not end");
+  CHECK_FAILS(run("sleep 30", minute_ms, true), "timed_out");
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -57,6 +57,9 @@ CAF_TEST(transient_failures_of_a_put_are_retried) {
                               {504},
                               s3_error(400, "RequestTimeout"),
                               s3_error(400, "BadDigest"),
+                              s3_error(400, "ThrottlingException"),
+                              s3_error(400, "KMS.ThrottlingException"),
+                              s3_error(400, "ClientDisconnect"),
                               s3_error(200, "InternalError"),
                               {200, "<?xml version=\"1.0\"?><Error><Co"},
                               {.cut_at = 0},
@@ -233,6 +236,7 @@ CAF_TEST(misconfigurations_name_their_cause_and_option) {
   CHECK_CONTAINS(refusal({301, "", {{"x-amz-bucket-region", "eu-north-1"}}}), "object_store_region to 'eu-north-1'");
   CHECK_CONTAINS(refusal({307, "", {{"location", endpoint_at("127.0.0.1")}}}), "redirects are not followed");
   CHECK_CONTAINS(refusal({200, "<html>A console</html>"}), "not that of an S3 bucket: check object_store_endpoint");
+  CHECK_CONTAINS(refusal(s3_error(400, "InvalidRegionName")), "wrong region");
   auto skewed = s3_error(403, "RequestTimeTooSkewed");
   skewed.headers["date"] = "Sun, 06 Nov 1994 08:49:37 GMT";
   CHECK_CONTAINS(refusal(skewed), " s ahead of the object store's");
@@ -288,6 +292,53 @@ CAF_TEST(without_credentials_nothing_is_sent) {
   auto checked = check_store(*open());
   CHECK_FAILS(checked, "no credentials found: set object_store_credentials_file");
   CAF_CHECK(is_misconfigured(checked.error()) && server.connections() == 0);
+}
+
+CAF_TEST(the_environment_names_the_endpoint_and_the_attempts) {
+  variables.insert({{"AWS_ENDPOINT_URL", std::exchange(settings.endpoint, "")}, {"AWS_MAX_ATTEMPTS", "2"}});
+  CAF_REQUIRE(locate_bucket(settings, {}, {environment_of(variables)}).value().host.starts_with("127.0.0.1:"));
+  always({500});
+  CHECK_FAILS(calls().get("key"), "after 2 attempts at " + endpoint_at("127.0.0.1") + " (AWS_ENDPOINT_URL)");
+}
+
+CAF_TEST(every_put_asks_for_encryption_and_needs_it_confirmed) {
+  const std::string header = "x-amz-server-side-encryption";
+  settings.encryption = "sse_kms";
+  settings.kms_key = "alias/a";
+  CHECK_FAILS(calls().put("key", {content}), "did not confirm encryption with aws:kms");
+  always({200, "", {{header, "aws:kms"}}});
+  CHECK_OK(calls().put("key", {bytes::copy_of(std::string(1 << 20, 'x'))}));
+  CAF_CHECK_EQUAL(methods(), "PUT DELETE PUT ");
+  for (auto request : server.requests())
+    CAF_CHECK_EQUAL(request.headers[header] + request.headers[header + "-aws-kms-key-id"],
+                    request.method == "PUT" ? "aws:kmsalias/a" : "");
+}
+
+CAF_TEST(rules_of_the_bucket_are_told_from_missing_permissions) {
+  always(s3_error(403, "AccessDenied", std::string(900, 'x') + " with an explicit deny in a service control policy"));
+  CHECK_FAILS(calls().put("key", {content}),
+              "no grant overrides: if it demands encryption, set object_store_encryption");
+  CHECK_FAILS(calls().get("key"), "service control policy");
+  always(s3_error(403, "AccessDenied", "not authorized to perform: kms:GenerateDataKey"));
+  CHECK_FAILS(calls().put("key", {content}), "the KMS key cannot be used");
+  always(s3_error(403, "InvalidObjectState"));
+  CHECK_FAILS(calls().get("key"), "the object is archived");
+  for (const auto& locked :
+       {s3_error(403, "AccessDenied", "", "<Details>under a retention policy</Details>"),
+        s3_error(400, "InvalidRequest", "WORM protected"), s3_error(409, "ObjectLockedByBucketPolicy")}) {
+    always(locked);
+    CHECK_FAILS(calls().remove({"key"}), "the bucket locks its objects");
+  }
+}
+
+CAF_TEST(denied_puts_are_held_back_and_reads_go_on) {
+  CHECK_OK(calls().put("a/key", {content}));
+  always(s3_error(403, "AccessDenied"));
+  for (int i = 0; i < 200; ++i)
+    CHECK_FAILS(calls().put("a/" + std::to_string(i), {content}), "grant s3:PutObject");
+  CAF_CHECK_LESS(server.requests().size(), 20u);
+  server.script({});
+  CAF_CHECK(calls().get("a/key") == content);
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -1,6 +1,7 @@
 #define CAF_SUITE stores
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/object_store/deadline_pool.hpp"
 #include "runtime/object_store/open_store.hpp"
 #include "tests/integration/object_store/contract.hpp"
 #include "tests/integration/object_store/s3_fixture.hpp"
@@ -92,6 +93,16 @@ CAF_TEST(a_completion_may_destroy_its_store) {
   check_destruction_in_a_completion(store_in(directory.path));
   s3_fixture s3;
   check_destruction_in_a_completion(s3.open());
+}
+
+CAF_TEST(a_hung_call_times_out_with_its_queue_and_does_not_block_destruction) {
+  std::promise<void> release;
+  std::array<std::promise<bool>, 20> outcomes;
+  deadline_pool pool{"test", 2, std::chrono::milliseconds{20}};
+  for (auto released = release.get_future().share(); auto& one : outcomes)
+    pool.post({[released](const auto&) { released.wait(); }, [&one](bool timed_out) { one.set_value(timed_out); }});
+  for (auto& one : outcomes)
+    CAF_CHECK(one.get_future().get());
 }
 
 CAF_TEST(an_unusable_directory_is_named) {

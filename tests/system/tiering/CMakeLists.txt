@@ -1,4 +1,6 @@
 if(TARGET troupe)
+  add_library(tiering-hung-mount MODULE hung_mount.cpp)
+  set_target_properties(tiering-hung-mount PROPERTIES PREFIX "")
   troupe_system_tests(tiering)
   set_tests_properties(tiering/full_disk PROPERTIES SKIP_RETURN_CODE 77)
 endif()

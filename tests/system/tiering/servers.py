@@ -3,6 +3,7 @@ alone."""
 
 import contextlib
 import functools
+import json
 import pathlib
 import shutil
 import sys
@@ -11,7 +12,7 @@ import node
 import object_stores
 import process
 import tiered
-from report import Cases, Skip, check, check_equal
+from report import Cases, Skip, check, check_contains, check_equal
 from scenarios import SCENARIOS
 from tiered import ALL, RECORDS, check_records
 
@@ -48,6 +49,29 @@ def mistakes_are_named_at_startup(brokers, server):
     # Garage refuses only requests that are over a day old. A clock ahead keeps the server's new certificate valid.
     offset = "+1h" if server.ca_file else "-2d"
     refused({}, "clock skew", env={"LD_PRELOAD": str(library), "FAKETIME": offset, "FAKETIME_DONT_FAKE_MONOTONIC": "1"})
+
+
+def a_profile_supplies_the_server_and_a_role_for_encrypted_writes(brokers, server):
+    keys = json.dumps({"Version": 1, "AccessKeyId": server.key, "SecretAccessKey": server.secret})
+    config = brokers.folder / "aws-config"
+    config.write_text(
+        f"[profile broker]\nregion = {server.region}\nca_bundle = {server.ca_file}\nsource_profile = base\n"
+        f"role_arn = arn:aws:iam::123456789012:role/troupe\n[profile base]\ncredential_process = echo '{keys}'\n"
+    )
+    env = {f"AWS_ENDPOINT_URL_{service}": server.endpoint for service in ("S3", "STS")}
+    env |= {"AWS_CONFIG_FILE": str(config), "AWS_PROFILE": "broker", "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS": "false"}
+
+    def encrypting(kind, key):
+        settings = {"object_store": f"s3://{server.bucket}/{kind}", "object_store_credentials": "profile"}
+        settings |= {"object_store_encryption": kind, "object_store_kms_key": key}
+        return node.Node(process.workdir("profile"), settings=settings, env=env)
+
+    for kind, key in (("sse_s3", ""), ("sse_kms", "troupe")):
+        with encrypting(kind, key) as one:
+            check("does not work" not in one.log_text(), one.log_text())
+            process.wait_until(functools.partial(server.objects.list, kind), 30, "a write", step_s=0.1)
+    done = process.run(encrypting("sse_kms", "absent").argv(), env=env)
+    check_contains((done.stdout + done.stderr).decode(), "the KMS key cannot be used")
 
 
 def a_hung_put_is_given_up_and_leaves_no_orphan(brokers, _):
@@ -116,6 +140,8 @@ def run_with(name, is_sample, only):
         cases.add(scenario.__name__, lambda brokers, _, scenario=scenario: scenario(brokers))
     cases.case(mistakes_are_named_at_startup)
     cases.case(a_hung_put_is_given_up_and_leaves_no_orphan)
+    if name == "minio":
+        cases.case(a_profile_supplies_the_server_and_a_role_for_encrypted_writes)
     if name == "minio" and not is_sample:
         cases.case(kafkas_tools_show_the_tiered_offsets)
     with contextlib.ExitStack() as stack:

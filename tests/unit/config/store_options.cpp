@@ -43,6 +43,7 @@ CAF_TEST(an invalid value is reported at its line) {
   check_contains(load("object_store = 'file://tmp/a'"), "three slashes");
   check_contains(load(bucket + "object_store_endpoint = 'minio:9000'"), "is 'minio:9000' at line 2");
   check_contains(load(bucket + "\nobject_store_credentials = 'file'"), "is 'file' at line 3");
+  check_contains(load(bucket + "object_store_kms_key = 'arn:a'"), "is 'arn:a' at line 2");
   auto said = load("object_store = 's3://key:hunter2@logs'");
   CAF_CHECK(!said.empty() && said.find("hunter2") == std::string::npos);
 }

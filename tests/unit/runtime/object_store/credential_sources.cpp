@@ -3,6 +3,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/object_store/credentials/sources.hpp"
+#include "tests/support/manual_clock.hpp"
 #include "tests/support/object_store_helpers.hpp"
 
 #include <deque>
@@ -36,7 +37,9 @@ struct fixture {
       responses.pop_front();
       return outcome;
     };
-    return summary(obtain_credentials({choice, file, "us-east-1", test::environment_of(variables), fetch}));
+    auto run = [](const std::string& command) { return command; }; // it prints itself
+    return summary(obtain_credentials(
+        {choice, file, "us-east-1", test::environment_of(variables), fetch, run, &clock, 30'000, "bucket.pem"}));
   }
 
   void use_web_identity() {
@@ -44,6 +47,12 @@ struct fixture {
     variables["AWS_ROLE_ARN"] = "arn:role/a";
   }
 
+  std::string with_config(const std::string& text) {
+    variables["AWS_CONFIG_FILE"] = directory.write("config", text);
+    return obtain("auto");
+  }
+
+  manual_clock clock;
   test::scratch_directory directory;
   std::map<std::string, std::string> variables{{"AWS_ENDPOINT_URL_STS", service},
                                                {"AWS_CONTAINER_CREDENTIALS_FULL_URI", service + "/keys"},
@@ -120,6 +129,56 @@ CAF_TEST(the_instance_endpoint_is_used_with_a_session) {
   CHECK_CONTAINS(obtain("instance"), "needs an IAM role");
   variables["AWS_EC2_METADATA_DISABLED"] = "TRUE";
   CHECK_CONTAINS(obtain("instance"), "AWS_EC2_METADATA_DISABLED is set");
+}
+
+CAF_TEST(the_container_endpoint_has_the_time_that_the_sdks_give_it) {
+  responses = {{500, ""}, {200, json_keys}, {500, ""}};
+  CHECK_CONTAINS(obtain("container"), "JSON");
+  CAF_CHECK(calls.back().idle_max_ms == 2'000 && calls.back().delay_ms == 1'000);
+  variables.insert({{"AWS_METADATA_SERVICE_TIMEOUT", "7"}, {"AWS_METADATA_SERVICE_NUM_ATTEMPTS", "1"}});
+  CHECK_CONTAINS(obtain("container"), "HTTP 500");
+  CAF_CHECK_EQUAL(calls.back().idle_max_ms, 7'000);
+}
+
+CAF_TEST(roles_are_assumed_in_a_chain) {
+  variables["AWS_SHARED_CREDENTIALS_FILE"] =
+      directory.write("keys", "[base]\naws_access_key_id=BASE\naws_secret_access_key=s");
+  responses = {{200, sts_keys}, {200, sts_keys}};
+  CHECK_CONTAINS(
+      with_config("[default]\nregion=near\nrole_arn=b\nsource_profile=first\nexternal_id=x\nduration_seconds=900\n"
+                  "[profile first]\nrole_arn=a\nsource_profile=base"),
+      "STS s t");
+  CHECK_CONTAINS(calls.at(0).headers().at("authorization"), "Credential=BASE/");
+  CHECK_CONTAINS(calls.at(1).headers().at("authorization"), "Credential=STS/");
+  CHECK_CONTAINS(calls.at(1).headers().at("authorization"), "near/sts/aws4_request");
+  CAF_CHECK_EQUAL(
+      std::string{calls.at(1).body.at(0).view()},
+      "Action=AssumeRole&DurationSeconds=900&ExternalId=x&RoleArn=b&RoleSessionName=troupe&Version=2011-06-15");
+  CAF_CHECK_EQUAL(calls.at(1).ca_file, "");
+  responses = {{200, json_keys}, {200, sts_keys}, {200, sts_keys}, {200, sts_keys}};
+  CHECK_CONTAINS(with_config("role_arn=a\ncredential_source=EcsContainer\nca_bundle=all.pem"), "STS s t");
+  CAF_CHECK_EQUAL(calls.back().ca_file, "all.pem");
+  CHECK_CONTAINS(with_config("role_arn=a\nweb_identity_token_file=" + directory.write("token", "jwt")), "STS s t");
+  CHECK_CONTAINS(with_config("role_arn=a\nsource_profile=default\naws_access_key_id=A\naws_secret_access_key=s"),
+                 "STS s t");
+}
+
+CAF_TEST(a_profile_that_cannot_work_says_why) {
+  CHECK_CONTAINS(with_config("role_arn=a"), "needs either source_profile or credential_source");
+  CHECK_CONTAINS(with_config("role_arn=a\nsource_profile=default"), "loop of source_profile");
+  CHECK_CONTAINS(with_config("role_arn=a\nsource_profile=absent"), "in the profile [absent]");
+  CHECK_CONTAINS(with_config("role_arn=a\ncredential_source=ec2"), "credential_source is 'ec2'");
+  CHECK_CONTAINS(with_config("role_arn=a\nmfa_serial=m"), "cannot ask for a code");
+  CHECK_CONTAINS(with_config("sso_session=s"), "sso_session is not supported");
+  CHECK_CONTAINS(with_config("services=s"), "no such [services] section");
+  CHECK_CONTAINS(with_config("credential_process=secret"), "must print a JSON object");
+}
+
+CAF_TEST(a_process_supplies_keys_with_or_without_an_expiration) {
+  const std::string start = R"(credential_process = {"Version":1,"AccessKeyId":"P","SecretAccessKey":"s #")";
+  CAF_CHECK_EQUAL(with_config(start + "}"), "P s #  " + std::to_string(clock.wall().value() + 3'600'000));
+  CAF_CHECK_EQUAL(with_config(start + R"(,"SessionToken":"t","Expiration":"2013-05-24T00:00:00Z"})"),
+                  "P s # t 1369353600000");
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
