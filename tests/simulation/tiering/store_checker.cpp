@@ -202,12 +202,22 @@ bool store_checker::may_stay(const std::string& key) const {
   return id && tier::writer_of(*id) != known.committed.history.writer() && !tier::is_own(known.committed, *id);
 }
 
-std::string store_checker::first_stale_head() const {
-  for (const auto& [folder, known] : partitions_)
-    if (known.committed.sequence > 0 && !is_deleted(folder)
-        && !tier::has_same_content(known.head_state, known.committed))
+std::string store_checker::first_stale_head(const std::map<std::string, offset>& due_starts) const {
+  for (const auto& [folder, known] : partitions_) {
+    auto head = known.head_state;
+    if (auto due = due_starts.find(folder); due != due_starts.end() && head.start >= due->second)
+      head.start = std::max(head.start, known.committed.start);
+    if (known.committed.sequence > 0 && !is_deleted(folder) && !tier::has_same_content(head, known.committed))
       return folder;
+  }
   return {};
+}
+
+std::map<std::string, offset> store_checker::committed_starts() const {
+  std::map<std::string, offset> starts;
+  for (const auto& [folder, known] : partitions_)
+    starts[folder] = known.committed.start;
+  return starts;
 }
 
 } // namespace troupe::simulation::cluster

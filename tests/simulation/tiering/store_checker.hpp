@@ -38,7 +38,10 @@ public:
   /// Whether only `troupe tier clean` has to remove this orphan, because another history may have committed it.
   bool may_stay(const std::string& key) const;
   /// A partition whose highest head does not have the content of its committed state; empty if there is none.
-  std::string first_stale_head() const;
+  /// A start that was raised after `due_starts` were taken may still wait for the next upload.
+  std::string first_stale_head(const std::map<std::string, offset>& due_starts = {}) const;
+  /// By folder.
+  std::map<std::string, offset> committed_starts() const;
   bool is_deleted(const std::string& key) const;
 
 private:

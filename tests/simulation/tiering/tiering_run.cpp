@@ -116,8 +116,7 @@ std::string tiering_run::first_pending_upload(std::map<place, std::int64_t>& end
         pending = where.to_string() + " is uploaded only up to offset " + std::to_string(uploaded_end);
     }
   });
-  auto folder = objects_.first_stale_head();
-  return pending.empty() && !folder.empty() ? folder + " lacks the head of its last commit" : pending;
+  return pending;
 }
 
 void tiering_run::await(std::int64_t limit_ms, const std::function<void()>& turn,
@@ -135,7 +134,11 @@ void tiering_run::await(std::int64_t limit_ms, const std::function<void()>& turn
 
 void tiering_run::await_uploads(std::int64_t limit_ms, const std::function<void()>& turn) {
   std::map<place, std::int64_t> ends;
-  await(limit_ms, turn, [&] { return first_pending_upload(ends); });
+  await(limit_ms, turn, [&, starts = objects_.committed_starts()] {
+    auto pending = first_pending_upload(ends);
+    auto folder = objects_.first_stale_head(starts);
+    return pending.empty() && !folder.empty() ? folder + " lacks the head of its last commit" : pending;
+  });
 }
 
 void tiering_run::await_cleanup(const std::function<void()>& turn, const std::function<void()>& clean) {
