@@ -51,7 +51,7 @@ def a_drain_is_throttled_and_shown_and_outlasts_a_restart(folder):
 
 @cases.case
 def a_drained_directory_stays_empty_and_can_be_removed(folder):
-    nodes = cluster.Cluster(folder, nodes=1, peers=False, settings={"journal_file_bytes": 32 << 20})
+    nodes = cluster.Cluster(f"{folder}/alone", nodes=1, peers=False, settings={"journal_file_bytes": 32 << 20})
     (only,), going = nodes.members, nodes.folder / "going"
     only.lines = [f'extra_data_directories = "{going}"', 'cordoned.log.dirs = "/nowhere"']
     nodes.write()
