@@ -262,7 +262,7 @@ result<void> segment_store::make_room(open_segment& target, std::uint64_t end) {
     return {};
   auto ahead = std::clamp<std::uint64_t>(end / 4, limits::mib, options_.preallocate_max_bytes);
   auto size = whole_blocks(end + ahead);
-  if (!room_for(size))
+  if (!room_for(size + 4 * options_.disk_reserve_bytes)) // the journal and other replicas need the last space
     return {};
   if (auto made = target.log->allocate(size); made)
     target.allocated = size;
