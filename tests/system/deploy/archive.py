@@ -1,10 +1,12 @@
 """The archive in the root file system TEST_ROOT, run by a user without an account. Start it with dist.sh."""
 
 import contextlib
+import http.server
 import os
 import pathlib
 import shutil
 import socketserver
+import ssl
 import struct
 import threading
 
@@ -28,6 +30,19 @@ class Resolver(socketserver.BaseRequestHandler):
         is_ipv4 = question[-4:-2] == b"\0\1"
         answer = struct.pack(">HHHIH4B", 0xC00C, 1, 1, 60, 4, 127, 0, 0, 1) * is_ipv4
         server.sendto(query[:2] + struct.pack(">5H", 0x8180, 1, is_ipv4, 0, 0) + question + answer, self.client_address)
+
+
+class Refuser(http.server.BaseHTTPRequestHandler):
+    """Stands in for S3, and notes who has asked."""
+
+    def do_GET(self):
+        self.server.logins.append(self.headers["Authorization"])
+        self.send_error(403)
+
+    do_PUT = do_HEAD = do_GET
+
+    def log_message(self, *_):
+        pass
 
 
 def serve(server):
@@ -151,6 +166,33 @@ def tls_finds_names_roots_old_ciphers_and_letter_case(machine):
         connect(9094)
         maps = pathlib.Path(f"/proc/{node.pid}/maps").read_text().splitlines()
         check_equal([line for line in maps if ".so" in line and FOLDER not in line], [], "the host's libraries")
+
+
+@cases.case
+def credential_process_runs_with_the_hosts_libraries(machine):
+    if not machine.path("/bin/sh").exists():
+        libraries = [word for word in run("ldd", "/bin/sh").out.split() if word.startswith("/")]
+        run("cp", "--parents", "/bin/sh", *libraries, machine.root)
+    script = """
+        { export -p; while read -r line; do echo "$line"; done < /proc/self/maps; } > /tmp/seen.$$
+        echo '{"Version": 1, "AccessKeyId": "FROMPROCESS", "SecretAccessKey": "secret"}'
+    """
+    machine.write("/profiles", f"[default]\ncredential_process = /bin/sh {machine.write('/keys.sh', script)}\n")
+    machine.write(RED_HAT_ROOTS, machine.authority.file.read_text())
+    store, tls = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Refuser), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(machine.identity)
+    store.socket, store.logins = tls.wrap_socket(store.socket, server_side=True), []
+    config = f"""
+        object_store = "s3://bucket/prefix"
+        object_store_endpoint = "https://server.test:{serve(store).server_port}"
+        object_store_credentials = "profile"
+    """
+    said = machine.troupe(
+        "tier", "verify", "--config", machine.write("/store.toml", config), env=["AWS_CONFIG_FILE=/profiles"], code=None
+    )
+    check("Credential=FROMPROCESS/" in str(store.logins), said.text)
+    seen = "".join(path.read_text() for path in machine.root.glob("tmp/seen.*"))
+    check("libc" in seen and FOLDER not in seen and "ORIGIN" not in seen, seen)
 
 
 if __name__ == "__main__":
