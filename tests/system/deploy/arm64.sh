@@ -6,6 +6,8 @@ cd "$(dirname "$0")/../../.."
 work=$PWD/build/arm64
 sysroot=$work/sysroot
 tests=(test-record test-storage-journal test-storage-log)
+# Seeded simulations that take many minutes under emulation.
+slow='/(journal_crashes|compaction_crashes|node_workload|segment_damage)$'
 
 if [ ! -e "$sysroot/complete" ]; then
   mkdir -p "$work"/apt/{lists,archives}/partial "$sysroot"
@@ -22,10 +24,11 @@ if [ ! -e "$sysroot/complete" ]; then
   touch "$sysroot/complete"
 fi
 
-# Without optimization, which halves the time to compile.
+# Without optimization, which compiles faster.
 PKG_CONFIG_LIBDIR=$sysroot/usr/lib/aarch64-linux-gnu/pkgconfig cmake -S . -B "$work/build" -G Ninja --log-level=WARNING \
   -DCMAKE_BUILD_TYPE=None -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR=aarch64 -DCMAKE_SYSROOT="$sysroot" \
   -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++ -DCMAKE_FIND_ROOT_PATH_MODE_PROGRAM=NEVER \
   -DCMAKE_CROSSCOMPILING_EMULATOR="qemu-aarch64;-L;$sysroot"
 cmake --build "$work/build" -j "${JOBS:-2}" --target "${tests[@]}"
-ctest --test-dir "$work/build" -j "${JOBS:-2}" --output-on-failure --no-tests=error -L "^($(IFS='|' && echo "${tests[*]}"))$"
+ctest --test-dir "$work/build" -j "${JOBS:-2}" --output-on-failure --no-tests=error \
+  -E "$slow" -L "^($(IFS='|' && echo "${tests[*]}"))$"
