@@ -88,6 +88,8 @@ const refusals client_refusals[] = {
     {{"cluster", "elect-leaders"}, "--partition", {"-1", "x"}},
     {{"cluster", "ok-to-stop", "1"}, "--wait", no_duration},
     {{"cluster", "drain", "1"}, "--give-up", no_duration},
+    {{"cluster", "drain", "1"}, "--directory", {""}},
+    {{"cluster", "undrain", "1"}, "--directory", {""}},
     {{"cluster", "pin", "t"}, "--partition", {"-1", "x"}},
     {{"cluster", "unpin", "t"}, "--partition", {"-1", "x"}},
     {{"cluster", "config", "describe"}, "--broker", {"-1", "x"}},
@@ -135,6 +137,8 @@ std::vector<refusals> with_store_refusals(std::vector<refusals> all) {
     all.push_back({command, "--config", {"/nonexistent.toml"}});
     all.push_back({command, "--addressing", {"x"}});
     all.push_back({command, "--credentials", {"x"}});
+    all.push_back({command, "--encryption", {"x"}});
+    all.push_back({command, "--kms-key", {"without-encryption"}});
     all.push_back({command, "--endpoint", {"ftp://127.0.0.1:1"}});
   }
   all.push_back({{"restore"}, "--stall-timeout", no_duration});
