@@ -1,5 +1,4 @@
 // The settings of a broker's actors, from the node's options.
-#include "actors/interface/threads.hpp"
 #include "actors/node/dynamic_configs.hpp"
 #include "actors/node/node_directories.hpp"
 #include "actors/node/node_listeners.hpp"
@@ -17,10 +16,6 @@
 #include "config/node/registry_listener.hpp"
 #include "runtime/security/acl.hpp"
 #include "runtime/storage/directories/directory_space.hpp"
-#include "runtime/storage/scheduling/read_pacer.hpp"
-
-#include <mutex>
-#include <thread>
 
 namespace troupe {
 
@@ -240,23 +235,8 @@ kafka::session_environment session_environment_of(const node_parts& parts, const
   return environment;
 }
 
-/// One for all data directories, because their readers share the CPUs.
-read_pause read_pause_of(const node_parts& parts) {
-  if (!parts.ports.own_threads)
-    return nullptr;
-  return [pacer = std::make_shared<storage::read_pacer>(available_cpus()), mutex = std::make_shared<std::mutex>(),
-          clock = parts.ports.clock, unflushed = parts.ports.pools->unflushed](std::uint64_t size_bytes) {
-    std::unique_lock lock{*mutex};
-    auto pause_ns =
-        pacer->pause_ns(clock->monotonic_ns(), static_cast<std::int64_t>(size_bytes), unflushed->used_bytes());
-    lock.unlock();
-    std::this_thread::sleep_for(std::chrono::nanoseconds{pause_ns});
-  };
-}
-
 /// Each function holds its own reference to the lock, so the node does not restart while one can still be called.
-directory_plan directory_plan_of(caf::actor_system& system, const node_parts& parts, const extra_directory& one,
-                                 const read_pause& pause) {
+directory_plan directory_plan_of(caf::actor_system& system, const node_parts& parts, const extra_directory& one) {
   if (!one.journal)
     return {};
   auto spawn = [&system, own_thread = parts.ports.own_threads, lock = parts.lock,
@@ -276,21 +256,17 @@ directory_plan directory_plan_of(caf::actor_system& system, const node_parts& pa
   auto reading = one.sizes.reading;
   reading.directory = one.path;
   plan.readers = divide_among_readers(reading);
-  plan.spawn_reader = [=](const reader_keeper_actor& keeper) {
-    return spawn(paced_reader, files, reading, keeper, pause);
-  };
+  plan.spawn_reader = [=](const reader_keeper_actor& keeper) { return spawn(reader, files, reading, keeper); };
   plan.scheduler = one.sizes.segments.scheduler;
   return plan;
 }
 
 void plan_storage(broker_plan& plan, caf::actor_system& system, const node_parts& parts,
                   const std::shared_ptr<cleaner_limits>& cleaning) {
-  auto pause = read_pause_of(parts);
   static_cast<directory_plan&>(plan) = directory_plan_of(
-      system, parts, {parts.options.data_directory, parts.sizes, parts.journal, parts.segments, parts.storage_metrics},
-      pause);
+      system, parts, {parts.options.data_directory, parts.sizes, parts.journal, parts.segments, parts.storage_metrics});
   for (const auto& extra : parts.extra_directories)
-    plan.extra_directories.push_back(directory_plan_of(system, parts, extra, pause));
+    plan.extra_directories.push_back(directory_plan_of(system, parts, extra));
   for (std::size_t i = 0; i < parts.ports.disks.size() && i <= plan.extra_directories.size(); ++i)
     (i == 0 ? plan.watched : plan.extra_directories[i - 1].watched) = parts.ports.disks[i];
   auto* files = parts.ports.files;

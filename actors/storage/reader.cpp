@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <utility>
 
 #include <spdlog/spdlog.h>
 
@@ -158,11 +157,8 @@ void reader_state::find_stamp(const stamp_order& order) {
 
 void reader_state::report() {
   self_->send(keeper_, order_done{});
-  do {
-    auto loaded_bytes = segments_->read_bytes() - std::exchange(paced_bytes_, segments_->read_bytes());
-    if (pause_ && loaded_bytes > 0)
-      pause_(loaded_bytes);
-  } while (!has_waiting_messages(self_) && segments_->read_ahead());
+  while (!has_waiting_messages(self_) && segments_->read_ahead()) {
+  }
 }
 
 void reader_state::forget(const partitions_forgotten& message) {
@@ -197,13 +193,6 @@ reader_actor::behavior_type reader(reader_actor::stateful_pointer<reader_state> 
       },
       [state](const partitions_forgotten& m) { state->forget(m); },
   };
-}
-
-reader_actor::behavior_type paced_reader(reader_actor::stateful_pointer<reader_state> self, storage::file_system* files,
-                                         storage::segment_reader_options options, reader_keeper_actor keeper,
-                                         read_pause pause, storage_metrics_ptr metrics) {
-  self->state.pace_with(std::move(pause));
-  return reader(self, files, std::move(options), std::move(keeper), std::move(metrics));
 }
 
 } // namespace troupe

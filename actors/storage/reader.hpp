@@ -6,7 +6,6 @@
 #include "runtime/record/inspect.hpp"
 #include "runtime/storage/segment/segment_reader.hpp"
 
-#include <functional>
 #include <memory>
 
 namespace troupe {
@@ -14,9 +13,6 @@ namespace troupe {
 /// What a search within one batch has found, as the answer to whoever asked for an offset.
 list_offset_reply reply_of(request_tag tag, const record::batch_view& batch,
                            const result<std::optional<record::record_position>>& found);
-
-/// Called on a reader's thread with the bytes that it has just loaded. It blocks to slow the reader down.
-using read_pause = std::function<void(std::uint64_t size_bytes)>;
 
 class reader_state {
 public:
@@ -26,7 +22,6 @@ public:
 
   void start(storage::file_system& files, storage::segment_reader_options options, reader_keeper_actor keeper,
              storage_metrics_ptr metrics);
-  void pace_with(read_pause pause) { pause_ = std::move(pause); }
   void read(read_order& order);
   void search(search_order& order);
   void find_stamp(const stamp_order& order);
@@ -47,8 +42,6 @@ private:
   reader_keeper_actor keeper_;
   storage_metrics_ptr metrics_;
   std::unique_ptr<storage::segment_reader> segments_;
-  read_pause pause_;              ///< may be null
-  std::uint64_t paced_bytes_ = 0; ///< of segments_->read_bytes()
   std::string last_said_;
   caf::actor_clock::time_point last_said_at_;
 };
@@ -57,10 +50,6 @@ private:
 reader_actor::behavior_type reader(reader_actor::stateful_pointer<reader_state> self, storage::file_system* files,
                                    storage::segment_reader_options options, reader_keeper_actor keeper,
                                    storage_metrics_ptr metrics);
-/// The same with a `pause`, which must be null unless the actor has its own thread.
-reader_actor::behavior_type paced_reader(reader_actor::stateful_pointer<reader_state> self, storage::file_system* files,
-                                         storage::segment_reader_options options, reader_keeper_actor keeper,
-                                         read_pause pause, storage_metrics_ptr metrics);
 
 } // namespace troupe
 

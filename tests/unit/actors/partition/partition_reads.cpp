@@ -22,9 +22,8 @@ struct segment_disk {
 struct stored_partition : segment_disk, partition_workshop {
   stored_partition() {
     make_reader make = [this](const reader_keeper_actor& keeper) {
-      return sys.spawn(paced_reader, static_cast<storage::file_system*>(&disk),
+      return sys.spawn(reader, static_cast<storage::file_system*>(&disk),
                        storage::segment_reader_options{.directory = "data"}, keeper,
-                       read_pause{[this](std::uint64_t size_bytes) { pauses.push_back(size_bytes); }},
                        std::make_shared<storage_metrics>());
     };
     environment.reader = sys.spawn(reader_keeper, make, std::make_shared<supervision_log>(clock));
@@ -101,7 +100,6 @@ struct stored_partition : segment_disk, partition_workshop {
   offset end{0};
   bool is_tight = false;
   std::size_t room_bytes = SIZE_MAX;
-  std::vector<std::uint64_t> pauses;
 };
 
 } // namespace
@@ -118,15 +116,6 @@ CAF_TEST(empty batches are left out and do not count against the size limit) {
     CAF_CHECK_EQUAL(served(2, max_bytes), "5 ");
     CAF_CHECK_EQUAL(served(8, max_bytes), "10 ");
   }
-}
-
-CAF_TEST(a reader pauses for what it loads and not for what it has cached) {
-  plant({"111"});
-  recover();
-  CAF_CHECK_EQUAL(served(0), "0 1 2 ");
-  CAF_CHECK_EQUAL(served(0), "0 1 2 ");
-  CAF_REQUIRE_EQUAL(pauses.size(), 1u);
-  CAF_CHECK_EQUAL(pauses[0], box.fetched[0].size_bytes);
 }
 
 CAF_TEST(no more is loaded than responses have room for) {

@@ -4,7 +4,6 @@
 #include "runtime/base/clock.hpp"
 #include "runtime/storage/scheduling/background_window.hpp"
 #include "runtime/storage/scheduling/bypass_policy.hpp"
-#include "runtime/storage/scheduling/read_pacer.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 #include "runtime/storage/segment/segment_reader.hpp"
 #include "runtime/storage/segment/segment_store.hpp"
@@ -215,31 +214,4 @@ CAF_TEST(a replay does not evict what another consumer returns to) {
   auto before = reader.read_bytes();
   CAF_REQUIRE(reader.read(order));
   CAF_CHECK_EQUAL(reader.read_bytes(), before);
-}
-
-CAF_TEST(a replay is paced by the number of cpus and the rate of appends) {
-  auto mb_in_a_second = [](std::size_t cpus, std::int64_t appended_kb_per_s) {
-    read_pacer pacer{cpus};
-    std::vector<std::int64_t> readers_ns(4); // each takes 1 ms for 1 MB
-    for (int mb = 0;; ++mb) {
-      auto& now_ns = *std::ranges::min_element(readers_ns);
-      if (now_ns >= 1000 * ns_per_ms)
-        return mb;
-      now_ns += ns_per_ms + pacer.pause_ns(now_ns, 1'000'000, now_ns * appended_kb_per_s / ns_per_ms);
-    }
-  };
-  CAF_CHECK_EQUAL(mb_in_a_second(2, 0), 4000);
-  CAF_CHECK_EQUAL(mb_in_a_second(2, 1) / 20 * 20, 800);
-  CAF_CHECK_EQUAL(mb_in_a_second(4, 1) / 20 * 20, 1600);
-  CAF_CHECK_EQUAL(mb_in_a_second(2, 100'000) / 20 * 20, 1200);
-}
-
-CAF_TEST(only recent appends pause a reader and never for long) {
-  constexpr std::int64_t large = 100'000'000;
-  read_pacer pacer{1};
-  for (std::int64_t unflushed_bytes : {500, 500, 0, 10}) // old records, their flush, and an append
-    CAF_CHECK_EQUAL(pacer.pause_ns(0, large, unflushed_bytes), 0);
-  CAF_CHECK_EQUAL(pacer.pause_ns(0, large, 10), read_pacer::pause_max_ns);
-  CAF_CHECK_EQUAL(pacer.pause_ns(read_pacer::applies_ns, large, 10), 0);
-  CAF_CHECK_EQUAL(pacer.pause_ns(2 * read_pacer::applies_ns, large, 20), 0);
 }
