@@ -15,6 +15,11 @@ import time
 _MORTAL = ["setpriv", "--pdeathsig", "KILL", "--"]
 _running = []
 
+# Nodes follow AWS's settings. Those of the host would override a test's own, and could name a real endpoint or role.
+for _name in [name for name in os.environ if name.startswith("AWS_")]:
+    del os.environ[_name]
+os.environ.update(AWS_CONFIG_FILE="/nonexistent/config", AWS_SHARED_CREDENTIALS_FILE="/nonexistent/credentials")
+
 
 class DeadlineExceeded(AssertionError):
     """Something took longer than it may."""

@@ -59,7 +59,7 @@ def a_profile_supplies_the_server_and_a_role_for_encrypted_writes(brokers, serve
         f"role_arn = arn:aws:iam::123456789012:role/troupe\n[profile base]\ncredential_process = echo '{keys}'\n"
     )
     env = {f"AWS_ENDPOINT_URL_{service}": server.endpoint for service in ("S3", "STS")}
-    env |= {"AWS_CONFIG_FILE": str(config), "AWS_PROFILE": "broker", "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS": "false"}
+    env |= {"AWS_CONFIG_FILE": str(config), "AWS_PROFILE": "broker"}
 
     def encrypting(kind, key):
         settings = {"object_store": f"s3://{server.bucket}/{kind}", "object_store_credentials": "profile"}
