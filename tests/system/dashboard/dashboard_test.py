@@ -422,7 +422,7 @@ def links_show_their_progress_and_problems(bench):
         page.screenshot("links")
         page.click("old")
         page.rows("Mirrors", lambda rows: [row[:2] for row in rows] == [["orders", "conflict"], ["payments", "mirroring"]] and rows[1][3] == "0")
-        page.rows("Groups", lambda rows: rows == [[f"linked {MARKUP}", "synced", "1", "0", "Yes"]])
+        page.rows("Groups", lambda rows: rows == [[f"linked {MARKUP}", "synced", "Now", "1", "0", "Yes"]])
         page.shows("orders: a topic of that name exists here already", ".problem")
         check_equal(page.value("document.querySelectorAll('main img').length"), 0, "images")
         check_nothing_is_clipped(page)
