@@ -64,7 +64,9 @@ int undrain_broker(const balance_arguments& arguments, const streams& to, admin_
                                       : set_drained(client, {arguments.node}, false);
       !done)
     return report(to, done.error());
-  return tell_drain(arguments, to, "undrained", " can get replicas again");
+  return tell_drain(arguments, to, "undrained",
+                    arguments.directory ? " can get replicas again"
+                                        : " can get replicas again, except in cordoned data directories");
 }
 
 template <bool IsPinned>

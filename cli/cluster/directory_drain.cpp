@@ -3,7 +3,9 @@
 #include "cli/common/interruption.hpp"
 #include "runtime/directories/directory_paths.hpp"
 #include "runtime/metadata/configs/broker_config.hpp"
+#include "runtime/metadata/security_types.hpp"
 #include "runtime/wire/alter_replica_log_dirs.hpp"
+#include "runtime/wire/describe_cluster.hpp"
 #include "runtime/wire/describe_log_dirs.hpp"
 
 #include <algorithm>
@@ -81,6 +83,19 @@ result<directory_contents> describe_contents(admin_client& client, const broker_
                                             + which.path + "; it has " + paths);
   add_stored_replicas(*response, contents);
   return contents;
+}
+
+/// The cordon and the moves need different permissions, and one must not change without the other.
+result<directory_contents> describe_for_change(admin_client& client, const broker_directory& which) {
+  auto cluster = client.call_broker<wire::describe_cluster_response>(
+      which.broker, wire::describe_cluster_request{.include_cluster_authorized_operations = true});
+  if (!cluster)
+    return fail(cluster.error().code,
+                "broker " + std::to_string(which.broker) + " cannot be reached: " + sentence_of(cluster.error()));
+  for (auto needed : {metadata::acl_operation::alter, metadata::acl_operation::alter_configs})
+    if ((cluster->cluster_authorized_operations & (1 << static_cast<int>(needed))) == 0)
+      return fail(errc::permission_denied, "this needs Alter and AlterConfigs on the cluster; nothing was changed");
+  return describe_contents(client, which);
 }
 
 /// What a broker keeps free in a directory when it accepts a move: see storage::measure_room().
@@ -161,7 +176,7 @@ result<void> set_cordons(admin_client& client, const broker_directory& which, co
 } // namespace
 
 result<void> start_directory_drain(admin_client& client, const broker_directory& which, bool is_dry_run) {
-  auto contents = describe_contents(client, which);
+  auto contents = describe_for_change(client, which);
   auto plan = [&](const directory_contents& now) { return plan_directory_drain(client, which, now); };
   if (auto moves = contents.and_then(plan); !moves)
     return fail(std::move(moves));
@@ -208,7 +223,7 @@ result<void> wait_until_empty(admin_client& client, const broker_directory& whic
 }
 
 result<void> undrain_directory(admin_client& client, const broker_directory& which) {
-  auto contents = describe_contents(client, which);
+  auto contents = describe_for_change(client, which);
   if (!contents)
     return fail(std::move(contents));
   std::erase_if(contents->replicas, [&](const auto& one) { return one.home != contents->path || one.target.empty(); });

@@ -2,6 +2,7 @@
 
 from cli import cases
 import cluster
+import node
 import process
 from commands import troupe
 from report import check, check_equal, main
@@ -77,6 +78,21 @@ def a_drained_directory_stays_empty_and_can_be_removed(folder):
         nodes.write()
         only.start()
         check_equal(len(nodes.values("t")), 8, "records")
+
+
+@cases.case
+def a_drain_without_both_permissions_changes_nothing(_):
+    going = process.workdir("going")
+    settings = {"extra_data_directories": going, "authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true"}
+    with node.Node(process.workdir("denied"), settings=settings) as only:
+        only.create_topic("t", partitions=4)
+        operations = ("--operation", "describe", "--operation", "alter_configs")
+        only.run("acl", "add", "--user", "ANONYMOUS", "--cluster", *operations)
+        for command in (["drain", "--dry-run"], ["drain"], ["undrain"]):
+            said = only.run("cluster", *command, 1, "--directory", going, code=1).err
+            check("needs Alter and AlterConfigs" in said, said)
+        said = only.run("cluster", "config", "describe", "--broker", 1).out
+        check(not any("cordoned" in line and going in line for line in said.splitlines()), said)
 
 
 if __name__ == "__main__":
