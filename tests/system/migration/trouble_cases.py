@@ -125,7 +125,7 @@ def a_deleted_or_recreated_topic_fails_and_keeps_its_data(kafka):
             "the new topic among the problems",
         )
         check_equal((link.topic("recreated")["state"], records(target, "recreated")), ("failed", kept), "the mirror")
-        check_equal([one["kind"] for one in link.differences()], ["topic"], "what `link verify` finds")
+        check_equal([one["kind"] for one in link.differences()], ["topic", "failure"], "what `link verify` finds")
         check_equal(repair(link, kafka, "recreated"), 80, "records after the repair")
 
 
@@ -142,7 +142,8 @@ def a_compacted_mirror_that_missed_a_tombstone_gets_another(kafka):
         link("resume")
         expect(
             lambda: link.topic("stale")["lag"] == 0
-            and [record["value"] for record in records(target, "stale") if record["key"] == "k3"][-1:] in ([], [None]),
+            and [record["payload"] for record in records(target, "stale") if record["key"] == "k3"][-1:]
+            in ([], [None]),
             True,
             "the deletion at the mirror",
         )
