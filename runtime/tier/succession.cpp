@@ -81,6 +81,9 @@ leader_epoch succession::doubtful_epoch() const {
 
 // Older records that the head contradicts were never committed, or were given up in an unclean election.
 bool succession::may_adopt(const metadata::tier_state& head) const {
+  // Such a head has no records, and its leader never waits for the store: it would pause and resume forever.
+  if (head.kind == metadata::tier_kind::none && writer_ != no_writer)
+    return false;
   // Records were appended unchecked and have been deleted. The start would then cut off the head's own records.
   if (auto since = state_->history.unchecked_epoch;
       since > leader_epoch{0} && !state_->has_records() && state_->last_epoch >= since)

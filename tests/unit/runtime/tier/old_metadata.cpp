@@ -78,6 +78,28 @@ CAF_TEST(it is adopted later if the store is down and nothing is appended) {
   CAF_CHECK(has_adopted());
 }
 
+CAF_TEST(a partition whose tiering is disabled does not pause for a newer head) {
+  goal.kind = metadata::tier_kind::none;
+  commit({metadata::topic_config_record{name.topic, "remote.storage.enable", "false"},
+          metadata::topic_config_record{name.topic, "remote.log.delete.on.disable", "true"}});
+  settle();
+  auto copy = state();
+  CAF_REQUIRE(copy.kind == metadata::tier_kind::none);
+  start_from(copy);
+  await_leading();
+  goal.has_rival = true; // so that the claim writes a head
+  settle();
+  CAF_REQUIRE(*keys(".head").rbegin() == head_key(folder(), state()));
+  CAF_REQUIRE_GREATER(state().sequence, copy.sequence);
+  goal.has_rival = false;
+  start_from(copy);
+  await_leading();
+  settle();
+  CAF_CHECK(!current().wants_pause());
+  CAF_CHECK(state().history.is_checked() && state().sequence > copy.sequence);
+  CAF_CHECK(current().report().problem.empty());
+}
+
 CAF_TEST(a store that hangs delays the leader only for a while) {
   bucket.faults.latency_min_ms = bucket.faults.latency_max_ms = 60'000;
   start();
