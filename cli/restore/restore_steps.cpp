@@ -20,9 +20,8 @@ result<void> create_restored_topic(admin_client& admin, const restore_plan& plan
       configs.emplace(key, shared->second);
   for (const auto& [key, value] : configs)
     request.configs.push_back({key, value});
-  for (std::size_t i = 0; i < topic.partitions.size(); ++i)
-    if (const auto& one = topic.partitions[i]; one.state.kind != metadata::tier_kind::none)
-      request.partitions.push_back({static_cast<std::int32_t>(i), one.epoch.value(), tier::state_to_wire(one.state)});
+  for (std::int32_t index = 0; const auto& one : topic.partitions)
+    request.partitions.push_back({index++, one.epoch.value(), tier::state_to_wire(one.state)});
   request.next_producer_id = plan.next_producer_id.value();
   auto created = restore_topic(admin, std::move(request));
   auto is_ours = !created && created.error() == errc::topic_already_exists

@@ -53,22 +53,20 @@ topic_plan plan_one_topic(const restore_source& source, const stored_topic& stor
   topic_plan plan{choices.new_name.empty() ? topic.name : choices.new_name, topic.name, topic.id};
   plan.kind = stored_kind(stored);
   plan.configs = restored_configs(*source.stored.snapshot.image, topic, plan.name, plan.kind);
-  // Only a partition with a state gets an epoch, and the registry needs the gap even if all its records are lost.
-  auto kind =
-      plan.kind == tier_kind::none && metadata::traits_of(plan.name).gives_out_ids ? tier_kind::backup : plan.kind;
   if (!topic.partitions.empty())
     plan.replicas = static_cast<std::int16_t>(topic.partitions.front().replication_factor());
   for (std::size_t i = 0; i < stored.partitions.size(); ++i) {
     const auto& one = stored.partitions[i];
     auto& partition = plan.partitions.emplace_back();
     partition.is_known = one.damage.empty() && !one.folder.empty();
-    if (kind == tier_kind::none)
-      continue;
-    partition.state = one.state.kind == kind ? one.state : metadata::tier_state{kind, 1};
+    if (plan.kind != tier_kind::none)
+      partition.state = one.state.kind == plan.kind ? one.state : metadata::tier_state{plan.kind, 1};
     if (!partition.state.has_records())
       partition.state.manifest.clear();
     auto damaged = source.damaged.find({topic.name, i});
-    partition.stored_end = damaged == source.damaged.end() ? partition.state.end : damaged->second.end;
+    partition.stored_end =
+        damaged == source.damaged.end() || plan.kind == tier_kind::none ? partition.state.end : damaged->second.end;
+    // A partition without records gets the gap too: it tells the registry that ids may be lost.
     auto epoch = std::max(one.state.last_epoch,
                           i < topic.partitions.size() ? topic.partitions[i].leader_epoch : leader_epoch{0});
     if (one.manifest && !one.manifest->epochs.empty())

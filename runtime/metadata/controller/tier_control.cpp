@@ -88,7 +88,8 @@ std::vector<record> restored_records(const restore_topic& what, const topic& cre
     ++after.partition_epoch;
     records.push_back(to_record(created.id, static_cast<std::size_t>(id.value()), std::move(after)));
     state.sequence = 1;
-    records.push_back(tier_record{created.id, id, std::move(state)});
+    if (state != tier_state{.sequence = 1}) // otherwise it has never used the store
+      records.push_back(tier_record{created.id, id, std::move(state)});
   }
   return records;
 }

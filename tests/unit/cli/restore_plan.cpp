@@ -330,8 +330,9 @@ CAF_TEST(schemas come first and with an epoch gap even if the store has none) {
   stored("_schemas") = {};
   auto first = plan().topics.at(0);
   CAF_CHECK(first.name == "_schemas" && !first.configs.contains("write.caching"));
-  CAF_CHECK(first.partitions.at(0).state.kind == tier_kind::backup
-            && first.partitions[0].epoch > leader_epoch{metadata::epoch_gap});
+  CAF_CHECK(first.partitions.at(0).epoch > leader_epoch{metadata::epoch_gap});
+  for (const auto& topic : plan().topics) // a new _schemas inherits the gap from any of them
+    CAF_CHECK(topic.partitions.at(0).epoch >= leader_epoch{metadata::epoch_gap});
 }
 
 CAF_TEST(records that name missing schemas are reported) {

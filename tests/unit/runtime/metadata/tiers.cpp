@@ -154,4 +154,10 @@ CAF_TEST(a restored partition starts above the epochs and producer ids of its so
   CAF_CHECK(restore({tiering_on}, {second}).what == errc::topic_already_exists);
 }
 
+CAF_TEST(a restored partition that was never stored gets only its epoch) {
+  CAF_CHECK(restore({}, {{partition_id{0}, leader_epoch{7}, {.sequence = 1}}}).what == errc::none);
+  const auto& partition = image().find_topic("back")->partitions[0];
+  CAF_CHECK(partition.leader_epoch == leader_epoch{8} && !partition.tier);
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
