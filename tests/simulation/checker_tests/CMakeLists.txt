@@ -1,2 +1,2 @@
 # Each checker is shown a history that is good, and one that is not.
-troupe_test(simulation_checkers ROOMS runtime/metadata LINK simulation-cluster-checkers)
+troupe_test(simulation_checkers ROOMS actors/testing runtime/metadata LINK simulation-cluster-checkers)
