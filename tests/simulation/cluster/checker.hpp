@@ -102,6 +102,13 @@ struct node_failed {
 
 struct node_wiped {
   node_id node;
+  bool is_empty = false; ///< otherwise it has an older state
+};
+
+/// A node has sent a Raft message with this directory id.
+struct raft_disk_heard {
+  node_id node;
+  raft::disk_id disk;
 };
 
 /// A fault that lasts has begun. These limits hold until cluster_healed.
@@ -162,6 +169,7 @@ public:
   virtual void on(const log_cut&) {}
   virtual void on(const node_failed&) {}
   virtual void on(const node_wiped&) {}
+  virtual void on(const raft_disk_heard&) {}
   virtual void on(const cluster_at_rest&) {}
   virtual void on(const fault_began&) {}
   virtual void on(const time_passed&) {}

@@ -1,5 +1,6 @@
 #include "tests/simulation/cluster/site.hpp"
 
+#include "runtime/raft/codec.hpp"
 #include "runtime/storage/journal/journal.hpp"
 #include "tests/simulation/applications/applications.hpp"
 #include "tests/simulation/cluster/peer_words.hpp"
@@ -137,7 +138,7 @@ observations site::watch(int node) {
     disks.wiped(id);
     if (store_checks)
       store_checks->wiped(id, is_empty);
-    cluster_checks.on(node_wiped{id});
+    cluster_checks.on(node_wiped{id, is_empty});
   };
   watched.failed = [this, node, id](bool loses_cache) {
     faults.failed(node);
@@ -158,6 +159,9 @@ observations site::watch(int node) {
 void site::overhear(node_id from, const peer_send& what, bool is_lost) {
   if (stage_.shows_messages)
     stage_.report.note(describe(from, what) + (is_lost ? " LOST" : ""));
+  if (drawn.wipes && what.service == peer_service::raft)
+    if (auto message = raft::decode(what.head))
+      cluster_checks.on(raft_disk_heard{from, message->from_disk});
   auto said = high_watermark_in(what);
   auto where = said ? disks.place_of(said->partition) : std::nullopt;
   if (where)
@@ -180,6 +184,22 @@ std::string site::unfinished() const {
     if (!one->is_done())
       text += " [" + one->name() + ": " + one->status() + "]";
   return text + faults.what_is_missing();
+}
+
+std::string site::first_stray_log() {
+  std::string found;
+  for (auto* node : present_nodes()) {
+    disks.look_at(node->id());
+    image().for_each_topic([&](const metadata::topic& topic) {
+      for (std::int32_t i = 0; const auto& one : topic.partitions)
+        if (const place where{topic.name, i++}; std::ranges::count(one.replicas, node->id()) == 0)
+          disks.for_each(node->id(), where, 0, [&](const synced_batch&) {
+            found = "node " + std::to_string(node->id().value()) + " still has records of " + where.to_string();
+            return false;
+          });
+    });
+  }
+  return found;
 }
 
 void site::look_at_disk(int node) {

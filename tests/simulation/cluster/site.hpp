@@ -36,6 +36,8 @@ public:
   std::string unfinished() const;
   /// Fails the run unless the node still has all that it has synced.
   void look_at_disk(int node);
+  /// Names a node that has records of a partition of which it is not a replica; empty if none has.
+  std::string first_stray_log();
 
 private:
   void learn(const metadata::image_ptr& image);

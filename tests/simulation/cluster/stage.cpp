@@ -35,7 +35,7 @@ stage::stage(std::uint64_t seed, bool verbose, bool messages)
     report.note("store: remove " + key);
     for (auto* one : running_)
       if (one->store_checks)
-        one->store_checks->objects().before_remove(key);
+        one->store_checks->before_remove(key);
   };
 }
 

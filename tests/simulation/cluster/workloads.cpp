@@ -151,6 +151,8 @@ void workloads::look_at_disks() {
   for (auto& node : site_.nodes)
     site_.look_at_disk(node->number());
   site_.cluster_checks.on(cluster_at_rest{});
+  if (plan_.reassignments && !plan_.rot && plan_.lasting_faults.empty()) // corrupt batches count as present
+    driver_.await("the deletion of former replicas", [this] { return site_.first_stray_log(); });
 }
 
 void workloads::finish() {

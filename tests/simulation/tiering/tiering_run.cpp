@@ -3,6 +3,7 @@
 #include "config/node/data_directories.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/storage/checkpoint.hpp"
+#include "runtime/tier/layout.hpp"
 #include "runtime/tier/tier_options.hpp"
 #include "tests/simulation/tiering/store_outages.hpp"
 
@@ -63,9 +64,23 @@ void tiering_run::learn(const metadata::image_ptr& image) {
                                                      + ", but nothing is to be deleted");
     }
   });
+  if (const auto* was = newest_->find_topic(doomed_topic); was && !image->find_topic(was->id))
+    deleted_at_ms_[tier::topic_folder(image->cluster_id(), was->id)] = world_.clock.ms();
   newest_ = image;
   objects_.learn(image);
   local_logs_.learn(image);
+}
+
+// A restore needs a partition's highest head. Half the delay leaves room for clocks that differ.
+void tiering_run::before_remove(const std::string& key) {
+  objects_.before_remove(key);
+  const auto next = bucket_.objects().upper_bound(key);
+  const auto is_superseded = next != bucket_.objects().end() && next->first.starts_with(key.substr(0, key.rfind('/')));
+  if (!key.ends_with(".head") || is_superseded || world_.drawn.clock_jumps)
+    return;
+  for (const auto& [folder, at_ms] : deleted_at_ms_)
+    if (key.starts_with(folder) && world_.clock.ms() - at_ms < world_.drawn.nodes.front().remote_deletion_delay_ms / 2)
+      world_.report.fail(outcome::correctness, "store: " + key + " is removed before the deletion delay has passed");
 }
 
 void tiering_run::tick(bool is_idle) {

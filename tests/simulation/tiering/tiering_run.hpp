@@ -16,6 +16,7 @@ public:
 
   void learn(const metadata::image_ptr& image);
   store_checker& objects() { return objects_; }
+  void before_remove(const std::string& key);
   void wiped(node_id node, bool is_empty) { local_logs_.wiped(node, is_empty); }
   /// Time has passed. `is_idle`: no actor has work, so the metadata that any of them knows have been learned.
   void tick(bool is_idle);
@@ -39,6 +40,7 @@ private:
   local_log_checker local_logs_;
   metadata::image_ptr newest_ = metadata::metadata_image::empty();
 
+  std::map<std::string, std::int64_t> deleted_at_ms_; ///< by the folder of a topic
   std::int64_t look_at_ms_ = 0;
 };
 

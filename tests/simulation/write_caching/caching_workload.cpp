@@ -106,6 +106,7 @@ private:
     auto value = world_.known.of(world_.known.invent(random_, where, 0, now, world_.drawn.padding_max_bytes)).value;
     produce(where, {{"key", value}}, [this, where, value, sent_ms = world_.clock.ms()](std::int64_t base) {
       checks_.acknowledged(where, {base, value, sent_ms, world_.clock.ms()});
+      checks_.check_unsynced(where, [&](std::int64_t at) { return world_.disks.copies(where, at, 1) > 0; });
       pause(random_.one_in(50) ? 3'000 : 30);
     });
   }

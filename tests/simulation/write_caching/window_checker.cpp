@@ -23,6 +23,27 @@ std::size_t window_checker::failures_before(std::int64_t at_ms) const {
   return static_cast<std::size_t>(std::ranges::lower_bound(failures_ms_, at_ms) - failures_ms_.begin());
 }
 
+bool window_checker::exceeds_window(std::int64_t span_ms, std::int64_t size_bytes) const {
+  return span_ms > promise_.flush_ms + clock_slack_ms || size_bytes > promise_.flush_bytes;
+}
+
+void window_checker::check_unsynced(const place& where, const std::function<bool(std::int64_t)>& is_synced) {
+  const auto& all = writes_[where];
+  std::int64_t size_bytes = 0;
+  std::int64_t lowest = INT64_MAX;
+  for (auto one = all.rbegin(); one != all.rend() && failures_before(one->sent_ms) == failures_ms_.size(); ++one) {
+    size_bytes += std::ssize(one->value);
+    lowest = std::min(lowest, one->offset);
+    if (!exceeds_window(all.back().sent_ms - one->acknowledged_ms, size_bytes))
+      continue;
+    if (!is_synced(lowest))
+      report_.fail(outcome::correctness, "window: " + where.to_string()
+                                             + " has acknowledged more than a window from offset "
+                                             + std::to_string(lowest) + " on, which no replica has synced");
+    return;
+  }
+}
+
 void window_checker::drained(const place& where, const std::map<std::int64_t, std::string>& log) {
   std::map<std::size_t, std::vector<const write*>> between_failures;
   for (const auto& one : writes_[where]) {
@@ -56,7 +77,7 @@ void window_checker::check_window(const place& where, const std::vector<const wr
   std::int64_t size_bytes = 0;
   for (const auto* one : lost)
     size_bytes += std::ssize(one->value);
-  if (last_ms - first_ms > promise_.flush_ms + clock_slack_ms || size_bytes > promise_.flush_bytes)
+  if (exceeds_window(last_ms - first_ms, size_bytes))
     report_.fail(outcome::correctness, "window: " + where.to_string() + " has lost " + std::to_string(size_bytes)
                                            + " bytes of " + std::to_string(last_ms - first_ms) + " ms, from offset "
                                            + std::to_string(lost.front()->offset) + " on");

@@ -7,6 +7,7 @@
 #include "tests/simulation/ledger.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <tuple>
@@ -38,6 +39,8 @@ public:
     last_cache_lost_ms_ = loses_cache ? at_ms : last_cache_lost_ms_;
   }
   void acknowledged(const place& where, write what) { writes_[where].push_back(std::move(what)); }
+  /// Checks that a failure of all machines right now would take at most one window.
+  void check_unsynced(const place& where, const std::function<bool(std::int64_t offset)>& is_synced);
   void read(const place& where, std::int64_t offset, std::int32_t epoch, const std::string& value);
   /// `log`: all that the partition holds in the end, by offset.
   void drained(const place& where, const std::map<std::int64_t, std::string>& log);
@@ -47,6 +50,7 @@ private:
   /// How many failures there were before that time.
   std::size_t failures_before(std::int64_t at_ms) const;
   void check_cause(const place& where, const write& lost);
+  bool exceeds_window(std::int64_t span_ms, std::int64_t size_bytes) const;
   /// Records that one failure has taken.
   void check_window(const place& where, const std::vector<const write*>& lost);
 

@@ -1,4 +1,5 @@
 // In a term of the metadata quorum one node leads, and no node's term goes back in its life.
+// A wiped node has forgotten its votes, so it must not come back under its former directory id.
 #include "tests/simulation/cluster/checker.hpp"
 
 #include <map>
@@ -27,6 +28,16 @@ public:
             + " lead the quorum in term " + std::to_string(term.value()));
   }
 
+  void on(const node_wiped& event) override {
+    forgotten_[event.node] = event.is_empty ? disk_ids_[event.node] : raft::disk_id{};
+  }
+
+  void on(const raft_disk_heard& event) override {
+    disk_ids_[event.node] = event.disk;
+    if (event.disk != raft::disk_id{} && event.disk == forgotten_[event.node])
+      wrong("terms: node " + std::to_string(event.node.value()) + " was wiped and has kept its directory id");
+  }
+
 private:
   struct seen {
     int observer = 0; ///< one for each life
@@ -34,6 +45,8 @@ private:
   };
   std::map<raft::term, node_id> leaders_;
   std::map<int, seen> last_;
+  std::map<node_id, raft::disk_id> disk_ids_;
+  std::map<node_id, raft::disk_id> forgotten_;
 };
 
 } // namespace
