@@ -368,6 +368,10 @@ void node_reading::take(const overrides& changes) {
   listener_places.clear();
   set_at["listeners"] = {"--listen", 0, 0};
   supersede_kafka_listeners();
+  for (const auto& given : settings)
+    if (superseded.contains(with_dots(given.name)))
+      warnings.push_back({given.at, "--listen overrides the client listeners of '" + given.name + "'",
+                          "use one form; --listen takes HOST:PORT,advertised=HOST:PORT"});
   for (auto& text : changes.listeners) {
     if (auto listener = parse_listener(text, "--listen"))
       options.listeners.push_back(std::move(*listener));

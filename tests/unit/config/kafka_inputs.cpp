@@ -265,6 +265,9 @@ CAF_TEST(listeners in either form override each other) {
   CAF_CHECK_EQUAL(advertised(), "PLAINTEXT://localhost:3 PLAINTEXT://b:2");
   request.changes.listeners = {"plaintext://127.0.0.1:4"};
   CAF_CHECK_EQUAL(advertised(), "PLAINTEXT://127.0.0.1:4 PLAINTEXT://127.0.0.1:4");
+  request.changes.settings = {"advertised.listeners=PLAINTEXT://c:5"};
+  CAF_CHECK_EQUAL(advertised(), "PLAINTEXT://127.0.0.1:4 PLAINTEXT://127.0.0.1:4");
+  check_contains(joined(file.warnings), "--listen overrides");
 }
 
 CAF_TEST(unrelated variables are left alone) {
