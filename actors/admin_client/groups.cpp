@@ -2,6 +2,7 @@
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/routing.hpp"
 #include "runtime/client/consumer_protocol.hpp"
+#include "runtime/client/fetched_offsets.hpp"
 #include "runtime/client/request_topics.hpp"
 #include "runtime/wire/consumer_group_describe.hpp"
 #include "runtime/wire/delete_groups.hpp"
@@ -9,7 +10,6 @@
 #include "runtime/wire/list_groups.hpp"
 #include "runtime/wire/offset_commit.hpp"
 #include "runtime/wire/offset_delete.hpp"
-#include "runtime/wire/offset_fetch.hpp"
 #include "runtime/wire/share_group.hpp"
 #include "runtime/wire/share_group_offsets.hpp"
 #include "runtime/wire/streams_group_describe.hpp"
@@ -18,8 +18,7 @@ namespace troupe {
 
 namespace {
 
-/// Later versions of OffsetCommit and OffsetFetch identify topics by id.
-constexpr wire::api_version offsets_by_name_version = 9;
+using client::offsets_by_name_version;
 
 template <class Response, class Request, class Take>
 result<void> call_group(admin_client& admin, const std::string& group, const Request& request, Take take,
@@ -173,20 +172,12 @@ result<void> admin_client::delete_group(const std::string& group) {
 }
 
 result<client::offset_map> fetch_group_commits(admin_client& admin, const std::string& group, bool require_stable) {
-  wire::offset_fetch_request request{group, std::nullopt, {{group, std::nullopt, -1, std::nullopt}}, require_stable};
+  const auto request = client::fetch_all_offsets({group}, require_stable);
   client::offset_map found;
-  auto collect = [&](const auto& from) {
-    for (const auto& topic : from.topics)
-      for (const auto& partition : topic.partitions)
-        if (partition.committed_offset >= 0)
-          found[{topic.name, partition_id{partition.partition_index}}] = {
-              offset{partition.committed_offset}, leader_epoch{partition.committed_leader_epoch},
-              partition.metadata.value_or("")};
-    return from.error_code == 0 && require_stable ? first_partition_error(from.topics)
-                                                  : retriable_result(from.error_code);
-  };
   auto take = [&](const wire::offset_fetch_response& response) {
-    return response.groups.empty() ? collect(response) : collect(response.groups.front());
+    auto all = client::offsets_in(response);
+    found = std::move(all.front().offsets);
+    return retriable_result(all.front().first_error_code());
   };
   return call_group<wire::offset_fetch_response>(admin, group, request, take, offsets_by_name_version).map([&] {
     return std::move(found);

@@ -2,16 +2,14 @@
 
 #include "runtime/base/list_offset.hpp"
 #include "runtime/client/broker_errors.hpp"
+#include "runtime/client/fetched_offsets.hpp"
 #include "runtime/wire/list_groups.hpp"
 #include "runtime/wire/list_offsets.hpp"
-#include "runtime/wire/offset_fetch.hpp"
 #include "runtime/wire/share_group_offsets.hpp"
 
 namespace troupe::mirror {
 
 namespace {
-
-constexpr wire::api_version offset_fetch_by_name_version = 9;
 
 void take_group_error(surveyed_group& group, const error& why) {
   group.is_read = why == errc::none || why == errc::group_not_found;
@@ -28,13 +26,12 @@ void take_offset(surveyed_group& group, const named_partition& partition, std::i
     group.offsets[partition] = std::move(found);
 }
 
-void take_offsets(surveyed_group& group, std::int16_t error_code,
-                  const std::vector<wire::offset_fetch_response::offset_fetch_topic_response>& topics) {
-  take_group_error(group, client::broker_error(error_code));
-  for (const auto& topic : topics)
-    for (const auto& one : topic.partitions)
-      take_offset(group, {topic.name, partition_id{one.partition_index}}, one.error_code,
-                  {offset{one.committed_offset}, one.metadata.value_or("")});
+void take_offsets(surveyed_group& group, const client::fetched_offsets& fetched) {
+  take_group_error(group, client::broker_error(fetched.error_code));
+  for (const auto& [where, error_code] : fetched.errors)
+    take_offset(group, {where.topic, where.partition}, error_code, {});
+  for (const auto& [where, committed] : fetched.offsets)
+    group.offsets[{where.topic, where.partition}] = {committed.next, committed.metadata};
 }
 
 } // namespace
@@ -75,21 +72,17 @@ void cluster_reader::read_group(const std::string& name, group_table& into) cons
 
 void cluster_reader::read_offsets(const client::destination& to, const std::vector<std::string>& groups,
                                   group_table& into) const {
-  wire::offset_fetch_request request{groups.front(), {}, {}, true};
-  for (const auto& group : groups)
-    request.groups.push_back({group, {}, -1, {}});
   auto take = [groups, &into](const wire::offset_fetch_response& response) {
-    if (response.groups.empty())
-      take_offsets(into[groups.front()], response.error_code, response.topics);
-    for (const auto& one : response.groups)
-      if (auto group = into.find(one.group_id); group != into.end())
-        take_offsets(group->second, one.error_code, one.topics);
+    for (const auto& one : client::offsets_in(response))
+      if (auto group = into.find(response.groups.empty() ? groups.front() : one.group); group != into.end())
+        take_offsets(group->second, one);
   };
   auto failed = [groups, &into](const error& why) {
     for (const auto& group : groups)
       take_group_error(into[group], why);
   };
-  stage.ask<wire::offset_fetch_response>(cluster, to, request, take, failed, offset_fetch_by_name_version);
+  stage.ask<wire::offset_fetch_response>(cluster, to, client::fetch_all_offsets(groups, true), take, failed,
+                                         client::offsets_by_name_version);
 }
 
 void cluster_reader::read_share_offsets(const client::destination& to, const std::string& name,

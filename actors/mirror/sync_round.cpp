@@ -2,6 +2,7 @@
 
 #include "actors/interface/controller_messages.hpp"
 #include "runtime/client/broker_errors.hpp"
+#include "runtime/client/fetched_offsets.hpp"
 #include "runtime/metadata/link_queries.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/mirror/acl_plan.hpp"
@@ -22,7 +23,6 @@ constexpr std::size_t names_per_request = 200;
 constexpr std::size_t link_commit_bytes = 256 * 1'024;
 constexpr std::size_t offset_record_overhead_bytes = 100;
 constexpr wire::api_version batched_offset_fetch_version = 8;
-constexpr wire::api_version offset_commit_by_name_version = 9;
 
 template <class Item>
 void for_each_chunk(const std::vector<Item>& items, const auto& take) {
@@ -335,7 +335,7 @@ void sync_round::write_offsets(group_plan& plan, const named_partition& first) {
   };
   stage_.ask<wire::offset_commit_response>(
       ports_.local, client::destination::group_coordinator(plan.report.name), request, take,
-      [&plan](const error& why) { plan.on_written(why); }, offset_commit_by_name_version);
+      [&plan](const error& why) { plan.on_written(why); }, client::offsets_by_name_version);
 }
 
 void sync_round::complete_promotions() {

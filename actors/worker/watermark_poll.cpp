@@ -2,8 +2,8 @@
 
 #include "actors/supervision/supervisor.hpp"
 #include "actors/worker/actor_request.hpp"
+#include "runtime/client/fetched_offsets.hpp"
 #include "runtime/wire/list_offsets.hpp"
-#include "runtime/wire/offset_fetch.hpp"
 
 namespace troupe::worker {
 
@@ -15,15 +15,10 @@ constexpr std::int64_t latest_offset_timestamp = -1;
 
 /// Nothing after any error, because a missing commit would look like an instance that has not started.
 std::optional<client::offset_map> commits_in(const result<wire::offset_fetch_response>& response) {
-  if (!response || response->error_code != 0)
+  if (!response)
     return std::nullopt;
-  client::offset_map commits;
-  for (const auto& topic : response->topics)
-    for (const auto& one : topic.partitions)
-      if (one.error_code == 0 && one.committed_offset >= 0)
-        commits[{topic.name, partition_id{one.partition_index}}] = {offset{one.committed_offset}, no_leader_epoch,
-                                                                    one.metadata.value_or("")};
-  return commits;
+  auto all = client::offsets_in(*response);
+  return all.front().first_error_code() == 0 ? std::optional{std::move(all.front().offsets)} : std::nullopt;
 }
 
 } // namespace
@@ -38,10 +33,9 @@ void watermark_poll::poll() {
   if (!image_)
     return start();
   const auto& group = actor_->definition.name;
-  wire::offset_fetch_request request;
-  request.group_id = group;
+  auto request = client::fetch_all_offsets({group}, false);
   client::request_options options{.timeout_ms = watermark_request_timeout_ms, .use_cached_coordinator = !is_retry};
-  options.max_version = one_group_fetch_version;
+  options.max_version = client::offsets_by_name_version;
   request_in<wire::offset_fetch_response>(self_, *actor_->cluster, client::destination::group_coordinator(group),
                                           std::move(request), options, [this](const auto& response) {
                                             if (const auto commits = commits_in(response))

@@ -1,5 +1,7 @@
 #include "runtime/monitoring/lag_round.hpp"
 
+#include "runtime/client/fetched_offsets.hpp"
+
 namespace troupe::monitoring {
 
 namespace {
@@ -51,14 +53,12 @@ lag_round::end_offset_requests(const metadata::metadata_image& image) const {
 }
 
 void lag_round::add(const wire::offset_fetch_response& response) {
-  for (const auto& group : response.groups)
-    for (const auto& topic : group.topics)
-      for (const auto& partition : topic.partitions)
-        if (partition.error_code == 0 && partition.committed_offset >= 0) {
-          auto& sum = samples_->groups[group.group_id].topics[topic.name];
-          sum.add({.committed = partition.committed_offset});
-          awaiting_end_[{topic.name, partition.partition_index}].push_back({&sum, partition.committed_offset});
-        }
+  for (const auto& fetched : client::offsets_in(response))
+    for (const auto& [where, committed] : fetched.offsets) {
+      auto& sum = samples_->groups[fetched.group].topics[where.topic];
+      sum.add({.committed = committed.next.value()});
+      awaiting_end_[{where.topic, where.partition.value()}].push_back({&sum, committed.next.value()});
+    }
 }
 
 void lag_round::add(const wire::describe_share_group_offsets_response& response) {

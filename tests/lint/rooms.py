@@ -81,7 +81,7 @@ ROOMS = {
     "actors/broker": ["actors/mirror", "actors/tier", "actors/share", "actors/storage", "actors/interface", "actors/supervision", "actors/controller", "actors/coordinator", "actors/kafka",
                       "actors/partition", "runtime/base", "runtime/storage"],
     "actors/node": ["*"],
-    "runtime/monitoring": ["runtime/base", "runtime/metadata", "runtime/metrics", "runtime/wire", "runtime/worker:report"],
+    "runtime/monitoring": ["runtime/base", "runtime/client:fetched_offsets", "runtime/metadata", "runtime/metrics", "runtime/wire", "runtime/worker:report"],
     "actors/monitoring": ["actors/interface", "actors/remote", "actors/supervision", "actors/worker", "runtime/base",
                           "runtime/metrics", "runtime/monitoring"],
     "runtime/worker": ["runtime/base", "runtime/client", "runtime/record", "runtime/wire"],

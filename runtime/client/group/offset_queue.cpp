@@ -1,6 +1,7 @@
 #include "runtime/client/group/offset_queue.hpp"
 
 #include "runtime/client/broker_errors.hpp"
+#include "runtime/client/fetched_offsets.hpp"
 #include "runtime/client/request_slot.hpp"
 #include "runtime/client/request_topics.hpp"
 
@@ -8,34 +9,20 @@ namespace troupe::client {
 
 namespace {
 
-/// A partition without a commit is left out.
-using fetched_partitions = std::map<named_partition, result<group_offset>>;
-
-result<fetched_partitions> fetched_offsets(const member_response& response) {
-  auto& all = std::get<wire::offset_fetch_response>(response);
-  if (auto code = all.groups.empty() ? all.error_code : all.groups.front().error_code; code != 0)
-    return tl::unexpected{broker_error(code)};
-  fetched_partitions found;
-  for (auto& topic : all.groups.empty() ? all.topics : all.groups.front().topics)
-    for (auto& one : topic.partitions) {
-      const named_partition where{topic.name, partition_id{one.partition_index}};
-      if (one.error_code != 0)
-        found.emplace(where, tl::unexpected{broker_error(one.error_code, where.to_string())});
-      else if (one.committed_offset >= 0)
-        found.emplace(where, group_offset{offset{one.committed_offset}, leader_epoch{one.committed_leader_epoch},
-                                          one.metadata.value_or("")});
-    }
-  return found;
+result<fetched_offsets> offsets_of_group(const member_response& response) {
+  auto all = offsets_in(std::get<wire::offset_fetch_response>(response));
+  if (all.front().error_code != 0)
+    return tl::unexpected{broker_error(all.front().error_code)};
+  return std::move(all.front());
 }
 
-result<offset_map> offsets_among(const fetched_partitions& all, const partition_set& wanted) {
+result<offset_map> offsets_among(const fetched_offsets& all, const partition_set& wanted) {
   offset_map found;
   for (auto& partition : wanted) {
-    auto one = all.find(partition);
-    if (one != all.end() && !one->second)
-      return tl::unexpected{one->second.error()};
-    if (one != all.end())
-      found.emplace(partition, *one->second);
+    if (auto failed = all.errors.find(partition); failed != all.errors.end())
+      return tl::unexpected{broker_error(failed->second, partition.to_string())};
+    if (auto one = all.offsets.find(partition); one != all.offsets.end())
+      found.insert(*one);
   }
   return found;
 }
@@ -142,7 +129,7 @@ bool offset_queue::on_committed(const result<member_response>& response) {
 }
 
 bool offset_queue::on_fetched(const result<member_response>& response) {
-  auto all = response.and_then(fetched_offsets);
+  auto all = response.and_then(offsets_of_group);
   auto is_complete = all.has_value();
   std::erase_if(fetches_, [&](const entry& one) {
     if (!one.is_sent)
