@@ -1,5 +1,6 @@
 #include "actors/admin_client/actor_admin.hpp"
 
+#include "actors/admin_client/poll_timer.hpp"
 #include "runtime/metadata/commands.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/describe_configs.hpp"
@@ -37,12 +38,10 @@ result<std::map<std::string, metadata::actor_configs>> describe_actor_resources(
 }
 
 result<void> delete_group_once_empty(admin_client& admin, const std::string& name) {
-  auto deadline_ms = client::monotonic_ms(admin.access().system()) + admin.options().timeout_ms;
+  const poll_timer timer{admin};
   auto deleted = admin.delete_group(name);
-  for (; !deleted && deleted.error() == errc::group_not_empty
-         && client::monotonic_ms(admin.access().system()) < deadline_ms;
-       deleted = admin.delete_group(name))
-    client::sleep_for(admin.access(), std::chrono::milliseconds{admin.options().retry_backoff_ms});
+  while (!deleted && deleted.error() == errc::group_not_empty && timer.pause(admin.options().retry_backoff_ms))
+    deleted = admin.delete_group(name);
   if (!deleted && deleted.error() != errc::not_found && deleted.error() != errc::group_not_found)
     return deleted;
   return {};

@@ -1,6 +1,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/admin_client/poll_timer.hpp"
 #include "runtime/worker/crash_mark.hpp"
 
 #include <troupe/blocking.hpp>
@@ -34,14 +35,13 @@ namespace {
 
 result<void> await_no_members(admin_client& admin, const recovery_target& target) {
   const auto& name = target.actor.name;
-  auto deadline_ms = client::monotonic_ms(admin.access().system()) + admin.options().timeout_ms;
-  for (;; client::sleep_for(admin.access(), std::chrono::milliseconds{admin.options().retry_backoff_ms})) {
+  for (const poll_timer timer{admin};;) {
     auto group = admin.describe_group(name);
     if (!group && group.error() != errc::not_found)
       return fail(std::move(group));
     if (!group || group->members.empty())
       return {};
-    if (client::monotonic_ms(admin.access().system()) >= deadline_ms)
+    if (!timer.pause(admin.options().retry_backoff_ms))
       return fail(errc::group_not_empty,
                   "group '" + name + "' still has members: stop the processes that run it; `troupe group describe "
                       + name + "` lists them");

@@ -1,6 +1,7 @@
 #include "actors/application/committed_state.hpp"
 
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/admin_client/poll_timer.hpp"
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/worker/changelog_mark.hpp"
 #include "runtime/worker/crash_mark.hpp"
@@ -55,13 +56,12 @@ result<void> ensure_topic(admin_client& admin, const admin_client::new_topic& to
 }
 
 result<void> await_condition(admin_client& admin, const std::string& what, const std::function<result<bool>()>& holds) {
-  const auto deadline_ms = client::monotonic_ms(admin.access().system()) + admin.options().timeout_ms;
+  const poll_timer timer{admin};
   for (auto held = holds(); !held || !*held; held = holds()) {
     if (!held)
       return fail(std::move(held));
-    if (client::monotonic_ms(admin.access().system()) >= deadline_ms)
+    if (!timer.pause(admin.options().retry_backoff_ms))
       return fail(errc::timed_out, "timed out waiting until " + what);
-    client::sleep_for(admin.access(), std::chrono::milliseconds{admin.options().retry_backoff_ms});
   }
   return {};
 }

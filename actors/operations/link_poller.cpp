@@ -2,30 +2,24 @@
 
 #include "actors/admin_client/tier_admin.hpp"
 #include "config/text/quantity.hpp"
-#include "runtime/base/option_check.hpp"
 #include "runtime/metadata/link_settings.hpp"
-
-#include <troupe/blocking.hpp>
 
 namespace troupe::command {
 
 link_poller::link_poller(admin_client& admin, link_selection link, std::int64_t give_up_ms, observer on_wait)
     : admin_(admin), link_(std::move(link)), give_up_ms_(give_up_ms), on_wait_(std::move(on_wait)),
-      deadline_ms_(now_ms() + std::min(give_up_ms, 365 * day_ms)) {}
-
-std::int64_t link_poller::now_ms() const { return client::monotonic_ms(admin_.access().system()); }
-bool link_poller::has_timed_out() const { return now_ms() >= deadline_ms_; }
+      timer_(&admin, give_up_ms) {}
 
 result<void> link_poller::await(const std::function<bool(const links::link_status&)>& is_done) {
   for (;;) {
-    auto asked_at_ms = now_ms();
+    auto asked_at_ms = timer_.elapsed_ms();
     auto read = describe_link(admin_, link_.name, link_.patterns);
     if (read) {
       status_ = std::move(*read);
       read_at_ms_ = asked_at_ms;
       if (is_done(status_))
         return {};
-    } else if (!is_unavailable(read.error()) || read_at_ms_ == 0 || has_timed_out()) {
+    } else if (!is_unavailable(read.error()) || read_at_ms_ < 0 || has_timed_out()) {
       return fail(std::move(read));
     }
     if (has_timed_out())
@@ -36,13 +30,12 @@ result<void> link_poller::await(const std::function<bool(const links::link_statu
                                               : ""));
     if (on_wait_)
       on_wait_(awaited_);
-    auto pause_ms = std::clamp<std::int64_t>(status_.link.settings.sync_interval_ms / 4, 50, 1000);
-    client::sleep_for(admin_.access(), std::chrono::milliseconds{std::min(pause_ms, deadline_ms_ - now_ms())});
+    timer_.pause(std::clamp<std::int64_t>(status_.link.settings.sync_interval_ms / 4, 50, 1000));
   }
 }
 
 result<void> link_poller::await_round() {
-  return await([this, called_at_ms = now_ms()](const links::link_status& now) {
+  return await([this, called_at_ms = timer_.elapsed_ms()](const links::link_status& now) {
     return now.link.sync && read_at_ms_ - now.link.sync->age_ms > called_at_ms;
   });
 }

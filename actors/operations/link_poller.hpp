@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/admin_client/link_admin.hpp"
+#include "actors/admin_client/poll_timer.hpp"
 
 namespace troupe::command {
 
@@ -19,7 +20,7 @@ public:
 
   /// Of the chosen topics, as last read.
   const links::link_status& status() const { return status_; }
-  bool has_timed_out() const;
+  bool has_timed_out() const { return timer_.has_expired(); }
 
   /// Reads until `is_done`. Error timed_out: it is time to give up. Brokers may be unavailable in between.
   result<void> await(const std::function<bool(const links::link_status&)>& is_done);
@@ -29,14 +30,12 @@ public:
   void waits_for(std::string what) { awaited_ = std::move(what); }
 
 private:
-  std::int64_t now_ms() const;
-
   admin_client& admin_;
   link_selection link_;
   std::int64_t give_up_ms_;
   observer on_wait_;
-  std::int64_t deadline_ms_;
-  std::int64_t read_at_ms_ = 0; ///< before the requests for `status_` were sent
+  poll_timer timer_;
+  std::int64_t read_at_ms_ = -1; ///< before the requests for `status_` were sent
   links::link_status status_;
   std::string awaited_ = "waiting for the link's next sync round";
 };

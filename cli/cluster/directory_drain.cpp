@@ -1,5 +1,6 @@
 #include "cli/cluster/directory_drain.hpp"
 
+#include "actors/admin_client/poll_timer.hpp"
 #include "cli/common/interruption.hpp"
 #include "runtime/directories/directory_paths.hpp"
 #include "runtime/metadata/configs/broker_config.hpp"
@@ -197,7 +198,7 @@ result<void> wait_until_empty(admin_client& client, const broker_directory& whic
   constexpr std::int64_t poll_ms = 250;
   interruption interrupted;
   std::pair<std::size_t, std::int64_t> before{SIZE_MAX, 0}; // replicas, negated bytes copied
-  for (auto progressed_ms = monotonic_ms();; sleep_ms(poll_ms)) {
+  for (poll_timer stalled{&client, give_up_ms};; stalled.pause(poll_ms)) {
     auto contents = describe_contents(client, which);
     auto state = contents ? which.path + " has " + counted(contents->replicas.size(), "replica") + " left"
                           : sentence_of(contents.error());
@@ -214,9 +215,9 @@ result<void> wait_until_empty(admin_client& client, const broker_directory& whic
       for (const auto& one : contents->replicas)
         left.second -= one.copied_bytes;
       if (std::exchange(before, left) > left)
-        progressed_ms = monotonic_ms();
+        stalled.restart();
     }
-    if (interrupted.has_come() || monotonic_ms() - progressed_ms >= give_up_ms)
+    if (interrupted.has_come() || stalled.has_expired())
       return fail(errc::timed_out, state + "; the moves go on, and running this command again waits for them");
     shown.show([&] { return state; });
   }

@@ -1,9 +1,9 @@
 #include "cli/cluster/drain.hpp"
 
 #include "actors/admin_client/placement_admin.hpp"
+#include "actors/admin_client/poll_timer.hpp"
 #include "cli/cluster/move_text.hpp"
 #include "cli/common/interruption.hpp"
-#include "cli/common/moment.hpp"
 
 #include <algorithm>
 
@@ -16,11 +16,9 @@ result<void> wait_until_drained(admin_client& client, std::int32_t broker, std::
   interruption interrupted;
   const auto name = "broker " + std::to_string(broker);
   std::pair<std::int32_t, std::int64_t> least{INT32_MAX, INT64_MAX}; // replicas, bytes
-  auto progressed_ms = monotonic_ms();
-  auto unstuck_ms = progressed_ms;
-  for (;; sleep_ms(poll_ms)) {
+  poll_timer stuck{&client, stuck_max_ms};
+  for (poll_timer stalled{&client, give_up_ms};; stalled.pause(poll_ms)) {
     auto report = describe_moves(client);
-    auto now_ms = monotonic_ms();
     auto state = report ? name + " is no longer drained" : sentence_of(report.error());
     auto is_stuck = report.has_value();
     if (report)
@@ -30,13 +28,15 @@ result<void> wait_until_drained(admin_client& client, std::int32_t broker, std::
           return {};
         if (std::pair left{own->replicas, report->bytes_left}; left < least) {
           least = left;
-          progressed_ms = unstuck_ms = now_ms;
+          stalled.restart();
+          stuck.restart();
         }
         is_stuck = report->state == "blocked" && report->moving == 0;
         state = name + " has " + std::to_string(own->replicas) + " replica(s) left; " + balancer_summary(*report);
       }
-    unstuck_ms = is_stuck ? unstuck_ms : now_ms;
-    if (interrupted.has_come() || now_ms - unstuck_ms >= stuck_max_ms || now_ms - progressed_ms >= give_up_ms)
+    if (!is_stuck)
+      stuck.restart();
+    if (interrupted.has_come() || stuck.has_expired() || stalled.has_expired())
       return fail(errc::timed_out, state + "; `troupe cluster moves` shows how it goes on");
     shown.show([&] { return state; });
   }

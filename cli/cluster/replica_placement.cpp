@@ -1,6 +1,7 @@
 #include "cli/cluster/replica_placement.hpp"
 
 #include "actors/admin_client/placement_admin.hpp"
+#include "actors/admin_client/poll_timer.hpp"
 #include "cli/common/interruption.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/node_list_text.hpp"
@@ -111,27 +112,24 @@ result<void> wait_for_copies(admin_client& client, const placement& all, std::in
   constexpr std::int64_t look_again_ms = 200;
   interruption interrupted;
   auto fewest = all.size() + 1;
-  auto deadline_ms = monotonic_ms() + give_up_ms;
-  while (true) {
+  for (poll_timer stalled{&client, give_up_ms};; stalled.pause(look_again_ms)) {
     auto left = count_unfinished(client, all);
-    if (!left && (interrupted.has_come() || monotonic_ms() >= deadline_ms))
+    if (!left && (interrupted.has_come() || stalled.has_expired()))
       return fail(std::move(left));
     if (!left) { // a node that has died: others answer next time
       shown.show([&] { return sentence_of(left.error()); });
-      sleep_ms(look_again_ms);
       continue;
     }
     if (*left == 0)
       return {};
     if (*left < fewest) {
       fewest = *left;
-      deadline_ms = monotonic_ms() + give_up_ms;
+      stalled.restart();
     }
-    if (interrupted.has_come() || monotonic_ms() >= deadline_ms)
+    if (interrupted.has_come() || stalled.has_expired())
       return fail(errc::timed_out, "partitions still being reassigned: " + with_commas(*left)
                                        + "; the reassignment continues in the background");
     shown.show([&] { return "partitions still being reassigned: " + with_commas(*left); });
-    sleep_ms(look_again_ms);
   }
 }
 

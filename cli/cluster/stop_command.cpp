@@ -1,4 +1,5 @@
 // troupe cluster ok-to-stop
+#include "actors/admin_client/poll_timer.hpp"
 #include "actors/admin_client/stop_facts.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
@@ -84,14 +85,13 @@ int print_stop_verdict(const stop_arguments& arguments, const streams& to, const
 }
 
 int ok_to_stop(const stop_arguments& arguments, const streams& to, admin_client& client) {
-  auto began_ms = monotonic_ms();
+  const poll_timer timer{&client, arguments.connection.wait_ms};
   auto verdict = ask_about_stop(client, arguments);
-  for (std::string shown; may_change_by_waiting(verdict, arguments.accepts_downtime)
-                          && monotonic_ms() - began_ms < arguments.connection.wait_ms;) {
+  for (std::string shown; may_change_by_waiting(verdict, arguments.accepts_downtime) && !timer.has_expired();) {
     auto why = verdict ? verdict->obstacles.front().message : sentence_of(verdict.error());
     if (std::exchange(shown, why) != why && !arguments.is_json)
       to.err << "waiting: " << printable(why) << std::endl;
-    sleep_ms(stop_poll_interval_ms);
+    timer.pause(stop_poll_interval_ms);
     verdict = ask_about_stop(client, arguments);
   }
   if (verdict)

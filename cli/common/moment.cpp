@@ -3,7 +3,7 @@
 #include "runtime/base/clock.hpp"
 
 #include <troupe/admin.hpp>
-#include <troupe/blocking.hpp>
+#include <troupe/cluster_access.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -45,14 +45,8 @@ void sleep_ms(std::int64_t duration_ms) noexcept {
     std::this_thread::sleep_for(std::chrono::milliseconds{duration_ms});
 }
 
-std::int64_t monotonic_ms(const admin_client& admin) { return client::monotonic_ms(admin.access().system()); }
-
 timestamp_ms wall_time(const admin_client& admin) {
   return admin.access().clock ? admin.access().clock->wall() : wall_time();
-}
-
-void sleep_ms(const admin_client& admin, std::int64_t duration_ms) {
-  client::sleep_for(admin.access(), std::chrono::milliseconds{duration_ms});
 }
 
 } // namespace troupe::command

@@ -24,9 +24,7 @@ int remaining_ms(std::int64_t deadline_ms, std::int64_t at_most = 1000) noexcept
 
 void sleep_ms(std::int64_t duration_ms) noexcept;
 
-/// For waiting on a cluster: the same on the clock of the client's actors, which a simulation replaces.
-std::int64_t monotonic_ms(const admin_client& admin);
+/// On the clock of the client's actors, which a simulation replaces.
 timestamp_ms wall_time(const admin_client& admin);
-void sleep_ms(const admin_client& admin, std::int64_t duration_ms);
 
 } // namespace troupe::command

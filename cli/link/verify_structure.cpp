@@ -1,5 +1,6 @@
 // Compares the topics, partitions, configs and group offsets of a link.
 #include "actors/admin_client/link_admin.hpp"
+#include "actors/admin_client/poll_timer.hpp"
 #include "cli/link/link_groups.hpp"
 #include "cli/link/verify_steps.hpp"
 #include "runtime/base/text.hpp"
@@ -212,8 +213,8 @@ private:
 
 result<structure_comparison> compare_structure(const verified_link& link) {
   first_readings first;
-  for (const auto start_ms = monotonic_ms();; sleep_ms(sync_poll_ms)) {
-    auto waited_ms = monotonic_ms() - start_ms;
+  for (const poll_timer timer{nullptr, sync_patience_max_ms};; timer.pause(sync_poll_ms)) {
+    auto waited_ms = timer.elapsed_ms();
     structure_comparer comparer{link, first};
     auto found = comparer.run();
     if (!found || !comparer.may_settle()

@@ -1,4 +1,5 @@
 // Waits until restored topics serve clients.
+#include "actors/admin_client/poll_timer.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "cli/restore/restore_steps.hpp"
 #include "cli/tier/backup.hpp"
@@ -98,19 +99,19 @@ private:
 serving_topics await_restored_topics(admin_client& admin, const std::set<std::string>& names,
                                      std::int64_t stall_timeout_ms, progress& shown, restore_outcome& outcome) {
   restored_topic_watch watch{admin, names};
-  auto deadline_ms = monotonic_ms(admin) + stall_timeout_ms;
+  poll_timer stalled{&admin, stall_timeout_ms};
   result<bool> polled = false;
   for (auto pause_ms = restore_poll_min_ms; !watch.waiting.empty();
        pause_ms = std::min(pause_ms + restore_poll_min_ms, restore_poll_max_ms)) {
     polled = watch.poll();
     if (polled.value_or(false))
-      deadline_ms = monotonic_ms(admin) + stall_timeout_ms;
-    if (watch.waiting.empty() || monotonic_ms(admin) >= deadline_ms)
+      stalled.restart();
+    if (watch.waiting.empty() || stalled.has_expired())
       break;
     shown.show([&] {
       return "waiting for " + counted(watch.waiting.size(), "topic") + ": " + printable(watch.waiting.begin()->second);
     });
-    sleep_ms(admin, pause_ms);
+    stalled.pause(pause_ms);
   }
   for (const auto& [name, reason] : watch.waiting)
     outcome.problems.push_back("topic '" + name + "' is not ready: " + (polled ? reason : sentence_of(polled.error())));

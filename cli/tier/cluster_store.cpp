@@ -1,7 +1,7 @@
 #include "cli/tier/cluster_store.hpp"
 
+#include "actors/admin_client/poll_timer.hpp"
 #include "actors/admin_client/tier_admin.hpp"
-#include "cli/common/moment.hpp"
 #include "cli/tier/backup_reader.hpp"
 #include "runtime/object_store/blocking_store.hpp"
 
@@ -30,11 +30,11 @@ result<void> check_store_urls(admin_client& admin, const std::string& url) {
 
 /// The same URL is another store on another endpoint or machine. A broker writes its marker as it starts.
 result<void> check_store_markers(const admin_client& admin, const opened_store& store, const std::string& cluster) {
-  for (auto deadline_ms = monotonic_ms(admin) + admin.options().timeout_ms;; sleep_ms(admin, marker_poll_ms)) {
+  for (const poll_timer timer{admin};;) {
     auto markers = objects::blocking_store{*store.objects}.list(tier::brokers_folder(cluster));
     if (!markers || !markers->empty())
       return markers.map([](const auto&) {});
-    if (monotonic_ms(admin) >= deadline_ms)
+    if (!timer.pause(marker_poll_ms))
       return fail(errc::invalid_config, "the brokers have written nothing to " + store.url
                                             + " as this command sees it: check that both use the same endpoint or "
                                               "file system, and `troupe tier status`");

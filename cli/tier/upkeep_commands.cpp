@@ -1,5 +1,6 @@
 #include "cli/tier/upkeep_commands.hpp"
 
+#include "actors/admin_client/poll_timer.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "cli/common/confirmation.hpp"
 #include "cli/common/json_summary.hpp"
@@ -131,8 +132,7 @@ result<bool> commit_repair(const upkeep& run, const partition_repair& repair) {
       {repair.name.partition.value(), static_cast<std::int64_t>(state.sequence - 1), tier::encode_head(state)}};
   if (auto sent = restore_topic(run.admin, std::move(request)); !sent)
     return fail(std::move(sent));
-  for (auto deadline_ms = monotonic_ms(run.admin) + run.admin.options().timeout_ms;;
-       sleep_ms(run.admin, repair_poll_ms)) {
+  for (const poll_timer timer{run.admin};;) {
     auto now = describe_tiers(run.admin, std::vector{repair.topic}).and_then([&](tier_overview&& overview) {
       auto& partitions = overview.topics[repair.topic].partitions;
       partitions.resize(std::max<std::size_t>(partitions.size(), repair.name.partition.value() + 1));
@@ -142,7 +142,7 @@ result<bool> commit_repair(const upkeep& run, const partition_repair& repair) {
       return fail(std::move(now));
     if (now->manifest == state.manifest && now->history.is_checked())
       return true;
-    if ((now->sequence >= state.sequence && now->manifest != state.manifest) || monotonic_ms(run.admin) >= deadline_ms)
+    if ((now->sequence >= state.sequence && now->manifest != state.manifest) || !timer.pause(repair_poll_ms))
       return false;
   }
 }

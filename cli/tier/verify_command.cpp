@@ -1,4 +1,5 @@
 // troupe tier verify
+#include "actors/admin_client/poll_timer.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/moment.hpp"
@@ -88,12 +89,12 @@ void add_checked_partitions(const stored_cluster& cluster, const stored_topic& s
 }
 
 result<void> check_once_written(objects::object_store& store, const check_options& options, checked_partition& one) {
-  for (;; sleep_ms(first_head_poll_ms)) {
+  for (const poll_timer timer{nullptr, one.head_deadline_ms - monotonic_ms()};;) {
     auto found = check_partition(store, one.folder, options);
     if (!found)
       return fail(std::move(found));
     one.found = std::move(*found);
-    if (!one.is_absent() || monotonic_ms() >= one.head_deadline_ms)
+    if (!one.is_absent() || !timer.pause(first_head_poll_ms))
       return {};
   }
 }

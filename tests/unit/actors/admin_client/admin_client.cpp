@@ -1,6 +1,8 @@
 // The admin client against a node in the same process, in virtual time. The command line's tests cover remote clusters.
 #define CAF_SUITE admin_calls
 
+#include "actors/admin_client/poll_timer.hpp"
+
 #include <troupe/admin.hpp>
 #include <troupe/test_node.hpp>
 
@@ -110,6 +112,17 @@ CAF_TEST(a call to a stopped node fails by its deadline) {
   auto start = node.clock().wall();
   CAF_CHECK(!admin.describe_group("billing"));
   CAF_CHECK_LESS_OR_EQUAL(node.clock().wall() - start, admin.options().timeout_ms + 1000);
+}
+
+CAF_TEST(a poll ends at its timeout unless it makes progress) {
+  poll_timer timer{&admin, 1'000};
+  CAF_CHECK(timer.pause(600) && !timer.has_expired());
+  timer.restart();
+  CAF_CHECK(timer.pause(600) && !timer.has_expired());
+  CAF_CHECK(timer.pause(60'000) && timer.has_expired());
+  CAF_CHECK(!timer.pause(600));
+  CAF_CHECK_EQUAL(timer.elapsed_ms(), 1'000);
+  CAF_CHECK((poll_timer{&admin, INT64_MAX}.pause(1)));
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
