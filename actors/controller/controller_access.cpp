@@ -1,5 +1,6 @@
 #include "actors/controller/controller_access.hpp"
 
+#include "runtime/base/backoff.hpp"
 #include "runtime/metadata/archive/commands_archive.hpp"
 
 #include <algorithm>
@@ -185,7 +186,7 @@ void controller_access_state::look_again(look_at_questions message) {
   if (message.alarm != alarm_)
     return;
   armed_ = false;
-  wait_ = std::min(2 * wait_, longest_wait);
+  wait_ = next_backoff(wait_, first_wait, longest_wait);
   auto now_ns = settings_.clock->monotonic_ns();
   while (!questions_.empty() && questions_.begin()->second.give_up_ns <= now_ns)
     answer(questions_.begin()->first, {{}, errc::timed_out, {}, {}});

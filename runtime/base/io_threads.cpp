@@ -4,24 +4,12 @@
 #include <system_error>
 #include <utility>
 
-#include <pthread.h>
-
 namespace troupe {
 
-io_threads::~io_threads() {
-  {
-    std::lock_guard lock{mutex_};
-    is_stopping_ = true;
-  }
-  has_work_.notify_all();
-  for (auto& thread : threads_)
-    thread.join();
-}
+io_threads::io_threads(const char* name, std::size_t threads_max)
+    : helpers_(name, worker_pool::on_demand{std::max<std::size_t>(threads_max, 1) - 1, threads_max}) {}
 
 void io_threads::run_all(std::size_t count, const std::function<void(std::size_t)>& task) {
-  if (count == 0)
-    return;
-  grow_to(std::clamp<std::size_t>(threads_max_, 1, count) - 1);
   std::unique_lock lock{mutex_};
   task_ = &task;
   count_ = count;
@@ -32,17 +20,13 @@ void io_threads::run_all(std::size_t count, const std::function<void(std::size_t
     std::rethrow_exception(std::exchange(thrown_, nullptr));
 }
 
-void io_threads::grow_to(std::size_t count) {
+// A helper that comes late finds no task, or those of a later call.
+void io_threads::call_helper() {
   try {
-    while (threads_.size() < count)
-      threads_.emplace_back([this] {
-        pthread_setname_np(pthread_self(), name_);
-        std::unique_lock lock{mutex_};
-        while (!is_stopping_) {
-          run_tasks(lock);
-          has_work_.wait(lock, [this] { return is_stopping_ || started_ < count_; });
-        }
-      });
+    helpers_.post([this] {
+      std::unique_lock lock{mutex_};
+      run_tasks(lock);
+    });
   } catch (const std::system_error&) {
     // At the process's thread limit, the existing threads do all the work.
   }
@@ -55,7 +39,7 @@ void io_threads::run_tasks(std::unique_lock<std::mutex>& lock) {
     auto has_more = started_ < count_;
     lock.unlock();
     if (has_more)
-      has_work_.notify_one();
+      call_helper();
     try {
       (*task_)(index);
       lock.lock();

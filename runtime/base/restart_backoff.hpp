@@ -2,6 +2,8 @@
 // and from the start again once it has lived for a while.
 #pragma once
 
+#include "runtime/base/backoff.hpp"
+
 #include <algorithm>
 #include <cstdint>
 
@@ -17,7 +19,7 @@ public:
   /// The child died now. How long to wait, in milliseconds.
   std::int64_t died(std::int64_t now_ms) noexcept {
     auto lived_ms = now_ms - died_at_ms_ - delay_ms_;
-    delay_ms_ = restarts_ == 0 || lived_ms >= well_after_ms ? first_ms : std::min(delay_ms_ * 2, longest_ms);
+    delay_ms_ = lived_ms >= well_after_ms ? first_ms : next_backoff(delay_ms_, first_ms, longest_ms);
     died_at_ms_ = now_ms;
     ++restarts_;
     return delay_ms_;

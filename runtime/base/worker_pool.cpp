@@ -55,9 +55,9 @@ bool worker_pool::post(std::function<void()> job) {
   std::lock_guard lock{queue_->mutex};
   if (queue_->is_stopped || queue_->jobs.size() >= limits_.waiting_max)
     return false;
-  queue_->jobs.push_back(std::move(job));
-  if (threads_.size() < std::min(queue_->running + queue_->jobs.size(), limits_.threads_max))
+  if (threads_.size() < std::min(queue_->running + queue_->jobs.size() + 1, limits_.threads_max))
     add_thread();
+  queue_->jobs.push_back(std::move(job));
   queue_->changed.notify_one();
   return true;
 }

@@ -1,8 +1,8 @@
 #include "runtime/mirror/mirrored_batches.hpp"
 
 #include "runtime/base/check.hpp"
-#include "runtime/base/crc32c.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/record/batch_parts.hpp"
 #include "runtime/record/builder.hpp"
 #include "runtime/record/thin_batch.hpp"
 #include "runtime/record/transactional_producer_id.hpp"
@@ -153,7 +153,7 @@ private:
     if (is_legacy_batch(batch, rules_.has_legacy_batches))
       store_be(data + record::position::attributes,
                static_cast<std::int16_t>(batch.attributes() & ~record::attribute::transactional));
-    store_be(data + record::position::crc, crc32c(copy.view().substr(record::position::attributes)));
+    record::store_crc(data, copy.size());
     return copy;
   }
 

@@ -26,12 +26,16 @@ std::optional<bytes> build_part(batch_records& records, batch_options options, s
 
 } // namespace
 
+void store_crc(char* batch, std::size_t size) noexcept {
+  store_be(batch + position::crc, crc32c({batch + position::attributes, size - position::attributes}));
+}
+
 void set_producer(bytes& batch, producer_id id, producer_epoch epoch, std::int32_t base_sequence) noexcept {
   auto* data = batch.mutable_data();
   store_be(data + at::producer_id, id.value());
   store_be(data + at::producer_epoch, epoch.value());
   store_be(data + at::base_sequence, base_sequence);
-  store_be(data + at::crc, crc32c(batch.view().substr(at::attributes)));
+  store_crc(data, batch.size());
 }
 
 std::optional<batch_halves> split_batch(const bytes& batch) {

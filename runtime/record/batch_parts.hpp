@@ -9,6 +9,9 @@
 
 namespace troupe::record {
 
+/// Computes the CRC of a whole batch of `size` bytes, and writes it into its header.
+void store_crc(char* batch, std::size_t size) noexcept;
+
 /// Writes these fields into a batch that nobody else reads as yet, and the checksum that goes with them.
 void set_producer(bytes& batch, producer_id id, producer_epoch epoch, std::int32_t base_sequence) noexcept;
 

@@ -2,6 +2,7 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/base/crc32c.hpp"
+#include "runtime/record/batch_parts.hpp"
 
 #include <limits>
 #include <string>
@@ -60,7 +61,7 @@ void assign_max_timestamp(char* batch, timestamp_ms max) noexcept {
   store_be(batch + position::max_timestamp, max.value());
   auto length = load_be<std::int32_t>(batch + position::length);
   auto size = static_cast<std::size_t>(length) + length_prefix_bytes;
-  store_be(batch + position::crc, crc32c({batch + position::attributes, size - position::attributes}));
+  store_crc(batch, size);
 }
 
 void assign_log_append_time(char* batch, timestamp_ms now) noexcept {

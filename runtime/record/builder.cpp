@@ -1,7 +1,7 @@
 #include "runtime/record/builder.hpp"
 
 #include "runtime/base/check.hpp"
-#include "runtime/base/crc32c.hpp"
+#include "runtime/record/batch_parts.hpp"
 #include "runtime/record/compression.hpp"
 #include "runtime/record/varint.hpp"
 
@@ -133,7 +133,7 @@ void batch_builder::write_header(char* batch, std::size_t size) const noexcept {
   store_be(batch + position::producer_epoch, options_.producer_epoch.value());
   store_be(batch + position::base_sequence, options_.base_sequence);
   store_be(batch + position::record_count, count_);
-  store_be(batch + position::crc, crc32c({batch + position::attributes, size - position::attributes}));
+  store_crc(batch, size);
 }
 
 bytes batch_builder::build(batch_warrant* warrant) {

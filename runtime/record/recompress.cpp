@@ -1,6 +1,6 @@
 #include "runtime/record/recompress.hpp"
 
-#include "runtime/base/crc32c.hpp"
+#include "runtime/record/batch_parts.hpp"
 
 #include <string>
 #include <vector>
@@ -33,7 +33,7 @@ result<bytes> recompress(const batch_view& batch, compression to, std::optional<
       static_cast<std::int16_t>((batch.attributes() & ~attribute::compression_mask) | static_cast<std::int16_t>(to));
   store_be(out.data() + position::length, static_cast<std::int32_t>(out.size() - length_prefix_bytes));
   store_be(out.data() + position::attributes, attributes);
-  store_be(out.data() + position::crc, crc32c({out.data() + position::attributes, out.size() - position::attributes}));
+  store_crc(out.data(), out.size());
   return bytes::copy_of({out.data(), out.size()});
 }
 

@@ -1,7 +1,7 @@
 #include "runtime/record/thin_batch.hpp"
 
 #include "runtime/base/check.hpp"
-#include "runtime/base/crc32c.hpp"
+#include "runtime/record/batch_parts.hpp"
 #include "runtime/record/varint.hpp"
 
 #include <algorithm>
@@ -20,7 +20,7 @@ void finish(char* batch, std::size_t size, std::int32_t record_count, timestamp_
   store_be(batch + at::length, static_cast<std::int32_t>(size - length_prefix_bytes));
   store_be(batch + at::max_timestamp, newest.value());
   store_be(batch + at::record_count, record_count);
-  store_be(batch + at::crc, crc32c({batch + at::attributes, size - at::attributes}));
+  store_crc(batch, size);
 }
 
 /// The header and the codec of `batch`, with other records.

@@ -1,6 +1,6 @@
 #include "runtime/tier/restored_batches.hpp"
 
-#include "runtime/base/crc32c.hpp"
+#include "runtime/record/batch_parts.hpp"
 #include "runtime/record/transactional_producer_id.hpp"
 
 namespace troupe::tier {
@@ -14,7 +14,7 @@ producer_id restored_producer(producer_id id) {
 bytes restored_batch(const record::batch_view& batch) {
   auto copy = bytes::copy_of(batch.data());
   store_be(copy.mutable_data() + record::position::producer_id, restored_producer(batch.producer_id()).value());
-  store_be(copy.mutable_data() + record::position::crc, crc32c(copy.view().substr(record::position::attributes)));
+  record::store_crc(copy.mutable_data(), copy.size());
   return copy;
 }
 

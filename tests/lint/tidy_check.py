@@ -21,7 +21,7 @@ DATA = re.compile(r"^tests/.+/(data|golden|corpus)/|\.(lock|pcap)$|package-lock\
 # The rooms that decide: no clock, no thread, no randomness of their own, no order that a pointer or a hash gives.
 PURE = "runtime/"  # all of it but IMPURE, so that a new room is covered
 IMPURE = re.compile(r"^runtime/(net|object_store)/|^runtime/base/(bundle|clock|random)\.cpp$|^runtime/storage/fs/posix_|^runtime/security/token_validator\.cpp$"
-                    r"|^runtime/schema_client/failover\.cpp$|^runtime/base/(io_threads|worker_pool)\.")
+                    r"|^runtime/schema_client/failover\.cpp$|^runtime/base/worker_pool\.")
 BANNED_PURE = [
     (r"\btime\s*\(\s*(?:nullptr|NULL|0|&)", "the time is passed in"),
     (r"\b(?:clock_gettime|gettimeofday|localtime|gmtime)\b", "the time is passed in"),

@@ -1,9 +1,9 @@
 // Holds back one kind of request while the store denies it, since S3 bills denied requests too. Pure.
 #pragma once
 
+#include "runtime/base/backoff.hpp"
 #include "runtime/base/error.hpp"
 
-#include <algorithm>
 #include <optional>
 #include <set>
 
@@ -19,7 +19,7 @@ public:
       return std::nullopt;
     if (now_ms < probe_at_ms_)
       return last_;
-    pause_ms_ = std::min(2 * pause_ms_, pause_max_ms);
+    pause_ms_ = next_backoff(pause_ms_, pause_min_ms, pause_max_ms);
     probe_at_ms_ = now_ms + pause_ms_;
     return std::nullopt;
   }
@@ -38,6 +38,7 @@ public:
 
 private:
   static constexpr std::int64_t denials_tolerated = 8;
+  static constexpr std::int64_t pause_min_ms = 500;
   static constexpr std::int64_t pause_max_ms = 30'000;
   static constexpr std::size_t scopes_max = 16'384;
 
@@ -45,7 +46,7 @@ private:
 
   std::set<std::string> denied_;
   std::int64_t denials_ = 0;
-  std::int64_t pause_ms_ = 250;
+  std::int64_t pause_ms_ = 0;
   std::int64_t probe_at_ms_ = 0;
   std::optional<error> last_;
 };

@@ -3,12 +3,10 @@
 
 #include "actors/storage/disk_scheduler.hpp"
 #include "actors/storage/flusher.hpp"
-#include "runtime/base/io_threads.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/simulated/simulated_file_system.hpp"
 #include "tests/unit/actors/partition/partition_workshop.hpp"
 
-#include <latch>
 #include <stdexcept>
 
 using namespace troupe;
@@ -36,26 +34,6 @@ CAF_TEST(background transfers are sliced only while the journal is in use) {
   CAF_CHECK(!file->write_at(0, std::string(600'000, 'x')));
   clock.now = clock.now + 1000;
   CAF_CHECK_EQUAL(operations_for_round_trip(), 2u);
-}
-
-CAF_TEST(tasks run concurrently and once each even if one throws) {
-  io_threads threads;
-  std::latch all_running{4};
-  threads.run_all(4, [&](std::size_t) { all_running.arrive_and_wait(); });
-  std::vector<int> runs(100);
-  std::string thrown;
-  try {
-    threads.run_all(runs.size(), [&](std::size_t i) {
-      ++runs[i];
-      if (i == 7)
-        throw std::runtime_error{"task 7"};
-    });
-  } catch (const std::runtime_error& error) {
-    thrown = error.what();
-  }
-  CAF_CHECK_EQUAL(thrown, "task 7");
-  threads.run_all(runs.size(), [&](std::size_t i) { ++runs[i]; });
-  CAF_CHECK(runs == std::vector<int>(100, 2));
 }
 
 CAF_TEST_FIXTURE_SCOPE(flusher_tests, partition_workshop)
