@@ -124,15 +124,9 @@ void disaster_course::start_older_copy(site& next) {
   for (auto& node : next.nodes)
     node->wipe(std::move(older_.at(static_cast<std::size_t>(node->number()))));
   keep_only(next.present_nodes(), *older_image_, no_record);
-  auto has_newer_head = false;
-  older_image_->for_each_topic([&](const metadata::topic& topic) {
-    for (partition_id id{0}; const auto* one = topic.find_partition(id); ++id) {
-      const auto heads = tier::heads_folder(tier::partition_folder(cluster_id_of(victim_), {topic.id, id}));
-      for (const auto& [key, content] : driver_.world.store.bucket().objects())
-        if (key.starts_with(heads) && driver_.world.put_at_ms[key] >= copied_at_ms_)
-          has_newer_head |= one->tier->kind != metadata::tier_kind::none
-                            && tier::decode_head(content.view()).value().kind == one->tier->kind;
-    }
+  const auto has_newer_head = std::ranges::any_of(driver_.world.put_at_ms, [this](const auto& put) {
+    return put.second >= copied_at_ms_ && put.first.starts_with(cluster_id_of(victim_))
+           && put.first.find("/heads/") != std::string::npos;
   });
   if (!next.drawn.tiering || !has_newer_head) // nothing tells the registry of the loss: see docs/schemas.md
     driver_.world.records.forget_ids(next.drawn.name, schema_id_kind);
