@@ -69,6 +69,7 @@ result<journal::opened> journal::open(file_system& fs, journal_options options, 
 result<void> journal::adopt(const journal_scan& found) {
   next_sequence_ = found.last_sequence + (found.end_unreadable ? 2 : 1);
   session_ = found.last_session + 1;
+  oldest_named_ = found.oldest_needed;
   if (!found.files.empty())
     next_number_ = found.files.back().number + 1;
   auto mark = fs_.open(journal_mark_path(options_.directory), or_create);
@@ -235,11 +236,13 @@ result<void> journal::write_group(aligned_buffer& group, journal_group_kind kind
   if (!written) {
     group.shrink_to(size);
     is_torn_ = true;
+    oldest_named_ = std::min(oldest_named_, header.oldest_file);
     return broken(std::move(written).error());
   }
   position_ += group.size();
   current_.written_bytes = std::max(current_.written_bytes, position_);
   ++next_sequence_;
+  oldest_named_ = header.oldest_file;
   is_torn_ = false;
   sealed_ = kind != journal_group_kind::entries;
   has_entries_ |= !sealed_;
@@ -298,7 +301,7 @@ result<void> journal::cut(const std::vector<std::pair<topic_partition, offset>>&
     encode(journal_entry_header{journal_entry_kind::truncation, 0, partition, end, end}, to);
     crc = crc32c({to, journal_entry_header_size_bytes}, crc);
   }
-  if (auto room = ensure_room_to_free(whole_blocks(group.size())); !room)
+  if (auto room = ensure_room_to_free(whole_blocks(group.size()) + block_size_bytes); !room) // see reserved_bytes
     return broken(std::move(room).error());
   if (auto written = write_group(group, journal_group_kind::entries, static_cast<std::uint32_t>(ends.size()), crc);
       !written)

@@ -220,8 +220,9 @@ private:
   journal_file_number marked_file_; ///< and what it says; 0 if that is not known
   std::uint64_t marked_limit_ = 0;
   std::deque<journal_file> spares_;                         ///< the next files, ready to be written
-  std::vector<journal_file_number> strays_;                 ///< older files without an entry in them
+  std::vector<journal_file_number> strays_;                 ///< older files that wait to be recycled
   std::map<journal_file_number, std::uint64_t> left_early_; ///< and how much of them was ever written
+  journal_file_number oldest_named_;                        ///< by the last group: a start reports it if it is missing
   journal_file_number next_number_{1};
   std::uint64_t next_sequence_ = 1;
   std::uint32_t session_ = 1;

@@ -184,20 +184,21 @@ result<std::size_t> journal::release() {
   auto numbers = ledger_.releasable();
   for (std::size_t i = 0; i < numbers.size(); ++i)
     ledger_.release_oldest();
-  // The journal must say that they are needed no more before they are gone.
-  if (!numbers.empty()) {
-    auto room = ensure_room_to_free(block_size_bytes);
-    if (room)
-      room = write_seal(journal_group_kind::seal);
-    if (!room && room.error() != errc::no_space)
-      return broken(std::move(room).error());
-  }
   // The oldest first: a gap between files that are left would look like a loss.
-  numbers.insert(numbers.begin(), strays_.begin(), strays_.end());
-  strays_.clear();
+  strays_.insert(strays_.end(), numbers.begin(), numbers.end());
+  // The journal must say that they are needed no more before they are gone. Otherwise they wait for the next call.
+  auto is_named = [this](journal_file_number one) { return one >= oldest_named_ && one < ledger_.oldest(); };
+  if (std::ranges::any_of(strays_, is_named)) {
+    auto sealed =
+        ensure_room_to_free(block_size_bytes).and_then([this] { return write_seal(journal_group_kind::seal); });
+    if (!sealed && sealed.error() != errc::no_space)
+      return broken(std::move(sealed).error());
+  }
+  numbers.assign(strays_.begin(), std::ranges::find_if(strays_, is_named));
+  strays_.erase(strays_.begin(), strays_.begin() + std::ssize(numbers));
   for (auto next = numbers.begin(); next != numbers.end(); ++next)
     if (auto recycled = recycle(*next); !recycled) {
-      strays_.assign(next, numbers.end());
+      strays_.insert(strays_.begin(), next, numbers.end());
       return broken(std::move(recycled).error());
     }
   return numbers.size();

@@ -247,6 +247,37 @@ CAF_TEST(a full journal takes what frees it) {
   CAF_CHECK_EQUAL(std::count_if(replayed.begin(), replayed.end(), [](auto& one) { return one.base == one.next; }), 4);
 }
 
+CAF_TEST(a release that meets a full disk at any step reports no damage after a crash) {
+  for (std::uint64_t step = 0; step < 24; ++step) {
+    fixture one;
+    for (int i = 0; i < 8; ++i)
+      one.commit(6 * block_size_bytes);
+    one.log->checkpointed(test::journal_partition(0), offset{12});
+    one.fs.fail_after(step / 2, errc::no_space);
+    static_cast<void>(one.log->release());
+    one.fs.clear_failures();
+    if (step % 2 == 1) {
+      CAF_CHECK(one.log->release());
+      one.commit(6 * block_size_bytes);
+    }
+    one.restart();
+    CAF_CHECK(one.report.damage.empty());
+  }
+}
+
+CAF_TEST(cuts on a full disk leave room for a release) {
+  for (int i = 0; i < 8; ++i)
+    commit(6 * block_size_bytes);
+  fs.set_capacity(fs.used_bytes());
+  for (int cuts = 0; log->cut({{test::journal_partition(1), offset{0}}}); ++cuts)
+    CAF_REQUIRE_LESS(cuts, 100);
+  log->checkpointed(test::journal_partition(0), offset{12});
+  auto released = log->release();
+  CAF_CHECK(released && *released == 2u);
+  restart();
+  CAF_CHECK(report.damage.empty());
+}
+
 CAF_TEST(after an error of the disk nothing is acknowledged any more) {
   commit(10);
   test::append(*log, make(10));
