@@ -145,7 +145,7 @@ void archiver::send_commit() {
 // --- planning ---
 
 void archiver::take_step() {
-  if (goal_.kind != state_->kind && goal_.is_leading)
+  if ((goal_.kind != state_->kind || were_objects_deleted()) && goal_.is_leading)
     change_kind();
   else if (!state_ || (!succession_.is_settled() && succession_.is_patient())) // the state may yet be replaced
     return;
@@ -178,6 +178,12 @@ void archiver::note_start(offset start) {
 }
 
 bool archiver::defers_trimming() const { return trim_at_ms_ && ports_.now_ms() < *trim_at_ms_; }
+
+// These metadata are a copy from before tiering was disabled. The local log is all that is left, and is uploaded again.
+bool archiver::were_objects_deleted() const {
+  return is_manifest_lost_ && state_->is_tiered() && state_->has_records() && succession_.is_settled()
+         && others_.has_disabled_tiering();
+}
 
 // This needs no store, and precedes every write to it: a deleted topic is purged only if it has a state.
 void archiver::change_kind() {

@@ -87,6 +87,7 @@ private:
   void send_commit();
   void take_step();
   void propose(metadata::tier_state state, manifest_ptr content = {}, std::vector<std::string> dropped = {});
+  bool were_objects_deleted() const;
   void change_kind();
   bool is_ready_to_write() const { return goal_.is_leading && !goal_.is_held && succession_.is_settled(); }
   bool has_head() const;

@@ -30,7 +30,7 @@ void other_heads::load_from(std::vector<std::string> keys, objects::completion<v
     needed_.clear();
     for (const auto& [key, head] : heads_)
       needed_.merge(head.keys());
-    return successor() ? load_markers(std::move(done)) : done({});
+    return successor() || has_disabled_tiering() ? load_markers(std::move(done)) : done({});
   }
   auto key = std::move(keys.back());
   keys.pop_back();
@@ -76,6 +76,14 @@ const stored_head* other_heads::successor() const {
         && !is_of_rival(head))
       return &head;
   return nullptr;
+}
+
+bool other_heads::has_disabled_tiering() const {
+  auto id = id_of(folder_, state_->manifest);
+  if (!id || heads_.empty())
+    return false;
+  const auto& newest = heads_.rbegin()->second;
+  return newest.damage.empty() && !newest.state.is_tiered() && is_own(newest.state, *id) && !is_of_rival(newest);
 }
 
 std::uint64_t other_heads::highest_sequence() const {

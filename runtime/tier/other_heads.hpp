@@ -21,6 +21,8 @@ public:
   bool need(const std::string& key) const;
   /// The newest whole one of the state's kind that descends from it, and is no rival's; may be null.
   const stored_head* successor() const;
+  /// Whether the newest one had the state's manifest and has disabled tiering since, which deletes the objects.
+  bool has_disabled_tiering() const;
   std::uint64_t highest_sequence() const;
   /// The key of the highest head, if that is one of the partition's own.
   const std::string& own_highest() const { return own_highest_; }

@@ -100,6 +100,22 @@ CAF_TEST(a partition whose tiering is disabled does not pause for a newer head) 
   CAF_CHECK(current().report().problem.empty());
 }
 
+CAF_TEST(a copy from before tiering was disabled uploads its log again) {
+  goal.kind = metadata::tier_kind::none;
+  commit({metadata::topic_config_record{name.topic, "remote.storage.enable", "false"},
+          metadata::topic_config_record{name.topic, "remote.log.delete.on.disable", "true"}});
+  settle();
+  CAF_REQUIRE(keys(".data").empty());
+  goal.kind = metadata::tier_kind::tiered;
+  commit({metadata::topic_config_record{name.topic, "remote.storage.enable", "true"}});
+  start();
+  await_leading();
+  settle();
+  CAF_CHECK(state().start == offset{0} && state().end == older.end);
+  CAF_CHECK(store_equals_log());
+  CAF_CHECK_EQUAL(current().report().problem, "");
+}
+
 CAF_TEST(a store that hangs delays the leader only for a while) {
   bucket.faults.latency_min_ms = bucket.faults.latency_max_ms = 60'000;
   start();
