@@ -81,15 +81,15 @@ std::function<void(const node_access&)> start_registry(node_supervisor_actor::po
   host.clock = parts.ports.clock;
   host.lease = cluster.gate ? shared.lease : nullptr;
   host.supervision = parts.watch.supervision;
-  return
-      [&system, &children, host, rules = routing.rules, metrics = gateway->shard](const node_access& access) mutable {
-        host.partitions = access.partitions;
-        auto start = [&system, host, rules, metrics]() mutable {
-          host.seed = random_source{host.seed}.next();
-          return registry::spawn_registry_host(system, host, rules, metrics);
-        };
-        children.add(supervision::tree::registry_host, {.start = start});
-      };
+  return [&system, &children, host, rules = routing.rules, metrics = gateway->shard,
+          store = parts.ports.tier](const node_access& access) mutable {
+    host.partitions = access.partitions;
+    auto start = [&system, host, rules, metrics, store]() mutable {
+      host.seed = random_source{host.seed}.next();
+      return registry::spawn_registry_host(system, host, rules, metrics, store);
+    };
+    children.add(supervision::tree::registry_host, {.start = start});
+  };
 }
 
 std::shared_ptr<schema_id_source> schema_id_source_of(const node_parts& parts) {

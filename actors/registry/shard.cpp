@@ -1,9 +1,12 @@
 #include "actors/registry/shard.hpp"
 
 #include "actors/supervision/tree.hpp"
+#include "actors/tier/actor_store.hpp"
+#include "actors/tier/tier_service.hpp"
 #include "runtime/metadata/configs/schemas_topic.hpp"
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/tier/id_mark.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -16,6 +19,7 @@ struct change_group {
   std::vector<decision> decisions;                    ///< of the first calls; the rest must wait for the next write
   std::vector<coordinator::encoded_record> records{}; ///< precede those of the decisions
   std::int32_t skipped_ids = 0;
+  bool is_committed = false; ///< it waits for the mark
 };
 
 /// INTERNAL: a call has yielded records.
@@ -46,8 +50,20 @@ constexpr std::string_view no_lease_reason =
     "The leader of _schemas has lost contact with the controller quorum, so it "
     "serves only lookups of known schemas by id, version number or text";
 
-using registry_shard_actor =
-    shard_actor::extend<caf::reacts_to<call_message>, caf::reacts_to<change_proposed>, caf::reacts_to<group_decided>>;
+using registry_shard_actor = shard_actor::extend<caf::reacts_to<call_message>, caf::reacts_to<change_proposed>,
+                                                 caf::reacts_to<group_decided>, caf::reacts_to<posted_job>>;
+
+/// An id_mark whose completions run in the shard.
+struct shard_mark {
+  shard_mark(const tier_resources& node, const shard_context& shard, caf::actor_addr self,
+             std::function<void()> advance)
+      : store(*node.store, std::move(self), std::move(advance)), ports{store, *shard.clock, node.options, *node.board},
+        core(ports, shard.image->cluster_id()) {}
+
+  actor_store store;
+  tier::tier_ports ports;
+  tier::id_mark core;
+};
 
 void decide_group(change_group& group, const evaluator& rules, const metadata::metadata_image& image) {
   std::size_t size_bytes = 0;
@@ -69,15 +85,17 @@ public:
   explicit registry_shard_state(registry_shard_actor::pointer self) : shard_driver(self, name), self_(self) {}
   ~registry_shard_state() override { unpublish(); }
 
-  registry_shard_actor::behavior_type run(shard_context shard, evaluator rules,
-                                          std::shared_ptr<shard_metrics> metrics) {
+  registry_shard_actor::behavior_type run(shard_context shard, evaluator rules, std::shared_ptr<shard_metrics> metrics,
+                                          std::shared_ptr<tier_resources> store) {
+    store_ = std::move(store);
     rules_ = std::move(rules);
     metrics_ = std::move(metrics);
     is_mirror_ = is_mirror_in(*shard.image);
     start(std::move(shard));
     return behavior<registry_shard_actor>([this](call_message& m) { serve(m.pending); },
                                           [this](change_proposed& m) { enqueue_change(std::move(m.pending)); },
-                                          [this](const group_decided& m) { write(m.group); });
+                                          [this](const group_decided& m) { write(m.group); },
+                                          [](const posted_job& m) { m.run(); });
   }
 
 private:
@@ -136,11 +154,25 @@ private:
 
   /// The skip does not wait for a registration, so that mirrors and backups get it too.
   void tick() override {
-    if (metadata::skipped_epochs(last_epoch_, context().epoch) == 0 || is_mirror_)
+    if (is_mirror_)
       return;
-    if (!group_ && read_only_reason().empty())
+    if (group_ && group_->is_committed)
+      written(0, errc::none);
+    else
+      decide_next_group();
+    if (!group_ && lost_ids() > 0 && read_only_reason().empty())
       decide_group_of({});
-    wake_at(now().ms + skip_retry_ms);
+  }
+
+  /// Also sets the timer. Returns whether changes may go on.
+  bool advance_mark() {
+    if (store_ && !mark_ && context().image->level() >= metadata::metadata_level::release_0_4)
+      mark_.emplace(*store_, context(), self_->address(), [this] { wake_at(now().ms); });
+    if (mark_)
+      mark_->core.advance((group_ && group_->is_committed ? group_->state : state_).highest_id(),
+                          now().ms < store_->may_remove_until_ms);
+    wake_at(std::min(mark_ ? mark_->core.due_ms() : INT64_MAX, lost_ids() > 0 ? now().ms + skip_retry_ms : INT64_MAX));
+    return !mark_ || !mark_->core.is_awaited();
   }
 
   void metadata_changed(const metadata_update& update) override {
@@ -201,11 +233,19 @@ private:
   }
 
   void decide_next_group() {
-    if (group_ || changes_.empty())
+    if (!advance_mark() || group_ || changes_.empty())
       return;
     auto end = changes_.begin() + static_cast<std::ptrdiff_t>(std::min(changes_.size(), group_calls_max));
     decide_group_of({changes_.begin(), end});
     changes_.erase(changes_.begin(), end);
+  }
+
+  /// How many ids may have been given out and lost. The mark may lag, so it gets a gap as well.
+  std::int32_t lost_ids() const {
+    auto marked =
+        mark_ ? std::min(mark_->core.stored_id() - state_.highest_id(), INT32_MAX - metadata::loss_epoch_gap) : 0;
+    return std::max(metadata::skipped_epochs(last_epoch_, context().epoch),
+                    marked > 0 ? marked + metadata::loss_epoch_gap : 0);
   }
 
   /// A leader that could not compare its log with the object store may have been started from an older copy.
@@ -213,7 +253,7 @@ private:
     const auto* topic = context().image->find_topic(metadata::schemas_topic_name);
     const auto history = topic ? topic->partitions.front().tier->history : metadata::tier_history{};
     auto is_doubtful = history.checked_sequence > 0 && history.unchecked_epoch > last_epoch_; // a new topic is not
-    return std::max(metadata::skipped_epochs(last_epoch_, context().epoch), is_doubtful ? metadata::loss_epoch_gap : 0);
+    return std::max(lost_ids(), is_doubtful ? metadata::loss_epoch_gap : 0);
   }
 
   void decide_group_of(std::vector<pending_ptr> calls) {
@@ -244,6 +284,9 @@ private:
   }
 
   void written(coordinator::write_id, errc code) override {
+    group_->is_committed = code == errc::none;
+    if (group_->is_committed && !advance_mark())
+      return;
     auto group = std::exchange(group_, nullptr);
     if (code == errc::none) {
       if (group->skipped_ids > 0)
@@ -281,6 +324,8 @@ private:
   registry_shard_actor::pointer self_;
   evaluator rules_;
   std::shared_ptr<shard_metrics> metrics_;
+  std::shared_ptr<tier_resources> store_;
+  std::optional<shard_mark> mark_;
   registry_state state_;               ///< committed
   std::optional<state_editor> editor_; ///< only while it replays
   std::deque<pending_ptr> changes_;
@@ -295,22 +340,23 @@ private:
 
 registry_shard_actor::behavior_type registry_shard(registry_shard_actor::stateful_pointer<registry_shard_state> self,
                                                    shard_context shard, evaluator rules,
-                                                   std::shared_ptr<shard_metrics> metrics) {
-  return self->state.run(std::move(shard), std::move(rules), std::move(metrics));
+                                                   std::shared_ptr<shard_metrics> metrics,
+                                                   std::shared_ptr<tier_resources> store) {
+  return self->state.run(std::move(shard), std::move(rules), std::move(metrics), std::move(store));
 }
 
 } // namespace
 
 caf::actor spawn_registry_host(caf::actor_system& system, shard_host_settings host, evaluator rules,
-                               std::shared_ptr<shard_metrics> metrics) {
+                               std::shared_ptr<shard_metrics> metrics, std::shared_ptr<tier_resources> store) {
   host.topic = metadata::schemas_topic_name;
   host.topic_partitions = 1;
   host.service = "schemas";
   host.topic_configs = {{"unclean.leader.election.enable", "false"}};
   host.shard_spec = &supervision::tree::registry_shard;
-  host.spawn_shard = [rules = std::move(rules), metrics = std::move(metrics)](caf::actor_system& in,
-                                                                              const shard_context& shard) {
-    return started_shard{supervision::untyped(in.spawn(registry_shard, shard, rules, metrics))};
+  host.spawn_shard = [rules = std::move(rules), metrics = std::move(metrics),
+                      store = std::move(store)](caf::actor_system& in, const shard_context& shard) {
+    return started_shard{supervision::untyped(in.spawn(registry_shard, shard, rules, metrics, store))};
   };
   return supervision::untyped(system.spawn(run_shard_host<supervision::tree::registry_host>, std::move(host)));
 }

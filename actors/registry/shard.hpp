@@ -9,6 +9,10 @@
 #include "actors/registry/evaluator.hpp"
 #include "actors/registry/gateway.hpp"
 
+namespace troupe {
+struct tier_resources;
+}
+
 namespace troupe::registry {
 
 /// To the router, and from there to the shard.
@@ -16,9 +20,9 @@ struct call_message {
   pending_ptr pending;
 };
 
-/// Fills in the topic and how to spawn its shard.
+/// Fills in the topic and how to spawn its shard. `store` is null without an object store.
 caf::actor spawn_registry_host(caf::actor_system& system, shard_host_settings host, evaluator rules,
-                               std::shared_ptr<shard_metrics> metrics);
+                               std::shared_ptr<shard_metrics> metrics, std::shared_ptr<tier_resources> store = nullptr);
 
 } // namespace troupe::registry
 

@@ -63,6 +63,7 @@ std::string snapshots_folder(std::string_view cluster_id) { return cluster_folde
 std::string brokers_folder(std::string_view cluster_id) { return cluster_folder(cluster_id) + "brokers/"; }
 
 std::string writers_folder(std::string_view cluster_id) { return cluster_folder(cluster_id) + "writers/"; }
+std::string schema_ids_folder(std::string_view cluster_id) { return cluster_folder(cluster_id) + "schema-ids/"; }
 
 bool is_partition_folder(std::string_view folder) {
   auto first = folder.find('/');
@@ -126,6 +127,17 @@ std::optional<timestamp_ms> deletion_time_of(const std::string& of_topic, std::s
   if (!numbers || numbers->front() > INT64_MAX / 2)
     return std::nullopt;
   return timestamp_ms{static_cast<std::int64_t>(numbers->front())};
+}
+
+std::string schema_id_key(std::string_view cluster_id, std::int32_t id) {
+  return schema_ids_folder(cluster_id) + std::to_string(id);
+}
+
+std::optional<std::int32_t> schema_id_of(std::string_view cluster_id, std::string_view key) {
+  auto numbers = numbers_in<1>(key, schema_ids_folder(cluster_id), "");
+  if (!numbers || numbers->front() > INT32_MAX)
+    return std::nullopt;
+  return static_cast<std::int32_t>(numbers->front());
 }
 
 std::string snapshot_key(std::string_view cluster_id, const snapshot_name& name) {

@@ -36,6 +36,7 @@ std::string heads_folder(const std::string& of_partition);
 std::string snapshots_folder(std::string_view cluster_id);
 std::string brokers_folder(std::string_view cluster_id);
 std::string writers_folder(std::string_view cluster_id);
+std::string schema_ids_folder(std::string_view cluster_id);
 /// Whether partition_folder() could have returned it.
 bool is_partition_folder(std::string_view folder);
 
@@ -68,6 +69,10 @@ std::optional<writer_marker> writer_marker_of(std::string_view cluster_id, std::
 /// An object without content that says when a topic was deleted.
 std::string deletion_key(const std::string& of_topic, timestamp_ms deleted_at);
 std::optional<timestamp_ms> deletion_time_of(const std::string& of_topic, std::string_view key);
+
+/// An object without content that says that this schema id has been given out.
+std::string schema_id_key(std::string_view cluster_id, std::int32_t id);
+std::optional<std::int32_t> schema_id_of(std::string_view cluster_id, std::string_view key);
 
 /// A copy of the cluster's metadata. The keys sort by `number`.
 struct snapshot_name {

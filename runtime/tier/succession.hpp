@@ -15,9 +15,6 @@
 
 namespace troupe::tier {
 
-/// How long a leader waits for the store before it serves without it.
-constexpr std::int64_t store_patience_ms = 5'000;
-
 /// Whether the log reaches the end of `state`, with the same history as far as can be told.
 bool continues(const storage::partition_log& log, const metadata::tier_state& state);
 

@@ -8,6 +8,9 @@
 
 namespace troupe::tier {
 
+/// How long a leader waits for the store before it serves without it.
+constexpr std::int64_t store_patience_ms = 5'000;
+
 struct tier_ports {
   /// Its completions run on the owner's thread, never after the core's end, and the owner calls advance() after each.
   objects::object_store& store;

@@ -39,6 +39,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   CHECK(!is_partition_folder(text) || text.ends_with('/'));
   if (auto marker = writer_marker_of("a", text))
     CHECK(writer_marker_of("a", writer_key("a", *marker))->seen == marker->seen);
+  if (auto id = schema_id_of("a", text))
+    CHECK(schema_id_of("a", schema_id_key("a", *id)) == id);
   if (auto at = deletion_time_of("a/", text))
     CHECK(deletion_time_of("a/", deletion_key("a/", *at)) == at);
   CHECK(!decode_head(text) || text.starts_with("TRPHEAD"));

@@ -84,6 +84,21 @@ def records_never_decode_with_another_schema():
 
 
 @cases.case
+def a_disk_copy_from_before_the_first_schema_reuses_no_id():
+    with with_registry(new_store()) as brokers:
+        data = brokers.members[0].data
+        brokers.stop()
+        earlier = copy_of(data)
+        for goes_back, wanted in ((False, 1), (False, 2), (True, 100_003), (True, 200_004)):
+            brokers.stop()
+            if goes_back:
+                shutil.rmtree(data)
+                shutil.copytree(earlier, data)
+            brokers.start()
+            check_equal(brokers.registry.register(f"s{wanted}", avro_record(f"f{wanted}")), wanted, "the next id")
+
+
+@cases.case
 def a_link_is_named_and_can_be_created_again():
     store = new_store()
     with linked.single_node("primary") as primary:
