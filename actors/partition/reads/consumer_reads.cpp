@@ -22,9 +22,10 @@ void consumer_reads::fetch(const fetch_request& request, errc refusal, replicati
   fetch_reply reply;
   reply.tag = request.tag;
   reply.code = refusal;
-  reply.high_watermark = replica_.high_watermark();
   reply.log_start = replica_.log_start();
-  reply.last_stable = replica_.last_stable();
+  // A start that comes with the metadata may be ahead of what this replica knows to be committed.
+  reply.high_watermark = std::max(replica_.high_watermark(), reply.log_start);
+  reply.last_stable = std::max(replica_.last_stable(), reply.log_start);
   if (reply.code == errc::none && request.from >= reply.log_start && !replica_.knows_end_of(request.last_epoch))
     reply.code = leader ? errc::offset_not_available : errc::not_leader; // only a leader will learn it
   if (reply.code != errc::none) {
@@ -41,7 +42,7 @@ void consumer_reads::fetch(const fetch_request& request, errc refusal, replicati
     fetch_below_local(request, std::move(reply));
     return;
   }
-  auto limit = request.read_committed ? reply.last_stable : reply.high_watermark;
+  auto limit = replica_.readable_end(request.read_committed);
   auto& aborted = log().transactions().aborted();
   auto plan = log().read_for_consumer(request.from, limit, request.max_bytes, request.at_least_one);
   if (!plan) {
