@@ -193,6 +193,7 @@ void node_supervisor_state::recover() {
   auto parts = open_node(parts_->options, parts_->ports, parts_->lock);
   if (parts) {
     parts->watch.supervision = parts_->watch.supervision;
+    parts->watch.schemas = parts_->watch.schemas; // the new router connects to it
     parts_ = std::make_shared<node_parts>(std::move(*parts));
     start_children();
   } else if (storage::may_pass(parts.error())) {
