@@ -104,7 +104,8 @@ void operator_steps::delete_topic() {
 void operator_steps::copy_topic() {
   const auto& original = cluster().drawn.topics.front().name;
   auto copy = original + "." + std::to_string(++count_) + ".copy";
-  restore_topic(driver_, cluster(), original, copy);
+  if (restore_topic(driver_, cluster(), original, copy).code != 0)
+    driver_.run_for(10'000); // a broker repeats the request for that long, and could create the topic again
   driver_.await_admin(cluster(), "the deletion of " + copy, [&](admin_client& admin) {
     auto deleted = admin.delete_topic(copy);
     return deleted || cluster().image().find_topic(copy) ? deleted : result<void>{};

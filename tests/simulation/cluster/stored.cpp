@@ -29,7 +29,8 @@ durable_logs(test::simulated_file_system& disk, const std::string& directory,
   std::map<topic_partition, std::map<std::int64_t, std::string>> in_journal;
   auto replay = [&](const storage::journal_entry& entry) {
     auto& batches = in_journal[entry.partition];
-    batches.erase(batches.lower_bound(entry.base_offset.value()), batches.end());
+    while (!batches.empty() && end_of_batch(batches.rbegin()->second) > entry.base_offset.value())
+      batches.erase(std::prev(batches.end()));
     if (entry.flushed || !record::batch_view::parse(entry.batch.view())) // in a segment, or a truncation
       return;
     batches.emplace(entry.base_offset.value(), entry.batch.view());

@@ -19,6 +19,23 @@ bool no_record(const place&, std::int64_t) { return false; }
 
 std::string name_of(disaster kind) { return disaster_names.at(static_cast<std::size_t>(kind)); }
 
+/// The offsets above a restored end that a note of the restore names.
+conservation::selection left_in_other_histories(const command::json& printed) {
+  std::map<place, std::pair<std::int64_t, std::int64_t>> named;
+  auto notes = printed.value("notes", command::json{}).dump();
+  for (const auto& topic : printed.at("topics"))
+    for (const auto& one : topic.at("partitions")) {
+      const place where{topic.at("topic").get<std::string>(), one.at("partition").get<std::int32_t>()};
+      auto text = ' ' + where.topic + '/' + std::to_string(where.partition) + " has another history up to offset ";
+      if (auto at = notes.find(text); at != std::string::npos)
+        named[where] = {one.at("end").get<std::int64_t>(), std::stoll(notes.substr(at + text.size()))};
+    }
+  return [named](const place& where, std::int64_t offset) {
+    auto found = named.find(where);
+    return found != named.end() && offset >= found->second.first && offset <= found->second.second;
+  };
+}
+
 } // namespace
 
 disaster_course::disaster_course(driver& runs, site& victim, disaster kind)
@@ -174,6 +191,7 @@ void disaster_course::restore(site& next) {
   name_unknown_topics([&](const metadata::topic& topic) {
     return std::ranges::any_of(topics, [&](const auto& one) { return one.at("topic") == topic.name; });
   });
+  driver_.world.records.name_as_lost(victim_.drawn.name, left_in_other_histories(printed));
   for (const auto& one : topics) // so the snapshot has the link
     if (const auto* was = victim_.image().find_topic(one.at("topic").get<std::string>());
         was && was->is_mirror() && printed.dump().find(was->mirror->link) == std::string::npos)
