@@ -320,6 +320,9 @@ def services(brokers, commands):
                 "the upload",
                 step_s=0.2,
             )
+            (topic,) = first.command("topic", "describe", "archive")
+            (objects,) = brokers.folder.glob(f"store/*/{topic['id']}/0")
+            (objects / f"{99:020}-0-1.data").write_text("an unreferenced object that no sweep removes")
     yield from routes(first, THIRD_ROUTES)
     for route in REGISTRY_ROUTES:
         status, answer = first.registry.call("GET", route)

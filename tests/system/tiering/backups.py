@@ -40,6 +40,7 @@ def date_snapshots(folder, age_s):
 
 class StoreCluster(cluster.Cluster):
     deadline_s = 90
+    tier_status_code = 0
 
     def __init__(self, store, nodes=1, program=None, **settings):
         self.store, self.url = store, f"file://{store}"
@@ -94,7 +95,7 @@ class StoreCluster(cluster.Cluster):
         return sorted((*map(int, words[:3]), *words[3:]) for words in map(str.split, text.splitlines()))
 
     def tiers(self, topic):
-        return self.json("tier", "status", topic)["topics"][0]["partitions"]
+        return self.json("tier", "status", topic, code=self.tier_status_code)["topics"][0]["partitions"]
 
     def await_backup(self, *topics):
         """Waits until the store has the current metadata, and heads for all records of the topics."""

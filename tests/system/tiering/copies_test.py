@@ -126,6 +126,7 @@ def a_clone_removes_nothing_and_both_say_so():
         write(production, range(10), production.add_topic("events", EVICTED), production.add_topic("idle", TIERED))
         clone = copy_disk(production)
         write(production, range(10, 20), "events")
+        clone.tier_status_code = None  # it turns to 1 when the two find each other, which is checked below
         with clone:
             write(clone, [99], "events", "idle")
             clone.run("topic", "delete-records", "events", "--before", 15)

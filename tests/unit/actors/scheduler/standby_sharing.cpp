@@ -113,10 +113,10 @@ CAF_TEST(whoever does not say that it waits is not relieved) {
 }
 
 CAF_TEST(no more work at a time than are wanted) {
-  threads config{2};
-  caf::actor_system system{config};
   std::atomic<int> working{0}, most{0}, left{20'000};
   std::promise<void> all;
+  threads config{2};
+  caf::actor_system system{config};
   auto all_future = all.get_future();
   for (int i = 0; i < 8; ++i) {
     auto busy = system.spawn([&](caf::event_based_actor* self) -> caf::behavior {
