@@ -5,14 +5,42 @@
 #include "actors/registry/router.hpp"
 #include "actors/registry_listener/registry_listener.hpp"
 #include "actors/supervision/tree.hpp"
+#include "actors/tier/actor_store.hpp"
+#include "actors/tier/tier_service.hpp"
 #include "config/node/registry_listener.hpp"
 #include "runtime/base/random.hpp"
+#include "runtime/tier/id_mark.hpp"
 
 namespace troupe {
 
 namespace {
 
 constexpr std::size_t schema_threads = 4;
+
+/// An id_mark whose completions run in the shard.
+struct shard_mark {
+  shard_mark(const tier_resources& node, const shard_context& shard, caf::actor_addr self,
+             std::function<void()> on_progress)
+      : store(*node.store, std::move(self), std::move(on_progress)), ports{store, *shard.clock, node.options,
+                                                                           *node.board},
+        core(ports, shard.image->cluster_id()) {}
+
+  actor_store store;
+  tier::tier_ports ports;
+  tier::id_mark core;
+};
+
+registry::mark_opener mark_opener_of(const std::shared_ptr<tier_resources>& node) {
+  if (!node)
+    return {};
+  return [node](const shard_context& shard, caf::actor_addr self, std::function<void()> on_progress) {
+    auto mark = std::make_shared<shard_mark>(*node, shard, std::move(self), std::move(on_progress));
+    return [node, mark](std::int32_t committed_id) {
+      mark->core.advance(committed_id, mark->ports.now_ms() < node->may_remove_until_ms);
+      return registry::mark_status{mark->core.stored_id(), mark->core.is_awaited(), mark->core.due_ms()};
+    };
+  };
+}
 
 void start_registry_listener(node_supervisor_actor::pointer root, supervision::supervisor& children,
                              const node_parts& parts, const metadata_actors& cluster,
@@ -82,11 +110,11 @@ std::function<void(const node_access&)> start_registry(node_supervisor_actor::po
   host.lease = cluster.gate ? shared.lease : nullptr;
   host.supervision = parts.watch.supervision;
   return [&system, &children, host, rules = routing.rules, metrics = gateway->shard,
-          store = parts.ports.tier](const node_access& access) mutable {
+          open_mark = mark_opener_of(parts.ports.tier)](const node_access& access) mutable {
     host.partitions = access.partitions;
-    auto start = [&system, host, rules, metrics, store]() mutable {
+    auto start = [&system, host, rules, metrics, open_mark]() mutable {
       host.seed = random_source{host.seed}.next();
-      return registry::spawn_registry_host(system, host, rules, metrics, store);
+      return registry::spawn_registry_host(system, host, rules, metrics, open_mark);
     };
     children.add(supervision::tree::registry_host, {.start = start});
   };

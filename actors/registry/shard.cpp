@@ -1,12 +1,10 @@
 #include "actors/registry/shard.hpp"
 
+#include "actors/scheduler/posted_job.hpp"
 #include "actors/supervision/tree.hpp"
-#include "actors/tier/actor_store.hpp"
-#include "actors/tier/tier_service.hpp"
 #include "runtime/metadata/configs/schemas_topic.hpp"
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/topic_name.hpp"
-#include "runtime/tier/id_mark.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -53,18 +51,6 @@ constexpr std::string_view no_lease_reason =
 using registry_shard_actor = shard_actor::extend<caf::reacts_to<call_message>, caf::reacts_to<change_proposed>,
                                                  caf::reacts_to<group_decided>, caf::reacts_to<posted_job>>;
 
-/// An id_mark whose completions run in the shard.
-struct shard_mark {
-  shard_mark(const tier_resources& node, const shard_context& shard, caf::actor_addr self,
-             std::function<void()> advance)
-      : store(*node.store, std::move(self), std::move(advance)), ports{store, *shard.clock, node.options, *node.board},
-        core(ports, shard.image->cluster_id()) {}
-
-  actor_store store;
-  tier::tier_ports ports;
-  tier::id_mark core;
-};
-
 void decide_group(change_group& group, const evaluator& rules, const metadata::metadata_image& image) {
   std::size_t size_bytes = 0;
   for (const auto& pending : group.calls) {
@@ -86,8 +72,8 @@ public:
   ~registry_shard_state() override { unpublish(); }
 
   registry_shard_actor::behavior_type run(shard_context shard, evaluator rules, std::shared_ptr<shard_metrics> metrics,
-                                          std::shared_ptr<tier_resources> store) {
-    store_ = std::move(store);
+                                          mark_opener open_mark) {
+    open_mark_ = std::move(open_mark);
     rules_ = std::move(rules);
     metrics_ = std::move(metrics);
     is_mirror_ = is_mirror_in(*shard.image);
@@ -166,13 +152,12 @@ private:
 
   /// Also sets the timer. Returns whether changes may go on.
   bool advance_mark() {
-    if (store_ && !mark_ && context().image->level() >= metadata::metadata_level::release_0_4)
-      mark_.emplace(*store_, context(), self_->address(), [this] { wake_at(now().ms); });
-    if (mark_)
-      mark_->core.advance((group_ && group_->is_committed ? group_->state : state_).highest_id(),
-                          now().ms < store_->may_remove_until_ms);
-    wake_at(std::min(mark_ ? mark_->core.due_ms() : INT64_MAX, lost_ids() > 0 ? now().ms + skip_retry_ms : INT64_MAX));
-    return !mark_ || !mark_->core.is_awaited();
+    if (open_mark_ && !advance_mark_ && context().image->level() >= metadata::metadata_level::release_0_4)
+      advance_mark_ = open_mark_(context(), self_->address(), [this] { wake_at(now().ms); });
+    if (advance_mark_)
+      mark_ = advance_mark_((group_ && group_->is_committed ? group_->state : state_).highest_id());
+    wake_at(std::min(mark_.due_ms, lost_ids() > 0 ? now().ms + skip_retry_ms : INT64_MAX));
+    return !mark_.is_awaited;
   }
 
   void metadata_changed(const metadata_update& update) override {
@@ -242,8 +227,7 @@ private:
 
   /// How many ids may have been given out and lost. The mark may lag, so it gets a gap as well.
   std::int32_t lost_ids() const {
-    auto marked =
-        mark_ ? std::min(mark_->core.stored_id() - state_.highest_id(), INT32_MAX - metadata::loss_epoch_gap) : 0;
+    auto marked = std::min(mark_.stored_id - state_.highest_id(), INT32_MAX - metadata::loss_epoch_gap);
     return std::max(metadata::skipped_epochs(last_epoch_, context().epoch),
                     marked > 0 ? marked + metadata::loss_epoch_gap : 0);
   }
@@ -324,8 +308,9 @@ private:
   registry_shard_actor::pointer self_;
   evaluator rules_;
   std::shared_ptr<shard_metrics> metrics_;
-  std::shared_ptr<tier_resources> store_;
-  std::optional<shard_mark> mark_;
+  mark_opener open_mark_;
+  mark_advancer advance_mark_;
+  mark_status mark_;
   registry_state state_;               ///< committed
   std::optional<state_editor> editor_; ///< only while it replays
   std::deque<pending_ptr> changes_;
@@ -340,23 +325,22 @@ private:
 
 registry_shard_actor::behavior_type registry_shard(registry_shard_actor::stateful_pointer<registry_shard_state> self,
                                                    shard_context shard, evaluator rules,
-                                                   std::shared_ptr<shard_metrics> metrics,
-                                                   std::shared_ptr<tier_resources> store) {
-  return self->state.run(std::move(shard), std::move(rules), std::move(metrics), std::move(store));
+                                                   std::shared_ptr<shard_metrics> metrics, mark_opener open_mark) {
+  return self->state.run(std::move(shard), std::move(rules), std::move(metrics), std::move(open_mark));
 }
 
 } // namespace
 
 caf::actor spawn_registry_host(caf::actor_system& system, shard_host_settings host, evaluator rules,
-                               std::shared_ptr<shard_metrics> metrics, std::shared_ptr<tier_resources> store) {
+                               std::shared_ptr<shard_metrics> metrics, mark_opener open_mark) {
   host.topic = metadata::schemas_topic_name;
   host.topic_partitions = 1;
   host.service = "schemas";
   host.topic_configs = {{"unclean.leader.election.enable", "false"}};
   host.shard_spec = &supervision::tree::registry_shard;
   host.spawn_shard = [rules = std::move(rules), metrics = std::move(metrics),
-                      store = std::move(store)](caf::actor_system& in, const shard_context& shard) {
-    return started_shard{supervision::untyped(in.spawn(registry_shard, shard, rules, metrics, store))};
+                      open_mark = std::move(open_mark)](caf::actor_system& in, const shard_context& shard) {
+    return started_shard{supervision::untyped(in.spawn(registry_shard, shard, rules, metrics, open_mark))};
   };
   return supervision::untyped(system.spawn(run_shard_host<supervision::tree::registry_host>, std::move(host)));
 }

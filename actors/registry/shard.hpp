@@ -9,10 +9,6 @@
 #include "actors/registry/evaluator.hpp"
 #include "actors/registry/gateway.hpp"
 
-namespace troupe {
-struct tier_resources;
-}
-
 namespace troupe::registry {
 
 /// To the router, and from there to the shard.
@@ -20,9 +16,20 @@ struct call_message {
   pending_ptr pending;
 };
 
-/// Fills in the topic and how to spawn its shard. `store` is null without an object store.
+/// The highest id, kept outside the cluster's disks: see tier::id_mark.
+struct mark_status {
+  std::int32_t stored_id = 0;
+  bool is_awaited = false;
+  std::int64_t due_ms = INT64_MAX;
+};
+using mark_advancer = std::function<mark_status(std::int32_t committed_id)>;
+/// `on_progress` runs in `shard`, as a posted_job.
+using mark_opener =
+    std::function<mark_advancer(const shard_context&, caf::actor_addr shard, std::function<void()> on_progress)>;
+
+/// Fills in the topic and how to spawn its shard. `open_mark` is empty without an object store.
 caf::actor spawn_registry_host(caf::actor_system& system, shard_host_settings host, evaluator rules,
-                               std::shared_ptr<shard_metrics> metrics, std::shared_ptr<tier_resources> store = nullptr);
+                               std::shared_ptr<shard_metrics> metrics, mark_opener open_mark = {});
 
 } // namespace troupe::registry
 
