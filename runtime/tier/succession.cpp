@@ -3,7 +3,25 @@
 #include "runtime/metadata/metadata_version.hpp"
 #include "runtime/tier/history.hpp"
 
+#include <algorithm>
+
 namespace troupe::tier {
+
+namespace {
+
+/// Whether another writer took over right after `state`, and used offsets at which the log has records. It may be a
+/// clone that never had them, and then the log is their only copy.
+bool displaces_records(const stored_head& head, const metadata::tier_state& state, const storage::partition_log& log) {
+  auto base = state.history.is_checked() ? state.sequence : state.history.checked_sequence;
+  if (!head.listed || writer_at(head.state.history, base + 1) == writer_at(head.state.history, base))
+    return false;
+  return std::ranges::any_of(head.listed->epochs, [&](const storage::epoch_start& one) {
+    return one.start >= std::max(state.end, log.log_start()) && one.start < log.log_end()
+           && log.epoch_at(one.start) != one.epoch;
+  });
+}
+
+} // namespace
 
 bool continues(const storage::partition_log& log, const metadata::tier_state& state) {
   auto own = log.epoch_at(state.end - 1);
@@ -95,7 +113,7 @@ bool succession::may_adopt(const metadata::tier_state& head) const {
 
 std::optional<metadata::tier_state> succession::decide(bool is_leading) {
   const auto* newer = is_continuous_ ? nullptr : others_.successor();
-  auto adopts = newer != nullptr && may_adopt(newer->state);
+  auto adopts = newer != nullptr && may_adopt(newer->state) && !displaces_records(*newer, *state_, log_);
   wants_pause_ = adopts && is_leading && writer_ != no_writer;
   if (wants_pause_ || (!adopts && writer_ == no_writer))
     return std::nullopt;

@@ -239,6 +239,25 @@ CAF_TEST(the head of a writer that has run beside this cluster is not adopted) {
   CAF_CHECK(reports("another history"));
 }
 
+CAF_TEST(records that were not uploaded survive a clone that ran while this cluster was stopped) {
+  goal.may_remove = false;
+  write(5);
+  const auto own = batches;
+  roll_back_log(newer.end);
+  start_from(newer);
+  await_leading();
+  write(20);
+  settle();
+  roll_back_log(offset{0});
+  for (const auto& one : own)
+    append_as_is(one.data);
+  start_from(newer);
+  await_leading();
+  settle();
+  CAF_CHECK(state().end == own.back().facts.end() && store_equals_log());
+  CAF_CHECK(reports("another history"));
+}
+
 CAF_TEST(nothing is removed while another writer is known) {
   goal.may_remove = false;
   goal.start = offset{700};
