@@ -46,7 +46,7 @@ void admin::act() {
     remove(*topic, by);
   else if (topic)
     create(*topic, by);
-  else if (voter_out_ && (finishing_ || world_.clock.ms() >= voter_back_at_ms_))
+  else if (voter_out_ && (finishing_ || world_.drawn.endures || world_.clock.ms() >= voter_back_at_ms_))
     add_the_voter(by);
   else if (finishing_ || world_.drawn.endures)
     return;
