@@ -27,6 +27,11 @@ struct archiver::upload {
   offset limit{0};
   std::optional<object_builder> builder{};
   std::shared_ptr<void> memory{};
+  std::size_t aborted_count = 0; ///< before the builder's first read
+
+  std::size_t count_aborted(const storage::partition_log& log) const {
+    return log.transactions().aborted().overlapping(draft.end(), limit).size();
+  }
 };
 
 archiver::archiver(const tier_ports& ports, archiver_ports partition, const storage::partition_log& log,
@@ -391,6 +396,7 @@ void archiver::continue_upload(const upload_ptr& work) {
                                               options.object_bytes);
     partition_.reserve(size_bytes, pacer_.then<std::shared_ptr<void>>([this, work](std::shared_ptr<void> memory) {
       work->memory = std::move(memory);
+      work->aborted_count = work->count_aborted(log_);
       work->builder.emplace(work->draft.end(), ports_.options.block_bytes());
       read_more(work);
     }));
@@ -409,7 +415,9 @@ void archiver::read_more(const upload_ptr& work) {
   if (builder.end() < log_.log_start()) // deleted meanwhile, and so are the entries of their aborted transactions
     return;
   if (builder.end() >= work->limit || builder.size_bytes() >= ports_.options.object_bytes) {
-    put_object(work);
+    // Otherwise compaction has forgotten a transaction whose records may have been read, and the upload starts again.
+    if (work->count_aborted(log_) >= work->aborted_count)
+      put_object(work);
     return;
   }
   auto max_bytes = std::min<std::size_t>(upload_read_bytes, ports_.options.object_bytes - builder.size_bytes());

@@ -163,6 +163,37 @@ CAF_TEST(a backlog of several objects enters a backup in one commit) {
   CAF_CHECK(state().end == log.log_end());
 }
 
+CAF_TEST(aborted records that compaction removes during an upload stay aborted in the backup) {
+  for (int moment = 0; moment < 8; ++moment) {
+    tier_rig rig;
+    rig.goal.kind = metadata::tier_kind::backup;
+    rig.pass(1'000);
+    rig.write_in_transaction(1, 1);
+    rig.end_transaction(1, false);
+    rig.write(100);
+    rig.goal.is_eager = true;
+    rig.also_advance = [&rig, steps = moment]() mutable {
+      if (steps-- == 0) {
+        rig.log.options({.segment_bytes = 10'000, .compacts = true});
+        auto order = rig.log.next_compaction(rig.clock.wall(), rig.log.log_end()).value();
+        const auto& oldest = order.segments.front();
+        rig.log.add_compacted({{}, order.round, {oldest.name()}, {oldest.base, 1, no_timestamp, {}, 1}, oldest.end},
+                              rig.clock.wall());
+        rig.carry_out(rig.log.next_replacement());
+        rig.batches.erase(rig.batches.begin());
+      }
+      return INT64_MAX;
+    };
+    while (!rig.state().has_records())
+      rig.pass(1);
+    auto listed = decode_manifest(rig.bucket.objects().at(rig.state().manifest).view()).value();
+    const auto& first = listed.parts.front();
+    auto data = rig.bucket.objects().at(listed.key_of(first)).view();
+    auto aborted = decode_footer(data.substr(first.data_bytes), first).value().aborted;
+    CAF_CHECK(record::batch_view::parse(data)->is_control() || !aborted.overlapping(offset{0}, offset{2}).empty());
+  }
+}
+
 CAF_TEST(a backup is written again after compaction or the loss of its manifest) {
   goal.kind = metadata::tier_kind::backup;
   write(100);
