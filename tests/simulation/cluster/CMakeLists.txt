@@ -48,7 +48,7 @@ add_simulation_test(simulation_links/seeds --only --links --seeds 1-12 --seconds
 foreach(feature caching queues tiering transactions)
   add_simulation_test(simulation_${feature}/seeds --only --${feature} --seeds 1-20 --seconds 30)
 endforeach()
-foreach(folder . healing ../disasters ../links ../queues ../tiering ../transactions ../write_caching)
+foreach(folder . healing ../disasters ../links ../queues ../tiering ../tiering/backups ../transactions ../write_caching)
   get_filename_component(path ${folder} ABSOLUTE)
   get_filename_component(room ${path} NAME)
   add_test(NAME simulation_${room}/mutants-apply COMMAND ${path}/mutants.sh --check)

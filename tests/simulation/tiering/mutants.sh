@@ -3,6 +3,6 @@
 cd "$(dirname "$0")" || exit 1
 export judge="simulation of tiered storage"
 export target=simulation-cluster
-export arguments=(--only --tiering --compaction --transactions --seconds 30 --seeds 1-400 --failures 1 --timeout 300 -j "${JOBS:-$(nproc)}")
+export arguments=(--only --tiering --transactions --seconds 30 --seeds 1-400 --failures 1 --timeout 300 -j "${JOBS:-$(nproc)}")
 # shellcheck source=/dev/null
 source ../../../scripts/mutants/room.sh
