@@ -19,8 +19,8 @@ void turn_on_balancing(plan& drawn, random_source& random) {
     node.auto_balance = true;
     node.broker_replace_after_ms = replace_after_ms;
     node.balance_moves_max = moves_max;
-    if (is_throttled) // at the lower rate, logs of large records cannot be copied within reaction_max_ms()
-      node.balance_bytes_per_second = (drawn.padding_max_bytes > 1'000 ? 32 : 8) * limits::kib;
+    if (is_throttled)
+      node.balance_bytes_per_second = 8 * limits::kib;
   }
 }
 
