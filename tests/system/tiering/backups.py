@@ -40,7 +40,7 @@ def date_snapshots(folder, age_s):
 
 class StoreCluster(cluster.Cluster):
     deadline_s = 90
-    tier_status_code = 0
+    expected_problem = None  # the only one that `tier status` may report
 
     def __init__(self, store, nodes=1, program=None, **settings):
         self.store, self.url = store, f"file://{store}"
@@ -95,7 +95,14 @@ class StoreCluster(cluster.Cluster):
         return sorted((*map(int, words[:3]), *words[3:]) for words in map(str.split, text.splitlines()))
 
     def tiers(self, topic):
-        return self.json("tier", "status", topic, code=self.tier_status_code)["topics"][0]["partitions"]
+        code = None if self.expected_problem else 0
+        done = self.run("tier", "status", topic, "--json", code=code, deadline_s=self.deadline_s)
+        (status,) = done.rows
+        if done.returncode != 0:
+            problems = [self.expected_problem in one for one in status["problems"]]
+            if (done.returncode, problems, status["topics"][0]["state"]) != (1, [True], "ok"):
+                raise AssertionError(f"tier status: exit {done.returncode}: {done.text}")
+        return status["topics"][0]["partitions"]
 
     def await_backup(self, *topics):
         """Waits until the store has the current metadata, and heads for all records of the topics."""

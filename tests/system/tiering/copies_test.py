@@ -126,12 +126,13 @@ def a_clone_removes_nothing_and_both_say_so():
         write(production, range(10), production.add_topic("events", EVICTED), production.add_topic("idle", TIERED))
         clone = copy_disk(production)
         write(production, range(10, 20), "events")
-        clone.tier_status_code = None  # it turns to 1 when the two find each other, which is checked below
+        clone.expected_problem = "is using the same object store"
         with clone:
             write(clone, [99], "events", "idle")
             clone.run("topic", "delete-records", "events", "--before", 15)
             for one in (production, clone):
                 await_status(one, 1, "is using the same object store")
+            check_equal(clone.tiers("idle")[0]["tiered_end"], 11, "the clone's uploads")
             check_contains(upkeep(production, "clean", "--yes", code=1), "is using the same object store")
             clone.run("topic", "delete", "events")
         await_status(production, 0, "troupe tier clean")
