@@ -96,7 +96,8 @@ struct fixture {
   std::thread::id thread_of(const remote::link_handle& link) {
     // A new link runs on the scheduler until its mailbox is empty for the first time.
     auto& actor = dynamic_cast<caf::scheduled_actor&>(*caf::actor_cast<caf::abstract_actor*>(link));
-    while (!actor.mailbox().closed() && !actor.mailbox().blocked())
+    const auto deadline = std::chrono::steady_clock::now() + 20s;
+    while (!actor.mailbox().blocked() && std::chrono::steady_clock::now() < deadline)
       std::this_thread::yield();
     auto thread = std::make_shared<std::promise<std::thread::id>>();
     produce(link, {}, [thread](bool) { thread->set_value(std::this_thread::get_id()); });
