@@ -82,7 +82,6 @@ void raft_driver_state::propose(raft_proposal& message) {
     spdlog::warn("raft_driver: a proposal was refused: {}", accepted.error().message());
     self_->send(controller_, raft_leadership{false});
     announced_ = false;
-    lead_again_at_ = core_->last_index();
   }
   arm();
 }
@@ -313,7 +312,6 @@ void raft_driver_state::hand_over(raft::ready& work) {
       spdlog::info("raft_driver: node {} is the quorum leader in term {}", work.changed->leader.value(),
                    work.changed->term.value());
     leading_since_ = work.changed->role == raft::role::leader ? work.changed->term : raft::term{};
-    lead_again_at_ = {}; // an entry of a new term follows all that was accepted; and the log may be shorter by then
     tell_subscribers();
   }
   answer_changes(work);
@@ -358,10 +356,11 @@ void raft_driver_state::end_turn_before_others(raft::ready& work) {
 }
 
 // A new leader speaks only once the controller has been given all that was committed before its time: when it
-// has got an entry of this term (Raft, section 8).
+// has got an entry of this term (Raft, section 8). A turn can also end within a term, with proposals in flight, so
+// every turn begins with the whole log handed over.
 void raft_driver_state::announce_leadership() {
   auto leads = leading_since_ != raft::term{} && handed_over_.term == leading_since_
-               && handed_over_.index >= lead_again_at_ && !core_->is_handing_over();
+               && (announced_ || handed_over_.index == core_->last_index()) && !core_->is_handing_over();
   if (leads != announced_) {
     announced_ = leads;
     turn_ += leads;

@@ -89,7 +89,6 @@ private:
   };
   std::vector<parked_change> changes_; ///< of the members, not committed yet
   raft::position handed_over_;         ///< the last entry that the controller was given
-  raft::log_index lead_again_at_;      ///< after a refused proposal: this one must have been handed over first
   controller_internal controller_;
   bool armed_ = false;
   bool appended_ = false; ///< since the last look whether nothing happens

@@ -229,6 +229,28 @@ CAF_TEST(bytes that are no message change nothing) {
   CAF_CHECK(at(id).box.leader.term == term);
 }
 
+CAF_TEST(after an abandoned handover the next turn begins with the whole log) {
+  three();
+  auto resumed = 0;
+  // The replies must be later than the handover's deadline, and earlier than the leader's check of its quorum.
+  for (auto delay = 250ms; delay < 600ms; delay += 10ms) {
+    auto id = leader();
+    auto term = at(id).box.leader.term;
+    auto text = "pending " + std::to_string(delay.count());
+    for (auto other : {id % 3 + 1, (id + 1) % 3 + 1})
+      network.hold_up(node_id{other}, node_id{id}, delay);
+    propose(id, text);
+    caf::anon_send(at(id).driver, hand_over_quorum{});
+    pass(60ms);
+    CAF_REQUIRE_EQUAL(leader(), 0);
+    CAF_REQUIRE(wait_for_leader() < 10'000);
+    CAF_CHECK_EQUAL(at(leader()).machine.texts.back(), text);
+    resumed += at(leader()).box.leader.term == term ? 1 : 0;
+    pass(1s);
+  }
+  CAF_CHECK(resumed > 0);
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
 
 CAF_TEST_FIXTURE_SCOPE(slow_quorum_tests, slow_workshop)
