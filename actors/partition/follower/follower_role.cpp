@@ -160,8 +160,9 @@ void follower_role::carry_out(replication::follower_effects effects, std::span<s
       break;
     case kind::log_start:
       // It goes there when it may: nothing above the high watermark is removed.
-      if (!truncation_.active() && replica_.delete_before(std::min(effect.at, replica_.high_watermark())))
-        replica_.delete_if_due();
+      // The leader's local start does not tell whether the records below it are deleted or in the object store.
+      if (!truncation_.active())
+        replica_.evict_copy({std::min(effect.at, replica_.high_watermark())});
       break;
     case kind::truncate:
       if (reaches_compacted(effect.at, loses_committed))

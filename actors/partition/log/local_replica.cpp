@@ -203,6 +203,15 @@ result<void> local_replica::delete_before(offset before) {
   return allowed;
 }
 
+bool local_replica::evict_copy(storage::eviction wanted) {
+  if (!log_->evict_copy(wanted, high_watermark_, accepted_end()))
+    return false;
+  if (wanted.end > log_->durable_end())
+    sync();
+  delete_if_due();
+  return true;
+}
+
 std::string_view local_replica::deletion_cause() const {
   if (whole_ && whole_->outlasts_local())
     return whole_->deletion_cause();

@@ -108,6 +108,8 @@ public:
   void check_retention(bool leads);
   /// Takes effect with delete_if_due(). errc::offset_out_of_range above the high watermark.
   result<void> delete_before(offset before);
+  /// Starts to remove this replica's copy only. False above the high watermark.
+  bool evict_copy(storage::eviction wanted);
   void delete_if_due() { send_order(log_->next_deletion(high_watermark_)); }
   /// Why the outstanding order moves the log start offset, for the node's log.
   std::string_view deletion_cause() const;

@@ -23,7 +23,7 @@ std::uint64_t total_size(const std::vector<segment_info>& segments) {
 } // namespace
 
 partition_log::partition_log(topic_partition name, const log_options& options, recovered_partition recovered)
-    : name_(name), options_(options), log_start_(recovered.checkpoint.log_start), log_start_wanted_(log_start_),
+    : name_(name), options_(options), log_start_(recovered.checkpoint.log_start),
       flushed_end_(recovered.checkpoint.flushed_end), durable_end_(flushed_end_),
       stored_settled_(recovered.checkpoint.settled), log_end_(flushed_end_), handed_end_(flushed_end_),
       segments_(std::move(recovered.checkpoint.segments)), segments_size_bytes_(total_size(segments_)),
@@ -259,13 +259,24 @@ max_timestamp_plan partition_log::max_timestamp(offset limit, offset accepted_en
   return plan;
 }
 
-result<void> partition_log::delete_records_before(offset before, offset high_watermark, offset accepted_end) {
+result<void> partition_log::check_new_start(offset before, offset high_watermark, offset accepted_end) const {
   if (before > high_watermark || before > std::max(durable_end_, accepted_end) || before < offset{0})
     return fail(errc::offset_out_of_range, name_.to_string() + " can't delete records before "
                                                + std::to_string(before.value()) + ", the high watermark is "
                                                + std::to_string(high_watermark.value()));
-  log_start_wanted_ = std::max(log_start_wanted_, before);
   return {};
+}
+
+result<void> partition_log::delete_records_before(offset before, offset high_watermark, offset accepted_end) {
+  return check_new_start(before, high_watermark, accepted_end).map([&] {
+    deletion_.before = std::max(deletion_.before, before);
+  });
+}
+
+result<void> partition_log::evict_copy(eviction wanted, offset high_watermark, offset accepted_end) {
+  return check_new_start(wanted.end, high_watermark, accepted_end).map([&] {
+    eviction_.end = std::max(eviction_.end, wanted.end);
+  });
 }
 
 std::uint64_t partition_log::evict(std::uint64_t bytes) { return tail_.evict(bytes); }

@@ -199,11 +199,11 @@ public:
   std::optional<flush_request> expire(timestamp_ms now, offset high_watermark);
   /// Ends the active segment if its first record is past retention.ms, so that steady writes do not keep it forever.
   void seal_expired(timestamp_ms now) noexcept;
-  /// Where the log would start under other limits.
+  /// Where the log would start under other limits, after a pending deletion. A pending eviction does not count.
   offset retained_start(retention_limits limits, timestamp_ms now, offset high_watermark) const noexcept;
   /// Forgets idempotent producers that were silent for too long; whoever leads.
   void expire_producers(timestamp_ms now) { producers_.expire(now, options_.producer_expiration_ms, transactions_); }
-  /// The part of it that `delete_records_before` asked for.
+  /// The part of it that `delete_records_before` or `evict_copy` asked for.
   std::optional<flush_request> next_deletion(offset high_watermark);
   /// The answer to either. A failed order is simply given again by the next call; nothing is lost. True: some segments
   /// are gone or have been replaced: who keeps the old files open keeps their room on the disk.
@@ -215,9 +215,14 @@ public:
   /// there already. errc::offset_out_of_range above `high_watermark`. Offsets up to `accepted_end` are allowed before
   /// they are durable, and deleted once they are.
   result<void> delete_records_before(offset before, offset high_watermark, offset accepted_end = {});
+  /// Moves log_start in the same way, and with the same error.
+  result<void> evict_copy(eviction wanted, offset high_watermark, offset accepted_end = {});
   /// What has not been ordered yet, or whose order failed, is not to be deleted any more.
-  void forget_deletions() noexcept { log_start_wanted_ = log_start_; }
-  bool is_deleting() const noexcept { return log_start_wanted_ > log_start_ || is_removing(); }
+  void forget_deletions() noexcept {
+    deletion_ = {};
+    eviction_ = {};
+  }
+  bool is_deleting() const noexcept { return wanted_start() > log_start_ || is_removing(); }
 
   // --- compaction ---
 
@@ -276,7 +281,9 @@ private:
   void date_segments(timestamp_ms now) noexcept;
   bool flush_is_due(timestamp_ms now) const noexcept;
   void hand_over_all() noexcept;
-  offset deletable_end() const noexcept { return std::max(log_start_, std::min(log_start_wanted_, durable_end_)); }
+  offset wanted_start() const noexcept { return std::max(deletion_.before, eviction_.end); }
+  offset deletable_end() const noexcept { return std::max(log_start_, std::min(wanted_start(), durable_end_)); }
+  result<void> check_new_start(offset before, offset high_watermark, offset accepted_end) const;
   void forget_transactions();
   bool must_roll(const segment_info& segment, const batch_facts& next, std::size_t size) const noexcept;
   void begin_segment(flush_request& order, offset base) const;
@@ -297,7 +304,8 @@ private:
   topic_partition name_;
   log_options options_;
   offset log_start_;
-  offset log_start_wanted_; // where deletions want it to be
+  deletion deletion_; // each is pending while it lies above log_start_
+  eviction eviction_;
   offset flushed_end_;
   offset durable_end_;
   offset settled_end_{std::numeric_limits<std::int64_t>::max()};

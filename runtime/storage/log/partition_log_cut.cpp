@@ -49,7 +49,7 @@ void partition_log::on_cut(const result<segment_cut_result>& done) {
   tail_ = log_tail{log_end_};
   epochs_.truncate_back(log_end_);
   producers_.truncate(log_end_);
-  log_start_wanted_ = log_start_;
+  forget_deletions();
   transactions_ = transactions_.as_of(log_end_);
 }
 
@@ -85,7 +85,8 @@ flush_request partition_log::begin_with(offset start, log_origin origin) {
   transactions_ = std::move(origin.transactions);
   segments_.clear();
   segments_size_bytes_ = 0;
-  log_start_ = log_start_wanted_ = flushed_end_ = durable_end_ = log_end_ = start;
+  forget_deletions();
+  log_start_ = flushed_end_ = durable_end_ = log_end_ = start;
   hand_over_all();
   return place_order(std::move(order), start, 0, no_timestamp);
 }

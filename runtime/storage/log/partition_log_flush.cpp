@@ -222,7 +222,8 @@ void partition_log::seal_expired(timestamp_ms now) noexcept {
 }
 
 offset partition_log::retained_start(retention_limits limits, timestamp_ms now, offset high_watermark) const noexcept {
-  auto count = removable(limits, now, high_watermark);
+  auto start = std::max(log_start_, deletion_.before);
+  auto count = removable_segments({segments_, flushed_end_, size_bytes(), start, high_watermark, limits, now});
   return count == 0 ? log_start_ : std::max(log_start_, segment_end(count - 1));
 }
 

@@ -16,6 +16,16 @@ struct retention_limits {
   bool expires(timestamp_ms newest, std::uint64_t part_bytes, std::uint64_t log_bytes, timestamp_ms now) const noexcept;
 };
 
+/// The records below `before` leave the partition, on every replica and in the object store.
+struct deletion {
+  offset before{0};
+};
+
+/// One replica gives up its copy of the records below `end`. The partition may still have them.
+struct eviction {
+  offset end{0};
+};
+
 struct retention_query {
   std::span<const segment_info> segments;
   offset flushed_end;

@@ -103,10 +103,7 @@ std::string_view tiered_log::deletion_cause() const {
 }
 
 bool tiered_log::evict_local(offset end) const {
-  if (!context_.tier().is_tiered() || end > removable_end() || !replica_.delete_before(end))
-    return false;
-  replica_.delete_if_due();
-  return true;
+  return context_.tier().is_tiered() && end <= removable_end() && replica_.evict_copy({end});
 }
 
 bool tiered_log::awaits_upload_for_space() const {

@@ -276,4 +276,23 @@ CAF_TEST(a new leader applies retention while the store is down) {
   }
 }
 
+CAF_TEST(a pending eviction deletes no record whether or not the store is down) {
+  write(100);
+  settle();
+  CAF_REQUIRE(log.segment_count() > 1 && state().end == log.log_end());
+  CAF_REQUIRE(log.evict_copy({state().end}, log.log_end()).has_value());
+  for (auto is_down : {true, false}) {
+    bucket.faults.is_down = is_down;
+    leaders.clear();
+    elect_other();
+    await_leading();
+    pass(40'000);
+    current().check_retention();
+    pass(10);
+    CAF_CHECK_EQUAL(state().start.value(), 0);
+  }
+  carry_out(log.next_deletion(log.log_end()));
+  CAF_CHECK(log.log_start() == state().end);
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

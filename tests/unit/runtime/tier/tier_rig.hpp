@@ -196,7 +196,7 @@ struct tier_rig : metadata::controller_fixture {
   }
 
   void remove_local(offset before) {
-    CHECK(log.delete_records_before(before, log.log_end()).has_value());
+    CHECK(log.evict_copy({before}, log.log_end()).has_value());
     carry_out(log.next_deletion(log.log_end()));
   }
 
