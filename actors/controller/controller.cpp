@@ -27,6 +27,8 @@ constexpr std::size_t elections_max = 1'000;
 constexpr std::int64_t pulse_interval_ms = 100;
 /// Less is the ordinary jitter of timers.
 constexpr std::int64_t stall_min_ms = 20;
+/// A node with a bad entry needs this time between restarts to connect to its peers, and so to learn of a recovery.
+constexpr std::int64_t halt_ms = 3'000;
 
 } // namespace
 
@@ -110,13 +112,13 @@ void controller_state::replay(const raft::entry& entry) {
     return;
   auto records = metadata::decode(entry.payload.view());
   if (!records) {
-    die(records.error());
+    halt_at(entry, records.error());
     return;
   }
   auto before = core_->image();
   auto delta = core_->replay(*records, metadata::metadata_version{entry.at.index.value()});
   if (!delta) {
-    die(delta.error());
+    halt_at(entry, delta.error());
     return;
   }
   if (delta->cluster && before->features() != core_->image()->features() && !accept_levels())
@@ -157,6 +159,8 @@ void controller_state::release_replies() {
 }
 
 void controller_state::lead(const raft_leadership& message) {
+  if (failed_)
+    return;
   turn_ = message.turn;
   if (leading_ && !message.leading) {
     refuse_parked(errc::not_leader);
@@ -341,6 +345,20 @@ void controller_state::replace_voters() {
       policy.unfit.insert(one.node);
   });
   self_->send(settings_.raft, replace_lost_voters{std::move(policy)});
+}
+
+void controller_state::halt_at(const raft::entry& entry, const error& why) {
+  if (why == errc::wrong_format) // a newer release can apply it
+    return die(why);
+  spdlog::critical("controller: the metadata log cannot be applied: entry {}: {}; if every controller reports this, "
+                   "stop all nodes and run `troupe recover FILE --name NODE --drop-bad-entry` on one of them",
+                   entry.at.index.value(), why.message());
+  lead(raft_leadership{false});
+  failed_ = true;
+  if (settings_.watches_brokers)
+    halt_timer_.set(now_ms() + halt_ms);
+  else
+    self_->quit(caf::exit_reason::unhandled_exception);
 }
 
 void controller_state::die(const error& why) {

@@ -64,6 +64,7 @@ private:
   void arm_election();
   void replace_voters();
   std::int64_t now_ms() const { return settings_.clock->monotonic_ns() / ns_per_ms; }
+  void halt_at(const raft::entry& entry, const error& why);
   void die(const error& why);
 
   controller_internal::pointer self_;
@@ -83,6 +84,8 @@ private:
   std::map<node_id, std::optional<metadata::broker_incarnation>> ended_;
   std::map<node_id, std::int64_t> silent_since_ms_; ///< nodes whose connection was lost
   deadline_timer watch_timer_{self_, [this] { on_watch_due(); }, [this] { return now_ms(); }};
+  deadline_timer halt_timer_{self_, [this] { self_->quit(caf::exit_reason::unhandled_exception); },
+                             [this] { return now_ms(); }};
   std::int64_t pulse_due_ms_ = 0;  ///< how much later the watch timer gets its turn is a stall
   std::int64_t discounted_ms_ = 0; ///< until when stalls are accounted for
   std::int64_t judged_ms_ = 0;     ///< when expired sessions were last looked at

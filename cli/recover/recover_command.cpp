@@ -14,6 +14,7 @@ namespace {
 
 struct recover_arguments : directory_arguments {
   bool rejoins = false;
+  bool drops_bad_entry = false;
 };
 
 /// Shows the risks, asks, carries the plan out and prints the next steps.
@@ -96,7 +97,8 @@ int run_recover(const recover_arguments& arguments, const streams& to) {
     auto changes = find_replica_changes(*node, *plan->own, plan->recovered, running.value_or(active_quorum{}));
     return carry_out(arguments, to, *plan, changes, recovery::rejoin);
   }
-  auto plan = recovery::plan_recovery(fs, node->data_directory, node_id{node->node_id}, system_clock{}.wall());
+  auto* make_plan = arguments.drops_bad_entry ? recovery::plan_recovery_from_bad_entry : recovery::plan_recovery;
+  auto plan = make_plan(fs, node->data_directory, node_id{node->node_id}, system_clock{}.wall());
   if (!plan)
     return report_unplanned(to, plan.error());
   auto is_alone = node->peer_listener.empty() && plan->members.voters.size() == 1;
@@ -119,6 +121,10 @@ void add_recover_command(CLI::App& app, invocation& chosen) {
                   "  troupe recover /etc/troupe/troupe.toml --name n4 --rejoin\n");
   arguments->add_to(*recover);
   recover->add_flag("--rejoin", arguments->rejoins, "Let a fenced node join the recovered cluster with its records");
+  recover
+      ->add_flag("--drop-bad-entry", arguments->drops_bad_entry,
+                 "Drop the metadata entry that no controller can apply, and those after it; keeps a copy")
+      ->excludes("--rejoin");
   recover->callback(
       [arguments, &chosen] { chosen = [arguments](const streams& to) { return run_recover(*arguments, to); }; });
 }

@@ -5,10 +5,13 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/link_state.hpp"
+#include "runtime/metadata/records.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
 #include <ranges>
+
+#include <boost/core/demangle.hpp>
 
 namespace troupe::command {
 
@@ -90,6 +93,60 @@ std::string deletions_text(const replica_changes& changes) {
          + table.str("    ") + more_rows_text(changes.deleted->size()) + advice;
 }
 
+/// Its type and its subject. Values may be secret.
+template <class Record>
+std::string metadata_record_text(const Record& one, const metadata::metadata_image& image) {
+  auto text = boost::core::demangle(typeid(one).name());
+  text.erase(0, text.rfind(':') + 1);
+  if constexpr (requires { one.topic.to_string(); }) {
+    const auto* topic = image.find_topic(one.topic);
+    text += ' ' + (topic ? topic->name : one.topic.to_string());
+  }
+  if constexpr (requires { one.partition.value(); })
+    text += '/' + std::to_string(one.partition.value());
+  if constexpr (requires { one.node.value(); })
+    text += " of node " + std::to_string(one.node.value());
+  if constexpr (requires { one.name.c_str(); })
+    text += ' ' + one.name;
+  if constexpr (requires { one.key.c_str(); })
+    text += ' ' + one.key;
+  return text;
+}
+
+std::vector<std::string> dropped_records(const raft::entry& entry, const metadata::metadata_image& image) {
+  auto records = metadata::decode(entry.payload.view());
+  if (!records)
+    return {"unreadable: " + records.error().message()};
+  std::vector<std::string> all;
+  for (const auto& record : *records)
+    all.push_back(std::visit([&](const auto& one) { return metadata_record_text(one, image); }, record));
+  return all;
+}
+
+std::string dropped_text(const recovery::recovery_plan& plan) {
+  text_table table;
+  table.row({"ENTRY", "RECORD"});
+  std::size_t count = 0;
+  for (const auto& entry : plan.dropped->entries)
+    for (const auto& record : dropped_records(entry, *plan.image))
+      if (++count <= risk_rows_max)
+        table.row({std::to_string(entry.at.index.value()), record});
+  return "\nThe next entry cannot be applied: " + printable(plan.dropped->cause) + "\nThe log is copied to "
+         + printable(plan.saved_log()) + ", and these changes are dropped:\n" + table.str("    ")
+         + more_rows_text(count)
+         + "If every controller reports this entry, they never took effect. No record is lost if all other nodes "
+           "rejoin.\n";
+}
+
+json dropped_as_json(const recovery::recovery_plan& plan) {
+  auto as_json = [&](const raft::entry& entry) {
+    return json{{"index", entry.at.index.value()}, {"records", dropped_records(entry, *plan.image)}};
+  };
+  return {{"cause", plan.dropped->cause},
+          {"copy", plan.saved_log()},
+          {"entries", json_array(plan.dropped->entries, as_json)}};
+}
+
 } // namespace
 
 std::string changes_text(const replica_changes& changes) {
@@ -121,6 +178,8 @@ std::string risks_text(const recovery::recovery_plan& plan) {
   table.row({"metadata log", "ends at term " + std::to_string(plan.last.term.value()) + ", index " + index});
   table.row({"topics", std::to_string(plan.image->topic_count()) + ", with "
                            + std::to_string(plan.image->partition_count()) + " partition(s)"});
+  if (plan.dropped)
+    return table.str() + dropped_text(plan);
   auto text =
       table.str()
       + "\nWhat may be lost:\n  - Changes to topics, configs, users, ACLs, quotas, actors and links after index "
@@ -163,18 +222,22 @@ std::vector<std::string> next_steps(const recovery::recovery_plan& plan) {
   auto was_controller = std::erase(others, survivor.value()) > 0;
   const std::string restart_clients = "Restart the clients, which may hold offsets and schemas that were lost.";
   if (others.empty() && plan.image->broker_count() <= 1)
-    return {"Start this node.", restart_clients};
+    return plan.dropped ? std::vector<std::string>{"Start this node."}
+                        : std::vector<std::string>{"Start this node.", restart_clients};
   std::vector<std::string> steps{
       "Start this node first. It is the only voter now.",
       "Start each other node that has kept its data. It exits as fenced: run `troupe recover "
-      "FILE --name NODE --rejoin` there, and start it again.",
-      "Start the lost nodes with empty data directories."};
+      "FILE --name NODE --rejoin` there, and start it again."};
+  if (!plan.dropped)
+    steps.emplace_back("Start the lost nodes with empty data directories.");
   if (!others.empty())
     steps.push_back("Wait until `troupe cluster status` lists " + node_list_text(others)
                     + " as voters again. Use `troupe cluster remove-controller ID` for any that will not return.");
   if (!was_controller && !others.empty())
     steps.push_back("Then run `troupe cluster remove-controller " + self
                     + "`, since this node was not a voter before.");
+  if (plan.dropped)
+    return steps;
   if (!recovery::partitions_at_risk(*plan.image, survivor).empty())
     steps.emplace_back("For partitions that still have no leader, accept the loss with `troupe cluster elect-leaders "
                        "TOPIC --unclean`.");
@@ -194,6 +257,7 @@ json plan_as_json(const recovery::recovery_plan& plan) {
           {"last_index", plan.last.index.value()},
           {"topics", plan.image->topic_count()},
           {"partitions", plan.image->partition_count()},
+          {"dropped", plan.dropped ? dropped_as_json(plan) : json{}},
           {"at_risk", json_array(recovery::partitions_at_risk(*plan.image, plan.lineage.survivor), risk_as_json)}};
 }
 

@@ -43,6 +43,7 @@ struct replayed_log {
   metadata::image_ptr image = metadata::metadata_image::empty();
   raft::position last{};
   raft::membership members{};
+  std::optional<bad_suffix> rest{};
 };
 
 result<void> replay_snapshot(const storage::durable_snapshot& snapshot, replayed_log& into) {
@@ -59,7 +60,6 @@ result<void> replay_snapshot(const storage::durable_snapshot& snapshot, replayed
 }
 
 result<void> replay_entry(const storage::durable_entry& entry, replayed_log& into) {
-  into.last = {raft::term{entry.term}, raft::log_index{entry.index}};
   if (entry.kind == static_cast<std::uint8_t>(raft::entry_kind::members))
     return raft::decode_membership(entry.payload.view()).map([&](auto members) { into.members = std::move(members); });
   if (entry.payload.empty())
@@ -71,13 +71,24 @@ result<void> replay_entry(const storage::durable_entry& entry, replayed_log& int
       .map([&](metadata::applied next) { into.image = std::move(next.image); });
 }
 
-/// The snapshot, and the entries up to `end_index`.
+/// The snapshot, and the entries up to `end_index` or to the first bad one.
 result<replayed_log> replay_log(const storage::durable_log::opened& stored, std::uint64_t end_index = UINT64_MAX) {
   replayed_log log;
   auto done = stored.snapshot ? replay_snapshot(*stored.snapshot, log) : result<void>{};
-  for (const auto& entry : stored.entries)
-    if (done && entry.index <= end_index)
+  for (const auto& entry : stored.entries) {
+    if (!done || entry.index > end_index)
+      break;
+    const raft::position at{raft::term{entry.term}, raft::log_index{entry.index}};
+    auto has_records = entry.kind == static_cast<std::uint8_t>(raft::entry_kind::data) && !entry.payload.empty();
+    if (!log.rest)
       done = replay_entry(entry, log);
+    if (!done && has_records && done.error() != errc::wrong_format) // which a newer release can apply
+      log.rest = bad_suffix{std::exchange(done, result<void>{}).error().message()};
+    if (!log.rest)
+      log.last = at;
+    else if (has_records)
+      log.rest->entries.push_back({at, entry.payload, raft::entry_kind::data});
+  }
   return done.map([&] { return std::move(log); });
 }
 
@@ -86,6 +97,17 @@ result<void> store_lineage(storage::file_system& fs, const std::string& director
     meta.cluster_id = lineage.to_string();
     return storage::write_file_atomically(fs, directory + "/meta", encode_meta(meta));
   });
+}
+
+result<void> copy_log(storage::file_system& fs, const recovery_plan& plan) {
+  auto names = fs.list(log_directory(plan.directory));
+  auto done = names.and_then([&](const auto&) { return fs.make_directories(plan.saved_log()); });
+  for (const auto& name : names.value_or(std::vector<std::string>{}))
+    done = done.and_then([&] { return storage::read_file(fs, log_directory(plan.directory) + '/' + name, SIZE_MAX); })
+               .and_then([&](const std::string& content) {
+                 return storage::write_file_atomically(fs, plan.saved_log() + '/' + name, content);
+               });
+  return done.and_then([&] { return fs.sync_directory(plan.directory); });
 }
 
 /// Saving the snapshot is the one atomic step that replaces the old log.
@@ -141,10 +163,8 @@ void find_lost_metadata(storage::file_system& fs, rejoin_plan& plan, bool is_nex
   });
 }
 
-} // namespace
-
-result<recovery_plan> plan_recovery(storage::file_system& fs, const std::string& directory, node_id node,
-                                    timestamp_ms now) {
+result<recovery_plan> read_recovery_plan(storage::file_system& fs, const std::string& directory, node_id node,
+                                         timestamp_ms now) {
   auto locked = lock_directory(fs, directory, node);
   if (!locked)
     return fail(std::move(locked));
@@ -162,15 +182,37 @@ result<recovery_plan> plan_recovery(storage::file_system& fs, const std::string&
   if (auto mismatch = metadata::feature_mismatch(node, metadata::supported_features(), log->image->features()))
     return fail(errc::wrong_format, directory + ": " + *mismatch);
   auto lineage = cluster_lineage::parse(log->image->lineage());
-  auto is_done = is_freshly_recovered(lineage, node, *log);
+  auto is_done = !log->rest && is_freshly_recovered(lineage, node, *log);
   if (!is_done)
     lineage = {lineage.cluster_id, std::max(lineage.recoveries, locked->lineage.recoveries) + 1, node,
                log->last.index.value(), static_cast<std::uint64_t>(std::max<std::int64_t>(now.value(), 0) / 1000)};
-  return recovery_plan{directory, locked->lock, lineage, log->image, log->last, log->members, is_done};
+  return recovery_plan{directory, locked->lock, lineage, log->image, log->last, log->members, is_done, log->rest};
+}
+
+} // namespace
+
+result<recovery_plan> plan_recovery(storage::file_system& fs, const std::string& directory, node_id node,
+                                    timestamp_ms now) {
+  auto plan = read_recovery_plan(fs, directory, node, now);
+  if (plan && plan->dropped)
+    return fail(errc::corrupt, "entry " + std::to_string(plan->last.index.value() + 1) + " in "
+                                   + log_directory(directory) + " cannot be applied: " + plan->dropped->cause
+                                   + "; add --drop-bad-entry to recover without it");
+  return plan;
+}
+
+result<recovery_plan> plan_recovery_from_bad_entry(storage::file_system& fs, const std::string& directory, node_id node,
+                                                   timestamp_ms now) {
+  auto plan = read_recovery_plan(fs, directory, node, now);
+  if (plan && !plan->dropped && !plan->is_done) // it may also lack good entries
+    return fail(errc::not_found, log_directory(directory) + " has no bad entry: run this on a node that reports one");
+  return plan;
 }
 
 result<void> recover(storage::file_system& fs, const recovery_plan& plan) {
-  auto done = write_marker(fs, plan.directory, marker::recovering, plan.lineage);
+  auto done = (plan.dropped ? copy_log(fs, plan) : result<void>{}).and_then([&] {
+    return write_marker(fs, plan.directory, marker::recovering, plan.lineage);
+  });
   if (done && !plan.is_done)
     done = rewrite_log(fs, plan);
   // A killed earlier run may have renamed the snapshot without syncing.

@@ -13,6 +13,12 @@
 
 namespace troupe::recovery {
 
+/// An entry that cannot be applied, and those after it. No controller got past it, so none of them took effect.
+struct bad_suffix {
+  std::string cause;
+  std::vector<raft::entry> entries{}; ///< those with records, beginning with the bad one
+};
+
 struct recovery_plan {
   std::string directory;
   std::shared_ptr<storage::file_lock> lock;
@@ -21,11 +27,20 @@ struct recovery_plan {
   metadata::image_ptr image;
   raft::position last;
   raft::membership members;
-  bool is_done = false; ///< an earlier run has rewritten the log
+  bool is_done = false;                ///< an earlier run has rewritten the log
+  std::optional<bad_suffix> dropped{}; ///< `image`, `last` and `members` are then those before it
+
+  /// Where recover() copies a log from which it drops entries.
+  std::string saved_log() const {
+    return directory + "/metadata-before-recovery-" + std::to_string(lineage.recoveries);
+  }
 };
 
 result<recovery_plan> plan_recovery(storage::file_system& fs, const std::string& directory, node_id node,
                                     timestamp_ms now);
+/// For a log with an entry that cannot be applied, which plan_recovery() refuses.
+result<recovery_plan> plan_recovery_from_bad_entry(storage::file_system& fs, const std::string& directory, node_id node,
+                                                   timestamp_ms now);
 result<void> recover(storage::file_system& fs, const recovery_plan& plan);
 
 struct rejoin_plan {

@@ -51,6 +51,20 @@ struct survivor {
   result<void> run_recovery() {
     return plan_recovery(disk, directory, self, now).and_then([&](auto plan) { return recover(disk, plan); });
   }
+  /// Creates "late" a second time, and then deletes "all".
+  void add_bad_entry() {
+    const std::vector<metadata::record> later{
+        metadata::remove_topic_record{plan_recovery(disk, directory, self, now)->image->find_topic("all")->id}};
+    const std::vector<storage::durable_entry> entries{{last_index + 1, 3, metadata::encode(old.last)},
+                                                      {last_index + 2, 3, {}},
+                                                      {last_index + 3, 3, metadata::encode(later)}};
+    CHECK(storage::durable_log::open(disk, {.directory = directory + "/metadata"})->log->append(entries).has_value());
+  }
+  result<void> drop_bad_entry() {
+    return plan_recovery_from_bad_entry(disk, directory, self, now).and_then([&](auto plan) {
+      return recover(disk, plan);
+    });
+  }
   result<void> run_rejoin() {
     return plan_rejoin(disk, directory, self).and_then([&](auto plan) { return rejoin(disk, plan); });
   }
@@ -215,4 +229,30 @@ CAF_TEST(the loser of two separate recoveries cannot rejoin with its replicas) {
   CAF_REQUIRE(one.run_recovery().has_value());
   one.fence(one.successor());
   CAF_CHECK(code_of(one.run_rejoin()) == errc::wrong_format);
+}
+
+CAF_TEST(a bad entry is dropped only on request and with all later ones) {
+  survivor one;
+  CAF_CHECK(code_of(one.drop_bad_entry()) == errc::not_found);
+  one.add_bad_entry();
+  CAF_CHECK(one.run_recovery().error().detail.find("--drop-bad-entry") != std::string::npos);
+  auto plan = plan_recovery_from_bad_entry(one.disk, directory, self, now).value();
+  CAF_CHECK_EQUAL(plan.last.index.value(), one.last_index);
+  CAF_CHECK(plan.dropped && plan.dropped->entries.size() == 2 && plan.image->topic_count() == 4);
+}
+
+CAF_TEST(the log with a bad entry is kept wherever the disk fails) {
+  auto is_done = false;
+  for (std::uint64_t operations = 0; !is_done; ++operations) {
+    survivor one;
+    one.add_bad_entry();
+    auto before = one.stored().entries;
+    one.disk.fail_after(operations, errc::no_space);
+    is_done = one.drop_bad_entry().has_value();
+    one.disk.clear_failures();
+    CAF_REQUIRE(one.drop_bad_entry().has_value());
+    auto copy = storage::durable_log::read(*one.disk.durable_copy(), directory + "/metadata-before-recovery-1");
+    CAF_CHECK(copy && copy->entries == before);
+    CAF_CHECK(one.stored().entries.empty() && one.image()->topic_count() == 4);
+  }
 }
