@@ -93,6 +93,9 @@ result<std::set<std::string>> align_changelogs(backup& source, const saved_group
       if (!*is_aligned)
         unaligned.insert(name);
     }
+  for (const auto& [name, group] : groups)
+    if (has_unknown_changelog(source, name, group))
+      unaligned.insert(name);
   for (const auto& [name, configs] : source.snapshot.image->actors())
     if (auto actor = metadata::parse_actor(name, configs); actor && has_state_without_offsets(source, groups, *actor))
       unaligned.insert(name);

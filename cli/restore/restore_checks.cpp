@@ -85,7 +85,9 @@ void check_restored_records(admin_client& admin, const restore_plan& plan, const
     }
     if (missing.empty())
       continue;
-    auto text = "topic '" + topic.name + "' lacks records that the store lists: offsets " + some_names(missing);
+    auto text =
+        "topic '" + topic.name + "' lacks records that the store lists: offsets " + some_names(plan.choices, missing);
+    outcome.lacks_records = true;
     if (plan.choices.skips_damaged)
       outcome.notes.push_back(std::move(text));
     else

@@ -79,6 +79,7 @@ result<planned_restore> make_restore_plan(const restore_arguments& arguments, co
     target = std::move(*found);
   }
   auto choices = arguments.choices;
+  choices.lists_all = arguments.is_json;
   auto cluster = choose_source(*clusters, store.cluster, target ? target->cluster_id : "", choices);
   if (auto own =
           cluster && target && *cluster == target->cluster_id ? choose_own_topics(admin, choices) : result<void>{};
@@ -108,7 +109,7 @@ result<planned_restore> make_restore_plan(const restore_arguments& arguments, co
     find_target_schemas(admin, *source, *target);
   }
   auto plan = plan_restore(*source, target, choices, wall_time(admin));
-  std::ranges::move(choice_notes(source->stored), std::back_inserter(plan.notes));
+  std::ranges::move(choice_notes(source->stored, choices), std::back_inserter(plan.notes));
   if (offers_deleted)
     plan.notes.push_back(deleted_hint);
   auto foreseen = target ? rehearse_restore(admin, plan, shown) : std::vector<std::string>{};

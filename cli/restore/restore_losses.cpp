@@ -73,9 +73,10 @@ void note_lost_users(const metadata::security_image& security, restore_plan& pla
   for (const auto& acl : security.find_acls({}))
     if (acl.principal != "User:*" && acl.principal != "User:ANONYMOUS")
       named.insert(acl.principal);
-  plan.notes.push_back("no SCRAM user is restored, since a snapshot has them only with remote_backup_users = true: "
-                       "create any that the source had with `troupe user create NAME --generate`"
-                       + (named.empty() ? "" : "; its ACLs name " + some_names({named.begin(), named.end()})));
+  plan.notes.push_back(
+      "no SCRAM user is restored, since a snapshot has them only with remote_backup_users = true: "
+      "create any that the source had with `troupe user create NAME --generate`"
+      + (named.empty() ? "" : "; its ACLs name " + some_names(plan.choices, {named.begin(), named.end()})));
 }
 
 void note_lost_broker_settings(const metadata::metadata_image& image, restore_plan& plan) {
@@ -109,7 +110,7 @@ void note_lost_placement(restore_plan& plan) {
       placed.push_back(topic.name);
   if (!placed.empty())
     plan.notes.push_back("these topics lose their manual replica assignments or their throttles: "
-                         + some_names(placed));
+                         + some_names(plan.choices, placed));
 }
 
 /// Kafka Streams names its internal topics after its group.
@@ -150,7 +151,7 @@ void note_restore_losses(const backup& source, restore_plan& plan) {
                             "may come back in part, and transactional producers must be restarted");
   if (!source.unknown_folders.empty())
     plan.notes.push_back("these folders are of topics that the snapshot does not know, and are not restored: "
-                         + some_names(source.unknown_folders));
+                         + some_names(plan.choices, source.unknown_folders));
 }
 
 } // namespace troupe::command

@@ -25,6 +25,9 @@ public:
     std::set<std::string> unknown;
     lowered_.clear();
     auto lacks_state = !plan_.choices.new_name.empty() && image.actors().contains(name);
+    // With the marks of a lost changelog, the actor could not be resumed.
+    auto is_orphaned = has_unknown_changelog(source_.stored, name, saved);
+    lacks_state |= is_orphaned && !plan_.choices.is_whole_cluster();
     for (const auto& [input, versions] : saved.offsets) {
       const auto& one = versions.chosen();
       const auto* topic = find(input.topic, input.partition);
@@ -38,7 +41,7 @@ public:
       const auto& stored = topic->partitions[static_cast<std::size_t>(input.partition)].state;
       auto keeps_epoch = at == one.at && at > stored.start && one.epoch <= stored.last_epoch;
       group.offsets[{topic->name, partition_id{input.partition}}] = {at, keeps_epoch ? one.epoch : no_leader_epoch,
-                                                                     one.metadata};
+                                                                     is_orphaned ? "" : one.metadata};
     }
     for (const auto& [input, start] : saved.share_starts)
       if (const auto* known = image.find_topic(input.topic))
@@ -46,7 +49,7 @@ public:
           group.share_starts[{topic->name, input.partition}] = clamped(*topic, input.partition.value(), start);
     if (!unknown.empty())
       plan_.notes.push_back("group '" + name + "' loses its offsets of topics that the snapshot does not have: "
-                            + some_names({unknown.begin(), unknown.end()}));
+                            + some_names(plan_.choices, {unknown.begin(), unknown.end()}));
     if (group.offsets.empty() && group.share_starts.empty())
       return;
     if (lacks_state) {
@@ -54,8 +57,8 @@ public:
       return;
     }
     if (!lowered_.empty())
-      plan_.notes.push_back("group '" + name
-                            + "' had read beyond the restored records, and moves back: " + some_names(lowered_));
+      plan_.notes.push_back("group '" + name + "' had read beyond the restored records, and moves back: "
+                            + some_names(plan_.choices, lowered_));
     if (!group.share_starts.empty())
       plan_.notes.push_back("share group '" + name + "' delivers the records above its start offsets again");
     plan_.groups[name] = std::move(group);
@@ -65,7 +68,7 @@ public:
     if (!left_out_.empty())
       plan_.notes.push_back("the offsets of these actors are left out, because they fit only together with the rest of "
                             "the actor: "
-                            + some_names(left_out_));
+                            + some_names(plan_.choices, left_out_));
   }
 
 private:
@@ -108,6 +111,7 @@ bool plan_group_offsets(const restore_source& source, restore_plan& plan) {
     if (one.damage.empty())
       continue;
     is_complete = false;
+    plan.has_damage = true;
     auto text = partition_label(topic->first, i) + " is damaged, so its groups have no offsets: " + one.damage;
     if (plan.choices.skips_damaged)
       plan.notes.push_back(std::move(text));

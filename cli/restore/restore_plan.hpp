@@ -23,6 +23,7 @@ struct restore_choices {
   bool is_deleted = false;                        ///< the topics are deleted ones, whichever have their names now
   std::optional<std::set<topic_id>> live{};       ///< the source's topics, if it is running
   std::optional<metadata::writer_token> writer{}; ///< whose history counts, where there are several
+  bool lists_all = false;                         ///< messages shorten no list
 
   bool is_whole_cluster() const { return topics.empty(); }
 };
@@ -72,6 +73,8 @@ struct partition_plan {
   leader_epoch epoch = no_leader_epoch; ///< the source's last one, plus the gap
   bool is_known = true;                 ///< false: its head is unreadable or gone
   offset stored_end{0};                 ///< above that of `state` if the backup is damaged
+  bool needs_repair = false;
+  history_ends other_histories{};
 };
 
 struct topic_plan {
@@ -112,6 +115,7 @@ struct restore_plan {
   std::vector<std::string> notes{};
   std::vector<std::string> problems{}; ///< what is left out; the restore fails after doing the rest
   std::vector<std::string> blockers{}; ///< nothing may be changed
+  bool has_damage = false;             ///< of the kind that skips_damaged accepts
 };
 
 /// Without a target, plans for an empty cluster that is large enough.

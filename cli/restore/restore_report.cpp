@@ -76,7 +76,11 @@ json planned_topic_json(const topic_plan& topic) {
                 {"end", one.state.end.value()},
                 {"bytes", one.state.size_bytes},
                 {"max_timestamp", one.state.max_timestamp.value()},
-                {"uploaded_at_ms", one.state.uploaded_at.value()}};
+                {"uploaded_at_ms", one.state.uploaded_at.value()},
+                {"needs_repair", one.needs_repair},
+                {"other_histories", json_array(one.other_histories, [](const auto& other) {
+                   return json{{"writer", other.first.value()}, {"end", other.second.value()}};
+                 })}};
   });
   return {
       {"topic", topic.name},           {"source_topic", topic.source_name},    {"action", action_name(topic.action)},
@@ -155,6 +159,7 @@ json restore_json(const restore_plan& plan, const std::optional<restore_target>&
                      {"actors", outcome->actors}};
     notes.insert(notes.end(), outcome->notes.begin(), outcome->notes.end());
   }
+  line["damaged"] = plan.has_damage || (outcome != nullptr && outcome->lacks_records);
   line["notes"] = notes;
   line["problems"] = problems;
   return line;

@@ -18,6 +18,7 @@ struct restore_outcome {
   std::size_t actors = 0;
   std::vector<std::string> notes{};
   std::vector<std::string> problems{};
+  bool lacks_records = false; ///< that the store lists
 };
 
 /// Makes the checks of run_restore() without a change. Adds to the plan's blockers and notes, and returns the problems

@@ -44,6 +44,14 @@ std::optional<state_position> state_position_of(const backup& source, const coor
   return state_position{changelog->name, number < count ? number : 0, mark->end}; // a singleton has one for all inputs
 }
 
+bool has_unknown_changelog(const backup& source, const std::string& name, const saved_group& group) {
+  const auto& image = *source.snapshot.image;
+  return image.actors().contains(name) && std::ranges::any_of(group.offsets, [&](const auto& one) {
+           auto mark = worker::parse_changelog_mark(one.second.chosen().metadata);
+           return mark && !image.find_topic(mark->changelog);
+         });
+}
+
 void replay_offsets(const backup& source, const std::vector<coordinator::group_record>& batch, saved_groups& groups) {
   std::set<commit_owner> ahead; // an instance's offsets count only together
   for (const auto& one : batch)

@@ -33,6 +33,9 @@ struct state_position {
 std::optional<state_position> state_position_of(const backup& source, const coordinator::partition_name& input,
                                                 std::string_view metadata);
 
+/// Whether the group is an actor whose offsets and snapshot lie on different sides of a reset.
+bool has_unknown_changelog(const backup& source, const std::string& name, const saved_group& group);
+
 /// Applies the records of one committed batch.
 void replay_offsets(const backup& source, const std::vector<coordinator::group_record>& batch, saved_groups& groups);
 /// Error: corrupt.

@@ -11,11 +11,11 @@ namespace {
 
 using schema_ids = std::set<std::int32_t>;
 
-std::string some_ids(const schema_ids& ids) {
+std::string some_ids(const restore_choices& choices, const schema_ids& ids) {
   std::vector<std::string> names;
   for (auto id : ids)
     names.push_back(std::to_string(id));
-  return some_names(names);
+  return some_names(choices, names);
 }
 
 schema_ids ids_named_by(const source_schemas& schemas, const topic_plan& topic) {
@@ -42,8 +42,9 @@ void note_lost_schemas(const source_schemas& schemas, restore_plan& plan) {
     auto missing = ids_named_by(schemas, topic);
     std::erase_if(missing, [&](auto id) { return id <= schemas.registry.highest_id(); });
     if (topic.is_restored() && !missing.empty())
-      plan.notes.push_back("the newest records of topic '" + topic.name + "' name schema ids that the store lacks: "
-                           + some_ids(missing) + "; they cannot be decoded until you register those schemas under "
+      plan.notes.push_back("the newest records of topic '" + topic.name
+                           + "' name schema ids that the store lacks: " + some_ids(plan.choices, missing)
+                           + "; they cannot be decoded until you register those schemas under "
                            + "the same ids, in mode IMPORT");
   }
 }
@@ -77,14 +78,14 @@ std::string compare_registries(const source_schemas& schemas, const result<regis
   const id_comparison ids{schemas.registry, *own};
   if (!ids.different.empty())
     return "topic '_schemas' already exists, and gives the source's schema ids to other schemas: "
-           + some_ids(ids.different)
+           + some_ids(plan.choices, ids.different)
            + "; to replace this cluster's schemas, restart the nodes without schema_registry_listener, run `troupe "
              "topic delete _schemas`, repeat this command"
            + (plan.choices.is_whole_cluster() ? "" : " after one for `--topic _schemas`")
            + ", and set the option again";
   if (!ids.absent.empty())
     plan.notes.push_back("this cluster keeps its own _schemas, which lacks these schema ids of the source: "
-                         + some_ids(ids.absent));
+                         + some_ids(plan.choices, ids.absent));
   return {};
 }
 
@@ -111,12 +112,14 @@ void plan_restored_schemas(const restore_source& source, const std::optional<res
   else if (own)
     danger = "topic '_schemas' cannot be restored";
   else
-    plan.notes.push_back("the records of " + some_names(dependents) + " need schemas that this cluster lacks: restore "
+    plan.notes.push_back("the records of " + some_names(plan.choices, dependents)
+                         + " need schemas that this cluster lacks: restore "
                          + "them with `--topic _schemas` before any client registers one");
   if (danger.empty())
     return;
   if (!dependents.empty())
-    danger += "; otherwise the records of " + some_names(dependents) + " may decode wrongly or not at all";
+    danger +=
+        "; otherwise the records of " + some_names(plan.choices, dependents) + " may decode wrongly or not at all";
   if (plan.choices.is_without_schemas)
     plan.notes.push_back(std::move(danger));
   else

@@ -116,7 +116,7 @@ result<void> check_writer(const backup& source, const restore_choices& choices) 
                   + " has left nothing of this in the store; `troupe tier verify` lists other histories");
 }
 
-std::vector<std::string> choice_notes(const backup& source) {
+std::vector<std::string> choice_notes(const backup& source, const restore_choices& choices) {
   std::vector<std::string> notes;
   if (source.snapshot.has_deleted)
     notes.push_back("this is a topic that its cluster no longer has, as of " + utc_text(source.snapshot.taken_at)
@@ -124,10 +124,10 @@ std::vector<std::string> choice_notes(const backup& source) {
   std::vector<std::string> forked;
   for (const auto& [name, topic] : source.topics)
     for (std::size_t i = 0; i < topic.partitions.size(); ++i)
-      if (const auto& other = topic.partitions[i].other_history; !other.empty())
+      if (auto other = other_history_text(topic.partitions[i].other_histories); !other.empty())
         forked.push_back(partition_label(name, i) + " has " + other);
   if (!forked.empty())
-    notes.push_back("other histories are not restored, unless --writer names theirs: " + some_names(forked));
+    notes.push_back("other histories are not restored, unless --writer names theirs: " + some_names(choices, forked));
   return notes;
 }
 

@@ -18,6 +18,6 @@ result<cluster_snapshot> choose_snapshot(objects::object_store& store, const std
 result<void> check_writer(const backup& source, const restore_choices& choices);
 
 /// What the choice of the snapshot and of the heads leaves out.
-std::vector<std::string> choice_notes(const backup& source);
+std::vector<std::string> choice_notes(const backup& source, const restore_choices& choices);
 
 } // namespace troupe::command

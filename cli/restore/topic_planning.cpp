@@ -59,6 +59,8 @@ topic_plan plan_one_topic(const restore_source& source, const stored_topic& stor
     const auto& one = stored.partitions[i];
     auto& partition = plan.partitions.emplace_back();
     partition.is_known = one.damage.empty() && !one.folder.empty();
+    partition.needs_repair = one.needs_repair;
+    partition.other_histories = one.other_histories;
     if (plan.kind != tier_kind::none)
       partition.state = one.state.kind == plan.kind ? one.state : metadata::tier_state{plan.kind, 1};
     if (!partition.state.has_records())
@@ -106,6 +108,7 @@ void judge_topic(const restore_source& source, const stored_topic& stored, const
     const auto& state = topic.partitions[i].state;
     auto label = partition_label(topic.source_name, i);
     auto extent = state.has_records() ? "only below offset " + std::to_string(state.end.value()) : "empty";
+    plan.has_damage = true;
     if (plan.choices.skips_damaged) {
       plan.notes.push_back(label + " is damaged and comes back " + extent + ": " + damage);
     } else {
@@ -133,10 +136,10 @@ struct topic_remarks {
       default_retention.push_back(topic.name);
   }
 
-  void add_notes(std::vector<std::string>& notes) const {
+  void add_notes(restore_plan& plan) const {
     auto note = [&](const std::string& text, const std::vector<std::string>& names) {
       if (!names.empty())
-        notes.push_back(text + ": " + some_names(names));
+        plan.notes.push_back(text + ": " + some_names(plan.choices, names));
     };
     note("these topics get fewer replicas than they had, because the cluster has fewer brokers", reduced);
     note("these topics were neither tiered nor compacted, so their records are lost and they come back empty",
@@ -157,12 +160,13 @@ std::set<std::string> folders_of(const backup& source, const stored_topic& store
   return folders;
 }
 
-std::string some_names(const std::vector<std::string>& names) {
+std::string some_names(const restore_choices& choices, const std::vector<std::string>& names) {
+  auto shown = choices.lists_all ? names.size() : std::min(names.size(), names_shown_max);
   std::string text;
-  for (std::size_t i = 0; i < std::min(names.size(), names_shown_max); ++i)
+  for (std::size_t i = 0; i < shown; ++i)
     text += (i == 0 ? "" : ", ") + names[i];
-  return names.size() > names_shown_max ? text + " and " + std::to_string(names.size() - names_shown_max) + " more"
-                                        : text;
+  return names.size() > shown ? text + " and " + std::to_string(names.size() - shown) + " more (--json lists all)"
+                              : text;
 }
 
 void plan_restored_topics(const restore_source& source, const std::optional<restore_target>& target,
@@ -184,7 +188,7 @@ void plan_restored_topics(const restore_source& source, const std::optional<rest
   }
   std::ranges::stable_partition(plan.topics,
                                 [](const auto& one) { return metadata::traits_of(one.name).is_backed_up_first; });
-  remarks.add_notes(plan.notes);
+  remarks.add_notes(plan);
 }
 
 } // namespace troupe::command

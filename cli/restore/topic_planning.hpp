@@ -15,7 +15,7 @@ std::set<std::string> folders_of(const backup& source, const stored_topic& store
 /// Throttles belong to a reassignment of the source, and name its brokers.
 inline bool is_throttle_config(std::string_view key) { return key.find(".throttled.") != std::string_view::npos; }
 
-/// "a, b, c and 4 more"
-std::string some_names(const std::vector<std::string>& names);
+/// "a, b, c and 4 more", unless the choices ask for whole lists.
+std::string some_names(const restore_choices& choices, const std::vector<std::string>& names);
 
 } // namespace troupe::command

@@ -19,12 +19,16 @@ struct cluster_snapshot {
   bool has_deleted = false;              ///< it was chosen for a topic that the cluster no longer has
 };
 
+/// Where each writer's records end.
+using history_ends = std::map<metadata::writer_token, offset>;
+
 struct stored_partition {
   std::string folder{}; ///< empty: it has no objects
   metadata::tier_state state{};
-  tier::manifest_ptr manifest{}; ///< set if the state has records
-  std::string damage{};          ///< why the newest head is not whole; `state` is then the best that there is, if any
-  std::string other_history{};   ///< describes a head that is neither this one nor a predecessor
+  tier::manifest_ptr manifest{};  ///< set if the state has records
+  std::string damage{};           ///< why the newest head is not whole; `state` is then the best that there is, if any
+  history_ends other_histories{}; ///< of the heads that are neither this one nor a predecessor
+  bool needs_repair = false;      ///< `state` lists objects that are missing
 };
 
 struct stored_topic {

@@ -69,11 +69,19 @@ void mark_missing_folders(stored_topic& stored, const std::string& cluster) {
 
 } // namespace
 
-std::string other_history_text(const std::vector<tier::stored_head>& others) {
-  auto found = std::ranges::find_if(others, [](const auto& one) { return one.state.has_records(); });
-  return found == others.end() ? ""
-                               : "another history up to offset " + std::to_string(found->state.end.value() - 1)
-                                     + ", by writer " + std::to_string(found->state.history.writer().value());
+history_ends history_ends_of(const std::vector<tier::stored_head>& heads) {
+  history_ends ends;
+  for (const auto& one : heads)
+    if (auto writer = one.state.history.writer(); one.state.has_records())
+      ends[writer] = std::max(ends[writer], one.state.end);
+  return ends;
+}
+
+std::string other_history_text(const history_ends& others) {
+  return strings::join(others, " and ", [](const auto& one) {
+    return "another history up to offset " + std::to_string(one.second.value() - 1) + ", by writer "
+           + std::to_string(one.first.value());
+  });
 }
 
 result<std::vector<stored_cluster>> backup_reader::clusters() const {
@@ -219,15 +227,16 @@ result<void> backup_reader::load_state(stored_partition& into) const {
       break;
     }
   }
+  into.needs_repair = best.missing_from != no_offset && best.state.is_tiered();
   if (best.missing_from != no_offset) // what is left of a backup shows when it is read
-    into.damage = best.state.is_tiered() ? into.damage + ", and the restored topic needs `troupe tier repair`" : "";
+    into.damage = into.needs_repair ? into.damage + ", and the restored topic needs `troupe tier repair`" : "";
   into.state = best.state;
   into.manifest = best.listed;
   auto is_single = !is_readable || std::ranges::all_of(*keys, [&](const std::string& key) {
     return tier::is_own(newest->state, *tier::head_name_of(into.folder, key));
   });
   return is_single ? result<void>{} : other_heads(into.folder, newest->state).map([&](const auto& others) {
-    into.other_history = other_history_text(others);
+    into.other_histories = history_ends_of(others);
   });
 }
 

@@ -11,7 +11,8 @@ namespace troupe::command {
 using tier::is_damage;
 
 /// "another history up to offset 199, by writer 7", of the first head that has records; empty if none has.
-std::string other_history_text(const std::vector<tier::stored_head>& others);
+std::string other_history_text(const history_ends& others);
+history_ends history_ends_of(const std::vector<tier::stored_head>& heads);
 
 /// Safe from any thread.
 class backup_reader {

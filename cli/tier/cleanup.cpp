@@ -106,7 +106,7 @@ private:
         return fail(std::move(head));
       others.insert(others.begin(), std::move(*head));
     }
-    auto history = other_history_text(others);
+    auto history = other_history_text(history_ends_of(others));
     add(label, history.empty() ? "objects that no head lists, such as an interrupted upload" : history,
         std::move(objects));
     return {};

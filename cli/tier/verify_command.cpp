@@ -167,7 +167,7 @@ void judge_references(verification& all) {
         && std::ranges::none_of(found.own_objects, is_referenced))
       found.damage.push_back({tier::heads_folder(one.folder), true, no_offset, no_offset,
                               "folder " + one.folder + " has objects but no head"});
-    if (auto other = other_history_text(found.other_heads); !other.empty())
+    if (auto other = other_history_text(history_ends_of(found.other_heads)); !other.empty())
       all.notes.push_back(partition_label(one.topic->name, one.number) + " has " + other + '.');
     if (one.is_forgotten())
       all.notes.push_back(partition_label(one.topic->name, one.number) + " has records up to offset "

@@ -373,6 +373,23 @@ CAF_TEST(one topic needs the schemas only if it uses them) {
   CAF_CHECK(!plan().blockers.empty());
 }
 
+CAF_TEST(an actor whose offsets are from before its reset comes back paused) {
+  add_actor();
+  auto old = worker::changelog_mark(topic_id::parse("ZGVsZXRlZCBjaGFuZ2Vsbw").value(), offset{20});
+  replay({record_of("counter", {"orders", 0}, 50, old), record_of("counter", {"orders", 1}, 50, old)});
+  auto made = plan();
+  CAF_CHECK(made.actors.at(0).is_paused_by_restore && mentions(made.notes, "troupe actor reset counter"));
+  CAF_CHECK(!worker::has_lost_changelog(id_of("counter-changelog"), made.groups.at("counter").offsets));
+}
+
+CAF_TEST(a list is shortened only in text) {
+  for (int i = 10; i < 60; ++i)
+    replay({record_of("readers", {"gone" + std::to_string(i), 0}, 1)});
+  CAF_CHECK(!mentions(plan().notes, "gone59") && mentions(plan().notes, "--json lists all"));
+  choices.lists_all = true;
+  CAF_CHECK(mentions(plan().notes, "gone59"));
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
 
 CAF_TEST(the source is the only other cluster or the one that is named) {
