@@ -27,6 +27,10 @@ std::string abridged(const std::vector<std::string>& names, const char* separato
   return text + (names.size() > shown_max ? " and " + std::to_string(names.size() - shown_max) + " more" : "");
 }
 
+void add_note(link_status& into, const std::vector<std::string>& subjects, const std::string& text) {
+  into.note_subjects[into.notes.emplace_back(abridged(subjects, ", ") + ": " + text)] = subjects;
+}
+
 constexpr copy_progress unknown_progress{.lag = {}, .seconds_left = {}, .is_caught_up = false};
 
 copy_progress progress_of(const partition_status& partition, topic_state state) {
@@ -127,8 +131,7 @@ void add_groups(const wire::link_sync_report& round, link_status& into) {
       into.problems.push_back(group_problem(group, into));
   }
   for (const auto& [age_s, names] : stale_by_age)
-    into.notes.push_back(abridged(names, ", ") + ": the last known state of the group is shown, from "
-                         + std::to_string(age_s) + " s ago");
+    add_note(into, names, "the last known state of the group is shown, from " + std::to_string(age_s) + " s ago");
 }
 
 } // namespace
@@ -213,7 +216,7 @@ link_status status_of(const overview& all, const wire::described_link& link, con
     status.topics.push_back(std::move(topic));
   }
   for (const auto& [note, names] : topics_by_note)
-    status.notes.push_back(abridged(names, ", ") + ": " + note);
+    add_note(status, names, note);
   add_groups(round, status);
   if (!round.is_source_reachable && !link.is_promoted)
     status.progress.add(unknown_progress);

@@ -93,6 +93,8 @@ struct link_status {
   std::vector<problem> problems{};
   std::vector<std::string> notes{};
   copy_progress progress{};
+  std::map<std::string, std::vector<std::string>>
+      note_subjects{}; ///< all topics or groups of a note, which names a few
 
   /// "active", "paused", "promoting", "failing_over" or "promoted"
   std::string_view state() const;

@@ -77,6 +77,7 @@ json summary_json(const link_status& status) {
 json status_json(const link_status& status) {
   auto object = summary_json(status);
   object["notes"] = status.notes;
+  object["note_subjects"] = status.note_subjects;
   auto& topics = object["topics"] = json::array();
   for (const auto& topic : status.topics)
     topics.push_back(topic_json(topic));
