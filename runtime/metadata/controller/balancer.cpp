@@ -327,8 +327,10 @@ std::string balancer::leaderless_obstacle(const round& now) const {
       return;
     for (auto node : p.replicas)
       if (const auto* b = now.image.find_broker(node); (b && b->drained) || is_lost(now, node))
-        text = t.name + "-" + std::to_string(id.value()) + " cannot move off " + brokers_text({node})
-               + ": it has no leader; start a broker that has its data, or delete the topic";
+        text =
+            t.name + "-" + std::to_string(id.value()) + " cannot move off " + brokers_text({node})
+            + ": it has no leader; start a broker that has its data, accept a loss with `troupe cluster elect-leaders "
+            + t.name + " --unclean`, or delete the topic";
   });
   return text;
 }
