@@ -38,10 +38,13 @@ std::optional<std::string> feature_control::objection_to(const metadata_image& i
 }
 
 std::vector<record> feature_control::bootstrap(const metadata_image& image) const {
+  // A voter that has gone offline since the first election must not leave the cluster at the oldest level.
+  auto known = *this;
+  std::erase_if(known.voters_, [this](node_id node) { return !announced_.contains(node); });
   std::vector<record> records;
   for (const auto& [feature, range] : supported_features())
     for (auto level = range.max; level > level_of(image.features(), feature); --level)
-      if (!objection_to(image, {feature, level})) {
+      if (!known.objection_to(image, {feature, level})) {
         records.emplace_back(feature_level_record{feature, level});
         break;
       }

@@ -33,6 +33,12 @@ CAF_TEST(a new cluster starts at the newest level and a snapshot keeps it) {
   CAF_CHECK(decode_snapshot(encode_snapshot(image()).view()).value()->level() == metadata_level::latest);
 }
 
+CAF_TEST(a voter that is offline does not hold back a new cluster) {
+  core.features().set_voters(nodes({2, 3}));
+  runs_new(2);
+  CAF_CHECK(form() == metadata_level::latest);
+}
+
 CAF_TEST(a new single node starts at the newest level) {
   run<register_broker_reply>(register_broker{node_id{1}, {}, {{"kafka", "127.0.0.1", 9092}}, {}, false, "own"});
   CAF_CHECK(image().level() == metadata_level::latest);
