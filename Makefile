@@ -141,10 +141,10 @@ soak: ## run the long form of every job that CI samples, and a sample of the san
 SEEDS ?= 1-1000
 VIRTUAL_SECONDS ?= 20
 simulation = build/release/tests/simulation/cluster/simulation-cluster --seeds $(SEEDS) --seconds $(VIRTUAL_SECONDS) -j $(JOBS)
-simulate: ## simulate a combination of features, faults and disasters for each seed in SEEDS, with faults for VIRTUAL_SECONDS
+simulate: ## simulate a combination of features, faults and disasters for each seed in SEEDS (1-1000, new, new:300), with faults for VIRTUAL_SECONDS
 	@$(install) test
 	@$(call programs,simulation-cluster)
-	@$(simulation) $(if $(filter file,$(origin SEEDS)),--coverage)
+	@$(simulation) $(if $(filter 1-1000 new,$(SEEDS)),--coverage)
 	@$(simulation) --only --memory 30000
 	@$(simulation) --only --brokers 30 --timeout 500
 

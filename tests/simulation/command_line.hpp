@@ -28,7 +28,7 @@ public:
   int run(int argc, char** argv, std::function<seed_result(std::uint64_t seed, bool verbose)> play);
 
 private:
-  int run_one(std::uint64_t seed) const;
+  verdict run_one(std::uint64_t seed) const;
   int run_all(seed_range seeds) const;
 
   std::string name_;

@@ -6,7 +6,9 @@
 #include <cstdio>
 #include <cstdlib>
 #include <map>
+#include <sstream>
 
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -14,25 +16,32 @@ namespace troupe::simulation {
 
 namespace {
 
-pid_t begin(std::uint64_t seed, unsigned seconds, const std::function<int(std::uint64_t)>& run) {
+struct child_run {
+  std::uint64_t seed = 0;
+  int why_fd = -1; ///< a file in memory, to which the child writes why it failed
+};
+
+pid_t begin(const child_run& one, unsigned seconds, const std::function<verdict(std::uint64_t)>& run) {
   std::fflush(nullptr);
-  auto child = ::fork();
+  auto child = one.why_fd < 0 ? -1 : ::fork();
   if (child == 0) {
     ::alarm(seconds);
-    auto code = run(seed);
+    auto [what, why] = run(one.seed);
+    ::dprintf(one.why_fd, "%s", why.c_str());
     std::fflush(nullptr);
-    ::_exit(code);
+    ::_exit(static_cast<int>(what));
   }
   return child;
 }
 
-outcome judge_status(int status, std::uint64_t seed) {
+verdict collect(int status, const child_run& one) {
+  std::string why(static_cast<std::size_t>(::lseek(one.why_fd, 0, SEEK_END)), '\0');
+  why.resize(static_cast<std::size_t>(std::max<ssize_t>(::pread(one.why_fd, why.data(), why.size(), 0), 0)));
+  ::close(one.why_fd);
   if (WIFEXITED(status))
-    return static_cast<outcome>(WEXITSTATUS(status));
-  auto what = WTERMSIG(status) == SIGALRM ? outcome::liveness : outcome::crash;
-  std::printf("seed %llu: %s: ended by signal %d\n", static_cast<unsigned long long>(seed), name(what),
-              WTERMSIG(status));
-  return what;
+    return {static_cast<outcome>(WEXITSTATUS(status)), why};
+  return {WTERMSIG(status) == SIGALRM ? outcome::liveness : outcome::crash,
+          "ended by signal " + std::to_string(WTERMSIG(status))};
 }
 
 /// A line now and then, for a run that takes long.
@@ -57,19 +66,38 @@ private:
 
 } // namespace
 
+std::string kind_of_failure(const std::string& why) {
+  constexpr int words_max = 14;
+  std::istringstream words{why};
+  std::string kind;
+  int count = 0;
+  for (std::string word; count < words_max && words >> word;) {
+    if (word.find_first_of("0123456789'=") == std::string::npos && word != "A" && word != "B") {
+      kind += ' ' + word;
+      ++count;
+    } else if (!kind.ends_with('*')) {
+      kind += " *";
+    }
+    if (word.ends_with(';'))
+      break;
+  }
+  return kind.erase(0, 1);
+}
+
 tally run_seeds(seed_range seeds, unsigned processes, unsigned seconds, std::uint64_t failures_max,
-                const std::function<int(std::uint64_t)>& run) {
+                const std::function<verdict(std::uint64_t)>& run) {
   tally total;
   progress so_far{seeds};
-  std::map<pid_t, std::uint64_t> children;
+  std::map<pid_t, child_run> children;
   for (auto next = seeds.first; !children.empty() || (next <= seeds.last && total.failed() < failures_max);) {
     if (children.size() < processes && next <= seeds.last && total.failed() < failures_max) {
-      auto child = begin(next, seconds, run);
+      const child_run one{next++, ::memfd_create("why", 0)};
+      auto child = begin(one, seconds, run);
       if (child < 0) {
         std::perror("fork");
         std::exit(static_cast<int>(outcome::usage));
       }
-      children[child] = next++;
+      children[child] = one;
       continue;
     }
     int status = 0;
@@ -78,7 +106,12 @@ tally run_seeds(seed_range seeds, unsigned processes, unsigned seconds, std::uin
     if (entry.empty())
       continue;
     ++total.runs;
-    ++total.by_outcome[static_cast<int>(judge_status(status, entry.mapped())) % 5];
+    auto [what, why] = collect(status, entry.mapped());
+    ++total.by_outcome[static_cast<int>(what) % 5];
+    if (auto seed = entry.mapped().seed; what != outcome::good) {
+      std::printf("seed %llu: %s: %s\n", static_cast<unsigned long long>(seed), name(what), why.c_str());
+      total.by_kind[name(what) + (": " + kind_of_failure(why))].insert(seed);
+    }
     so_far.show(total);
   }
   return total;
