@@ -130,6 +130,7 @@ std::string check_outputs(driver& runs, site& at, bool has_restored_state) {
     // The state may also have counted inputs that the disaster took, and a reset empties it. A restore may go back to
     // such a point.
     auto may_differ = incarnation > 0 && input.at == first && (expected > first || !has_restored_state);
+    may_differ |= expected == 0 && runs.actor_resets.contains({input.partition, input.at});
     may_differ |= incarnation > 1 && input.at < first && !counts.contains({input.partition, input.at - 1});
     if (expected != input.at && !may_differ)
       return fmt::format("input {} of partition {} met the state of offset {}", input.at, input.partition, expected);

@@ -104,4 +104,14 @@ CAF_TEST(an id has one meaning in a cluster) {
   CAF_CHECK(says("schema id 1 was given to first and to second"));
 }
 
+CAF_TEST(a cached record needs a copy once its own cluster has synced it) {
+  records.acknowledged({"A", where, 1, "k2", "v", 0, false, true});
+  const object_records cached{{1, {"k2", "v"}}};
+  for (const std::string cluster : {"B", "A"}) {
+    records.check_copies({in("A"), in(cluster, cached, false)}, "");
+    records.check_copies({in("A")}, "");
+    CAF_CHECK_EQUAL(report.failed(), cluster == "A");
+  }
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

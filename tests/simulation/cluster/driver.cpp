@@ -210,9 +210,17 @@ std::optional<log_copy> driver::read_log(site& at, const place& where, std::opti
       fetch.min_bytes = 1;
       fetch.max_wait_ms = log.end > from ? 500 : 0; // for a download
       auto response = client_at(at).ask<wire::fetch_response>(to, fetch);
-      if (!response || response->responses.at(0).partitions.at(0).error_code != 0 || world.clock.ms() > give_up_at_ms)
+      if (!response || world.clock.ms() > give_up_at_ms)
         return give_up(fmt::format("at offset {} of {}: {}", from, log.end, client_at(at).status()));
-      from = log.take(response->responses[0].partitions[0], from, is_committed);
+      const auto& data = response->responses.at(0).partitions.at(0);
+      if (replica && data.log_start_offset > from) { // a former leader may have deleted more than its successor
+        from = data.log_start_offset;
+        continue;
+      }
+      if (data.error_code != 0)
+        return give_up(
+            fmt::format("at offset {}: {}", from, wire::name(static_cast<wire::error_code>(data.error_code))));
+      from = log.take(data, from, is_committed);
       if (from >= log.end || log.stable < log.end)
         break;
     }

@@ -106,6 +106,7 @@ public:
   stage world;
   census_taker copies{world.store.bucket()};
   std::optional<link_faults> between_clusters;
+  std::set<std::pair<std::int32_t, std::int64_t>> actor_resets; ///< the input partitions and offsets of every reset
 
 private:
   std::optional<store_outages> store_faults_;

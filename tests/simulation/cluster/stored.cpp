@@ -19,6 +19,11 @@ std::map<topic_partition, durable_log>
 durable_logs(test::simulated_file_system& disk, const std::string& directory,
              const std::function<void(const topic_partition&, std::string_view)>& replayed) {
   std::map<topic_partition, durable_log> found;
+  auto checkpoint = storage::read_checkpoint_file(disk, storage::checkpoint_path(directory));
+  if (!checkpoint) // the next one takes its place just now
+    checkpoint = storage::read_checkpoint_file(disk, storage::old_checkpoint_path(directory));
+  // A node never reads what a removed replica has left.
+  auto is_removed = [&](const topic_partition& name) { return checkpoint && checkpoint->removed.contains(name); };
   static_cast<void>(storage::dump_segments(
       disk, directory, std::nullopt,
       [&](const storage::stored_batch& one) {
@@ -47,12 +52,10 @@ durable_logs(test::simulated_file_system& disk, const std::string& directory,
       if (end_of_batch(batch) > end)
         into.emplace(base, std::move(batch));
   }
-  auto checkpoint = storage::read_checkpoint_file(disk, storage::checkpoint_path(directory));
-  if (!checkpoint) // the next one takes its place just now
-    checkpoint = storage::read_checkpoint_file(disk, storage::old_checkpoint_path(directory));
   if (checkpoint)
     for (auto& [name, state] : checkpoint->partitions)
       found[name].start = state.log_start.value();
+  std::erase_if(found, [&](const auto& one) { return is_removed(one.first); });
   return found;
 }
 

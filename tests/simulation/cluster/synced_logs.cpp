@@ -26,6 +26,16 @@ bool covers(const std::map<std::int64_t, synced_batch>& all, std::int64_t offset
   return false;
 }
 
+bool is_moving(member& node, const topic_partition& name) {
+  auto disk = node.disk().durable_copy();
+  return std::ranges::any_of(config::data_directories_of(node.options()), [&](const std::string& directory) {
+    auto root = storage::staging_root(directory);
+    return std::ranges::any_of(disk->list(root).value_or(std::vector<std::string>{}), [&](const std::string& move) {
+      return disk->exists(storage::partition_directory(root + '/' + move, name)).value_or(false);
+    });
+  });
+}
+
 } // namespace
 
 void synced_logs::note_copy(node_id node, const topic_partition& partition, const synced_batch& what) {
@@ -64,8 +74,12 @@ void synced_logs::wrote(node_id node, std::string_view group) {
       continue;
     }
     auto& batches = nodes_logs_[node].by_partition[entry.partition];
+    // A move between directories marks the end of its copy with a truncation. Cached records stay in the spool.
+    auto is_installed = entry.kind == storage::journal_entry_kind::truncation && !batches.empty()
+                        && batches.rbegin()->second.end == entry.base_offset.value()
+                        && is_moving(member_of(node), entry.partition);
     take(node, batches, entry.partition, entry.base_offset.value(), body);
-    if (entry.kind != storage::journal_entry_kind::truncation)
+    if (entry.kind != storage::journal_entry_kind::truncation || is_installed)
       continue;
     if (!covers(batches, entry.base_offset.value() - 1))
       restart_offsets_[{node, entry.partition}] = entry.base_offset.value();

@@ -146,14 +146,14 @@ void conservation::check_copies(const census& found, const std::string& when) {
       if (!has_copy(*one, record))
         continue;
       has_one = true;
+      record.had_copy |= one->cluster == record.cluster;
       if (one->is_safe && !record.discarded_in.contains(one->cluster))
         record.safe_in.insert(one->cluster);
     }
-    record.had_copy |= has_one;
     saw_compaction_ |=
         !has_one && record.is_superseded && record.is_at_home
         && std::ranges::any_of(here, [&](const holding* one) { return !one->is_safe && one->from <= record.offset; });
-    if (!has_one && record.had_copy && (holds_offset(record) || !record.safe_in.empty()) && !is_removed(record, true))
+    if (!has_one && ((record.had_copy && holds_offset(record)) || !record.safe_in.empty()) && !is_removed(record, true))
       wrong(record, "has lost its last copy " + when);
   });
 }

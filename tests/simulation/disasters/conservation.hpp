@@ -88,7 +88,7 @@ public:
 private:
   struct tracked : written_to {
     bool is_at_home = true; ///< the cluster that acknowledged it has not lost it
-    bool had_copy = false;
+    bool had_copy = false;  ///< in that cluster, outside its write caches
     bool is_superseded = false;
     std::set<std::string> safe_in{};
     std::set<std::string> discarded_in{};

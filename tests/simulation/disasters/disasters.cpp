@@ -19,20 +19,18 @@ bool no_record(const place&, std::int64_t) { return false; }
 
 std::string name_of(disaster kind) { return disaster_names.at(static_cast<std::size_t>(kind)); }
 
-/// The offsets above a restored end that a note of the restore names.
+/// The offsets above a restored end that the restore lists in other histories.
 conservation::selection left_in_other_histories(const command::json& printed) {
   std::map<place, std::pair<std::int64_t, std::int64_t>> named;
-  auto notes = printed.value("notes", command::json{}).dump();
   for (const auto& topic : printed.at("topics"))
-    for (const auto& one : topic.at("partitions")) {
-      const place where{topic.at("topic").get<std::string>(), one.at("partition").get<std::int32_t>()};
-      auto text = ' ' + where.topic + '/' + std::to_string(where.partition) + " has another history up to offset ";
-      if (auto at = notes.find(text); at != std::string::npos)
-        named[where] = {one.at("end").get<std::int64_t>(), std::stoll(notes.substr(at + text.size()))};
-    }
+    for (const auto& one : topic.at("partitions"))
+      for (const auto& other : one.at("other_histories")) {
+        auto& range = named[{topic.at("topic").get<std::string>(), one.at("partition").get<std::int32_t>()}];
+        range = {one.at("end").get<std::int64_t>(), std::max(range.second, other.at("end").get<std::int64_t>())};
+      }
   return [named](const place& where, std::int64_t offset) {
     auto found = named.find(where);
-    return found != named.end() && offset >= found->second.first && offset <= found->second.second;
+    return found != named.end() && offset >= found->second.first && offset < found->second.second;
   };
 }
 

@@ -129,9 +129,13 @@ void abort_hanging_transactions(driver& runs, site& at) {
 
 void reset_placed_actor(driver& runs, site& at) {
   if (at.image().actors().contains(actor_name))
-    runs.await_admin(at, "the reset of the actor", [](admin_client& admin) {
+    runs.await_admin(at, "the reset of the actor", [&](admin_client& admin) {
       return command::plan_actor_reset(admin, actor_name, command::start_point{})
-          .and_then([&](const command::actor_reset& plan) { return reset_actor(admin, plan); });
+          .and_then([&](const command::actor_reset& plan) {
+            for (const auto& [partition, from] : plan.offsets.value().at(at.drawn.topic_of(workload::input).name))
+              runs.actor_resets.emplace(partition.value(), from.value());
+            return reset_actor(admin, plan);
+          });
     });
 }
 

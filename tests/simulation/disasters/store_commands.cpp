@@ -71,14 +71,20 @@ command_result run_restore(driver& runs, site& into, const std::string& source_i
   });
 }
 
+bool needs_repair(const command::json& printed) {
+  return printed.contains("topics") && std::ranges::any_of(printed.at("topics"), [](const auto& topic) {
+           return std::ranges::any_of(topic.at("partitions"),
+                                      [](const auto& one) { return one.at("needs_repair") == true; });
+         });
+}
+
 command_result restore_skipping_damage(driver& runs, site& into, const std::string& source_id,
                                        command::restore_choices choices) {
   auto done = run_restore(runs, into, source_id, choices);
-
-  choices.skips_damaged = done.printed.dump().find("--skip-damaged") != std::string::npos;
+  choices.skips_damaged = done.printed.is_object() && done.printed.value("damaged", false);
   if (done.code != 0 && choices.skips_damaged)
     done = run_restore(runs, into, source_id, choices);
-  if (done.printed.dump().find("troupe tier repair") != std::string::npos)
+  if (needs_repair(done.printed))
     runs.await("the repair of a restored topic", [&] { return repair_tiers(runs, into).problem(); });
   return done;
 }

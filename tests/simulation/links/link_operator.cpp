@@ -42,6 +42,10 @@ command_result link_operator::run(const std::string& name, subcommand which) {
                                                                                                   std::int64_t at) {
             return where == named && at < until && decided_at(where, at) >= from;
           });
+  for (const auto& one : done.printed.at("group_offsets"))
+    if (one.at("group") == moving_group && place{one.at("topic"), one.at("partition")} == place{linked_topic, 0}
+        && one.at("becomes").is_null())
+      link_.has_moved = false;
   for (const auto& topic : done.printed.at("copied_again")) {
     link_.named_as_copied_again.insert(topic.get<std::string>());
     records.discard(link_.mirror.drawn.name, [name = topic.get<std::string>()](const place& where, std::int64_t) {
@@ -151,6 +155,11 @@ std::string link_operator::summary() {
   return text;
 }
 
+bool link_operator::reports_failure_of(const std::string& topic) {
+  auto round = status().value_or(links::link_status{}).link.sync.value_or(wire::link_sync_report{});
+  return std::ranges::any_of(round.topics, [&](const auto& one) { return one.name == topic && one.has_failed; });
+}
+
 void link_operator::tend() {
   if (image().find_link(link_.name)->is_paused)
     run("resume", command::resume_link);
@@ -162,7 +171,7 @@ void link_operator::tend() {
     const auto source = link_.source.faults.newest(); // the commands below let time pass, which replaces it
     const auto* original = source->find_topic(topic->name);
     if (original && topic->is_mirror() && original->partitions.size() < topic->partitions.size()
-        && original->id == topic->mirror->source_topic && summary().find("fewer partitions") != std::string::npos)
+        && original->id == topic->mirror->source_topic && reports_failure_of(topic->name))
       driver_.with_admin(link_.source, [&](admin_client& admin) {
         static_cast<void>(admin.create_partitions({{topic->name, std::ssize(topic->partitions)}}));
       });

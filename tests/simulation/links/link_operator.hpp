@@ -33,6 +33,7 @@ public:
   void remove();
 
 private:
+  bool reports_failure_of(const std::string& topic);
   /// Does what an error message says.
   void follow_advice(const std::string& text);
   using subcommand = int (*)(const command::link_arguments&, const command::streams&, admin_client&);

@@ -27,6 +27,7 @@ std::string partition_folder_of(const std::string& key) {
 
 void store_checker::learn(const metadata::image_ptr& image) {
   cluster_id_ = cluster_lineage::parse(image->cluster_id()).cluster_id;
+  writers_.insert(image->store_writer());
   std::set<std::string> live;
   copies_.clear();
   image->for_each_topic([&](const metadata::topic& topic) {
@@ -150,6 +151,11 @@ void store_checker::before_put(const std::string& key, const bytes& content) {
   auto folder = partition_folder_of(key);
   if (!partitions_.contains(folder)) // a late put for a topic that a disaster has taken
     return;
+  if (auto name = tier::head_name_of(folder, key);
+      name && !writers_.contains(name->writer) && !tier::is_own(partitions_[folder].committed, *name)) {
+    inherited_.insert(key); // a late put of the cluster that a disaster has ended
+    return;
+  }
   if (!is_own(key) || !tier::sequence_of_head(folder, key) || is_deleted(key) || key <= partitions_[folder].head)
     return;
   if (auto followed = follow_head(partitions_[folder], key, content.view()); !followed)
@@ -189,6 +195,12 @@ std::set<std::string> store_checker::unreferenced() const {
   return keys;
 }
 
+bool store_checker::may_be_committed(const std::string& key) const {
+  auto found = partitions_.find(partition_folder_of(key));
+  auto id = found == partitions_.end() || is_deleted(key) ? std::nullopt : tier::id_of(found->first, key);
+  return id && id->sequence > found->second.committed.sequence && id->epoch == found->second.epoch;
+}
+
 bool store_checker::may_stay(const std::string& key) const {
   auto found = partitions_.find(partition_folder_of(key));
   if (is_deleted(key) || found == partitions_.end())
@@ -197,8 +209,6 @@ bool store_checker::may_stay(const std::string& key) const {
   if (auto head = tier::head_name_of(folder, key))
     return head->writer != known.committed.history.writer() && !tier::is_own(known.committed, *head);
   auto id = tier::id_of(folder, key);
-  if (id && id->sequence > known.committed.sequence && id->epoch == known.epoch) // its leader may yet commit it
-    return true;
   return id && tier::writer_of(*id) != known.committed.history.writer() && !tier::is_own(known.committed, *id);
 }
 

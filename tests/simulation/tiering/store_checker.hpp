@@ -43,6 +43,8 @@ public:
   /// By folder.
   std::map<std::string, offset> committed_starts() const;
   bool is_deleted(const std::string& key) const;
+  /// Whether the current leader wrote it for a commit that it can still make.
+  bool may_be_committed(const std::string& key) const;
 
 private:
   struct partition_objects {
@@ -65,6 +67,7 @@ private:
   const bucket_objects& objects_;
   std::string cluster_id_;
   std::set<std::string> inherited_;
+  std::set<metadata::writer_token> writers_;                             ///< that this cluster has had
   std::map<std::string, partition_objects> partitions_;                  ///< by folder
   std::set<std::string> copies_;                                         ///< folders of the passing copies that exist
   std::set<std::string> deleted_;                                        ///< folders of partitions and topics

@@ -1,7 +1,7 @@
 // What is committed to the metadata log is the same for all nodes, for ever, and in a node's life it does not go back.
 #include "tests/simulation/cluster/checker.hpp"
 
-#include "runtime/base/crc32c.hpp"
+#include "runtime/metadata/records.hpp"
 
 #include <map>
 
@@ -22,9 +22,9 @@ public:
     last = {event.observer, version};
     if (version == metadata::metadata_version{})
       return;
-    auto checksum = crc32c(metadata::encode_snapshot(*event.image).view());
-    auto [found, is_new] = checksums_.emplace(version, checksum);
-    if (!is_new && found->second != checksum)
+    auto records = metadata::records_of(*event.image);
+    auto [found, is_new] = records_.try_emplace(version, records);
+    if (!is_new && found->second != records)
       wrong("agreement: node " + std::to_string(event.node) + " has other metadata in version "
             + std::to_string(version.value()) + " than another node had");
   }
@@ -35,7 +35,7 @@ private:
     metadata::metadata_version version;
   };
   std::map<int, seen> last_;
-  std::map<metadata::metadata_version, std::uint32_t> checksums_;
+  std::map<metadata::metadata_version, std::vector<metadata::record>> records_;
 };
 
 } // namespace

@@ -28,17 +28,20 @@ public:
   }
 
   void on(const metadata_seen& event) override {
+    newest_ = std::max(newest_, event.image->version());
     event.image->for_each_topic([&](const metadata::topic& topic) {
+      if (event.image->version() == newest_)
+        ids_[topic.name] = topic.id;
       for (std::size_t i = 0; i < topic.partitions.size(); ++i)
-        epochs_[{topic.name, static_cast<std::int32_t>(i)}].emplace(topic.partitions[i].leader_epoch.value(),
-                                                                    event.at_ms);
+        epochs_[{topic.id, static_cast<std::int32_t>(i)}].emplace(topic.partitions[i].leader_epoch.value(),
+                                                                  event.at_ms);
     });
   }
 
   void on(const leader_told& event) override {
     if (!limits_ || !limits_->stale_max_ms || event.leader < 0)
       return;
-    const auto& epochs = epochs_[event.where];
+    const auto& epochs = epochs_[{ids_[event.where.topic], event.where.partition}];
     if (auto next = epochs.upper_bound(event.epoch);
         next != epochs.end() && now_ms_ - next->second > *limits_->stale_max_ms)
       too_late("availability: node " + std::to_string(event.node) + " of the plan names the leader of "
@@ -50,7 +53,10 @@ private:
   std::optional<fault_began> limits_;
   std::int64_t now_ms_ = 0;
   std::map<place, std::int64_t> waiting_since_ms_;
-  std::map<place, std::map<std::int32_t, std::int64_t>> epochs_; ///< when each leader epoch began
+  metadata::metadata_version newest_;
+  std::map<std::string, topic_id> ids_; ///< of the last topic of each name
+  std::map<std::pair<topic_id, std::int32_t>, std::map<std::int32_t, std::int64_t>>
+      epochs_; ///< when each leader epoch began
 };
 
 } // namespace

@@ -1,4 +1,5 @@
 // Damage in segments that no client reads, and a data directory that fails.
+#include "runtime/directories/catalog.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 #include "tests/simulation/cluster/healing/lasting_fault.hpp"
 #include "tests/simulation/cluster/stored.hpp"
@@ -139,7 +140,7 @@ public:
       for (partition_id id{0}; topic.find_partition(id); ++id) {
         auto path = storage::partition_directory(victim.options().data_directory, {topic.id, id});
         if (std::ranges::count(topic.find_partition(id)->replicas, victim.id()) > 0
-            && !victim.disk().exists(path).value_or(false))
+            && !victim.disk().exists(path).value_or(false) && !is_empty_at_home(topic, id))
           text += " " + topic.name + "-" + std::to_string(id.value()) + " is not in the first directory;";
       }
     });
@@ -147,6 +148,19 @@ public:
   }
 
 private:
+  /// A log without records has no folder, so only the catalog says where it is.
+  bool is_empty_at_home(const metadata::topic& topic, partition_id id) const {
+    auto is_empty = true;
+    parts_.world.disks.for_each(topic.find_partition(id)->leader, {topic.name, id.value()}, 0,
+                                [&](const synced_batch&) { return is_empty = false; });
+    const auto& first = node(victim_).options().data_directory;
+    auto listed =
+        directories::decode_catalog(node(victim_).disk().content(directories::catalog_path(first)).value_or(""));
+    return is_empty && listed && std::ranges::any_of(*listed, [&](const auto& one) {
+             return one.path == first && std::ranges::count(one.replicas, topic_partition{topic.id, id}) > 0;
+           });
+  }
+
   int victim_ = draw_victim(true);
 };
 

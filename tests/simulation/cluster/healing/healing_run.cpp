@@ -2,6 +2,7 @@
 
 #include "tests/simulation/cluster/driver.hpp"
 #include "tests/simulation/cluster/producer.hpp"
+#include "tests/simulation/links/link_checker.hpp"
 
 #include <algorithm>
 #include <map>
@@ -62,8 +63,35 @@ private:
     parts_.runs.heal();
     if (is_sickness(names[0]))
       return;
-    parts_.run_until("the cluster to react", settling_max_ms, [&] { return all[0]->missing(); });
+    parts_.run_until("the cluster to react", settling_max_ms, [&] {
+      elect_where_all_copies_are_lost();
+      return all[0]->missing();
+    });
     all[0]->end();
+  }
+
+  /// Another fault may have left the lost node as the only complete replica. The controller then advises this.
+  void elect_where_all_copies_are_lost() {
+    auto is_lost = [this](node_id id) { return parts_.nodes.is_away(place_of_node(parts_.at, id)); };
+    admin_client::partitions_by_topic stranded;
+    parts_.at.image().for_each_topic([&](const metadata::topic& topic) {
+      for (partition_id id{0}; const auto* state = topic.find_partition(id); ++id)
+        if (state->leader == metadata::no_leader && state->isr.size() + state->elr.size() == 1
+            && world_.known.find(topic.name) && is_lost((state->isr.empty() ? state->elr : state->isr).front()))
+          stranded[topic.name].push_back(id);
+    });
+    if (stranded.empty())
+      return;
+    census left;
+    parts_.runs.copies.add_commits(world_.drawn.name, parts_.at.image(), left);
+    parts_.runs.copies.add_disks(world_.drawn.name, parts_.at.present_nodes(), parts_.at.image(), left);
+    world_.records.lose(world_.drawn.name, left, [&](const place& where, std::int64_t) {
+      return stranded.contains(where.topic)
+             && std::ranges::count(stranded.at(where.topic), partition_id{where.partition}) > 0;
+    });
+    world_.report.note("operator: unclean elections");
+    parts_.runs.with_admin(parts_.at,
+                           [&](admin_client& admin) { static_cast<void>(admin.elect_leaders(stranded, true)); });
   }
 
   void endure(lasting_fault& fault) {

@@ -1,5 +1,7 @@
 #include "tests/simulation/cluster/healing/lasting_fault.hpp"
 
+#include "tests/simulation/cluster/stored.hpp"
+
 #include <algorithm>
 
 namespace troupe::simulation::cluster {
@@ -11,6 +13,18 @@ std::vector<lasting_fault_kind> all_fault_kinds() {
   for (auto family : {sick_node_faults, changing_node_faults, damaged_data_faults})
     std::ranges::copy(family(), std::back_inserter(all));
   return all;
+}
+
+/// How long one copy of these partitions takes at the balancer's rate.
+std::int64_t throttled_copy_ms(const world_parts& world, const std::set<topic_partition>& names) {
+  stored_copies all;
+  for (const auto& node : world.nodes)
+    all.merge(copies_on(*node).value_or(stored_copies{}));
+  std::int64_t size_bytes = 0;
+  for (const auto& [where, copy] : all)
+    size_bytes += names.contains(where.first) ? std::ssize(copy.bytes) : 0;
+  auto rate = world.drawn.nodes.front().balance_bytes_per_second;
+  return rate > 0 ? 1'000 * size_bytes / rate : 0;
 }
 
 } // namespace
@@ -63,7 +77,16 @@ void healing_parts::run_until(const std::string& goal, std::int64_t limit_ms,
                               const std::function<std::string()>& missing) const {
   constexpr std::int64_t step_ms = 100;
   auto begin_ms = world.clock.ms();
+  std::set<topic_partition> moved;
+  auto is_extended = false;
   for (auto what = missing(); !what.empty() && !world.report.failed(); what = missing()) {
+    nodes.newest()->for_each_topic([&](const metadata::topic& topic) {
+      for (partition_id id{0}; const auto* state = topic.find_partition(id); ++id)
+        if (state->is_reassigned())
+          moved.insert({topic.id, id});
+    });
+    if (world.clock.ms() - begin_ms > limit_ms && !std::exchange(is_extended, true))
+      limit_ms += throttled_copy_ms(world, moved);
     if (world.clock.ms() - begin_ms > limit_ms)
       return world.report.fail(outcome::liveness,
                                "waited more than " + std::to_string(limit_ms) + " ms for " + goal + ":" + what);

@@ -28,7 +28,8 @@ struct healing_parts {
   /// Runs one event. Returns the node whose job it was, if any.
   std::function<std::optional<int>()> turn;
 
-  /// Runs until `missing` returns nothing. Fails the run with what it returned if that takes longer than the limit.
+  /// Runs until `missing` returns nothing. Fails the run with what it returned if that takes longer than the limit,
+  /// plus the time that the throttle needs for the partitions that have been moving until then.
   void run_until(const std::string& goal, std::int64_t limit_ms, const std::function<std::string()>& missing) const;
   void run_for(std::int64_t ms) const;
 };
