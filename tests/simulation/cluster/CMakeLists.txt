@@ -1,6 +1,6 @@
 find_package(CLI11 REQUIRED)
 add_executable(simulation-cluster
-  admin.cpp auditor.cpp blocking_jobs.cpp client.cpp consumer.cpp driver.cpp faults.cpp features.cpp janitor.cpp main.cpp member.cpp
+  abandoned_changes.cpp admin.cpp auditor.cpp blocking_jobs.cpp client.cpp consumer.cpp driver.cpp faults.cpp features.cpp janitor.cpp main.cpp member.cpp
   observer.cpp operator_steps.cpp peer_words.cpp plan.cpp producer.cpp run_plan.cpp site.cpp stage.cpp stored.cpp synced_logs.cpp
   tail_reader.cpp workloads.cpp world.cpp)
 add_library(simulation-workloads OBJECT

@@ -134,6 +134,15 @@ void admin::on_listed(const wire::metadata_response& said) {
   world_.checks.on(event);
 }
 
+template <class Request>
+void admin::send_and_revoke(wire_client& by, const Request& request, const Request& opposite) {
+  by.send(request);
+  if (!world_.drawn.abandons || random_.one_in(2))
+    return;
+  note("revokes that");
+  by.send(opposite);
+}
+
 void admin::reassign(wire_client& by) {
   auto places = world_.known.live_places(std::nullopt);
   if (places.empty())
@@ -158,7 +167,9 @@ void admin::reassign(wire_client& by) {
   for (auto node : brokers)
     line += " " + std::to_string(node);
   note(line);
-  by.send(request);
+  auto cancellation = request;
+  cancellation.topics[0].partitions[0].replicas.reset();
+  send_and_revoke(by, request, cancellation);
 }
 
 void admin::move_between_directories(wire_client& by, int node) {
@@ -174,10 +185,15 @@ void admin::move_between_directories(wire_client& by, int node) {
   if (places.empty())
     return;
   const auto& where = places[random_.below(places.size())];
-  auto path =
-      random_.one_in(2) ? second_directory : world_.drawn.nodes.at(static_cast<std::size_t>(node)).data_directory;
+  auto path = world_.drawn.nodes.at(static_cast<std::size_t>(node)).data_directory;
+  std::string other = second_directory;
+  if (random_.one_in(2))
+    std::swap(path, other);
   note("moves " + where.to_string() + " to " + path);
-  by.send(wire::alter_replica_log_dirs_request{{{path, {{where.topic, {where.partition}}}}}});
+  auto move_to = [&](const std::string& to) {
+    return wire::alter_replica_log_dirs_request{{{to, {{where.topic, {where.partition}}}}}};
+  };
+  send_and_revoke(by, move_to(path), move_to(other));
 }
 
 void admin::elect(wire_client& by) {

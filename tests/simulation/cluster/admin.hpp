@@ -36,6 +36,10 @@ private:
   void remove_a_voter(wire_client& by);
   void add_the_voter(wire_client& by);
 
+  /// Sends the request, and in some runs its opposite right behind it.
+  template <class Request>
+  void send_and_revoke(wire_client& by, const Request& request, const Request& opposite);
+
   std::optional<std::int32_t> voter_out_; ///< was removed, or perhaps
   std::int64_t voter_back_at_ms_ = 0;
 };

@@ -47,6 +47,8 @@ void faults::tick() {
   if (!cuts_.empty() && now >= cuts_until_ms_)
     heal_network();
   roll();
+  if (auto due = std::exchange(abandon_, {}); due && !healed_)
+    due();
   if (!healed_ && now >= strike_at_ms_) {
     strike_at_ms_ = in(2 * calm_ms_);
     if (!plan_.standalone) // a standalone node is struck between any two events
@@ -75,6 +77,7 @@ void faults::strike() {
   });
   add(plan_.pauses && !plan_.endures, [this] { pause(any()); });
   add(plan_.partitions && cuts_.empty(), [this] { partition_network(); });
+  add(plan_.abandons, [this] { abandon_stop(any_to_lose()); });
   add(plan_.hold_ups, [this] { hold_up(); });
   add(plan_.partition_deaths, [this] { at(any_to_lose()).kill_an_actor(); });
   add(plan_.clock_jumps, [this] {
@@ -334,6 +337,7 @@ bool faults::disk_has_failed(int node) {
 bool faults::learn(const metadata::image_ptr& image) {
   if (image->version() <= newest_->version())
     return false;
+  watch_role_changes(*image);
   newest_ = image;
   return true;
 }

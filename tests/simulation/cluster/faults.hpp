@@ -4,6 +4,7 @@
 #include "tests/simulation/checker.hpp"
 #include "tests/simulation/cluster/client.hpp"
 
+#include <functional>
 #include <optional>
 #include <set>
 #include <utility>
@@ -31,6 +32,8 @@ public:
   /// What is committed, as far as anybody knows. Whether it is news.
   bool learn(const metadata::image_ptr& image);
   const metadata::image_ptr& newest() const { return newest_; }
+  /// The quorum leader has sent entries to a follower.
+  void saw_proposal(int node);
   /// Stalls a node's process.
   void pause_until(int node, std::int64_t at_ms);
   /// Crashes a node, which then starts again.
@@ -83,6 +86,11 @@ private:
   void heal_network();
   void hold_up();
   void roll();
+  void watch_role_changes(const metadata::metadata_image& next);
+  bool may_abandon(std::uint64_t one_in);
+  void abandon_handover(int node);
+  void abandon_role_change(int node);
+  void abandon_stop(int node);
   int any() { return static_cast<int>(random_.below(nodes_.size())); }
   /// A node that may lose its write cache.
   int any_to_lose() { return plan_.tests(caching_plan::test::minority) ? fragile_ : any(); }
@@ -112,6 +120,8 @@ private:
     std::unique_ptr<test::simulated_file_system> disk;
   };
   std::optional<disk_copy> copy_;
+  std::function<void()> abandon_; ///< due at the next tick
+  std::int64_t abandon_again_at_ms_ = 0;
   int fragile_ = 0;
   metadata::broker_epoch fragile_failed_in_;
   std::int64_t strike_at_ms_ = 3'000;

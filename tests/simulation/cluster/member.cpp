@@ -119,11 +119,24 @@ void member::kill_an_actor() {
 
 void member::kill_child(const std::string& name) {
   note(name + " dies");
+  with_child(name, [](const caf::actor& child) { caf::anon_send_exit(child, caf::exit_reason::kill); });
+}
+
+void member::hand_over_leadership() {
+  note("hands over the quorum leadership");
+  with_child("raft_driver", [](const caf::actor& child) { caf::anon_send(child, hand_over_quorum{}); });
+}
+
+void member::with_child(const std::string& name, const std::function<void(const caf::actor&)>& use) {
   parts_.jobs.as(process_number_, [&] {
-    parts_.system.spawn([root = process_.root(), name](caf::event_based_actor* self) {
+    parts_.system.spawn([root = process_.root(), name, use](caf::event_based_actor* self) {
       self->request(root, caf::infinite, find_child{name})
-          .then([self](const caf::strong_actor_ptr& child) { self->send_exit(child, caf::exit_reason::kill); },
-                [](const caf::error&) {});
+          .then(
+              [use](const caf::strong_actor_ptr& child) {
+                if (child)
+                  use(caf::actor_cast<caf::actor>(child));
+              },
+              [](const caf::error&) {});
     });
   });
 }

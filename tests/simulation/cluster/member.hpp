@@ -45,6 +45,7 @@ public:
   void kill_an_actor();
   /// Kills a child of the root or of the broker.
   void kill_child(const std::string& name);
+  void hand_over_leadership();
   void pause();
   void go_on();
   /// A job of the node was run: whatever its actors reported takes effect.
@@ -80,6 +81,7 @@ public:
   void heal_slow_disk();
 
 private:
+  void with_child(const std::string& name, const std::function<void(const caf::actor&)>& use);
   bool has_lost_writes();
   void note(const std::string& line);
   void end_front();

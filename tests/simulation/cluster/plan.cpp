@@ -288,6 +288,7 @@ plan draw_plan(std::uint64_t seed, std::int64_t fault_time_ms, const cluster_sha
   draw_removal(drawn, random);
   draw_compaction(drawn, random);
   draw_disks(drawn, random);
+  drawn.abandons = random.one_in(2);
   return drawn;
 }
 
@@ -397,6 +398,7 @@ std::string plan::to_string() const {
   add(partitions, "partitions");
   add(one_way, "one-way");
   add(hold_ups, "hold-ups");
+  add(abandons, "abandoned changes");
   add(partition_deaths, "deaths of actors");
   add(lost_connections, "lost connections");
   add(clock_jumps, "clock jumps");

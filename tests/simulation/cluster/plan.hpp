@@ -92,6 +92,7 @@ struct plan {
   bool partitions = false; ///< of the network
   bool one_way = false;    ///< ... also in one direction only
   bool hold_ups = false;
+  bool abandons = false;         ///< handovers, moves and role changes end half way
   bool partition_deaths = false; ///< single actors die; their node goes on
   bool lost_connections = false; ///< of clients
   bool clock_jumps = false;

@@ -159,9 +159,13 @@ observations site::watch(int node) {
 void site::overhear(node_id from, const peer_send& what, bool is_lost) {
   if (stage_.shows_messages)
     stage_.report.note(describe(from, what) + (is_lost ? " LOST" : ""));
-  if (drawn.wipes && what.service == peer_service::raft)
-    if (auto message = raft::decode(what.head))
-      cluster_checks.on(raft_disk_heard{from, message->from_disk});
+  if ((drawn.wipes || drawn.abandons) && what.service == peer_service::raft)
+    if (auto message = raft::decode(what.head)) {
+      if (drawn.wipes)
+        cluster_checks.on(raft_disk_heard{from, message->from_disk});
+      if (!message->entries.empty())
+        faults.saw_proposal((*std::ranges::find(nodes, from, &member::id))->number());
+    }
   auto said = high_watermark_in(what);
   auto where = said ? disks.place_of(said->partition) : std::nullopt;
   if (where)
