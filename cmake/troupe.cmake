@@ -74,13 +74,17 @@ function(troupe_library room)
   install(TARGETS ${target} EXPORT troupe ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
 endfunction()
 
+# Runs the command that follows in its own network namespace.
+set(troupe_sandbox python3 -B ${PROJECT_SOURCE_DIR}/tests/support/sandbox.py)
+
 # troupe_test(wire ROOMS runtime/wire ...): one program of CAF tests, one CTest test for each suite.
 # Every source file defines one suite: its first line is  #define CAF_SUITE name.
 # Test code is compiled without optimization unless OPTIMIZE is given; the libraries under test are the shipped ones.
 # A program whose rooms are all below actors/ is also built by the target runtime-tests; its tests carry the label runtime.
+# REAL_TIME is for a program that uses sockets or waits for the real clock.
 add_custom_target(runtime-tests)
 function(troupe_test name)
-  cmake_parse_arguments(arg "OPTIMIZE" "TIMEOUT" "SOURCES;EXCEPT;ROOMS;LINK" ${ARGN})
+  cmake_parse_arguments(arg "OPTIMIZE;REAL_TIME" "TIMEOUT" "SOURCES;EXCEPT;ROOMS;LINK" ${ARGN})
   troupe_folder_sources(sources ${arg_EXCEPT})
   list(PREPEND arg_SOURCES ${sources})
   if(NOT arg_TIMEOUT)
@@ -102,6 +106,10 @@ function(troupe_test name)
     string(REPLACE "/" "_" other "troupe_${other}")
     target_link_libraries(test-${name} PRIVATE ${other})
   endforeach()
+  set(command test-${name})
+  if(arg_REAL_TIME)
+    set(command ${troupe_sandbox} $<TARGET_FILE:test-${name}>)
+  endif()
   set(label actors)
   if(NOT arg_ROOMS MATCHES "actors/|^cli")
     set(label runtime)
@@ -114,7 +122,7 @@ function(troupe_test name)
     endif()
     # Built with clang, CAF matches exact names instead of regular expressions.
     set(filter "$<IF:$<STREQUAL:${CMAKE_CXX_COMPILER_ID},Clang>,${suite},^${suite}$>")
-    add_test(NAME ${name}/${suite} COMMAND test-${name} -n -v 4 -r ${arg_TIMEOUT} -s ${filter})
+    add_test(NAME ${name}/${suite} COMMAND ${command} -n -v 4 -r ${arg_TIMEOUT} -s ${filter})
     # The runner exits 0 when nothing matched: a run must have executed at least one check.
     set_tests_properties(${name}/${suite} PROPERTIES TIMEOUT ${arg_TIMEOUT} LABELS "${label};test-${name}"
       FAIL_REGULAR_EXPRESSION "suites: +0[\r\n];tests: +0[\r\n];checks: +0[\r\n]")
@@ -134,13 +142,19 @@ function(troupe_protobuf target)
   target_link_libraries(${target} PUBLIC troupe_flags ${TROUPE_PROTOBUF_LIBRARY})
 endfunction()
 
-# troupe_system_tests(cli): each NAME_test.py of this folder becomes the test cli/NAME, run against the built binary.
+# troupe_system_test(name script arguments...): runs a script of this folder in the sandbox, against the built binary.
+function(troupe_system_test name script)
+  cmake_parse_arguments(PARSE_ARGV 2 arg "" "" "") # unlike ARGN, this keeps an argument that is a list
+  add_test(NAME ${name} COMMAND ${troupe_sandbox} python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${arg_UNPARSED_ARGUMENTS})
+  set_tests_properties(${name} PROPERTIES TIMEOUT 400 FAIL_REGULAR_EXPRESSION "(^|\n)0 passed"
+    ENVIRONMENT "TROUPE_BIN=$<TARGET_FILE:troupe>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support")
+endfunction()
+
+# troupe_system_tests(cli): each NAME_test.py of this folder becomes the test cli/NAME.
 function(troupe_system_tests group)
   file(GLOB scripts RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *_test.py)
   foreach(script ${scripts})
     string(REPLACE "_test.py" "" name ${group}/${script})
-    add_test(NAME ${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${script})
-    set_tests_properties(${name} PROPERTIES TIMEOUT 400 FAIL_REGULAR_EXPRESSION "(^|\n)0 passed"
-      ENVIRONMENT "TROUPE_BIN=$<TARGET_FILE:troupe>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support")
+    troupe_system_test(${name} ${script})
   endforeach()
 endfunction()

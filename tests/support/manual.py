@@ -7,23 +7,21 @@ order.
 import atexit
 import contextlib
 import dataclasses
-import fcntl
 import os
 import pathlib
 import pty
 import re
 import signal
 import socket
-import struct
 import subprocess
 import sys
 
 import process
+import sandbox
 from report import check, check_equal
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 DEFAULT_PORTS = [first + node for first in (9092, 9192, 9644) for node in range(3)]
-SIOCSIFFLAGS, IFF_UP = 0x8914, 1
 BLOCK = re.compile(
     r"^```.*?^```$|^<!-- map: begin.*?end -->|(?<=\n\n)((?:    [^\n]+\n)+)(?:\n```text\n(.*?)```)?", re.S | re.M
 )
@@ -53,8 +51,7 @@ def claim_default_ports():
     """Restarts this script in its own network and process namespaces. Where that is not allowed, the ports must be
     free."""
     if os.environ.get("TROUPE_TEST_ISOLATED"):
-        with socket.socket() as control:
-            fcntl.ioctl(control, SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", IFF_UP))
+        sandbox.start_loopback()
         return
     unshare = [
         "unshare",

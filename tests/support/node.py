@@ -154,7 +154,7 @@ def maven_jars(pom, home, *options):
     """The folder with the dependencies of a POM, which are downloaded once."""
     if not (home / "libs").is_dir():
         home.mkdir(parents=True, exist_ok=True)
-        done = process.run(["mvn", "-q", "-B", "-f", pom, *options, "dependency:copy-dependencies", f"-DoutputDirectory={home / 'part'}"], 900)
+        done = process.download(["mvn", "-q", "-B", "-f", pom, *options, "dependency:copy-dependencies", f"-DoutputDirectory={home / 'part'}"], 900)
         if done.returncode:
             raise RuntimeError(f"Maven could not fetch {pom}: {done.stdout[-2000:].decode()}")
         (home / "part").rename(home / "libs")

@@ -36,7 +36,7 @@ def installed(package, version, program):
             if not shutil.which("micromamba"):
                 raise report.Skip(f"micromamba is missing; it installs {package} from conda-forge")
             shutil.rmtree(prefix, ignore_errors=True)
-            done = process.run(
+            done = process.download(
                 [
                     "micromamba",
                     "create",

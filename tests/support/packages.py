@@ -15,7 +15,7 @@ def environment(name, packages):
     folder = CACHE / name
     if not (folder / "installed").exists():
         process.run([sys.executable, "-m", "venv", "--clear", folder], 120)
-        done = process.run([folder / "bin/pip", "-q", "install", *packages], 300)
+        done = process.download([folder / "bin/pip", "-q", "install", *packages], 300)
         if done.returncode:
             raise AssertionError(f"pip install {packages}: {done.stderr.decode()[-600:]}")
         (folder / "installed").touch()

@@ -11,6 +11,8 @@ import subprocess
 import tempfile
 import time
 
+import sandbox
+
 # It dies with this process. Not by preexec_fn: a whole interpreter would be forked for that, which takes 5 ms each time.
 _MORTAL = ["setpriv", "--pdeathsig", "KILL", "--"]
 _running = []
@@ -27,12 +29,19 @@ class DeadlineExceeded(AssertionError):
     """Something took longer than it may."""
 
 
+def _environment(added):
+    merged = {**os.environ, **added}
+    if "LD_PRELOAD" in added and "LD_PRELOAD" in os.environ:
+        merged["LD_PRELOAD"] += ":" + os.environ["LD_PRELOAD"]
+    return merged
+
+
 def launch(argv, log_path, env=None, cwd=None, stdin=subprocess.DEVNULL, errors_path=None):
     """Starts `argv` in the background; output goes to `log_path` (appended), with its errors unless they have a path of their
     own. It dies with this process."""
     with open(log_path, "ab") as log, open(errors_path or log_path, "ab") as errors:
         process = subprocess.Popen([*_MORTAL, *map(str, argv)], stdout=log, stderr=errors, stdin=stdin, cwd=cwd,
-                                   env={**os.environ, **(env or {})})
+                                   env=_environment(env or {}))
     _running.append(process)
     return process
 
@@ -41,11 +50,16 @@ def run(argv, deadline_s=30, input=None, env=None, cwd=None):
     """Runs `argv` to its end; returns CompletedProcess with bytes. Kills it and raises at the deadline."""
     try:
         return subprocess.run([*_MORTAL, *map(str, argv)], input=input, capture_output=True, timeout=deadline_s, cwd=cwd,
-                              stdin=subprocess.DEVNULL if input is None else None, env={**os.environ, **(env or {})})
+                              stdin=subprocess.DEVNULL if input is None else None, env=_environment(env or {}))
     except subprocess.TimeoutExpired as late:
         out = (late.stdout or b"")[-2000:] + (late.stderr or b"")[-2000:]
         raise DeadlineExceeded(f"{' '.join(map(str, argv))}: not done after {deadline_s} s; it said: "
                                f"{out.decode(errors='replace')}") from None
+
+
+def download(argv, deadline_s, **options):
+    """run() for a package manager, which needs the host's network."""
+    return sandbox.outside(run, argv, deadline_s, **options)
 
 
 def wait_until(predicate, deadline_s, what, step_s=0.01):

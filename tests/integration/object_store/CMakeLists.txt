@@ -1,4 +1,4 @@
-troupe_test(object_store_io EXCEPT real_server.cpp
+troupe_test(object_store_io REAL_TIME EXCEPT real_server.cpp
   ROOMS runtime/object_store runtime/simulated)
 
 # tests/system/object_store/servers.py starts the servers and runs this against each.

@@ -1,5 +1,5 @@
 # Real sockets on loopback, and real time: every wait has a deadline, and ends as soon as what it waits for has happened.
-troupe_test(peer EXCEPT child.cpp
+troupe_test(peer REAL_TIME EXCEPT child.cpp
   ROOMS actors/peer actors/interface runtime/base runtime/security runtime/metrics
   LINK CAF::io spdlog::spdlog)
 

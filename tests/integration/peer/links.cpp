@@ -1,6 +1,7 @@
 #define CAF_SUITE links
 
 #include "tests/integration/peer/peer_node.hpp"
+#include "tests/support/sandbox.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -231,6 +232,8 @@ CAF_TEST(without TLS only loopback addresses are listened at and dialed) {
   settings.host = "0.0.0.0";
   peer_node open{settings};
   CAF_CHECK(open.problem().find("without TLS") != std::string::npos);
+  if (!test::has_own_network())
+    return;
   peer_node one{settings_of(1)};
   one.want({{node_id{2}, "192.0.2.1", 9}});
   CAF_CHECK(one.in().wait_for_sentence(node_id{2}, "without TLS"));
@@ -242,6 +245,8 @@ CAF_TEST(an address that is taken or does not exist is said) {
   settings.port = one.port();
   peer_node two{settings};
   CAF_CHECK(two.problem().find("cannot listen for other nodes at 127.0.0.1:") != std::string::npos);
+  if (!test::has_own_network())
+    return;
   settings.host = "no.such.host.invalid";
   peer_node three{settings};
   CAF_CHECK(three.problem().find("cannot find the host") != std::string::npos);

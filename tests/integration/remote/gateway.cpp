@@ -6,6 +6,7 @@
 #include "tests/integration/remote/asker.hpp"
 #include "tests/integration/remote/end_of.hpp"
 #include "tests/integration/remote/relay.hpp"
+#include "tests/support/sandbox.hpp"
 #include <troupe/embedded_node.hpp>
 #include <troupe/remote_cluster.hpp>
 
@@ -291,6 +292,8 @@ CAF_TEST(trouble is said in one sentence) {
   CAF_CHECK(reached.error().detail.find("cannot connect to the broker") != std::string::npos);
   remote::remote_cluster wrong{system, {.servers = {"nonsense"}}};
   CAF_CHECK(wrong.wait(10s).error() == errc::invalid_argument);
+  if (!test::has_own_network())
+    return;
   remote::remote_cluster unknown{system, {.servers = {"no-such-host.invalid:9092"}}};
   CAF_CHECK(unknown.wait(300ms).error() == errc::timed_out);
 }

@@ -1,2 +1,2 @@
-troupe_test(supervision SOURCES ../remote/asker.cpp ../remote/relay.cpp
+troupe_test(supervision REAL_TIME SOURCES ../remote/asker.cpp ../remote/relay.cpp
   ROOMS actors/node actors/supervision)

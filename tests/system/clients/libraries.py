@@ -53,7 +53,7 @@ def npm_program(name, packages, *arguments):
     folder = CACHE / name
     if not (folder / "installed").exists():
         folder.mkdir(parents=True, exist_ok=True)
-        done = process.run(["npm", "install", "--silent", "--no-audit", "--prefix", folder, *packages], 300)
+        done = process.download(["npm", "install", "--silent", "--no-audit", "--prefix", folder, *packages], 300)
         check(done.returncode == 0, f"npm install: {done.stderr.decode()[-600:]}")
         (folder / "installed").touch()
     return ["env", f"NODE_PATH={folder / 'node_modules'}", "node", *arguments]
@@ -72,7 +72,7 @@ def kafkajs(role):
 @functools.cache
 def go_binary(package):
     binary = CACHE / "go" / package
-    done = process.run(["go", "build", "-buildvcs=false", "-o", binary, f"./{package}"], 900, cwd=HERE / "go")
+    done = process.download(["go", "build", "-buildvcs=false", "-o", binary, f"./{package}"], 900, cwd=HERE / "go")
     check(done.returncode == 0, f"go build {package}: {done.stderr.decode()[-1500:]}")
     return binary
 

@@ -17,6 +17,7 @@ import process  # noqa: E402
 import quickstart  # noqa: E402
 import reading  # noqa: E402
 import released  # noqa: E402
+import sandbox  # noqa: E402
 import schemas  # noqa: E402
 import secure_clients  # noqa: E402
 import transactions  # noqa: E402
@@ -217,6 +218,7 @@ def java_unclean_election(*_):
 
 
 if __name__ == "__main__":
+    sandbox.enter()
     words = sys.argv[1:]
     if words == ["--sample"]:
         by_name = {case.__name__: case for case in cases.cases}

@@ -15,6 +15,7 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "bench"))
 import node
+import sandbox
 import suite_build
 import suite_process
 import suite_setups
@@ -117,4 +118,5 @@ def main():
 
 
 if __name__ == "__main__":
+    sandbox.enter()
     sys.exit(main())

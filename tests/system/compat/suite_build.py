@@ -7,6 +7,7 @@ import re
 
 import node
 import process
+import sandbox
 
 CACHE = node.ROOT / "build/compat"
 NPM = {"2.15.0": "@confluentinc/kafka-javascript@1.10.0"}
@@ -48,13 +49,15 @@ def debian_source(folder):
         "-o",
         "APT::Sandbox::User=root",
     ]
-    must(["apt-get", *options, "-qq", "update"], 300)
-    must(["apt-get", *options, "-qq", "source", "--download-only", "librdkafka=2.0.2-1"], 300, cwd=folder)
+    sandbox.outside(must, ["apt-get", *options, "-qq", "update"], 300)
+    sandbox.outside(
+        must, ["apt-get", *options, "-qq", "source", "--download-only", "librdkafka=2.0.2-1"], 300, cwd=folder
+    )
     return next(folder.glob("librdkafka_*.orig.tar.*")), 1
 
 
 def npm_source(folder, version):
-    must(["npm", "pack", "--silent", NPM[version]], 300, cwd=folder)
+    sandbox.outside(must, ["npm", "pack", "--silent", NPM[version]], 300, cwd=folder)
     return next(folder.glob("*.tgz")), 3
 
 

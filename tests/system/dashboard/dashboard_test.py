@@ -18,6 +18,7 @@ import group_wire  # noqa: E402
 import linked  # noqa: E402
 import node  # noqa: E402
 import process  # noqa: E402
+import sandbox  # noqa: E402
 import schema_samples  # noqa: E402
 import search_cases  # noqa: E402
 import secure_node  # noqa: E402
@@ -513,4 +514,5 @@ def nothing_was_complained_about(bench):
 
 
 if __name__ == "__main__":
+    sandbox.enter()
     main(cases, Bench(pathlib.Path(process.workdir("dashboard"))))

@@ -9,6 +9,7 @@ import urllib.parse
 
 import admin_http
 import process
+import sandbox
 from commands import ROOT
 from monitored import DEPLOY, MonitoredCluster, scrape
 from object_stores import installed
@@ -33,7 +34,7 @@ def prometheus_tool(name):
     for package in ("prometheus", "promtool"):
         if not program.exists():
             folder = pathlib.Path(process.workdir(package))
-            passes("apt-get", "download", package, cwd=folder)
+            sandbox.outside(passes, "apt-get", "download", package, cwd=folder)
             passes("dpkg-deb", "-x", *folder.glob("*.deb"), CACHE / "prometheus")
     return program
 
@@ -127,4 +128,5 @@ def every_panel_has_data_on_a_real_cluster():
 
 
 if __name__ == "__main__":
+    sandbox.enter()
     main(cases)

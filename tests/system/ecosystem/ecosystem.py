@@ -10,6 +10,7 @@ import cluster
 import node
 import postgres
 import process
+import sandbox
 import streams_groups
 import wire
 from report import Cases, check, check_equal, main
@@ -306,6 +307,7 @@ def streams_restores_windows_and_purges_its_repartition_topic():
 
 
 if __name__ == "__main__":
+    sandbox.enter()
     node.Kafka.fetch()
     for case in streams_groups.CASES:
         cases.case(case)

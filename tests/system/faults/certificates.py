@@ -6,6 +6,7 @@ import time
 
 import cluster
 import process
+import sandbox
 from commands import run, troupe
 from failover import whole
 from report import Cases, check
@@ -132,8 +133,9 @@ def certificates_expired_or_absent(_):
         directory = three.settings.pop("tls_directory")
         give()
         here = f'peer_listener = "127.0.0.1:{victim.peer_port}'
-        three.file.write_text(three.file.read_text().replace(here, here.replace("127.0.0.1", "10.1.2.3")))
-        refused_to_start(victim, "10.1.2.3", "without TLS", "`troupe cert`")
+        if sandbox.has_own_network():
+            three.file.write_text(three.file.read_text().replace(here, here.replace("127.0.0.1", "10.1.2.3")))
+            refused_to_start(victim, "10.1.2.3", "without TLS", "`troupe cert`")
         three.settings["tls_directory"] = directory
         give()
         victim.launch()

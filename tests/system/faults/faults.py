@@ -16,6 +16,7 @@ import failing_disk
 import failover
 import memory
 import quorum
+import sandbox
 import self_healing
 import startup
 import whole_cluster
@@ -48,4 +49,5 @@ def main():
 
 
 if __name__ == "__main__":
+    sandbox.enter()
     sys.exit(main())

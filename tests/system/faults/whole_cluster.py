@@ -14,6 +14,7 @@ import cluster
 import load
 import node
 import process
+import sandbox
 import wire
 from damage import flip
 from failing_disk import Orders
@@ -251,8 +252,9 @@ def mistakes_in_the_file(_):
               "no TOML": good.replace("[[node]]", "[[node", 1),
               "an id twice": good.replace("id = 2", "id = 1"),
               "a name twice": good.replace('name = "n2"', 'name = "n1"'),
-              "a port that is none": good.replace(f":{made.members[0].port}", ":99999"),
-              "a peer port beyond loopback without TLS": good.replace('peer_listener = "127.0.0.1', 'peer_listener = "10.1.2.3', 1)}
+              "a port that is none": good.replace(f":{made.members[0].port}", ":99999")}
+    if sandbox.has_own_network():
+        broken["a peer port beyond loopback without TLS"] = good.replace('peer_listener = "127.0.0.1', 'peer_listener = "10.1.2.3', 1)
     for what, text in broken.items():
         check(text != good, f"{what}: the file is as it was")
         made.file.write_text(text)

@@ -41,7 +41,7 @@ def read_with_java(protocol, brokers, group, topic, count):
 @functools.cache
 def franz_go():
     binary = packages.CACHE / "go/franz"
-    done = process.run(
+    done = process.download(
         ["go", "build", "-buildvcs=false", "-o", binary, "./franz"],
         900,
         cwd=node.ROOT / "tests/system/clients/outside/go",

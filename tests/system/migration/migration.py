@@ -4,6 +4,7 @@ import os
 import sys
 
 import packages
+import sandbox
 
 if sys.executable != str(packages.confluent_python()):
     os.execv(packages.confluent_python(), [packages.confluent_python(), "-B", *sys.argv])
@@ -20,5 +21,6 @@ cases = Cases("migration")
 for module in (record_cases, group_cases, application_cases, security_cases, trouble_cases):
     for case in module.cases.cases:
         cases.add(f"{module.cases.title}/{case.__name__}", case)
+sandbox.enter()
 with kafka_sources.SecureSource() as shared:
     main(cases, shared)

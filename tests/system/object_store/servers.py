@@ -8,6 +8,7 @@ import node
 import object_stores
 import process
 import report
+import sandbox
 
 CLIENT = pathlib.Path(node.BINARY).parent / "tests/integration/object_store/object-store-client"
 DAY_MS = 86_400_000
@@ -115,5 +116,6 @@ def minio_behind_a_failing_proxy():
 
 
 if shutil.which("micromamba"):
+    sandbox.enter()
     report.main(cases)
 print("SKIPPED  object_store: micromamba is missing; it installs the servers from conda-forge")

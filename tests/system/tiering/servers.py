@@ -11,6 +11,7 @@ import sys
 import node
 import object_stores
 import process
+import sandbox
 import tiered
 from report import Cases, Skip, check, check_contains, check_equal
 from scenarios import SCENARIOS
@@ -165,4 +166,5 @@ def main():
 
 
 if __name__ == "__main__":
+    sandbox.enter()
     sys.exit(main())

@@ -10,6 +10,7 @@ import cluster
 import load
 import process
 import released
+import sandbox
 import wire
 from confluent_kafka import KafkaError, KafkaException, Producer
 from feature_workload import FeatureWorkload
@@ -244,4 +245,5 @@ def main():
 
 
 if __name__ == "__main__":
+    sandbox.enter()
     main()

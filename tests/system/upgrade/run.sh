@@ -20,5 +20,5 @@ for release in "$@"; do
   [ -n "${TROUPE_RELEASED_BIN:-}" ] || tests/system/upgrade/build_release.sh "$release"
   "$python" tests/system/upgrade/rolling_upgrade.py "$release" "${TROUPE_RELEASED_BIN:-$PWD/build/released/$release/program}"
   [ "$release" != 0.2.0 ] || TROUPE_0_2_BIN="${TROUPE_RELEASED_BIN:-$PWD/build/released/$release/program}" \
-    "$python" tests/system/security/admin_access_test.py release_0_2
+    python3 tests/support/sandbox.py "$python" tests/system/security/admin_access_test.py release_0_2
 done
