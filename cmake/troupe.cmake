@@ -147,7 +147,12 @@ function(troupe_system_test name script)
   cmake_parse_arguments(PARSE_ARGV 2 arg "" "" "") # unlike ARGN, this keeps an argument that is a list
   add_test(NAME ${name} COMMAND ${troupe_sandbox} python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${arg_UNPARSED_ARGUMENTS})
   set_tests_properties(${name} PROPERTIES TIMEOUT 400 FAIL_REGULAR_EXPRESSION "(^|\n)0 passed"
-    ENVIRONMENT "TROUPE_BIN=$<TARGET_FILE:troupe>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support")
+    ENVIRONMENT "TROUPE_BIN=$<TARGET_FILE:troupe>;PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/support;TROUPE_TEST_TIMEOUTS=long")
+endfunction()
+
+# For system tests that wait until the nodes detect a silent peer.
+function(troupe_default_timeouts)
+  set_property(TEST ${ARGN} APPEND PROPERTY ENVIRONMENT TROUPE_TEST_TIMEOUTS=default)
 endfunction()
 
 # troupe_system_tests(cli): each NAME_test.py of this folder becomes the test cli/NAME.

@@ -208,7 +208,7 @@ def replace_once(brokers, topic):
     )
     began = time.monotonic()
     victim.launch()
-    brokers.await_in_sync(topic)
+    brokers.await_settled(topic)
     return {
         "seconds": time.monotonic() - began,
         "mb": sum(monitored.values([victim], "troupe_topic_log_size_bytes", topic=topic)) / 1e6,

@@ -60,7 +60,7 @@ class Cluster(commands.Target):
 
     def write(self, members=None):
         """The file, as things are now."""
-        top = [f"{key} = {value}" for key, value in self.settings.items()]
+        top = [f"{key} = {value}" for key, value in (node.TIMEOUTS | self.settings).items()]
         self.file.write_text("\n".join(top + [""] + [m.entry() for m in [*self.controllers, *(members or self.members)]]))
 
     def fresh_port(self):
@@ -85,8 +85,8 @@ class Cluster(commands.Target):
     def start(self):
         for member in [*self.controllers, *self.members]:
             member.launch()
-        process.wait_until(lambda: all(m.answers() for m in self.members), 20, "first answers of all nodes", step_s=0.01)
-        self.await_brokers(len(self.members))
+        process.wait_until(lambda: all(m.answers() for m in self.members), 60, "first answers of all nodes", step_s=0.01)
+        self.await_membership()
         return self
 
     def join(self):
@@ -140,8 +140,13 @@ class Cluster(commands.Target):
         answer = self.ask(lambda c: c.metadata([]))
         return len(answer[0]) if answer else 0
 
-    def await_brokers(self, count):
-        process.wait_until(lambda: self.brokers() == count, 30, f"{count} brokers")
+    def await_membership(self):
+        """The part of await_settled() that holds while replicas are down."""
+        node.await_settled(self.alive(), topics=())
+
+    def await_settled(self, *topics):
+        """See node.await_settled(), here for the living members. Without topics: all."""
+        node.await_settled(self.alive(), topics or None)
 
     def commit(self, *args, **options):
         node.commit(self.alive(), *args, **options)
@@ -165,7 +170,13 @@ class Cluster(commands.Target):
         if error:
             raise AssertionError(f"creating {name}: error {error}")
         process.wait_until(lambda: self.led_by_somebody(name, partitions), 30, f"leaders of {name}")
+        process.wait_until(lambda: self._is_known_everywhere(name), 30, f"{name} on every broker")
         return name
+
+    def _is_known_everywhere(self, topic):
+        """Fenced and unreachable brokers do not count."""
+        listed = self.ask(lambda c: c.metadata([])[0]) or {}
+        return not any(self.ask(lambda c: not c.replicas(topic), of=[m]) for m in self.alive() if m.node_id in listed)
 
     def led_by_somebody(self, topic, partitions):
         leaders = self.leaders(topic)
@@ -182,9 +193,5 @@ class Degraded(Cluster):
             self.down = self.member(self.controller())
             self.down.kill()
             self.members.remove(self.down)
-            process.wait_until(self.is_fenced, 60, "the killed node to be fenced")
+            self.await_membership()
         return self
-
-    def is_fenced(self):
-        living = {m.node_id for m in self.members}
-        return all(self.ask(lambda c: set(c.metadata([])[0]), of=[m]) == living for m in self.members)

@@ -16,12 +16,14 @@ from commands import BINARY, ROOT
 PEER = os.environ.get("TROUPE_PEER", "troupe")
 KAFKA_POM = ROOT / "tests/bench/pom.xml"
 KAFKA_REFERENCE = KAFKA_POM.read_text().split("<kafka.version>")[1].split("<")[0]
+# CTest asks for these, so that a busy machine is not taken for a failed node.
+TIMEOUTS = ({"broker_session_timeout_ms": 10_000, "replica_lag_time_max_ms": 30_000, "slow_disk_ms": 10_000}
+            if os.environ.get("TROUPE_TEST_TIMEOUTS") == "long" else {})
 
 
 class Broker(commands.Target):
     """Started and stopped by hand or by `with`; `data` outlives the process and is used again at the next start."""
-    start_deadline_s = 10
-    stop_deadline_s = 10
+    start_deadline_s = stop_deadline_s = 25 if TIMEOUTS else 10  # below shutdown_timeout_ms, which ends a hung stop
     brokers_known = (1,)
 
     def __init__(self, folder, port=None, data=None, settings=None, env=None):
@@ -107,6 +109,9 @@ class Broker(commands.Target):
         """To the broker that leads the partition: the only one there is."""
         return self.connect()
 
+    def await_settled(self, *topics):
+        await_settled([self], topics or None)
+
     def commit(self, *args, **options):
         commit([self], *args, **options)
 
@@ -127,6 +132,32 @@ class Broker(commands.Target):
         return all(connection.list_offset(name, p, -1)[0] == 0 for p in (0, partitions - 1))
 
 
+def await_settled(brokers, topics=None):
+    """Waits until all of these brokers report the same metadata: just themselves at their current ports, and for each
+    partition a leader and all replicas in sync. `topics` must exist; None stands for all topics."""
+    def view(one):
+        with one.connect() as c:
+            listed, found = c.metadata(None if topics is None else [])
+            return listed, {topic: c.replicas(topic) for topic in topics or found}
+
+    views = []
+
+    def is_settled():
+        try:
+            views[:] = map(view, brokers)
+        except (OSError, ValueError):
+            return False
+        listed, states = views[0]
+        return (all(other == views[0] for other in views) and all(states.values())
+                and sorted(port for _, port in listed.values()) == sorted(one.port for one in brokers)
+                and all(leader in listed and set(isr) == set(replicas)
+                        for state in states.values() for leader, replicas, isr in state.values()))
+    try:
+        process.wait_until(is_settled, 60, "the cluster to settle", step_s=0.02)
+    except process.DeadlineExceeded as late:
+        raise process.DeadlineExceeded(f"{late}: {str(views)[:3000]}") from None
+
+
 def commit(brokers, group, topic, offset, metadata="", partition=0):
     """Commits an offset at whichever of the brokers coordinates the group."""
     def accepts(one):
@@ -143,7 +174,7 @@ class Node(Broker):
 
     def argv(self):
         return [self.binary, "node", "--data", str(self.data), "--listen", self.address,
-                *(x for k, v in self.settings.items() for x in ("--set", f"{k}={v}"))]
+                *(x for k, v in (TIMEOUTS | self.settings).items() for x in ("--set", f"{k}={v}"))]
 
     def tool(self, *args, deadline_s=30, input=None):
         """Runs this node's program, without --server and whatever its exit code."""

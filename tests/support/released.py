@@ -110,24 +110,6 @@ def nodes_of(broker):
     return broker.members if isinstance(broker, cluster.Cluster) else [broker]
 
 
-def await_settled(broker):
-    """Waits until every node advertises the current ports, and every partition has a leader and all replicas in
-    sync."""
-
-    def is_settled(one):
-        with one.connect() as c:
-            brokers, topics = c.metadata()
-            return {port for _, port in brokers.values()} == {n.port for n in nodes_of(broker)} and all(
-                leader >= 0 and len(in_sync) == len(replicas)
-                for topic in topics
-                for leader, replicas, in_sync in c.replicas(topic).values()
-            )
-
-    process.wait_until(
-        lambda: all(map(is_settled, nodes_of(broker))), 60, "leaders, and all replicas in sync", step_s=0.05
-    )
-
-
 def force_snapshot(broker, topic):
     """Changes a config of the topic until every node has written a new metadata snapshot."""
     files = [one.data / "metadata/snapshot" for one in nodes_of(broker)]
@@ -154,7 +136,7 @@ def verify_files(one):
 def restore(name, release=FIRST):
     """Runs the binary under test on a copy of a data fixture."""
     with deployment(name, unpack(name, release), release) as broker:
-        await_settled(broker)
+        broker.await_settled()
         yield broker
 
 

@@ -205,15 +205,6 @@ class TieredCluster(cluster.Cluster):
             step_s=0.05,
         )
 
-    def await_in_sync(self, topic):
-        process.wait_until(
-            lambda: (found := self.partitions(topic))
-            and all(sorted(isr) == sorted(replicas) for _, replicas, isr in found),
-            60,
-            f"the replicas of {topic}",
-            step_s=0.02,
-        )
-
     def store_problems(self):
         """The warnings on the console's overview."""
         page = admin_http.get(self.alive()[0].admin_port, "/v2/cluster")[2]

@@ -33,13 +33,13 @@ class FirstBrokerOnly(cluster.Cluster):
     def start(self):
         self.controllers[0].launch()
         self.member(1).launch()
-        self.await_brokers(1)
+        self.await_membership()
         return self
 
     def start_the_rest(self):
         for member in self.members[1:]:
             member.launch()
-        self.await_brokers(3)
+        self.await_membership()
 
 
 @cases.case
@@ -47,7 +47,7 @@ def first_use_with_one_of_three_nodes_down(broker):
     with cluster.Cluster(broker.folder / "degraded") as nodes:
         down = nodes.member(nodes.controller())
         down.kill()
-        nodes.await_brokers(2)
+        nodes.await_membership()
         nodes.run("topic", "create", "orders")
         nodes.run("topic", "alter", "orders", "--partitions", 4)
         nodes.run("produce", "orders", input=b"a\n")
@@ -72,7 +72,7 @@ def offsets_committed_early_survive_their_first_broker(broker):
         nodes.run("cluster", "reassign", "orders", "--replication-factor", 3)
         wait_for_three_in_sync(nodes, OFFSETS)
         nodes.member(1).kill()
-        nodes.await_brokers(2)
+        nodes.await_membership()
         nodes.run("produce", "orders", input=b"b\n")
         check_equal(consume_in_group(nodes), ["b"], "records after the committed offset")
 

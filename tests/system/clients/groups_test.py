@@ -185,7 +185,7 @@ def the_group_outlives_its_coordinator(broker):
         sent += 200
         process.wait_until(lambda: read_by_all() == set(numbers(0, sent)), 60, "all records without the coordinator")
         victim.start()
-        process.wait_until(lambda: all(len(r[1]) == NODES for r in broker.ask(lambda c: c.in_sync(topic)).values()), 30, "all in sync")
+        broker.await_settled(topic)
     process.wait_until(lambda: all_committed(broker, "moved", topic, sent), 30, "commits under the next coordinator", step_s=0.1)
     for member in members:
         member.stop()

@@ -281,7 +281,7 @@ def a_leader_is_killed_while_kcat_sends(broker):
     check_equal(sending.wait(30), 0, "exit code of the kcat that sends")
     check_equal(broker.kcat("-C", "-t", topic, "-p", 0, *STOP).stdout, text(sent), "consumed without the old leader")
     victim.start()
-    process.wait_until(lambda: len(broker.ask(lambda c: c.in_sync(topic))[0][1]) == NODES, 20, "all replicas in sync")
+    broker.await_settled(topic)
     check_equal(broker.kcat("-C", "-t", topic, "-p", 0, *STOP).stdout, text(sent), "consumed with the old leader back")
 
 

@@ -211,7 +211,7 @@ def java_unclean_election(*_):
         check("Successfully completed leader election (UNCLEAN)" in said, f"exit {done.returncode}: {said} {done.stderr.decode()[-1500:]}")
         process.wait_until(lambda: made.leaders(topic) == {0: follower.node_id}, 20, "the follower to lead")
         leader.start()
-        process.wait_until(lambda: len(made.ask(lambda c: c.in_sync(topic))[0][1]) == 2, 30, "both in sync")
+        made.await_settled(topic)
         write(made, topic, b"next")
         with made.connect_leader(topic) as c:
             check_equal([batch.raw[-5:-1] for batch in c.fetch_all(topic, 0)], [b"both", b"both", b"next"], "what is there in the end")

@@ -1,2 +1,3 @@
 troupe_system_tests(manual)
 set_tests_properties(manual/readme PROPERTIES RESOURCE_LOCK default-ports)
+troupe_default_timeouts(manual/disasters)

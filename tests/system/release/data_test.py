@@ -3,7 +3,6 @@
 import functools
 import json
 
-import process
 import released
 import stored_features
 import stored_services
@@ -54,10 +53,10 @@ def opens_whole(name, release):
         written = stored_state.observe(first)
         check_equal(first.stop(), 0, "exit code")
         if others:  # their replicas take over
-            process.wait_until(lambda: broker.brokers() == len(others), 30, "the stopped node to be fenced")
+            broker.await_membership()
             check_state(others[0], written)
         first.start()
-        released.await_settled(broker)
+        broker.await_settled()
         check_state(first, written)
         check_equal(broker.stop(), 0, "exit code")
         for one in (first, *others):

@@ -371,7 +371,7 @@ def running_cluster(release):
             [node.BINARY, "consume", "orders", "-g", "live", "-o", "beginning", "-b", first.address], log
         )
         process.wait_until(lambda: b"value" in log.read_bytes(), 30, "the group member's first record")
-        released.await_settled(brokers)
+        brokers.await_settled()
         yield from commands(STATUS)
         if release != released.FIRST:
             (brokers.folder / "app.toml").write_text(APPLICATION)
@@ -379,7 +379,7 @@ def running_cluster(release):
                 yield from commands([line])
                 if line.startswith(("apply", "actor resume", "actor restart")):
                     process.wait_until(lambda: has_caught_up(first), 60, "the actor to catch up", step_s=0.2)
-            released.await_settled(brokers)
+            brokers.await_settled()
             yield from routes(first, LATER_ROUTES)
         if release == released.THIRD:
             with source:
@@ -391,7 +391,7 @@ def running_cluster(release):
         for member in brokers.members:
             yield from routes(member)
         third.kill()
-        process.wait_until(lambda: brokers.brokers() == 2, 30, "the killed node to be fenced")
+        brokers.await_membership()
         yield from commands(STATUS[:2], " (one node down)")
         for member in (first, second):
             yield from routes(member)

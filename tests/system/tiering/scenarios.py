@@ -103,7 +103,7 @@ def a_new_leader_serves_and_continues_the_uploads(brokers):
     brokers.offload(topic, range(2 * RECORDS, 3 * RECORDS))
     check_records(brokers.consume_with_kcat(topic), range(3 * RECORDS))
     victim.start()
-    brokers.await_in_sync(topic)
+    brokers.await_settled(topic)
 
 
 @scenario
@@ -122,7 +122,7 @@ def a_replaced_broker_copies_only_the_tail(brokers):
         return sum(monitored.values([victim], "troupe_topic_log_size_bytes", topic=topic))
 
     process.wait_until(copied_bytes, 60, "the copy", step_s=0.05)
-    brokers.await_in_sync(topic)
+    brokers.await_settled(topic)
     check(sum(monitored.values([victim], "troupe_journal_written_bytes_total")) < 20e6, "the history was copied")
     check(copied_bytes() < 3e6, f"{copied_bytes()} bytes were copied")
     check_equal(brokers.ask(lambda connection: connection.reassign(topic, 0, [victim.node_id])), 0, "a reassignment")

@@ -74,7 +74,7 @@ class Upgrade:
     def start(self, member, binary):
         member.binary = binary
         member.start()
-        released.await_settled(self.brokers)
+        self.brokers.await_settled()
         self.workload.advance()
         self.workload.table.verify()
 
