@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build install run test demo tutorial-test deb deb-test dist dist-test arm64 deploy-test rollout object-stores tiering ecosystem migration clients dashboard screenshots faults failover simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build install run test timing demo tutorial-test deb deb-test dist dist-test arm64 deploy-test rollout object-stores tiering ecosystem migration clients dashboard screenshots faults failover simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
 
 # No job may reach the cluster of the developer's current profile.
 export TROUPE_PROFILE := none
@@ -44,6 +44,11 @@ test: ## build everything and run the unit, code rule, package and kcat tests
 	@$(call configure,release)
 	@cmake --build --preset release -j $(JOBS)
 	@ctest --preset release -j $(JOBS)
+
+timing: ## check the tests' upper bounds on wall time; needs an idle machine
+	@$(install) test
+	@$(call programs,all)
+	@TROUPE_TEST_TIMING=1 ctest --preset release -L '^timing$$'
 
 demo: ## stream local text files through a three-node cluster and a pipeline of actors while killing, adding and losing nodes, then verify them
 	@$(install) demo

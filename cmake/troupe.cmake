@@ -163,3 +163,8 @@ function(troupe_system_tests group)
     troupe_system_test(${name} ${script})
   endforeach()
 endfunction()
+
+# Adds tests to `make timing`, which applies their upper bounds on wall time.
+function(troupe_timing)
+  set_property(TEST ${ARGN} APPEND PROPERTY LABELS timing)
+endfunction()

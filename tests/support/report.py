@@ -1,4 +1,5 @@
 """Named cases, with a line for each and a verdict that a machine can read."""
+import os
 import sys
 import threading
 import time
@@ -74,6 +75,11 @@ class Cases:
 def check(condition, message):
     if not condition:
         raise AssertionError(message)
+
+
+def check_benchmark(condition, message):
+    """An upper bound on wall time holds only on an idle machine, so only `make timing` applies it."""
+    check(condition or "TROUPE_TEST_TIMING" not in os.environ, message)
 
 
 def check_equal(got, want, what):

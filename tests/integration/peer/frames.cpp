@@ -14,7 +14,7 @@ namespace {
 
 peer_settings patient(int node) {
   auto settings = settings_of(node);
-  settings.timeouts.silence_ms = settings.timeouts.greeting_ms = 60'000;
+  settings.timeouts.greeting_ms = 60'000;
   return settings;
 }
 

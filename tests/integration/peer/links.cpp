@@ -2,6 +2,7 @@
 
 #include "tests/integration/peer/peer_node.hpp"
 #include "tests/support/sandbox.hpp"
+#include "tests/support/wall_time.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -108,8 +109,10 @@ CAF_TEST(nobody at the address is told as refused) {
     return short_lived.address();
   }();
   peer_node one{settings_of(1)};
+  auto begin = std::chrono::steady_clock::now();
   one.want({nowhere});
-  CAF_CHECK(one.in().wait_for(node_id{2}, false, true, 1s));
+  CAF_CHECK(one.in().wait_for(node_id{2}, false, true));
+  CAF_CHECK(test::meets_benchmark(begin, 1s));
   std::this_thread::sleep_for(100ms);
   CAF_CHECK_EQUAL(one.in().statuses().size(), 1u); // once, not at every attempt
 }
@@ -123,7 +126,7 @@ CAF_TEST(a node that ends is told and its next incarnation is connected again) {
   auto begin = std::chrono::steady_clock::now();
   first->kill();
   CAF_CHECK(one.in().wait_for(node_id{2}, false, true));
-  CAF_CHECK(std::chrono::steady_clock::now() - begin < 100ms);
+  CAF_CHECK(test::meets_benchmark(begin, 100ms));
   first.reset();
   settings.incarnation = peer_incarnation{77};
   peer_node second{settings};
@@ -139,13 +142,13 @@ CAF_TEST(a node that ends is told and its next incarnation is connected again) {
 
 CAF_TEST(the death of a process that has just come is known at once) {
   auto settings = settings_of(1);
-  settings.timeouts.retry_first_ms = settings.timeouts.retry_last_ms = 5'000;
+  settings.timeouts.retry_first_ms = settings.timeouts.retry_last_ms = 60'000;
   peer_node one{settings};
   peer_node two{settings_of(2)};
   CAF_REQUIRE(dials(one, two));
   std::this_thread::sleep_for(2 * std::chrono::milliseconds{settings.timeouts.steady_ms});
   two.kill();
-  CAF_CHECK(one.in().wait_for(two.id(), false, true, 2s));
+  CAF_CHECK(one.in().wait_for(two.id(), false, true));
 }
 
 CAF_TEST(a gate that dies can be started anew and says that its connections are gone) {

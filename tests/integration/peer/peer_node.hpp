@@ -92,12 +92,13 @@ struct peer_system_config : caf::actor_system_config {
   }
 };
 
-/// The settings of most tests: impatient, so that nothing takes long.
+/// The settings of most tests: silence ends no connection within `patience`.
 inline peer_settings settings_of(int node, std::uint64_t incarnation = 1) {
   peer_settings settings;
   settings.self = node_id{node};
   settings.incarnation = peer_incarnation{incarnation * 1000 + static_cast<std::uint64_t>(node)};
   settings.cluster_id = "test";
+  settings.timeouts.silence_ms = 60'000;
   return settings;
 }
 

@@ -2,6 +2,7 @@
 
 #include "tests/integration/peer/child_process.hpp"
 #include "tests/integration/peer/peer_node.hpp"
+#include "tests/support/wall_time.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -37,14 +38,16 @@ CAF_TEST(a process that is killed is known as dead within milliseconds and conne
   CAF_REQUIRE(one.in().wait_for(first.id(), false, true));
   auto took = ms_since(begin);
   CAF_MESSAGE("known as dead after " << took << " ms");
-  CAF_CHECK(took < 100);
+  CAF_CHECK(test::meets_benchmark(begin, 100ms));
   child_process second{2, first.port()};
   CAF_REQUIRE(one.in().wait_for(second.id(), true));
   CAF_CHECK(echoes(one, second));
 }
 
 CAF_TEST(a process that hangs is noticed and connected again when it goes on) {
-  peer_node one{settings_of(1)};
+  auto settings = settings_of(1);
+  settings.timeouts = {};
+  peer_node one{settings};
   child_process other{2};
   one.want({other.address()});
   CAF_REQUIRE(one.in().wait_for(other.id(), true));
@@ -54,7 +57,7 @@ CAF_TEST(a process that hangs is noticed and connected again when it goes on) {
   auto took = ms_since(begin);
   CAF_MESSAGE("noticed after " << took << " ms");
   CAF_CHECK(took > 700);
-  CAF_CHECK(took < 1400);
+  CAF_CHECK(test::meets_benchmark(begin, 1400ms));
   CAF_CHECK(!one.in().statuses().back().refused);
   begin = std::chrono::steady_clock::now();
   other.signal(SIGCONT);
@@ -75,5 +78,5 @@ CAF_TEST(a stop does not wait for a process that hangs) {
     one.send(other.id(), peer_service::replication, "never read", {body});
   auto begin = std::chrono::steady_clock::now();
   CAF_CHECK(one.stop());
-  CAF_CHECK(ms_since(begin) < 1500);
+  CAF_CHECK(test::meets_benchmark(begin, 1500ms));
 }

@@ -7,6 +7,7 @@
 #include "tests/integration/peer/raw_client.hpp"
 #include "tests/integration/peer/test_certificates.hpp"
 #include "tests/support/sanitizers.hpp"
+#include "tests/support/wall_time.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -157,7 +158,7 @@ CAF_TEST(a node that ends is told at once with TLS too) {
   auto begin = std::chrono::steady_clock::now();
   two.kill();
   CAF_CHECK(one.in().wait_for(two.id(), false, true));
-  CAF_CHECK(std::chrono::steady_clock::now() - begin < 200ms);
+  CAF_CHECK(test::meets_benchmark(begin, 200ms));
 }
 
 CAF_TEST(a certificate of another authority is refused by both sides) {

@@ -1,1 +1,2 @@
 troupe_system_tests(node)
+troupe_timing(node/admin)

@@ -17,7 +17,7 @@ import cluster  # noqa: E402
 import node  # noqa: E402
 import process  # noqa: E402
 import wire  # noqa: E402
-from report import Cases, check, check_equal, main  # noqa: E402
+from report import Cases, check, check_benchmark, check_equal, main  # noqa: E402
 
 cases = Cases("admin")
 SAMPLE = re.compile(r'[a-z_:]+(\{([a-z_]+="([^"\\]|\\.)*",?)+\})? (NaN|[+-]Inf|[-+.e0-9]+)')
@@ -312,7 +312,7 @@ def ten_thousand_partitions(admin):
     check(listed_size > 10_000 * 5 * 50, f"{listed_size} bytes are too few")
     medians = (f"medians: /metrics {plain:.1f} ms, by partition {listed:.1f} ms (at best {listed_best:.1f}), "
                f"overview {overview:.1f} ms (at best {overview_best:.1f})")
-    check(plain <= 100 and max(listed_best, overview_best) <= 100, medians)
+    check_benchmark(plain <= 100 and max(listed_best, overview_best) <= 100, medians)
     s = socket.socket()
     s.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
     s.connect(("127.0.0.1", admin.port))

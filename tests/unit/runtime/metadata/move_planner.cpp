@@ -4,6 +4,7 @@
 
 #include "runtime/base/random.hpp"
 #include "runtime/metadata/node_list.hpp"
+#include "tests/support/wall_time.hpp"
 
 #include <chrono>
 #include <set>
@@ -156,5 +157,5 @@ CAF_TEST(a plan for 10000 partitions is quick) {
   for (auto& load : cluster.partition_loads)
     load.mobility = mobility::if_required; // every pair of brokers is searched in vain
   CAF_CHECK(plan_moves(cluster, {.moves_max = 16}).moves.empty());
-  CAF_CHECK(std::chrono::steady_clock::now() - began < std::chrono::seconds{5});
+  CAF_CHECK(troupe::test::meets_benchmark(began, std::chrono::seconds{5}));
 }
