@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build install run test timing demo tutorial-test deb deb-test dist dist-test arm64 deploy-test rollout object-stores tiering ecosystem migration clients dashboard screenshots faults failover simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build install run test test-rest test-all timing demo tutorial-test deb deb-test dist dist-test arm64 deploy-test rollout object-stores tiering ecosystem migration clients dashboard screenshots faults failover simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
 
 # No job may reach the cluster of the developer's current profile.
 export TROUPE_PROFILE := none
@@ -18,14 +18,15 @@ configure = mkdir -p build && cmake --preset $(1) -DTROUPE_CCACHE=$(TROUPE_CCACH
 programs = $(call configure,release); cmake --build --preset release -j $(JOBS) --target $(1)
 # Unless the tests are configured already, `make build` leaves them out, and so needs none of their packages.
 has_tests = $(if $(shell grep -s '^TROUPE_TESTS:BOOL=ON' build/release/CMakeCache.txt),ON,OFF)
-BUILD_CPU_MINUTES := 24
+# A first build takes 20 to 38 CPU minutes, depending on the machine.
+build_minutes = $$(((20 + $(JOBS) - 1) / $(JOBS))) to $$(((38 + $(JOBS) - 1) / $(JOBS)))
 formatted = git ls-files '*.cpp' '*.hpp'
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
 
 build: ## build the release binary: build/release/troupe
-	@[ -e build/release/troupe ] || echo "A first build takes about $$(($(BUILD_CPU_MINUTES) / $(JOBS) + 1)) minutes with $(JOBS) job(s)."
+	@[ -e build/release/troupe ] || echo "A first build takes $(build_minutes) minutes with $(JOBS) job(s)."
 	@$(install) build
 	@$(call configure,release,$(has_tests))
 	@cmake --build --preset release -j $(JOBS) --target troupe
@@ -39,11 +40,20 @@ install: build ## install the headers, libraries and CMake package under PREFIX 
 run: build ## run a node in the foreground: Kafka on 127.0.0.1:9092, data in ./troupe-data
 	@exec build/release/troupe node
 
-test: ## build everything and run the unit, code rule, package and kcat tests
+test: ## run the quick tests: units, virtual time, code rules, a few seeds, and three nodes with kcat and an actor
 	@$(install) test
-	@$(call configure,release)
-	@cmake --build --preset release -j $(JOBS)
-	@ctest --preset release -j $(JOBS)
+	@$(call programs,quick-tests)
+	@ctest --preset release -j $(JOBS) -L '^quick$$'
+
+# Most of these tests wait more than they compute.
+TEST_JOBS ?= $(shell echo $$((2 * $(JOBS))))
+test-rest: ## build everything and run the tests that `make test` leaves out; EXCEPT=regex skips some
+	@$(install) test
+	@$(call programs,all)
+	@ctest --preset release -j $(TEST_JOBS) -LE '^quick$$' $(if $(EXCEPT),-E '$(EXCEPT)')
+
+test-all: test ## run both test and test-rest
+	@$(MAKE) test-rest
 
 timing: ## check the tests' upper bounds on wall time; needs an idle machine
 	@$(install) test
@@ -54,7 +64,7 @@ demo: ## stream local text files through a three-node cluster and a pipeline of 
 	@$(install) demo
 	@$(MAKE) build
 	@scripts/demo.sh
-	@python3 -B tests/system/topology/log_pipeline_test.py
+	@python3 -B tests/support/sandbox.py python3 -B tests/system/topology/log_pipeline_test.py
 
 tutorial-test: ## follow docs/tutorial.md with the last commit fetched by CMake; builds Troupe once more
 	@$(install) test

@@ -74,6 +74,16 @@ function(troupe_library room)
   install(TARGETS ${target} EXPORT troupe ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR})
 endfunction()
 
+# troupe_quick(test... NEEDS target...): adds tests to `make test`, which builds only these targets.
+add_custom_target(quick-tests)
+function(troupe_quick)
+  cmake_parse_arguments(arg "" "" "NEEDS" ${ARGN})
+  set_property(TEST ${arg_UNPARSED_ARGUMENTS} APPEND PROPERTY LABELS quick)
+  if(arg_NEEDS)
+    add_dependencies(quick-tests ${arg_NEEDS})
+  endif()
+endfunction()
+
 # Runs the command that follows in its own network namespace.
 set(troupe_sandbox python3 -B ${PROJECT_SOURCE_DIR}/tests/support/sandbox.py)
 
@@ -81,10 +91,11 @@ set(troupe_sandbox python3 -B ${PROJECT_SOURCE_DIR}/tests/support/sandbox.py)
 # Every source file defines one suite: its first line is  #define CAF_SUITE name.
 # Test code is compiled without optimization unless OPTIMIZE is given; the libraries under test are the shipped ones.
 # A program whose rooms are all below actors/ is also built by the target runtime-tests; its tests carry the label runtime.
-# REAL_TIME is for a program that uses sockets or waits for the real clock.
+# REAL_TIME is for a program that uses sockets or waits for the real clock. `make test` runs all others, except for
+# the suites named after SLOW.
 add_custom_target(runtime-tests)
 function(troupe_test name)
-  cmake_parse_arguments(arg "OPTIMIZE;REAL_TIME" "TIMEOUT" "SOURCES;EXCEPT;ROOMS;LINK" ${ARGN})
+  cmake_parse_arguments(arg "OPTIMIZE;REAL_TIME" "TIMEOUT" "SOURCES;EXCEPT;ROOMS;LINK;SLOW" ${ARGN})
   troupe_folder_sources(sources ${arg_EXCEPT})
   list(PREPEND arg_SOURCES ${sources})
   if(NOT arg_TIMEOUT)
@@ -126,6 +137,9 @@ function(troupe_test name)
     # The runner exits 0 when nothing matched: a run must have executed at least one check.
     set_tests_properties(${name}/${suite} PROPERTIES TIMEOUT ${arg_TIMEOUT} LABELS "${label};test-${name}"
       FAIL_REGULAR_EXPRESSION "suites: +0[\r\n];tests: +0[\r\n];checks: +0[\r\n]")
+    if(NOT arg_REAL_TIME AND NOT suite IN_LIST arg_SLOW)
+      troupe_quick(${name}/${suite} NEEDS test-${name})
+    endif()
   endforeach()
 endfunction()
 

@@ -2,7 +2,7 @@
 # Prints how many compilers may run at once: one for each core, as far as the memory allows.
 set -euo pipefail
 
-compiler_mib=1536
+compiler_mib=2048
 memory_mib=$(awk '/^MemAvailable:/ { print int($2 / 1024) }' /proc/meminfo)
 limit=$(cat /sys/fs/cgroup/memory.max 2> /dev/null || true) # of a container
 if [[ $limit =~ ^[0-9]+$ ]] && ((limit / 1048576 < memory_mib)); then

@@ -41,7 +41,7 @@ jobs:
         run: |
           # The tests create namespaces and mounts, and some list the files with git.
           docker create --name dist --init --privileged builder \
-            sh -ec 'apt-get -q -y install git; make test dist-test TROUPE_CCACHE=no'
+            sh -ec 'apt-get -q -y install git; make test-all dist-test TROUPE_CCACHE=no'
           docker cp .git dist:/source
           docker start --attach dist
           docker cp dist:/source/build/dist dist

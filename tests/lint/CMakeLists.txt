@@ -5,6 +5,7 @@ function(house_test name script)
   add_test(NAME house/${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${ARGN}
            WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(house/${name} PROPERTIES TIMEOUT 120 LABELS house)
+  troupe_quick(house/${name})
 endfunction()
 
 house_test(layers-self-test layer_check.py --self-test)

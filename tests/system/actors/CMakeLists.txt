@@ -1,6 +1,7 @@
 foreach(program unruly patient stateful)
   add_executable(${program} ${program}.cpp)
   target_link_libraries(${program} PRIVATE troupe_flags troupe_rooms)
+  troupe_precompile(${program} unoptimized)
 endforeach()
 troupe_system_tests(actors)
 set_tests_properties(actors/entities PROPERTIES SKIP_RETURN_CODE 77)

@@ -6,7 +6,7 @@ endif()
 # tests/system/release uses the same installation.
 add_test(NAME package/install COMMAND sh -c [[rm -rf "$2" && "$0" --install "$1" --prefix "$2"]]
   ${CMAKE_COMMAND} ${PROJECT_BINARY_DIR} ${CMAKE_CURRENT_BINARY_DIR}/prefix)
-set_tests_properties(package/install PROPERTIES TIMEOUT 300 LABELS house FIXTURES_SETUP installed)
+set_tests_properties(package/install PROPERTIES TIMEOUT 300 LABELS house FIXTURES_SETUP installed COST 300)
 add_test(NAME package/outside COMMAND ${troupe_sandbox} ${CMAKE_COMMAND}
   -D SOURCE=${CMAKE_CURRENT_SOURCE_DIR}/outside -D WORK=${CMAKE_CURRENT_BINARY_DIR}
   -D GENERATOR=${CMAKE_GENERATOR} -D COMPILER=${CMAKE_CXX_COMPILER} -D VERSION=${PROJECT_VERSION}

@@ -1,2 +1,2 @@
-troupe_test(storage-journal OPTIMIZE
+troupe_test(storage-journal OPTIMIZE SLOW journal_crashes
   ROOMS runtime/storage runtime/simulated)

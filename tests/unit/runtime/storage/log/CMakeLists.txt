@@ -1,2 +1,2 @@
-troupe_test(storage-log OPTIMIZE
+troupe_test(storage-log OPTIMIZE SLOW compaction_crashes node_workload segment_damage
   ROOMS runtime/storage runtime/simulated)
