@@ -5,6 +5,7 @@ import json
 
 import released
 import stored_features
+import stored_groups
 import stored_services
 import stored_state
 from report import Cases, check_equal, main
@@ -43,12 +44,16 @@ def opens_whole(name, release):
     with released.restore(name, release) as broker:
         expected = json.loads((broker.folder / "expected.json").read_text())
         first, *others = released.nodes_of(broker)
+        if release >= released.FOURTH:
+            stored_groups.check_streams_group(broker, expected["streams"])
         check_state(first, expected["state"])
         check_producer_state(broker, expected["producer"], expected["state"]["topic idempotent"]["records"])
         if release != released.FIRST:
             stored_features.check_restored(broker, released.COUNTERS[release], expected["features"])
-        if release == released.THIRD:
+        if release >= released.THIRD:
             stored_services.check_restored(broker, expected["services"])
+        if release >= released.FOURTH:
+            stored_groups.check_dead_letters(first)
         check_writes(first)
         written = stored_state.observe(first)
         check_equal(first.stop(), 0, "exit code")

@@ -1,10 +1,10 @@
 """Records the fixtures in data/RELEASE from that release. Run it when a fixture must cover more, never to make a test
 pass.
 
-  tests/system/upgrade/build_release.sh 0.3.0
-  make -C build/released/0.3.0 install PREFIX="$PWD/build/released/0.3.0/prefix"
-  TROUPE_BIN="$(realpath build/released/0.3.0/program)" PYTHONPATH=tests/support \\
-    python3 tests/system/release/make_fixtures.py 0.3.0 build/released/0.3.0 [part of a fixture's name ...]
+  tests/system/upgrade/build_release.sh 0.4.0
+  make -C build/released/0.4.0 install PREFIX="$PWD/build/released/0.4.0/prefix"
+  TROUPE_BIN="$(realpath build/released/0.4.0/program)" PYTHONPATH=tests/support \\
+    python3 tests/system/release/make_fixtures.py 0.4.0 build/released/0.4.0 [part of a fixture's name ...]
 """
 
 import functools
@@ -17,6 +17,7 @@ import sys
 import process
 import released
 import stored_features
+import stored_groups
 import stored_services
 import stored_state
 import surface
@@ -61,7 +62,8 @@ def data_directories(name):
     with released.deployment(name, process.workdir(name), RELEASE) as broker:
         nodes, producer = released.nodes_of(broker), stored_state.populate(broker)
         features = None if RELEASE == released.FIRST else stored_features.populate(broker, released.COUNTERS[RELEASE])
-        services = stored_services.populate(broker) if RELEASE == released.THIRD else None
+        services = stored_services.populate(broker) if RELEASE >= released.THIRD else None
+        streams = stored_groups.populate(broker) if RELEASE >= released.FOURTH else None
         with broker.connect_leader("idempotent") as c:
             for sequence in range(8):
                 check_equal(
@@ -76,6 +78,7 @@ def data_directories(name):
                     "producer": producer,
                     "features": features,
                     "services": services,
+                    "streams": streams,
                     "state": stored_state.observe(nodes[0]),
                 },
                 indent=1,

@@ -20,6 +20,7 @@ CMAKE, *CMAKE_ARGUMENTS = sys.argv[3:]
 LATER_EXAMPLES = {
     released.SECOND: ("count_orders", "event_sourcing", "message_queue", "microservices"),
     released.THIRD: ("client_actors", "shop", "typed_records"),
+    released.FOURTH: ("transfers",),
 }
 cases = Cases("release-package")
 
@@ -29,21 +30,27 @@ def files_and_targets():
     return surface.check_superset("package", surface.package(PREFIX))
 
 
-def drop_unchanged(examples, release):
-    """An example that the next release has unchanged is built and run with that one."""
+def share_unchanged(work, release):
+    """An example whose code the next release has unchanged is a link to that release's program. If its topology is
+    unchanged too, it runs only there."""
+    (work / "build").mkdir()
     for following in released.RELEASES[released.RELEASES.index(release) + 1 :][:1]:
         later = released.unpack("sources", following) / "examples"
-        for source in list(examples.glob("*.cpp")):
-            names = [file.name for file in examples.glob(f"{source.stem}.*")]
-            if filecmp.cmpfiles(examples, later, names, shallow=False)[0] == names:
+        for source in list(work.glob("examples/*.cpp")):
+            names = {file.name for file in work.glob(f"examples/{source.stem}.*")}
+            changed = names - set(filecmp.cmpfiles(source.parent, later, names, shallow=False)[0])
+            if changed <= {f"{source.stem}.toml"}:
+                (work / "build" / source.stem).symlink_to(WORK / following / "build" / source.stem)
                 source.unlink()
+            if not changed:
+                source.with_suffix(".toml").unlink(missing_ok=True)
 
 
 def examples_build(release):
     work = WORK / release  # a fixed path, for the compiler cache
     shutil.rmtree(work, ignore_errors=True)
     shutil.copytree(released.unpack("sources", release), work)
-    drop_unchanged(work / "examples", release)
+    share_unchanged(work, release)
     run(
         CMAKE,
         *CMAKE_ARGUMENTS,
@@ -56,7 +63,7 @@ def examples_build(release):
         f"-DRELEASE={release.removesuffix('.0')}",
         deadline_s=550,
     )
-    run(CMAKE, "--build", work / "build", "--parallel", 1, deadline_s=550)  # ctest runs other tests beside this one
+    run(CMAKE, "--build", work / "build", "--parallel", 1, deadline_s=1200)  # ctest runs other tests beside this one
 
 
 def examples_run(release):
@@ -67,7 +74,7 @@ def examples_run(release):
         node.ROOT
     )  # the first release's checker may rotate a file before the program has opened it
     for example, tree in checkers.items():
-        if any(work.glob(f"examples/{example}*.cpp")):
+        if any(work.glob(f"examples/{example}*.cpp")) or (work / f"examples/{example}.toml").exists():
             run(
                 sys.executable,
                 tree / "examples/check.py",
@@ -78,7 +85,7 @@ def examples_run(release):
             )
 
 
-for version in released.RELEASES:
+for version in reversed(released.RELEASES):
     for step in (examples_build, examples_run):
         cases.add(f"{version}/{step.__name__}", functools.partial(step, version))
 

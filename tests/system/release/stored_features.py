@@ -11,8 +11,8 @@ import released
 import transaction_wire
 from report import check, check_equal
 
-TOPICS = ("ledger", "jobs", "orders", "order-counts", "stock-events", "counter-changelog")
-GROUPS = ("workers", "counter")
+TOPICS = ("ledger", "jobs", "orders", "order-counts", "stock-events", "counter-changelog", "counter-repartition")
+GROUPS = ("workers", "counter", "streams")
 PASSWORD = b"correct-horse"
 ORDERS = ["alice", "bob", "alice", "carol", "alice"]
 

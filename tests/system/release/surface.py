@@ -197,6 +197,37 @@ THIRD_ROUTES = (
     "/v2/schema?id=1",
     "/v2/topic?name=archive",
 )
+# Since 0.4.0. SECOND_DISK is the first node's other data directory.
+FOURTH_ONLINE = (
+    "produce orders --key one",
+    "consume orders -o beginning -n 1",
+    "topic delete orders --dry-run",
+    "topic delete-records orders -p 0 --before 2 --dry-run",
+    "tier repair --from STORE --dry-run",
+    "tier clean --from STORE --dry-run",
+    "tier own --config cluster.toml --dry-run",
+    "cluster drain 1 --directory SECOND_DISK",
+    "cluster undrain 1 --directory SECOND_DISK",
+    "actor rescale mirror --dry-run",
+    "actor replay mirror",
+    "actor rename mirror copier",
+    "debug bundle",
+)
+FOURTH_OFFLINE = (
+    "help --json",
+    "version --json",
+    "init new --json",
+    "topology draw new/cluster.toml --json",
+    "cert authority certs --json",
+    "cert node certs --node 1 --json",
+    "doctor --data wrong.toml --json",
+    "profile create local --server 127.0.0.1:1 --json",
+    "profile use local --json",
+    "profile list --json",
+    "profile describe local --json",
+    "profile delete local --json",
+    "profile use missing",
+)
 REGISTRY_ROUTES = (
     "/subjects",
     "/subjects/orders-value/versions",
@@ -210,8 +241,8 @@ REGISTRY_ROUTES = (
     "/mode",
     "/contexts",
 )
-APPLICATION = """topic = [{name = "copies", partitions = 3}]
-actor = [{name = "mirror", type = "copy", inputs = ["orders"], outputs = ["copies"]}]
+APPLICATION = """topic = [{name = "copies", partitions = 3}, {name = "failed"}]
+actor = [{name = "mirror", type = "copy", inputs = ["orders"], outputs = ["copies"], dead_letter_topic = "failed"}]
 """
 JSON_TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number"}
 
@@ -277,6 +308,9 @@ def command_line(release):
         *(f"config check {file.relative_to(folder)}" for file in folder.glob("config/topologies/*.toml")),
     ):
         yield from outcome(line, line, folder)
+    if release >= released.FOURTH:
+        for line in FOURTH_OFFLINE:
+            yield from outcome(line, line, folder, {"XDG_CONFIG_HOME": str(folder), "TROUPE_PROFILE": ""})
     folder = released.unpack("single-killed", release)
     for line in ON_FILES:
         yield from outcome(line, line, folder)
@@ -350,12 +384,13 @@ def running_cluster(release):
     )
     first, second, third = brokers.members
     source = released.link_source(brokers)
-    if release == released.THIRD:
+    if release >= released.THIRD:
         released.add_third_options(brokers)
 
     def commands(lines, state="", flag=" --json"):
         for line in lines:
             words = line.replace("ADMIN", first.admin).replace("SOURCE", source.address)
+            words = words.replace("SECOND_DISK", f"{first.data}-2")
             if "STORE" in line:
                 words = words.replace("STORE", released.store_url(brokers))
             yield from outcome(line + state, words + flag, folder, {"TROUPE_SERVER": first.address})
@@ -381,11 +416,14 @@ def running_cluster(release):
                     process.wait_until(lambda: has_caught_up(first), 60, "the actor to catch up", step_s=0.2)
             brokers.await_settled()
             yield from routes(first, LATER_ROUTES)
-        if release == released.THIRD:
+        if release >= released.THIRD:
             with source:
                 source.command("produce", source.create_topic("shipments"), input=b"one\n")
                 yield from services(brokers, commands)
             yield from late_metrics(brokers)
+        if release >= released.FOURTH:
+            yield from commands(FOURTH_ONLINE)
+            brokers.await_settled()
         consumer.kill()
         yield from commands(MEMBERSHIP, flag="")
         for member in brokers.members:

@@ -26,7 +26,9 @@ RELEASED_LEVEL, WORKLOAD = {
     released.FIRST: (7, Workload),
     released.SECOND: (8, FeatureWorkload),
     released.THIRD: (9, ServiceWorkload),
+    released.FOURTH: (10, ServiceWorkload),
 }[RELEASE]
+NEWEST_LEVEL = 10  # of this version. Finalizing does not lock out a release that has it too.
 LARGE_VALUE = random.Random(1).randbytes(10_000_000)  # 0.1.0 stores batches of up to 8 MiB
 
 
@@ -110,8 +112,10 @@ class Upgrade:
             )
             member.command("topic", "delete", f"{topic}-deleted")
         self.workload.administer()
-        self.finalizing_is_refused()
-        self.report("admin operations; finalizing is refused")
+        self.report("admin operations")
+        if RELEASED_LEVEL < NEWEST_LEVEL:
+            self.finalizing_is_refused()
+            self.report("finalizing is refused")
 
     def finalizing_is_refused(self):
         old = [f"node {m.node_id}" for m in self.brokers.members if m.binary == OLD]
@@ -184,7 +188,7 @@ class Upgrade:
 
     def finalize(self):
         level, newest = self.upgrade_command("--dry-run")
-        check(RELEASED_LEVEL == level < newest, f"a dry run goes from level {level} to {newest}")
+        check_equal((level, newest), (RELEASED_LEVEL, NEWEST_LEVEL), "levels of a dry run")
         self.large_record_is_refused()
         check_equal(self.upgrade_command(), (level, newest), "levels of the upgrade")
         check_equal(self.upgrade_command(), (newest, newest), "levels of a second upgrade")
@@ -218,7 +222,8 @@ class Upgrade:
         self.roll(OLD, crash_first=True)
         self.roll(NEW, crash_first=True)
         self.finalize()
-        self.old_binary_is_refused()
+        if RELEASED_LEVEL < NEWEST_LEVEL:
+            self.old_binary_is_refused()
         self.report(self.workload.finish())
 
 
@@ -226,7 +231,7 @@ def main():
     brokers = cluster.Cluster(process.workdir("upgrade"), settings={"group_initial_rebalance_delay_ms": 0})
     for member in brokers.members:
         member.binary, member.start_deadline_s, member.stop_deadline_s = OLD, 60, 60
-    if RELEASE == released.THIRD:
+    if RELEASE >= released.THIRD:
         released.add_third_options(brokers)
     try:
         with brokers:
