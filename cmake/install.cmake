@@ -21,7 +21,6 @@ foreach(headers ${moves})
   file(CONFIGURE OUTPUT forwarding/${released} CONTENT "${text}")
 endforeach()
 install(CODE "
-  cmake_policy(VERSION 3.25)
   set(source \"${PROJECT_SOURCE_DIR}\")
   set(forwarding \"${PROJECT_BINARY_DIR}/forwarding\")
   set(destination \"${CMAKE_INSTALL_INCLUDEDIR}/troupe\")

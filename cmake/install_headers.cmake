@@ -1,5 +1,6 @@
 # Run by `cmake --install`: installs the public headers, the headers that a release has installed, and what those include.
 # The caller sets `source` and `forwarding`, the folders that hold them, and `destination`.
+cmake_policy(VERSION 3.25)
 file(STRINGS ${source}/cmake/released_headers.txt waiting REGEX "^[^#]")
 file(GLOB_RECURSE forwarded RELATIVE ${forwarding} ${forwarding}/*.hpp)
 file(GLOB public RELATIVE ${source}/include ${source}/include/troupe/*.hpp)

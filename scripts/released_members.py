@@ -1,16 +1,19 @@
-"""Fails if a public class, member or function of a header that 0.3.0 installed is no longer declared.
+"""Fails if a public class, member or function of a header that a release installed is no longer declared, or if an
+internal header that no release had becomes installed.
 
-It compares names, and the number of a function's parameters, as ctags finds them. Needs the git history.
+It compares names, and the number of a function's parameters, as ctags finds them. Needs the git history and a
+configured build/release.
 """
 
 import json
+import re
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
 from typing import NamedTuple
 
-RELEASE = "e3acb34"
+RELEASES = {"0.3.0": "e3acb34", "0.4.0": "10ef482"}
 FOLDERS = ["actors", "config", "include", "runtime"]
 CTAGS = ["ctags", "--output-format=json", "--language-force=C++", "--kinds-C++=+p-d-n", "--fields=+aiS", "-f-", "-L-"]
 
@@ -83,20 +86,42 @@ def missing(released: list[Declaration], current: list[Declaration]) -> list[Dec
     ]
 
 
+def recorded_headers(root: Path, release: str) -> set[str]:
+    """What the release installs below include/troupe."""
+    listing = (root / "tests/system/release/data" / release / "package.txt").read_text()
+    return set(re.findall(r"^file include/troupe/(.+)$", listing, re.M))
+
+
+def released_declarations(root: Path, release: str) -> list[Declaration]:
+    with tempfile.TemporaryDirectory() as folder:
+        archive = subprocess.check_output(["git", "archive", RELEASES[release], *FOLDERS], cwd=root)
+        subprocess.run(["tar", "-x", "-C", folder], input=archive, check=True)
+        paths = [top + header for header in sorted(recorded_headers(root, release)) for top in ("", "include/troupe/")]
+        return declarations(Path(folder), [path for path in paths if Path(folder, path).is_file()])
+
+
+def newly_installed(root: Path) -> list[str]:
+    """Internal headers, except those that replace a moved one."""
+    with tempfile.TemporaryDirectory() as folder:
+        places = [f"-Dsource={root}", f"-Dforwarding={root}/build/release/forwarding", f"-Ddestination={folder}"]
+        subprocess.check_output(["cmake", *places, "-P", "cmake/install_headers.cmake"], cwd=root)
+        installed = {str(path.relative_to(folder)) for path in Path(folder).glob("*/**/*.hpp")}
+    moved = set((root / "cmake/moved_headers.txt").read_text().split())
+    return sorted(installed - recorded_headers(root, max(RELEASES)) - moved)
+
+
 def main() -> int:
     root = Path(__file__).resolve().parents[1]
-    with tempfile.TemporaryDirectory() as folder:
-        old = Path(folder)
-        archive = subprocess.run(["git", "archive", RELEASE, *FOLDERS], cwd=root, check=True, stdout=subprocess.PIPE)
-        subprocess.run(["tar", "-x", "-C", folder], input=archive.stdout, check=True)
-        installed = (root / "cmake/released_headers.txt").read_text().splitlines()
-        installed += [str(path.relative_to(old)) for path in old.glob("include/**/*.hpp")]
-        released = declarations(old, [path for path in installed if (old / path).is_file()])
     headers = [str(path.relative_to(root)) for top in FOLDERS for path in (root / top).rglob("*.hpp")]
-    gone = missing(released, declarations(root, headers))
+    current = declarations(root, headers)
+    releases = [released_declarations(root, release) for release in RELEASES]
+    gone = [one for released in releases for one in missing(released, current)]
     for one in gone:
         print(f"{one.path}: {one.scope}::{one.name} was released, and is gone or has fewer parameters")
-    return 1 if gone or not released else 0
+    added = newly_installed(root)
+    for header in added:
+        print(f"{header}: this internal header would be installed; include it only from files that are not")
+    return 1 if gone or added or not all(releases) else 0
 
 
 if __name__ == "__main__":
