@@ -20,6 +20,7 @@ constexpr std::uint64_t campaign_step_ms = 25;
 /// Nothing was appended for so long: the log is sealed.
 constexpr auto idle_after = std::chrono::milliseconds{1'000};
 constexpr auto retry_when_full = std::chrono::milliseconds{100};
+constexpr std::size_t timed_ticks_max = 200;
 
 } // namespace
 
@@ -87,6 +88,8 @@ void raft_driver_state::propose(raft_proposal& message) {
 }
 
 void raft_driver_state::tick() {
+  ticked_at_.push_front(self_->clock().now());
+  ticked_at_.resize(std::min(ticked_at_.size(), timed_ticks_max));
   core_->tick();
   watch_quorum();
   announce_leadership();
@@ -175,6 +178,15 @@ void raft_driver_state::answer_changes(const raft::ready& work) {
   });
 }
 
+/// How long the last `ticks` took, in intervals. They are late on a busy node, and a dead voter must not look recent.
+int raft_driver_state::elapsed_since(int ticks) const {
+  auto timed = std::min(ticks, static_cast<int>(ticked_at_.size()) - 1);
+  return timed < 0 ? ticks
+                   : ticks - timed
+                         + static_cast<int>((self_->clock().now() - ticked_at_[static_cast<std::size_t>(timed)])
+                                            / tick_interval);
+}
+
 void raft_driver_state::describe(const quorum_question& message) {
   quorum_view view{message.tag, who_leads(), core_->commit_index(), core_->last_index(), {}};
   for (auto& v : core_->members().voters) {
@@ -182,7 +194,8 @@ void raft_driver_state::describe(const quorum_question& message) {
     view.nodes.push_back(
         {v.node, true, is_self ? core_->log().stable_index() : raft::log_index{}, 0, v.disk, is_self ? 0 : -1});
   }
-  for (auto& other : core_->others()) {
+  for (auto other : core_->others()) {
+    other.caught_up_ticks = elapsed_since(other.caught_up_ticks);
     auto known = std::find_if(view.nodes.begin(), view.nodes.end(), [&](auto& n) { return n.node == other.node; });
     if (known == view.nodes.end())
       view.nodes.push_back(other);

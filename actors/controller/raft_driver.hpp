@@ -10,6 +10,7 @@
 #include "runtime/base/random.hpp"
 
 #include <chrono>
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -58,6 +59,7 @@ private:
   void announce_leadership();
   void exchange_profiles(const peer_status& status);
   void watch_quorum();
+  int elapsed_since(int ticks) const;
   void die(const error& why);
 
   raft_driver_actor::pointer self_;
@@ -71,8 +73,9 @@ private:
   std::optional<std::string> voter_rack_;
   raft::voter_replacement replacement_;
   std::int64_t ticks_ = 0;
-  std::int64_t led_at_ticks_ = 0; ///< when this node last knew a leader
-  std::string problem_;           ///< see quorum_leader
+  std::deque<caf::actor_clock::time_point> ticked_at_; ///< the last few, newest first
+  std::int64_t led_at_ticks_ = 0;                      ///< when this node last knew a leader
+  std::string problem_;                                ///< see quorum_leader
   std::vector<quorum_subscriber> subscribers_;
   raft::disk_id disk_;
   raft::snapshot newest_;

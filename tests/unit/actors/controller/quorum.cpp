@@ -251,6 +251,19 @@ CAF_TEST(after an abandoned handover the next turn begins with the whole log) {
   CAF_CHECK(resumed > 0);
 }
 
+CAF_TEST(a late tick does not make a dead voter look caught up) {
+  three();
+  auto id = leader();
+  const node_id dead{id % 3 + 1};
+  stop(dead.value());
+  pass(10ms);
+  sched.advance_time(1s);
+  caf::anon_send(at(id).driver, quorum_question{{}, at(id).ears});
+  sched.run();
+  const auto& members = at(id).box.views.at(0).nodes;
+  CAF_CHECK(std::ranges::find(members, dead, &raft::member_progress::node)->caught_up_ticks * raft_tick_ms >= 1'000);
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
 
 CAF_TEST_FIXTURE_SCOPE(slow_quorum_tests, slow_workshop)
