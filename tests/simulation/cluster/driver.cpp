@@ -35,6 +35,13 @@ void connect_to_broker(site& at, open_stream request, random_source& random) {
   caf::anon_send(chosen.native_listener(), std::move(request));
 }
 
+std::int64_t stored_start(const census_taker& copies, const site& at, int node, const place& where) {
+  census found;
+  copies.add_disks(at.drawn.name, {at.nodes.at(static_cast<std::size_t>(node)).get()}, at.image(), found);
+  auto log = std::ranges::find(found, where, &holding::where);
+  return log == found.end() ? 0 : log->from;
+}
+
 } // namespace
 
 void blocking_client::wait() {
@@ -202,6 +209,7 @@ std::optional<log_copy> driver::read_log(site& at, const place& where, std::opti
   if (!start || node < 0)
     return give_up(start ? "it has no leader" : client_at(at).status());
   const blocking_client::destination to{where, replica_fetch_since, fetch_by_name_max, node, true};
+  const auto is_tiered = state->tier->is_tiered();
   log_copy log;
   auto give_up_at_ms = world.clock.ms() + reading_max_ms;
   for (auto is_committed : {true, false})
@@ -213,8 +221,11 @@ std::optional<log_copy> driver::read_log(site& at, const place& where, std::opti
       if (!response || world.clock.ms() > give_up_at_ms)
         return give_up(fmt::format("at offset {} of {}: {}", from, log.end, client_at(at).status()));
       const auto& data = response->responses.at(0).partitions.at(0);
-      if (replica && data.log_start_offset > from) { // a former leader may have deleted more than its successor
-        from = data.log_start_offset;
+      if (auto own = replica && data.error_code == static_cast<std::int16_t>(wire::error_code::offset_out_of_range)
+                         ? stored_start(copies, at, node, where)
+                         : 0;
+          own > from && !is_tiered) {
+        from = own; // a former leader may have deleted more than its successor
         continue;
       }
       if (data.error_code != 0)

@@ -129,7 +129,7 @@ observations site::watch(int node) {
   };
   watched.journal_written = [this, id](const std::string& path, std::string_view group) {
     if (!drawn.standalone)
-      disks.wrote(id, group);
+      disks.wrote(id, path, group);
     if (auto header = storage::decode_journal_group_header(group);
         header && header->entry_count > 0 && path.starts_with(second_directory))
       stage_.features.saw(feature::directories);

@@ -1,6 +1,7 @@
 #include "tests/simulation/cluster/stored.hpp"
 
 #include "config/node/data_directories.hpp"
+#include "runtime/directories/catalog.hpp"
 #include "runtime/storage/checkpoint.hpp"
 #include "runtime/storage/directory_check.hpp"
 #include "runtime/storage/journal/journal.hpp"
@@ -57,6 +58,14 @@ durable_logs(test::simulated_file_system& disk, const std::string& directory,
       found[name].start = state.log_start.value();
   std::erase_if(found, [&](const auto& one) { return is_removed(one.first); });
   return found;
+}
+
+std::optional<std::string> directory_of(member& node, const topic_partition& name) {
+  auto file = node.disk().content(directories::catalog_path(node.options().data_directory)).value_or("");
+  for (const auto& one : directories::decode_catalog(file).value_or(directories::catalog{}))
+    if (std::ranges::count(one.replicas, name) > 0)
+      return one.path;
+  return std::nullopt;
 }
 
 std::optional<stored_copies> copies_on(member& node) {

@@ -32,6 +32,9 @@ std::map<topic_partition, durable_log> durable_logs(
     test::simulated_file_system& disk, const std::string& directory,
     const std::function<void(const topic_partition&, std::string_view batch)>& replayed = [](auto&, auto) {});
 
+/// The data directory that the node's catalog names for the replica, if any.
+std::optional<std::string> directory_of(member& node, const topic_partition& name);
+
 /// What the node's segments hold; nothing if they cannot be read, as on a machine without power.
 std::optional<stored_copies> copies_on(member& node);
 

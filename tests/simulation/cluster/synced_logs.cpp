@@ -26,14 +26,10 @@ bool covers(const std::map<std::int64_t, synced_batch>& all, std::int64_t offset
   return false;
 }
 
-bool is_moving(member& node, const topic_partition& name) {
-  auto disk = node.disk().durable_copy();
-  return std::ranges::any_of(config::data_directories_of(node.options()), [&](const std::string& directory) {
-    auto root = storage::staging_root(directory);
-    return std::ranges::any_of(disk->list(root).value_or(std::vector<std::string>{}), [&](const std::string& move) {
-      return disk->exists(storage::partition_directory(root + '/' + move, name)).value_or(false);
-    });
-  });
+/// Whether the catalog has the replica in another directory than the one of this file.
+bool lives_elsewhere(member& node, const topic_partition& name, const std::string& file) {
+  auto home = directory_of(node, name);
+  return home && !file.starts_with(*home + '/');
 }
 
 } // namespace
@@ -60,7 +56,7 @@ void synced_logs::take(node_id node, log& into, const topic_partition& partition
   }
 }
 
-void synced_logs::wrote(node_id node, std::string_view group) {
+void synced_logs::wrote(node_id node, const std::string& file, std::string_view group) {
   auto header = storage::decode_journal_group_header(group);
   if (!header || group.size() < header->length_bytes) // the disk had no room for its end
     return;
@@ -75,9 +71,9 @@ void synced_logs::wrote(node_id node, std::string_view group) {
     }
     auto& batches = nodes_logs_[node].by_partition[entry.partition];
     // A move between directories marks the end of its copy with a truncation. Cached records stay in the spool.
-    auto is_installed = entry.kind == storage::journal_entry_kind::truncation && !batches.empty()
-                        && batches.rbegin()->second.end == entry.base_offset.value()
-                        && is_moving(member_of(node), entry.partition);
+    auto is_installed = entry.kind == storage::journal_entry_kind::truncation
+                        && (batches.empty() || batches.rbegin()->second.end <= entry.base_offset.value())
+                        && lives_elsewhere(member_of(node), entry.partition, file);
     take(node, batches, entry.partition, entry.base_offset.value(), body);
     if (entry.kind != storage::journal_entry_kind::truncation || is_installed)
       continue;

@@ -1,5 +1,4 @@
 // Damage in segments that no client reads, and a data directory that fails.
-#include "runtime/directories/catalog.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 #include "tests/simulation/cluster/healing/lasting_fault.hpp"
 #include "tests/simulation/cluster/stored.hpp"
@@ -153,12 +152,7 @@ private:
     auto is_empty = true;
     parts_.world.disks.for_each(topic.find_partition(id)->leader, {topic.name, id.value()}, 0,
                                 [&](const synced_batch&) { return is_empty = false; });
-    const auto& first = node(victim_).options().data_directory;
-    auto listed =
-        directories::decode_catalog(node(victim_).disk().content(directories::catalog_path(first)).value_or(""));
-    return is_empty && listed && std::ranges::any_of(*listed, [&](const auto& one) {
-             return one.path == first && std::ranges::count(one.replicas, topic_partition{topic.id, id}) > 0;
-           });
+    return is_empty && directory_of(node(victim_), {topic.id, id}) == node(victim_).options().data_directory;
   }
 
   int victim_ = draw_victim(true);
