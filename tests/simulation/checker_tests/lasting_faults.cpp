@@ -86,4 +86,13 @@ CAF_TEST(the limits end with the healing) {
   CAF_CHECK(on(metadata.fenced(2)));
 }
 
+CAF_TEST(a topic that is created again has its own leader epochs) {
+  elect(2, 3);
+  on(metadata.created_again());
+  on(time_passed{8'001});
+  CAF_CHECK(on(leader_told{where, 0, 2, 0, 0, "client"}));
+  CAF_CHECK(elect(3, 2));
+  CAF_CHECK(!on(leader_told{where, 0, 2, 0, 0, "client"}));
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

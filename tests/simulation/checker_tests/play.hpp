@@ -93,6 +93,14 @@ public:
     return seen();
   }
 
+  metadata_seen created_again() {
+    now_.push_back(metadata::remove_topic_record{std::exchange(topic_, topic_id{8, 8})});
+    now_.push_back(metadata::topic_record{"t", topic_});
+    now_.push_back(metadata::partition_record{topic_, partition_id{0}, all_, all_, all_.front(), {}, {}});
+    leader_epoch_ = partition_epoch_ = 0;
+    return seen();
+  }
+
   topic_partition name() const { return {topic_, partition_id{0}}; }
 
   metadata_seen fenced(std::int32_t node) {

@@ -134,6 +134,13 @@ CAF_TEST(a new replica copies only the local tail) {
   CAF_CHECK(says("needed only the records from 1"));
 }
 
+CAF_TEST(only an upload of the current leader for a later commit may yet be committed) {
+  auto next = tier::object_key(folder, {2, leader_epoch{0}, 0}, tier::data_suffix);
+  CAF_CHECK(checks.may_be_committed(next) && !checks.may_be_committed(data));
+  checks.learn(cluster.replicas({node_id{2}}).image);
+  CAF_CHECK(!checks.may_be_committed(next));
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
 
 CAF_TEST(a backup has the latest value of each key below its end) {
