@@ -112,7 +112,9 @@ private:
   void observe_disk(monitored_disk& one, std::int64_t now_ns) const {
     auto sample = one.disk->sample();
     auto full_since_ns = one.wait->no_room_since_ns();
-    auto is_journal_full = full_since_ns != 0 && now_ns - full_since_ns >= journal_full_patience_ns;
+    // The disk actor reads the actors' clock, and the memory budget the node's.
+    auto same_clock_ns = one.wait->full_since_ns != 0 ? self_->clock().now().time_since_epoch().count() : now_ns;
+    auto is_journal_full = full_since_ns != 0 && same_clock_ns - full_since_ns >= journal_full_patience_ns;
     auto flush_was_refused = one.wait->flush_was_refused.exchange(false);
     one.detector.observe({.lacks_space = sample.is_low || is_journal_full,
                           .was_refused = sample.was_refused || flush_was_refused,
