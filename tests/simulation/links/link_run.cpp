@@ -120,7 +120,7 @@ public:
     await_copy(true);
     driver_.await_admin(link.source, "the deletion of group " + group, [&](admin_client& admin) {
       auto deleted = admin.delete_group(group);
-      return !deleted && deleted.error() == errc::group_not_found ? result<void>{} : deleted;
+      return !deleted && deleted.error() == errc::not_found ? result<void>{} : deleted;
     });
     driver_.run_for(3 * driver_.drawn.link->sync_interval_ms);
     await_copy(driver_.drawn.link->keeps_deleted
