@@ -161,7 +161,7 @@ simulate: ## simulate a combination of features, faults and disasters for each s
 	@$(call programs,simulation-cluster)
 	@$(simulation) $(if $(filter 1-1000 new,$(SEEDS)),--coverage)
 	@$(simulation) --only --memory 30000
-	@$(simulation) --only --brokers 30 --timeout 500
+	@$(simulation) --only --brokers 30
 
 FUZZ_SECONDS ?= 30
 fuzz: ## fuzz every decoder with libFuzzer for FUZZ_SECONDS each

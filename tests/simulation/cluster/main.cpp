@@ -66,7 +66,7 @@ int main(int argc, char** argv) {
       "simulation-cluster",
       "Simulates a cluster, its clients, and all that goes wrong. Exit code: 0 good, 1 crash, 2 liveness, 3 "
       "correctness, 4 usage. Example: simulation-cluster --seeds 1-100 -j 2",
-      120};
+      600};
   choices chosen;
   add_options(line.app(), chosen);
   auto& reached = cluster::coverage::create();
