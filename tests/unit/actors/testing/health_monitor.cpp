@@ -28,7 +28,7 @@ struct monitored_node : test_coordinator_fixture<> {
     auto disks = std::make_shared<monitored_disks>();
     disks->emplace_back().disk = disk;
     disks->back().wait = wait;
-    health_monitor_settings settings{node_id{1}, incarnation, &clock, health, disks, {}, {}};
+    health_monitor_settings settings{node_id{1}, incarnation, &node_clock, health, disks, {}, {}};
     settings.cache = caf::actor_cast<metadata_cache_actor>(others);
     settings.controller = caf::actor_cast<controller_actor>(others);
     settings.driver = caf::actor_cast<decltype(settings.driver)>(others);
@@ -82,6 +82,14 @@ struct monitored_node : test_coordinator_fixture<> {
 
   const metadata::broker_incarnation incarnation{7};
   testing::virtual_clock clock{sched.clock()};
+  struct shifted_clock final : clock_port {
+    explicit shifted_clock(const clock_port& from) : base(&from) {}
+    timestamp_ms wall() const override { return base->wall(); }
+    std::int64_t monotonic_ns() const override { return base->monotonic_ns() + ahead_ns; }
+
+    const clock_port* base;
+    std::int64_t ahead_ns = 0;
+  } node_clock{clock};
   test::simulated_file_system files;
   std::shared_ptr<storage::watched_disk> disk =
       std::make_shared<storage::watched_disk>(files, clock, storage::watched_disk_options{"data", 200});
@@ -132,6 +140,16 @@ CAF_TEST(a node that has reported a sickness has no lease until it knows the out
   CAF_CHECK(reports > 0 && !lease->holds(clock.monotonic_ns()));
   lease->set_applied(core.image()->version().value());
   CAF_CHECK(lease->holds(clock.monotonic_ns()));
+}
+
+CAF_TEST(brief waits for journal space are no full disk whatever the clock of the node says) {
+  node_clock.ahead_ns = 60'000 * ns_per_ms;
+  start(8);
+  for (int i = 0; i < 20; ++i) {
+    wait->full_since_ns = clock.monotonic_ns();
+    pass(500);
+  }
+  CAF_CHECK(recorded() == sickness_cause::none);
 }
 
 CAF_TEST(before the upgrade is finalized the older messages are used) {
