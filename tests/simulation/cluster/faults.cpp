@@ -47,7 +47,7 @@ void faults::tick() {
   if (!cuts_.empty() && now >= cuts_until_ms_)
     heal_network();
   roll();
-  if (auto due = std::exchange(abandon_, {}); due && !healed_)
+  if (auto due = now >= abandon_at_ms_ ? std::exchange(abandon_, {}) : nullptr; due && !healed_)
     due();
   if (!healed_ && now >= strike_at_ms_) {
     strike_at_ms_ = in(2 * calm_ms_);

@@ -90,6 +90,7 @@ private:
   bool may_abandon(std::uint64_t one_in);
   void abandon_handover(int node);
   void abandon_role_change(int node);
+  void abandon_eviction(int leader, int heir);
   void abandon_stop(int node);
   int any() { return static_cast<int>(random_.below(nodes_.size())); }
   /// A node that may lose its write cache.
@@ -120,7 +121,8 @@ private:
     std::unique_ptr<test::simulated_file_system> disk;
   };
   std::optional<disk_copy> copy_;
-  std::function<void()> abandon_; ///< due at the next tick
+  std::function<void()> abandon_;
+  std::int64_t abandon_at_ms_ = 0;
   std::int64_t abandon_again_at_ms_ = 0;
   int fragile_ = 0;
   metadata::broker_epoch fragile_failed_in_;

@@ -76,6 +76,15 @@ bool member::start() {
   return true;
 }
 
+void member::stall_checkpoints_until(std::int64_t end_ms) {
+  if (!is_ready())
+    return;
+  note("its checkpoints stall");
+  parts_.blocking.slow_down(process_number_, [this, end_ms](std::string_view, const std::string& path) {
+    return path.find("/checkpoint") == std::string::npos ? 0 : std::max<std::int64_t>(end_ms - parts_.clock.ms(), 0);
+  });
+}
+
 void member::heal_slow_disk() {
   is_disk_healed_ = true;
   if (parts_.drawn.caching && parts_.drawn.caching->disk_ms > 0)

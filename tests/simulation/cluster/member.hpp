@@ -46,6 +46,7 @@ public:
   /// Kills a child of the root or of the broker.
   void kill_child(const std::string& name);
   void hand_over_leadership();
+  void stall_checkpoints_until(std::int64_t end_ms);
   void pause();
   void go_on();
   /// A job of the node was run: whatever its actors reported takes effect.
