@@ -79,10 +79,11 @@ class Terminal:
         (self.state / "variables").write_text("unset TROUPE_SERVER TROUPE_COMMAND_CONFIG\n")
         self.setup = f"source {self.state}/variables\n{setup}\n"
 
-    def run(self, command, deadline_s=120):
+    def run(self, command, deadline_s=120, downloads=False):
         script = f"{self.setup}{command.line}\nexport -p >> {self.state}/variables"
         print(f"$ {command.line}", flush=True)
-        done = process.run(["bash", "-eo", "pipefail", "-c", script], deadline_s, cwd=self.folder)
+        run = process.download if downloads else process.run
+        done = run(["bash", "-eo", "pipefail", "-c", script], deadline_s, cwd=self.folder)
         output = done.stdout.decode()
         check(
             done.returncode == 0,

@@ -10,6 +10,7 @@ import process
 from report import check, check_equal
 
 PAGE, ADDRESS = "docs/quickstart.md", "127.0.0.1:9092"
+PACKAGE_MANAGERS = ("venv/bin/pip ", "mvn ", "go get ")
 
 
 def follow_page(language):
@@ -26,7 +27,7 @@ def follow_page(language):
         program = shlex.quote(str(pathlib.Path(node.BINARY).resolve()))
         terminal = manual.Terminal(folder, f'troupe() {{ TROUPE_SERVER={broker.address} {program} "$@"; }}')
         for command in [*manual.commands(PAGE, title), *steps, *manual.commands(PAGE, "See what happened")]:
-            terminal.run(command, 600)
+            terminal.run(command, 600, downloads=command.line.startswith(PACKAGE_MANAGERS))
         unread = terminal.run(manual.Command("troupe consume purchases --group shop --from beginning --until-end"))
         check_equal(unread, "", "records that the program's group has not committed")
 
