@@ -37,7 +37,7 @@ packages_of() {
     upgrade) echo "${tests[@]}" git kcat python3-venv ;;
     lint) echo "${tests[@]}" git clang-tidy-22 universal-ctags shellcheck python3-venv golang-go nodejs npm ;;
     dashboard) echo "${tests[@]}" chromium ;;
-    faults) echo "${tests[@]}" gcc kcat iproute2 openssl ;;
+    faults) echo "${tests[@]}" gcc kcat iproute2 openssl e2fsprogs xfsprogs ;;
     fuzz) echo "${tests[@]}" clang-19 libclang-rt-19-dev ;;
     sanitize) echo "$(packages_of test) $(packages_of fuzz)" llvm-19 ;;
     compat) echo "${tests[@]}" dpkg-dev rapidjson-dev npm default-jdk-headless maven openssl ;;

@@ -89,6 +89,8 @@ private:
     shared.reader = children_.adopt(tree::reader_keeper, first.reader);
     shared.flusher = children_.adopt(tree::flusher, first.flusher);
     shared.watched = first.watched;
+    if (plan_.spawn_spool_writer)
+      children_.adopt(tree::spool_writer, plan_.spawn_spool_writer());
     if (plan_.tier.resources)
       shared.tier = start_tier();
     auto& directories = settings.directories;

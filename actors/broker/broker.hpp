@@ -99,6 +99,7 @@ struct broker_plan : directory_plan {
   tier_manager_settings tier{};
   mirror::link_environment links{};
   std::shared_ptr<metrics::warning_board> warnings{};
+  std::function<caf::actor()> spawn_spool_writer = {}; ///< null: partitions write to the spool themselves
 };
 
 /// For a failed access to the data directory: restart_all if the error may pass, as a full disk does; else exit.

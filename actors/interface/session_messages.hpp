@@ -101,6 +101,8 @@ struct partition_size_reply {
   request_tag tag;
   std::uint64_t size_bytes = 0; ///< of all batches that are kept, those in memory included
   offset log_end = {};
+  offset log_start = {};
+  std::vector<std::pair<leader_epoch, offset>> epochs = {};
 };
 
 /// An idempotent producer that a partition remembers.
@@ -206,6 +208,7 @@ struct delete_records_request {
 struct partition_size_request {
   request_tag tag;
   partition_admin_client reply_to;
+  bool wants_epochs = false;
 };
 
 /// Which idempotent producers are remembered (DescribeProducers, KIP-664).

@@ -1,5 +1,6 @@
 #include "actors/node/logging.hpp"
 
+#include "actors/node/background_sink.hpp"
 #include "runtime/base/text.hpp"
 
 #include <nlohmann/json.hpp>
@@ -55,6 +56,7 @@ void set_up_logging(const config::node_options& options) {
   else
     formatter->add_flag<text_message>('V').set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %^%-8l%$ " + options.name + "  %V");
   auto logger = spdlog::stderr_color_mt("troupe");
+  logger->sinks().front() = background_sink::around(logger->sinks().front());
   logger->set_formatter(std::move(formatter));
   logger->set_level(spdlog::level::from_str(options.log_level));
   logger->flush_on(spdlog::level::trace);

@@ -12,6 +12,7 @@
 #include "actors/storage/disk.hpp"
 #include "actors/storage/flusher.hpp"
 #include "actors/storage/reader.hpp"
+#include "actors/storage/spool_writer.hpp"
 #include "config/node/listener_security.hpp"
 #include "config/node/registry_listener.hpp"
 #include "runtime/security/acl.hpp"
@@ -290,6 +291,10 @@ void plan_storage(broker_plan& plan, caf::actor_system& system, const node_parts
   auto compaction = parts.sizes.compaction;
   compaction.directory = parts.options.data_directory;
   compaction.seed = parts.ports.seed;
+  plan.spawn_spool_writer = [&system, own_thread = parts.ports.own_threads, lock = parts.lock, cached = parts.cached] {
+    auto owners = std::make_shared<std::pair<decltype(lock), decltype(cached)>>(lock, cached);
+    return spawn_spool_writer(system, {owners, &cached->spool()}, own_thread);
+  };
   plan.partitions.make_cleaner = [&system, own_thread = parts.ports.own_threads, lock = parts.lock, files, compaction,
                                   cleaning, metrics = parts.storage_metrics](const caf::actor_addr& owner) {
     return spawn_for_disk(system, own_thread, lock, limited_log_cleaner, owner, files, compaction, cleaning, metrics);

@@ -37,6 +37,7 @@ constexpr int exit_forced = 130;
 /// Until the node runs there is nothing to end in order: what is cut short here the next start does again, however long
 /// it takes, or the disk hangs. Not the default action, which the first process of a container does not have.
 void end_at_signals() {
+  ::signal(SIGXFSZ, SIG_IGN); // the write fails with an error instead
   for (int number : {SIGTERM, SIGINT})
     ::signal(number, [](int) { ::_exit(0); });
 }

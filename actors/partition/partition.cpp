@@ -196,7 +196,11 @@ void partition_state::delete_records(const delete_records_request& request) {
 }
 
 void partition_state::tell_size(const partition_size_request& request) {
-  context_.self->send(request.reply_to, partition_size_reply{request.tag, log().size_bytes(), log().log_end()});
+  partition_size_reply reply{request.tag, log().size_bytes(), log().log_end(), log().log_start()};
+  if (request.wants_epochs)
+    for (const auto& [epoch, start] : log().epochs_from(offset{0}))
+      reply.epochs.emplace_back(epoch, start);
+  context_.self->send(request.reply_to, std::move(reply));
 }
 
 void partition_state::tell_producers(const active_producers_request& request) {
@@ -295,8 +299,12 @@ void partition_state::on_proposal(const isr_answered& message) {
 
 void partition_state::durable(const journal_durable& message) {
   const auto now = current();
-  if (now != state::truncating)
+  if (message.end == no_offset) {
+    if (!replica_.deferred() || !replica_.deferred()->take_kept() || !has_log())
+      return;
+  } else if (now != state::truncating) {
     replica_.mark_durable(message.end);
+  }
   switch (now) {
   case state::draining:
   case state::truncating:

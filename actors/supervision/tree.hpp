@@ -44,6 +44,7 @@ inline constexpr child_spec
       reader_keeper        {"reader_keeper",       &broker,            restart_all, 1},
         reader             {"reader",              &reader_keeper,     restart},
       flusher              {"flusher",             &broker,            exit,        1},
+      spool_writer         {"spool_writer",        &broker,            restart_all, 1},
       tier_reader          {"tier_reader",         &broker,            restart_all, 1},
       tier_manager         {"tier_manager",        &broker,            restart,     1},
       data_directory       {"data_directory",      &broker,            temporary,   1, subtree},

@@ -18,8 +18,13 @@ public:
   void close() { is_open_ = false; }
   bool is_open() const { return is_open_; }
 
-  /// Saves a batch that `log` is about to get from the death of the process. False if it must be synced instead.
+  /// Begins to save a batch that `log` is about to get from the death of the process. False if it must be synced
+  /// instead.
   virtual bool keep(const storage::partition_log& log, const bytes& batch, const storage::batch_facts& facts) = 0;
+  /// Notes which batches have been saved since. Returns whether there were any.
+  virtual bool take_kept() { return false; }
+  /// The first offset that is neither saved nor durable, and so must not be acknowledged.
+  virtual offset kept_end() const { return offset{INT64_MAX}; }
   /// For a batch that an earlier actor has kept.
   void restore(const storage::tail_batch& batch, std::int64_t now_ms) {
     window_.restore(batch.facts.base, batch.facts.end(), batch.data.size(), now_ms);

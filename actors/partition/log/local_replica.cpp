@@ -159,7 +159,7 @@ void local_replica::continue_flushing(bool last_succeeded, bool leads) {
 
 offset local_replica::accepted_end() const {
   auto cached_end = deferred_ ? deferred_->window().accepted_end() : std::nullopt;
-  return cached_end.value_or(log_->durable_end());
+  return cached_end ? std::min(*cached_end, deferred_->kept_end()) : log_->durable_end();
 }
 
 void local_replica::restore_deferred(std::vector<storage::tail_batch> batches) {

@@ -24,11 +24,13 @@ struct open_options {
   bool direct = false;        ///< bypass the page cache where the file system can (O_DIRECT); see file::is_direct
   bool data_sync = false;     ///< every write returns only once it is durable (O_DSYNC)
   bool no_read_ahead = false; ///< the page cache loads only what is read
-  /// A hint for a file that is allocated once and then overwritten: writes go to a memory mapping, without a system
-  /// call. Writes to different ranges may run at the same time.
+  /// A hint for a file that is allocated once and then overwritten in the page cache: its writes say nothing of the
+  /// disk.
   bool mapped = false;
-  /// A hint beside `direct`: a write still returns when the device has it, but the page cache keeps a copy.
+  /// A hint beside `direct`: a write still returns when the device has it, but the page cache keeps a copy. Where the
+  /// file system would not report a failure that way, the file is not direct.
   bool fills_cache = false;
+  bool drops_cache = false; ///< later reads of the file, through any descriptor, go to the device again
 };
 
 /// An open file. With direct I/O, positions, sizes and addresses are multiples of limits::block_size_bytes.
@@ -90,6 +92,12 @@ public:
   virtual std::uint64_t capacity_bytes(const std::string& /*path*/) const { return 0; }
   /// Changes whenever writes that were not synced may have been lost, as at a reboot. Empty if that is not known.
   virtual std::string boot_id() const { return {}; }
+  /// The same for the file system that holds `path`, which also loses them when it fails and is mounted again.
+  virtual std::string mount_id(const std::string& /*path*/) const { return boot_id(); }
+  /// Gives a file a second name, durable once that directory is synced. Not every file system can.
+  virtual result<void> link(const std::string& from, const std::string& /*to*/) {
+    return fail(errc::invalid_argument, "cannot link " + from);
+  }
 };
 
 /// The machine's file system. Lives as long as the process.

@@ -7,17 +7,16 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
 #include <fstream>
 #include <limits>
 #include <optional>
-#include <span>
 #include <utility>
 
 #include <dirent.h>
 #include <fcntl.h>
 #include <linux/magic.h>
 #include <sys/file.h>
-#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
 #include <sys/statvfs.h>
@@ -66,30 +65,42 @@ private:
   int number_;
 };
 
-/// A store into a mapping cannot return an error. These file systems need no more space to overwrite allocated blocks.
-bool overwrites_in_place(int number) {
+/// Whether sync_file_range() waits for the device and returns its errors. On overlayfs and ZFS it does nothing.
+bool reports_write_back(int number) {
   struct statfs info;
   return ::fstatfs(number, &info) == 0
          && (info.f_type == EXT4_SUPER_MAGIC || info.f_type == XFS_SUPER_MAGIC || info.f_type == TMPFS_MAGIC);
+}
+
+/// Changes whenever the file system of `path` is mounted again. Empty if the kernel does not tell.
+std::string superblock_id(const std::string& path) {
+  constexpr unsigned unique_mount_id = 0x4000; // STATX_MNT_ID_UNIQUE, since Linux 6.8
+  struct statfs kind;
+  struct statx info;
+  if (::statfs(path.c_str(), &kind) != 0 || ::statx(AT_FDCWD, path.c_str(), 0, unique_mount_id, &info) != 0)
+    return {};
+  if (kind.f_type == TMPFS_MAGIC)
+    return "memory";
+  // Each mount creates these folders. Unlike a mount id, they outlast the bind mount of a container that restarts.
+  std::error_code ignored;
+  auto device = std::filesystem::read_symlink(
+      "/sys/dev/block/" + std::to_string(info.stx_dev_major) + ':' + std::to_string(info.stx_dev_minor), ignored);
+  for (const std::string driver : {"ext4", "xfs"})
+    if (struct stat entry;
+        !device.empty() && ::stat(("/sys/fs/" + driver + '/' + device.filename().string()).c_str(), &entry) == 0)
+      return driver + '-' + std::to_string(entry.st_ino);
+  return (info.stx_mask & unique_mount_id) != 0 ? std::to_string(info.stx_mnt_id) : "";
 }
 
 class posix_file final : public file {
 public:
   /// `how.direct`: the descriptor has O_DIRECT.
   posix_file(int number, std::string path, open_options how)
-      : fd_(number), path_(std::move(path)), direct_(how.direct), writes_through_(how.fills_cache),
-        may_map_(how.mapped && overwrites_in_place(number)) {}
-  ~posix_file() override {
-    if (!mapping_.empty())
-      ::munmap(mapping_.data(), mapping_.size());
-  }
+      : fd_(number), path_(std::move(path)), direct_(how.direct),
+        writes_through_(how.fills_cache && reports_write_back(number)) {}
 
   result<void> write_at(std::uint64_t position, std::string_view data) override {
     check_alignment(position, data.data(), data.size());
-    if (!mapping_.empty() && position + data.size() <= mapping_.size()) {
-      std::memcpy(mapping_.data() + position, data.data(), data.size());
-      return {};
-    }
     const auto begin = static_cast<off_t>(position);
     while (!data.empty()) {
       auto n =
@@ -135,9 +146,6 @@ public:
       return grow(size);
     if (number != 0)
       return failure(number, "allocate", path_, size);
-    if (std::exchange(may_map_, false))
-      if (auto* at = ::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED, fd_.get(), 0); at != MAP_FAILED)
-        mapping_ = {static_cast<char*>(at), size};
     return {};
   }
 
@@ -184,8 +192,6 @@ private:
   std::string path_;
   bool direct_;
   bool writes_through_;
-  bool may_map_;
-  std::span<char> mapping_;
 };
 
 class posix_lock final : public file_lock {
@@ -224,6 +230,8 @@ public:
     }
     if (options.no_read_ahead)
       static_cast<void>(::posix_fadvise(number, 0, 0, POSIX_FADV_RANDOM));
+    if (options.drops_cache)
+      static_cast<void>(::posix_fadvise(number, 0, 0, POSIX_FADV_DONTNEED));
     options.direct = direct;
     return std::make_unique<posix_file>(number, path, options);
   }
@@ -334,7 +342,7 @@ public:
       return failure(errno, "open directory", path);
     if (::syncfs(fd.get()) != 0)
       return failure(errno, "sync the file system of", path);
-    return {};
+    return sync_directory(path); // before Linux 5.17, syncfs does not report that the file system has failed
   }
 
   result<std::unique_ptr<file_lock>> lock(const std::string& path) override {
@@ -375,6 +383,18 @@ public:
     std::string id;
     std::ifstream{"/proc/sys/kernel/random/boot_id"} >> id;
     return id;
+  }
+
+  std::string mount_id(const std::string& path) const override {
+    auto boot = boot_id();
+    auto superblock = superblock_id(path);
+    return boot.empty() || superblock.empty() ? "" : boot + '/' + superblock;
+  }
+
+  result<void> link(const std::string& from, const std::string& to) override {
+    if (::link(from.c_str(), to.c_str()) != 0)
+      return failure(errno, "link", from + " to " + to);
+    return {};
   }
 
 private:

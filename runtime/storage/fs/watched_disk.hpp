@@ -59,6 +59,7 @@ public:
 
   /// Whether the last probe found the disk close to full, so that what has a copy elsewhere should leave it.
   bool is_filling() const noexcept { return is_filling_; }
+  bool is_low() const noexcept { return is_low_; }
 
   /// errc::io_error once the directory's file meta, which an earlier call has seen, is gone. Writes to open files would
   /// still succeed then, and new files would land in the mount point. Blocks.

@@ -138,6 +138,8 @@ public:
   timestamp_ms modified_at(const std::string& path) const override { return plain_.modified_at(path); }
   std::uint64_t capacity_bytes(const std::string& path) const override { return plain_.capacity_bytes(path); }
   std::string boot_id() const override { return plain_.boot_id(); }
+  std::string mount_id(const std::string& path) const override { return plain_.mount_id(path); }
+  result<void> link(const std::string& from, const std::string& to) override { return plain_.link(from, to); }
 
 private:
   watched_place place_of(std::string_view path) const {
@@ -147,7 +149,8 @@ private:
         continue;
       auto rest = path.substr(directory.size());
       if (rest.empty() || rest.front() == '/')
-        return {disk.get(), rest.starts_with("/journal") || rest.starts_with("/topics")};
+        return {disk.get(),
+                rest.starts_with("/journal") || rest.starts_with("/topics") || rest.starts_with("/set-aside")};
     }
     return {};
   }

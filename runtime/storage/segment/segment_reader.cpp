@@ -389,6 +389,11 @@ tl::unexpected<error> segment_reader::note_failure(const topic_partition& partit
                                                    offset from, const error& why) {
   if (!rot_ && !may_pass(why))
     rot_ = {partition, extent.name(), 0, 0, std::max(from, extent.base), extent.end};
+  if (!may_pass(why)) { // the disk may be right, and only a cache wrong
+    static_cast<void>(fs_.open(segment_path(options_.directory, partition, extent.name()), {.drops_cache = true}));
+    if (auto known = by_key_.find({partition, extent.name()}); known != by_key_.end())
+      cache_.erase_file(known->second->number);
+  }
   return tl::unexpected{why};
 }
 

@@ -119,7 +119,7 @@ std::vector<tail_batch> spool::resume(const topic_partition& name, log_position 
     if (found == replicas_.end())
       return {};
     for (auto& one : std::exchange(found->second.entries, {})) {
-      if (!continues(one.after, log)) {
+      if (!continues(one.after, log) || one.ticket > written_ticket_) { // an unwritten one was never acknowledged
         dropped.push_back(std::move(one));
         continue;
       }
@@ -137,38 +137,41 @@ std::vector<tail_batch> spool::resume(const topic_partition& name, log_position 
 // --- writing ---
 
 spool::addition spool::add(const topic_partition& name, log_position after, const bytes& batch, offset end) {
+  auto is_written = false;
+  auto out = submit(name, after, batch, end, [&is_written](bool has_succeeded) { is_written = has_succeeded; });
+  drain();
+  out.is_kept = is_written;
+  return out;
+}
+
+spool::addition spool::submit(const topic_partition& name, log_position after, const bytes& batch, offset end,
+                              std::function<void(bool)> done) {
   addition out;
   std::unique_lock lock{mutex_};
-  if (!make_room(lock, batch.size(), out))
+  out.is_kept = make_room(batch.size(), out);
+  if (!out.is_kept)
     return out;
-  entry added{current_, current_->next_slot++, after, end, batch};
-  const auto size_bytes = static_cast<std::uint32_t>(batch.size());
-  const auto position = std::exchange(current_->next_position, current_->next_position + size_bytes);
+  const entry added{current_, current_->next_slot++, after, end, batch, ++last_ticket_};
+  queue_.push_back({added, name, current_->next_position, std::move(done)});
+  current_->next_position += static_cast<std::uint32_t>(batch.size());
   ++current_->users;
-  lock.unlock();
-  auto& target = *added.file->handle;
-  auto slot = encode(spool_descriptor{name, after, position, size_bytes, spooled_header_crc(batch.view())});
-  out.is_kept = target.write_at(position, batch.view())
-                && target.write_at(added.slot * spool_descriptor_bytes, {slot.data(), slot.size()});
-  if (!out.is_kept) {
-    erase({added});
-    return out;
-  }
-  lock.lock();
-  replicas_[name].entries.push_back(std::move(added));
+  replicas_[name].entries.push_back(added);
+  wake_writer(lock);
   return out;
 }
 
 /// On success, the current file has room.
-bool spool::make_room(std::unique_lock<std::mutex>& lock, std::size_t size_bytes, addition& out) {
+bool spool::make_room(std::size_t size_bytes, addition& out) {
   if (size_bytes > options_.file_bytes - spool_table_bytes(options_.file_bytes))
     return false;
   while (!current_ || !current_->has_room_for(size_bytes)) {
-    if (unused_.empty()) {
-      if (grow(lock))
-        continue;
+    if (unused_.empty() && (!may_grow_ || file_count_ >= options_.files_max)) {
       ask_for_syncs(out);
       return false;
+    }
+    if (unused_.empty()) {
+      unused_.push_back(std::make_shared<part>(part{next_number_++, nullptr, options_.file_bytes}));
+      ++file_count_;
     }
     current_ = std::move(unused_.back()); // its pages are the most likely to be in memory
     unused_.pop_back();
@@ -177,35 +180,6 @@ bool spool::make_room(std::unique_lock<std::mutex>& lock, std::size_t size_bytes
     ask_for_syncs(out);
   }
   return true;
-}
-
-bool spool::grow(std::unique_lock<std::mutex>& lock) {
-  if (!may_grow_ || file_count_ >= options_.files_max)
-    return false;
-  ++file_count_;
-  auto number = next_number_++;
-  lock.unlock();
-  auto made = create_file(number);
-  lock.lock();
-  if (made)
-    unused_.push_back(std::move(*made));
-  else
-    --file_count_;
-  may_grow_ = made.has_value();
-  return may_grow_;
-}
-
-result<spool::part_ptr> spool::create_file(std::uint32_t number) {
-  auto opened = check_room(files_, directory_, options_.file_bytes, options_.disk_reserve_bytes).and_then([&] {
-    return files_.open(path_of(number), {.create = true, .write = true, .mapped = true});
-  });
-  if (!opened)
-    return fail(std::move(opened));
-  if (auto allocated = (*opened)->allocate(options_.file_bytes); !allocated) {
-    static_cast<void>(files_.remove(path_of(number)));
-    return fail(std::move(allocated));
-  }
-  return std::make_shared<part>(part{number, std::move(*opened), options_.file_bytes});
 }
 
 // Otherwise a few batches of quiet partitions would hold every file until their flush.ms has passed.
@@ -237,18 +211,11 @@ void spool::release(const topic_partition& name, offset end) {
   erase(done);
 }
 
-// A descriptor that cannot be erased is like one that a power cut brings back.
 void spool::erase(const std::vector<entry>& entries) {
+  std::unique_lock lock{mutex_};
   for (const auto& one : entries)
-    static_cast<void>(one.file->handle->write_at(one.slot * spool_descriptor_bytes, erased_mark));
-  const std::lock_guard lock{mutex_};
-  for (const auto& one : entries) {
-    if (--one.file->users > 0)
-      continue;
-    if (one.file == current_)
-      current_ = nullptr;
-    unused_.push_back(one.file);
-  }
+    queue_.push_back({{one.file, one.slot, {}, {}, {}}});
+  wake_writer(lock);
 }
 
 bool spool::wants_sync(const topic_partition& name) const {
@@ -267,12 +234,14 @@ std::vector<topic_partition> spool::partitions() const {
 }
 
 result<void> spool::sync() {
+  drain();
   std::map<std::uint32_t, part_ptr> used;
   {
     const std::lock_guard lock{mutex_};
     for (const auto& [name, one] : replicas_)
       for (const auto& kept : one.entries)
-        used.emplace(kept.file->number, kept.file);
+        if (kept.ticket <= written_ticket_)
+          used.emplace(kept.file->number, kept.file);
   }
   for (const auto& [number, one] : used)
     if (auto synced = one->handle->sync(); !synced)
@@ -281,6 +250,7 @@ result<void> spool::sync() {
 }
 
 void spool::trim() {
+  drain();
   std::unique_lock lock{mutex_};
   auto removed = std::exchange(unused_, {});
   file_count_ -= removed.size();

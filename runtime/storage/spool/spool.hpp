@@ -3,6 +3,9 @@
 //
 // All replicas fill one file after the other. A descriptor is written after its batch, and erased once the batch is
 // durable elsewhere. A file is used again when all its descriptors are erased.
+//
+// Even a write to the page cache can block, as on a frozen volume. So the writes are queued in order, and another
+// thread may carry them out.
 #pragma once
 
 #include "runtime/base/limits.hpp"
@@ -11,9 +14,11 @@
 #include "runtime/storage/spool/spool_format.hpp"
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -42,6 +47,13 @@ public:
 
   /// `after`: the log before the batch. `end`: the offset behind it. The spool's directory must exist.
   addition add(const topic_partition& name, log_position after, const bytes& batch, offset end);
+  /// Like add(), but may return before the write. If `is_kept`, then `done` is told whether that has succeeded.
+  addition submit(const topic_partition& name, log_position after, const bytes& batch, offset end,
+                  std::function<void(bool)> done);
+  /// From now on, only add(), drain(), sync() and trim() use files. `wake` must have another thread call drain().
+  void defer_writes(std::function<void()> wake) { wake_ = std::move(wake); }
+  /// Carries out the writes that are queued.
+  void drain();
   /// The partition's batches up to `end` are durable, or not needed any more.
   void release(const topic_partition& name, offset end);
   /// The batches that continue this log. They stay until release(); the partition's other batches are dropped.
@@ -61,12 +73,13 @@ public:
 private:
   struct part {
     std::uint32_t number = 0;
-    std::unique_ptr<file> handle;
+    std::unique_ptr<file> handle; ///< its first write creates it
     std::uint64_t size_bytes = 0;
     std::uint64_t sequence = 0; ///< counts the files that were begun
     std::uint32_t next_slot = 0;
     std::uint32_t next_position = 0;
-    std::size_t users = 0; ///< entries, also those that are being written or erased
+    std::size_t users = 0;  ///< entries, also those that are being written or erased
+    bool is_broken = false; ///< it could not be created
 
     bool has_room_for(std::size_t batch_bytes) const;
     void rewind();
@@ -77,7 +90,15 @@ private:
     std::uint32_t slot = 0;
     log_position after;
     offset end;
-    bytes batch; ///< shared with the log
+    bytes batch;              ///< shared with the log
+    std::uint64_t ticket = 0; ///< of its write
+  };
+  /// Writes an entry or, without `done`, erases it.
+  struct write {
+    entry what;
+    topic_partition name{};
+    std::uint32_t position = 0;
+    std::function<void(bool)> done{};
   };
   struct replica {
     std::deque<entry> entries; ///< by offset
@@ -86,15 +107,19 @@ private:
 
   std::string path_of(std::uint32_t number) const { return directory_ + '/' + std::to_string(number); }
   result<bool> recover_file(std::uint32_t number);
-  bool make_room(std::unique_lock<std::mutex>& lock, std::size_t size_bytes, addition& out);
-  bool grow(std::unique_lock<std::mutex>& lock);
-  result<part_ptr> create_file(std::uint32_t number);
+  bool make_room(std::size_t size_bytes, addition& out);
+  result<void> create_file(part& target);
+  void wake_writer(std::unique_lock<std::mutex>& lock);
+  bool write_run(std::span<const write> run);
+  void finish_run(std::span<const write> run, bool has_succeeded);
   void ask_for_syncs(addition& out);
   void erase(const std::vector<entry>& entries);
 
   file_system& files_;
   const std::string directory_;
   const spool_options options_;
+  std::function<void()> wake_ = [this] { drain(); };
+  std::mutex drain_mutex_;   ///< keeps the writes in order
   mutable std::mutex mutex_; ///< guards all that follows, and the counters of the parts
   std::map<topic_partition, replica> replicas_;
   part_ptr current_;
@@ -103,6 +128,10 @@ private:
   std::uint32_t next_number_ = 0;
   std::uint64_t sequence_ = 0;
   bool may_grow_ = true;
+  std::vector<write> queue_;
+  std::uint64_t last_ticket_ = 0;
+  std::uint64_t written_ticket_ = 0;
+  bool has_woken_ = false;
 };
 
 } // namespace troupe::storage

@@ -14,6 +14,7 @@ import damage
 import directories
 import failing_disk
 import failover
+import file_systems
 import memory
 import quorum
 import sandbox
@@ -32,7 +33,7 @@ def main():
     options = parser.parse_args()
     rows = []
     clusters = (failover, whole_cluster, certificates, quorum, self_healing, write_caching)
-    for module in (startup, bad_input, damage, failing_disk, directories, memory, crash, *clusters):
+    for module in (startup, bad_input, damage, failing_disk, file_systems, directories, memory, crash, *clusters):
         cases = module.cases
         given = [vars(options)] if module in (crash, *clusters) else []
         chosen = [w for w in options.only if any(w in c.__name__ for c in cases.cases) or w == cases.title]

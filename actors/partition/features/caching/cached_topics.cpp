@@ -1,6 +1,6 @@
 // The file is a batch of metadata records: one topic_record without a name for each topic, and a cluster_record with
-// the boot in which the spool is complete. Version 0.3.0 ignores that record and writes none, so its file voids the
-// spool.
+// the boot and mount in which the spool is complete. Version 0.3.0 ignores that record and writes none, so its file
+// voids the spool.
 #include "actors/partition/features/caching/cached_topics.hpp"
 
 #include "runtime/base/limits.hpp"
@@ -48,7 +48,7 @@ result<void> cached_topics::recover(std::string_view file) {
     return fail(std::move(is_whole));
   for (const auto& name : spool_.partitions())
     holders_[name] = nullptr;
-  auto is_same_boot = boot == every_boot || boot == files_.boot_id();
+  auto is_same_boot = boot == every_boot || boot == files_.mount_id(directory_);
   if (is_same_boot && *is_whole)
     return {};
   left_unsynced_.emplace(); // empty stands for every topic
@@ -73,7 +73,7 @@ result<void> cached_topics::store(std::set<topic_id> wanted) {
     is_file_current_ = false;
     std::erase_if(permitted_, [&wanted](const topic_id& topic) { return !wanted.contains(topic); });
   }
-  auto boot = files_.boot_id();
+  auto boot = files_.mount_id(directory_);
   if (auto written = write(wanted, boot.empty() ? no_boot : boot); !written)
     return written;
   const std::lock_guard lock{mutex_};

@@ -1,5 +1,5 @@
 // The file `cached-topics` in a node's first data directory lists the topics that may have acknowledged records in
-// the spool only, and names the boot of the machine. So a start in another boot knows which replicas may have lost
+// the spool only, and names the mount of its file system. So a start in another one knows which replicas may have lost
 // some.
 #pragma once
 
@@ -64,7 +64,7 @@ public:
   std::vector<caf::actor_addr> close();
   bool has_running_holders() const;
 
-  // --- the logs of partitions that wait for the longest one, on their way to the controller ---
+  // --- the logs of partitions without a leader, on their way to the controller ---
 
   struct waiting_log {
     leader_epoch epoch; ///< of the partition

@@ -2,7 +2,6 @@
 
 #include "actors/partition/features/caching/cached_topics.hpp"
 #include "actors/partition/log/local_replica.hpp"
-#include "runtime/metadata/partition_queries.hpp"
 
 #include <utility>
 
@@ -27,14 +26,32 @@ bool write_cache::acquire(const partition_context& context) {
   return context.options.write_caching && topics && topics->acquire(context.name, context.self->address());
 }
 
+struct write_cache::outcomes {
+  explicit outcomes(caf::actor_addr partition) : owner(std::move(partition)) {}
+
+  void add(bool has_succeeded) {
+    if (!has_succeeded)
+      last_failed = finished + 1;
+    ++finished;
+    if (auto alive = is_announced.exchange(true) ? partition_internal{} : caf::actor_cast<partition_internal>(owner))
+      caf::anon_send(alive, journal_durable{no_offset});
+  }
+
+  const caf::actor_addr owner;
+  std::atomic<std::uint64_t> finished{0};
+  std::atomic<std::uint64_t> last_failed{0};
+  std::atomic<bool> is_announced{false};
+};
+
 write_cache::write_cache(const partition_context& context, std::function<void()> sync)
-    : context_(context), timer_(
-                             context.self,
-                             [this, sync = std::move(sync)] {
-                               if (is_sync_due())
-                                 sync();
-                             },
-                             [&context] { return context.now_ms(); }) {}
+    : context_(context), sync_(std::move(sync)), outcomes_(std::make_shared<outcomes>(context.self->address())),
+      timer_(
+          context.self,
+          [this] {
+            if (is_sync_due())
+              sync_();
+          },
+          [&context] { return context.now_ms(); }) {}
 
 write_cache::~write_cache() {
   if (window_.empty())
@@ -59,15 +76,34 @@ bool write_cache::keep(const storage::partition_log& log, const bytes& batch, co
   if (facts.part != storage::transaction_part::none)
     return false;
   auto& topics = *context_.environment.cached;
-  auto added = topics.spool().add(context_.name, position_of(log), batch, facts.end());
+  auto added = topics.spool().submit(context_.name, position_of(log), batch, facts.end(),
+                                     std::bind_front(&outcomes::add, outcomes_));
+  if (added.is_kept)
+    unkept_.push_back({facts.base, ++queued_});
   for (const auto& name : added.to_sync)
     if (auto holder = caf::actor_cast<partition_internal>(topics.holder_of(name)))
       context_.self->send(holder, housekeep{});
   return added.is_kept;
 }
 
+bool write_cache::take_kept() {
+  outcomes_->is_announced = false;
+  const auto finished = outcomes_->finished.load();
+  const auto failed = outcomes_->last_failed.load();
+  const auto before = unkept_.size();
+  while (!unkept_.empty() && unkept_.front().number <= finished && unkept_.front().number > failed)
+    unkept_.pop_front();
+  if (std::exchange(failed_, failed) != failed)
+    sync_();
+  return unkept_.size() < before;
+}
+
 void write_cache::synced(offset end) {
   deferred_sync::synced(end);
+  while (!unkept_.empty() && unkept_.front().base < end)
+    unkept_.pop_front();
+  if (failed_ > 0) // later batches may have waited behind it
+    take_kept();
   context_.environment.cached->spool().release(context_.name, end);
 }
 
@@ -86,7 +122,7 @@ bool write_cache::is_sync_due() {
 }
 
 bool caching_feature::is_wanted(const partition_context& context) {
-  return context.options.write_caching || !context.role.state.unsynced.empty();
+  return context.options.write_caching || !context.role.state.unsynced.empty() || !context.role.has_leader;
 }
 
 bool caching_feature::take_over(const partition_context& context, bool revived) {
@@ -123,7 +159,7 @@ void caching_feature::on_housekeeping(const housekeep& /*message*/) {
 void caching_feature::on_assignment(bool /*is_new_role*/) {
   const auto& context = parts_.context;
   const auto& state = context.role.state;
-  if (const auto& topics = context.environment.cached; topics && metadata::awaits_longest_log(state))
+  if (const auto& topics = context.environment.cached; topics && state.leader == metadata::no_leader)
     topics->note_log(context.name, {state.leader_epoch, position_of(parts_.replica.log())});
   if (!lost_cache_ || std::ranges::count(state.isr, context.environment.self) == 0)
     return;

@@ -6,6 +6,7 @@
 #include "actors/partition/partition_feature.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
 
+#include <deque>
 #include <functional>
 #include <optional>
 
@@ -26,16 +27,30 @@ public:
   bool keep(const storage::partition_log& log, const bytes& batch, const storage::batch_facts& facts) override;
   bool add(const storage::batch_facts& facts, std::size_t size_bytes, std::optional<std::int64_t> exposed_ms) override;
   void synced(offset end) override;
+  bool take_kept() override;
+  offset kept_end() const override { return unkept_.empty() ? offset{INT64_MAX} : unkept_.front().base; }
 
 private:
+  /// Shared with the spool's writer.
+  struct outcomes;
+  struct unkept_batch {
+    offset base;
+    std::uint64_t number = 0;
+  };
+
   /// Sets the timer unless it is.
   bool is_sync_due();
 
   const partition_context& context_;
+  std::function<void()> sync_;
+  std::shared_ptr<outcomes> outcomes_;
+  std::deque<unkept_batch> unkept_;
+  std::uint64_t queued_ = 0;
+  std::uint64_t failed_ = 0; ///< the batches up to this number wait for their sync
   deadline_timer timer_;
 };
 
-/// Gives the replica a write_cache while the topic and the node allow one.
+/// Gives the replica a write_cache while the topic and the node allow one, and notes its log while there is no leader.
 class caching_feature final : public partition_feature {
 public:
   static bool is_wanted(const partition_context& context);

@@ -62,6 +62,25 @@ CAF_TEST(a new process gets the batches that continue each log) {
   CAF_CHECK_EQUAL(resumed(2, at(10)), offsets{});
 }
 
+CAF_TEST(with a writer of its own no caller uses a file) {
+  add(1, at(0));
+  const auto batch = kept->resume(name(1), at(0)).front().data;
+  auto wakes = 0;
+  auto written = 0;
+  kept->defer_writes([&wakes] { ++wakes; });
+  const auto operations = files.operations();
+  kept->release(name(1), offset{1});
+  for (int partition : {2, 3, 4, 5})
+    CAF_CHECK(kept->submit(name(partition), at(0), batch, offset{1}, [&](bool is_done) { written += is_done ? 1 : 0; })
+                  .is_kept);
+  CAF_CHECK_EQUAL(resumed(2, at(0)), offsets{}); // nobody can have acknowledged it
+  CAF_CHECK(files.operations() == operations && wakes == 1 && written == 0);
+  kept->drain();
+  CAF_CHECK_EQUAL(written, 4);
+  CAF_REQUIRE(restart());
+  CAF_CHECK(kept->partitions() == (std::vector{name(3), name(4), name(5)}));
+}
+
 CAF_TEST(a released batch does not come back after a truncation) {
   add(1, at(5));
   kept->release(name(1), offset{6});
