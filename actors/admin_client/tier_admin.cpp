@@ -46,9 +46,14 @@ result<tier_overview> describe_tiers(admin_client& admin, std::optional<std::vec
       if (response->object_store)
         all.stores[broker] = *response->object_store;
       all.writer = metadata::writer_token{static_cast<std::uint32_t>(response->writer)};
+      all.generation = std::max(all.generation, static_cast<std::uint64_t>(response->generation));
+      all.is_starting |= response->is_starting;
+      auto is_repeated = std::exchange(all.is_detached, all.is_detached || response->is_detached);
       all.warnings.insert(response->warnings.begin(), response->warnings.end());
       for (const auto& problem : response->problems)
-        all.problems.push_back(about + problem);
+        if (!is_repeated
+            || std::ranges::none_of(all.problems, [&](const auto& known) { return known.ends_with(problem); }))
+          all.problems.push_back(about + problem);
       for (auto& topic : response->topics) {
         auto& known = all.topics[topic.name];
         merge_tier_topic(known, std::move(topic));

@@ -21,6 +21,9 @@ struct tier_overview {
   std::map<std::string, wire::describe_tiers_response::topic> topics;
   metadata::writer_token writer{0};
   std::set<std::string> warnings;
+  std::uint64_t generation = 0;
+  bool is_starting = false; ///< on any broker
+  bool is_detached = false; ///< likewise
 };
 
 /// Merges the reports of all live brokers. Without `topics`, has all that use the store.

@@ -13,7 +13,8 @@ constexpr std::int16_t initial = 4;     ///< the first release
 constexpr std::int16_t features = 5;    ///< version ranges in the handshake; the command update_features
 constexpr std::int16_t release_0_3 = 6; ///< messages that 0.2.0 cannot read
 constexpr std::int16_t release_0_4 = 7; ///< messages that 0.3.0 cannot read
-constexpr std::int16_t latest = release_0_4;
+constexpr std::int16_t release_0_5 = 8; ///< messages that 0.4.0 cannot read
+constexpr std::int16_t latest = release_0_5;
 } // namespace peer_protocol
 
 /// The default is the first release, which announces nothing.

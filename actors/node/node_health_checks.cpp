@@ -4,6 +4,9 @@
 #include "actors/node/health_monitor.hpp"
 #include "actors/supervision/tree.hpp"
 #include "config/node/data_directories.hpp"
+#include "runtime/storage/directories/set_aside.hpp"
+
+#include <spdlog/spdlog.h>
 
 namespace troupe {
 
@@ -11,6 +14,7 @@ namespace {
 
 constexpr auto probe_interval = std::chrono::milliseconds{500};
 constexpr auto probe_interval_while_slow = std::chrono::milliseconds{50};
+constexpr std::int64_t aside_writing_max_ms = 10'000;
 /// Enough for about a thousand metadata changes.
 constexpr std::uint64_t disk_reserve_max_bytes = 8 * limits::mib;
 
@@ -19,6 +23,7 @@ struct disk_prober_state {
   std::shared_ptr<storage::watched_disk> disk;
   std::function<bool()> is_online;
   std::shared_ptr<const directory_board> directories;
+  std::function<void()> tend_set_aside;
 };
 
 using disk_prober_actor = caf::stateful_actor<disk_prober_state>;
@@ -32,11 +37,14 @@ void probe_disk(disk_prober_actor* self) {
   if (std::ranges::any_of(self->state.directories->summaries(), is_sick_sibling))
     self->state.disk->probe_write();
   auto pause = self->state.disk->probe() ? probe_interval_while_slow : probe_interval;
+  self->state.tend_set_aside();
   supervision::run_after(self, pause, [self] { probe_disk(self); });
 }
 
 caf::behavior disk_prober(disk_prober_actor* self, std::shared_ptr<storage::watched_disk> disk,
-                          std::function<bool()> is_online, std::shared_ptr<const directory_board> directories) {
+                          std::function<bool()> is_online, std::shared_ptr<const directory_board> directories,
+                          std::function<void()> tend_set_aside) {
+  self->state.tend_set_aside = std::move(tend_set_aside);
   self->state.directories = std::move(directories);
   self->state.is_online = std::move(is_online);
   self->state.disk = std::move(disk);
@@ -54,6 +62,29 @@ std::function<bool()> presence_check(const node_parts& parts, std::size_t index)
     if (!present && index > 0)
       fail_directory(*board, index, present.error().detail);
     return present.has_value();
+  };
+}
+
+/// Deletes what was set aside after a day, or the oldest tenth while the disk is full, and publishes the size of the
+/// rest.
+std::function<void()> set_aside_upkeep(const node_parts& parts, std::size_t index) {
+  return [board = parts.directories, index, disk = parts.ports.disks[index], files = parts.ports.files,
+          clock = parts.ports.clock, entries = std::vector<storage::aside_entry>{}]() mutable {
+    if (auto listed = storage::list_aside(*files, disk->options().directory, entries))
+      entries = std::move(*listed);
+    std::uint64_t size_bytes = 0;
+    auto needed = disk->is_low() ? std::ssize(entries) / 10 + 1 : 0;
+    for (const auto& one : entries) {
+      auto age_ms = clock->wall() - one.time;
+      auto has_expired = age_ms >= storage::aside_retention_ms;
+      auto is_being_written = one.reason.empty() && age_ms < aside_writing_max_ms;
+      if ((has_expired || (!is_being_written && needed-- > 0)) && files->remove_all(one.path))
+        spdlog::warn("disk_prober: deleted {}, because {}: {}", one.path,
+                     has_expired ? "a day has passed" : "the disk is full", one.reason);
+      else
+        size_bytes += one.size_bytes + one.reason.size(); // so an entry that had no room shows too
+    }
+    board->lock()->condition(index).set_aside_bytes = size_bytes;
   };
 }
 
@@ -87,9 +118,9 @@ void start_health_checks(caf::actor_system& system, supervision::supervisor& roo
     monitored.wait = (i == 0 ? parts.storage_metrics : parts.extra_directories[i - 1].metrics)->wait;
     monitored.is_online = is_online;
     auto start = [&system, own_thread = parts.ports.own_threads, lock = parts.lock, disk, board = parts.directories,
-                  check = presence_check(parts, i)]() -> result<caf::actor> {
-      return spawn_for_disk(system, own_thread, lock, [disk, check, board](disk_prober_actor* self) {
-        return disk_prober(self, disk, check, board);
+                  check = presence_check(parts, i), tend = set_aside_upkeep(parts, i)]() -> result<caf::actor> {
+      return spawn_for_disk(system, own_thread, lock, [disk, check, board, tend](disk_prober_actor* self) {
+        return disk_prober(self, disk, check, board, tend);
       });
     };
     root.add(supervision::tree::disk_prober, {.instance = i == 0 ? "" : disk->options().directory, .start = start});

@@ -14,6 +14,7 @@ struct disk_status {
   std::int64_t usable_bytes = -1;
   bool is_cordoned = false;
   std::int64_t moving_in = 0; ///< replicas that are being copied from another directory of the node
+  std::int64_t set_aside_bytes = 0;
 };
 
 struct node_status {

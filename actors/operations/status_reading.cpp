@@ -22,6 +22,7 @@ node_status describe_node(admin_client& client, const broker_row& broker, const 
   if (broker.is_fenced || broker.sickness_cause == "hung_disk" || options.is_cancelled()) // it would not answer
     return node;
   wire::describe_log_dirs_request request;
+  request.include_set_aside = true;
   if (!options.with_replicas)
     request.topics.emplace();
   auto response = client.call_broker<wire::describe_log_dirs_response>(node.id, request);
@@ -32,6 +33,7 @@ node_status describe_node(admin_client& client, const broker_row& broker, const 
   }
   for (const auto& directory : response->results) {
     disk_status disk{directory.log_dir, 0, directory.total_bytes, directory.usable_bytes, directory.is_cordoned};
+    disk.set_aside_bytes = directory.set_aside_bytes;
     for (const auto& topic : directory.topics)
       for (const auto& partition : topic.partitions) {
         disk.moving_in += partition.is_future_key;

@@ -185,6 +185,8 @@ private:
   std::string read_only_reason() const {
     if (is_mirror_)
       return "The registry is read-only while _schemas is a mirror; change the source, or promote the topic";
+    if (open_mark_ && context().image->store_ownership().status == metadata::store_status::detached)
+      return "The registry is read-only while the cluster is detached from its object store; see `troupe tier attach`";
     const auto* topic = context().image->find_topic(metadata::schemas_topic_name);
     if (auto problem = topic ? metadata::schemas_topic_problem(topic->partitions.size(), topic->configs) : "";
         !problem.empty())
@@ -237,7 +239,8 @@ private:
     const auto* topic = context().image->find_topic(metadata::schemas_topic_name);
     const auto history = topic ? topic->partitions.front().tier->history : metadata::tier_history{};
     auto is_doubtful = history.checked_sequence > 0 && history.unchecked_epoch > last_epoch_; // a new topic is not
-    return std::max(lost_ids(), is_doubtful ? metadata::loss_epoch_gap : 0);
+    auto count = std::max(lost_ids(), is_doubtful ? metadata::loss_epoch_gap : 0);
+    return count < metadata::epoch_gap ? count : metadata::with_clock_gap(count, context().clock->wall());
   }
 
   void decide_group_of(std::vector<pending_ptr> calls) {

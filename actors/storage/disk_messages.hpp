@@ -27,7 +27,7 @@ namespace troupe {
 
 /// The journal has everything below `end`.
 struct journal_durable {
-  offset end;
+  offset end; ///< no_offset: nothing has become durable, but the spool has taken more batches
 };
 
 /// The journal has no room (or has room again): refuse new batches until told otherwise.
@@ -278,6 +278,7 @@ struct flush_order {
 struct cut_order {
   storage::segment_cut request;
   partition_internal reply_to;
+  std::optional<storage::aside_request> aside = {}; ///< if set, this is the step before the cut, and nothing is cut
 };
 
 /// Puts batches back where a segment has rotted.
@@ -290,6 +291,7 @@ struct patch_order {
 /// The partitions' files are to be removed: their topic is no more.
 struct remove_partitions {
   std::vector<topic_partition> partitions;
+  storage::aside_request aside = {}; ///< comes first
 };
 
 /// INTERNAL: the flusher to itself: carry out what has gathered.

@@ -41,8 +41,22 @@ void flusher_state::add(flush_order& order) {
   arm();
 }
 
+// A full disk must not stop the removal, which may be the only way to free space.
+bool flusher_state::set_aside(const storage::aside_request& request) {
+  auto kept = request.logs.empty() ? "" : segments_->set_aside(request);
+  if (kept && !kept->empty())
+    spdlog::warn("flusher: {}; the records are set aside for a day in {}", request.reason, *kept);
+  else if (!kept && kept.error() == errc::io_error)
+    die(kept.error());
+  else if (!kept)
+    spdlog::error("flusher: {}; not all records could be set aside: {}", request.reason, kept.error().message());
+  return !is_broken_;
+}
+
 // The files go once the checkpoint that does not know them is durable; nobody may read them from now on.
 void flusher_state::remove(const remove_partitions& message) {
+  if (!set_aside(message.aside))
+    return;
   for (auto& partition : message.partitions) {
     segments_->remove_partition(partition);
     removed_.partitions.push_back(partition);
@@ -179,6 +193,11 @@ void flusher_state::wake_after(std::chrono::milliseconds delay) {
 
 void flusher_state::cut(cut_order& order) {
   flush_all({});
+  if (order.aside) {
+    if (set_aside(*order.aside))
+      self_->send(order.reply_to, cut_done{});
+    return;
+  }
   auto done = segments_->cut(order.request);
   auto why = done ? errc::none : done.error().code;
   if (done)

@@ -12,8 +12,8 @@ namespace troupe {
 namespace {
 
 constexpr std::size_t commits_per_request = 2'048;
-/// The lease changes without a message.
-constexpr std::int64_t lease_poll_ms = 1'000;
+/// The lease and the reports of the partitions change without a message.
+constexpr std::int64_t tier_poll_ms = 1'000;
 
 class tier_manager final : public caf::event_based_actor {
 public:
@@ -37,7 +37,7 @@ public:
         },
         [this](const metadata_update& m) { on_metadata(m); },
         [this](const controller_reply&) {
-          awaits_reply_ = false;
+          --unanswered_;
           ask_controller();
         },
         [](const posted_job& m) { m.run(); },
@@ -57,6 +57,9 @@ private:
         || update.image->level() < metadata::metadata_level::release_0_3)
       return;
     epoch_ = self->epoch;
+    auto is_detached = update.image->store_ownership().is_detached();
+    settings_.resources->board->is_detached.set(is_detached ? 1 : 0);
+    may_detach_ = update.image->level() >= metadata::metadata_level::release_0_5 && !is_detached;
     keeper_->update(update.image, *update.delta);
     advance();
   }
@@ -66,29 +69,32 @@ private:
     keeper_->advance(is_current);
     settings_.resources->is_store_shared = keeper_->is_store_shared();
     settings_.resources->may_upload = keeper_->may_upload();
-    const auto& writers = keeper_->writers();
-    settings_.resources->may_remove_until_ms = writers.may_remove_until_ms();
-    settings_.resources->has_rival = writers.has_rival();
-    if (auto warning = writers.warning(); warning != settings_.resources->board->warning()) {
+    settings_.resources->may_remove_until_ms = keeper_->may_remove_until_ms();
+    settings_.resources->has_rival = keeper_->has_rival();
+    if (auto warning = keeper_->warning(); warning != settings_.resources->board->warning()) {
       if (!warning.empty())
         spdlog::warn("tier_manager: {}", warning);
       settings_.resources->board->set_warning(std::move(warning));
     }
     if (auto problem = keeper_->problem(); problem != problem_) {
-      if (problem.empty() && !writers.has_rival())
+      if (problem.empty() && !keeper_->has_rival())
         spdlog::info("tier_manager: the object store works again");
       else if (problem_.empty() && !problem.empty())
         spdlog::error("tier_manager: {}", problem);
       problem_ = problem;
       settings_.resources->board->set_problem(&tier::tier_board::problems::cluster, std::move(problem));
     }
-    timer_.set(std::min(keeper_->due_ms(), is_current ? INT64_MAX : timer_.now_ms() + lease_poll_ms));
+    timer_.set(std::min(keeper_->due_ms(), timer_.now_ms() + tier_poll_ms));
     ask_controller();
   }
 
   /// Each request becomes an entry of the metadata log, so a busy cluster gets fewer and larger ones.
   void ask_controller() {
-    if (!epoch_ || awaits_reply_ || (commits_.empty() && purged_.empty()))
+    if (!epoch_ || unanswered_ > 0)
+      return;
+    if (auto report = store_report())
+      ask(std::move(*report));
+    if (commits_.empty() && purged_.empty())
       return;
     metadata::commit_tiers request{settings_.self, *epoch_, {}, std::exchange(purged_, {})};
     for (auto next = commits_.upper_bound(last_sent_);
@@ -98,7 +104,19 @@ private:
       last_sent_ = next->first;
       request.commits.push_back(std::move(next->second));
     }
-    awaits_reply_ = true;
+    ask(std::move(request));
+  }
+
+  std::optional<metadata::report_store> store_report() {
+    auto report = keeper_->take_report();
+    for (const auto& [name, at] : settings_.resources->board->take_undecided())
+      if (may_detach_ && (report ? *report : report.emplace()).heads.size() < commits_per_request)
+        report->heads.push_back({name.topic, name.partition, at.first, at.second});
+    return report;
+  }
+
+  void ask(metadata::command request) {
+    ++unanswered_;
     send(settings_.controller, controller_request{{}, std::move(request), caf::actor_cast<controller_client>(this)});
   }
 
@@ -110,7 +128,8 @@ private:
   std::map<topic_partition, metadata::tier_commit> commits_;
   topic_partition last_sent_;
   std::vector<topic_id> purged_;
-  bool awaits_reply_ = false;
+  int unanswered_ = 0;
+  bool may_detach_ = false;
   std::string problem_;
   deadline_timer timer_{this, [this] { advance(); },
                         [clock = settings_.clock] { return clock->monotonic_ns() / ns_per_ms; }};

@@ -1,7 +1,10 @@
 // troupe cluster elect-leaders
+#include "cli/cluster/election_preview.hpp"
 #include "cli/cluster/replica_placement.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
+#include "cli/common/json.hpp"
+#include "cli/topic/discard_prompt.hpp"
 
 #include <algorithm>
 
@@ -14,8 +17,48 @@ struct elect_arguments {
   std::vector<std::string> topics;
   std::vector<std::int32_t> partitions;
   bool is_unclean = false;
+  bool is_dry_run = false;
+  bool is_confirmed = false;
   bool is_json = false;
 };
+
+std::string election_text(const election_preview& one) {
+  auto text = one.topic + '-' + std::to_string(one.partition.value()) + ": ";
+  if (one.leader < 0)
+    return text + (one.replicas.empty() ? "the preferred replica is not in sync" : "no replica has described its log");
+  text += "broker " + std::to_string(one.leader) + " would lead";
+  for (const auto& [broker, log, loses_from] : one.replicas)
+    text += "; broker " + std::to_string(broker)
+            + (log ? log->start == log->end ? " has no records"
+                                            : " has offsets " + offsets_text(log->start, log->end) + " and loses "
+                                                  + offsets_text(loses_from, log->end)
+                   : " is not available, and loses whatever it has from offset " + std::to_string(loses_from.value())
+                         + " on");
+  return text;
+}
+
+json election_json(const election_preview& one) {
+  auto replicas = json_array(one.replicas, [](const election_preview::replica& each) {
+    return json{{"broker", each.broker},
+                {"start", each.log ? json(each.log->start.value()) : json{}},
+                {"end", each.log ? json(each.log->end.value()) : json{}},
+                {"loses_from", each.loses_from.value()}};
+  });
+  return {{"topic", one.topic},    {"partition", one.partition.value()},
+          {"ok", one.leader >= 0}, {"dry_run", true},
+          {"leader", one.leader},  {"replicas", replicas}};
+}
+
+int show_elections(const elect_arguments& arguments, const streams& to,
+                   const result<std::vector<election_preview>>& all) {
+  if (!all)
+    return report(to, all.error());
+  for (const auto& one : *all)
+    to.out << (arguments.is_json ? to_line(election_json(one)) : election_text(one) + '\n');
+  if (all->empty() && !arguments.is_json)
+    to.out << "no election is needed\n";
+  return std::ranges::count(*all, -1, &election_preview::leader) == 0 ? exit_done : exit_failed;
+}
 
 int elect(const elect_arguments& arguments, const streams& to, admin_client& client) {
   auto all = look_at_replicas(client, arguments.topics);
@@ -27,6 +70,16 @@ int elect(const elect_arguments& arguments, const streams& to, admin_client& cli
       chosen[one.topic].push_back(one.partition);
   if (chosen.empty() && !arguments.partitions.empty())
     return report(to, "the topics have none of these partitions");
+  if (arguments.is_dry_run)
+    return show_elections(arguments, to, preview_elections(client, chosen, arguments.is_unclean));
+  auto find_losses = [&] {
+    discard_list losses;
+    if (auto previews = preview_elections(client, chosen, true))
+      std::ranges::transform(*previews, std::back_inserter(losses), election_text);
+    return losses;
+  };
+  if (arguments.is_unclean && !discard_prompt{arguments.is_confirmed, false, arguments.is_json}.allows(to, find_losses))
+    return exit_failed;
   auto elected = client.elect_leaders(chosen, arguments.is_unclean);
   if (elected)
     std::erase_if(*elected, [](auto& one) { return one.code == wire::error_code::election_not_needed; });
@@ -45,8 +98,10 @@ void add_elect_command(CLI::App& cluster, invocation& chosen) {
   add_partition_filter(*added.app, added.arguments->partitions);
   added
       ->add_flag("--unclean", added.arguments->is_unclean,
-                 "Let an out-of-sync replica lead a leaderless partition; this can lose records")
+                 "Let the best available log lead a leaderless partition; this can lose records")
       ->needs(topics);
+  added->add_flag("--dry-run", added.arguments->is_dry_run, "Show the new leaders and what each replica would lose");
+  add_discard_confirmation(*added.app, added.arguments->is_confirmed);
 }
 
 } // namespace troupe::command

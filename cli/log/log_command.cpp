@@ -1,6 +1,8 @@
-// troupe log dump|verify: reads the data directory of a node that does not run.
+// troupe log dump|verify|set-aside: reads the data directory of a node that does not run.
 #include "cli/commands.hpp"
+#include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
+#include "cli/common/moment.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/consume/record_format.hpp"
 #include "config/node/data_directories.hpp"
@@ -9,6 +11,7 @@
 #include "runtime/base/text.hpp"
 #include "runtime/directories/catalog.hpp"
 #include "runtime/record/compression.hpp"
+#include "runtime/storage/directories/set_aside.hpp"
 #include "runtime/storage/directory_check.hpp"
 
 #include <filesystem>
@@ -25,6 +28,8 @@ struct log_arguments {
   bool only_journal = false;
   bool is_json = false;
   bool shows_progress = false;
+  bool frees = false;
+  bool is_confirmed = false;
 };
 
 /// One directory, or a list as in log.dirs. Points out a list that is shorter than the node's.
@@ -204,6 +209,39 @@ int dump_log(const log_arguments& arguments, const streams& to) {
   return damaged == 0 ? int{exit_done} : report(to, "corrupt locations: " + with_commas(damaged));
 }
 
+int show_set_aside(const log_arguments& arguments, const streams& to) {
+  auto& fs = storage::posix_file_system();
+  std::vector<storage::aside_entry> all;
+  for (const auto& directory : chosen_directories(arguments, to)) {
+    auto entries =
+        storage::read_meta(fs, directory).and_then([&](const auto&) { return storage::list_aside(fs, directory); });
+    if (!entries)
+      return report(to, "cannot read the data directory " + directory + ": " + entries.error().message());
+    std::ranges::move(*entries, std::back_inserter(all));
+  }
+  for (const auto& [path, time, reason, size_bytes] : all) {
+    auto until = time + storage::aside_retention_ms;
+    to.out << (arguments.is_json ? to_line(
+                   {{"path", path}, {"size_bytes", size_bytes}, {"kept_until_ms", until.value()}, {"reason", reason}})
+                                 : printable(path) + "  " + bytes_for_people(static_cast<double>(size_bytes))
+                                       + "  until " + utc_text(until) + "\n  " + printable(reason) + '\n');
+  }
+  auto& text = arguments.is_json ? to.err : to.out;
+  if (all.empty() || !arguments.frees) {
+    text << (all.empty() ? "Nothing is set aside.\n"
+                         : "`troupe log dump FOLDER --records` reads one, and --free deletes all.\n");
+    return exit_done;
+  }
+  to.out << std::flush;
+  if (!arguments.is_confirmed && !ask_for_yes(to, "These may be the last copies. Type yes to delete them: "))
+    return report(to, "nothing was changed; to go ahead without a terminal, add --yes");
+  for (const auto& one : all)
+    if (auto removed = fs.remove_all(one.path); !removed)
+      return report(to, removed.error().message());
+  text << "Deleted " << counted(all.size(), "folder") << ".\n";
+  return exit_done;
+}
+
 using log_action = int (*)(const log_arguments&, const streams&);
 
 CLI::App* add_log_command(CLI::App& parent, invocation& chosen, const std::shared_ptr<log_arguments>& arguments,
@@ -238,6 +276,15 @@ void add_log_commands(CLI::App& app, invocation& chosen) {
   dump->add_option("--topic-partition", arguments->partition, "Only this partition")->type_name("TOPIC_ID-N");
   dump->add_flag("--records", arguments->with_records, "Also print the records; with --json, print only the records");
   dump->add_flag("--journal", arguments->only_journal, "Dump the journal instead of the segments");
+
+  arguments = std::make_shared<log_arguments>();
+  auto* aside = add_log_command(*log, chosen, arguments, "set-aside",
+                                "List the records that a node has removed without a request, and keeps for a day.\n"
+                                "The node may be running.",
+                                "  troupe log set-aside ./troupe-data\n", show_set_aside);
+  aside->get_option("DIR")->description("A node's data directory, or several with commas");
+  aside->add_flag("--free", arguments->frees, "Delete them now");
+  aside->add_flag("-y,--yes", arguments->is_confirmed, "Do not ask for confirmation");
 }
 
 } // namespace troupe::command

@@ -5,6 +5,7 @@
 #include "cli/common/json.hpp"
 #include "cli/config/cluster_file.hpp"
 #include "cli/program.hpp"
+#include "cli/recover/recovery_choice.hpp"
 #include "cli/topology/file_arguments.hpp"
 #include "cli/topology/startup_apply.hpp"
 
@@ -43,6 +44,8 @@ int run_node_command(const node_arguments& arguments, const streams& to) {
   to.out.flush();
   // Not again when the node begins a new life: somebody may have deleted one of them.
   auto when_ready = [&, is_first = true]() mutable {
+    attach_in_background(*options,
+                         connection_to(options->is_broker() ? std::vector{*options} : file->nodes, arguments.file));
     if (std::exchange(is_first, false) && file->declares_resources && !arguments.without_topics)
       apply_in_background(*file, arguments.file, *options);
   };

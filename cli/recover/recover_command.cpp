@@ -2,7 +2,9 @@
 #include "cli/commands.hpp"
 #include "cli/config/cluster_file.hpp"
 #include "cli/recover/node_directory.hpp"
+#include "cli/recover/recovery_choice.hpp"
 #include "cli/recover/recovery_report.hpp"
+#include "cli/tier/attach_command.hpp"
 #include "config/node/data_directories.hpp"
 #include "runtime/base/clock.hpp"
 
@@ -15,12 +17,13 @@ namespace {
 struct recover_arguments : directory_arguments {
   bool rejoins = false;
   bool drops_bad_entry = false;
+  kept_history keep = kept_history::undecided;
 };
 
 /// Shows the risks, asks, carries the plan out and prints the next steps.
 template <class Plan>
 int carry_out(const recover_arguments& arguments, const streams& to, const Plan& plan, const replica_changes& changes,
-              result<void> (*apply)(storage::file_system&, const Plan&)) {
+              const auto& apply, const std::string& store_step = {}) {
   if (!plan.is_done && !(arguments.is_json && arguments.is_confirmed))
     (arguments.is_json ? to.err : to.out) << risks_text(plan) << changes_text(changes) << '\n';
   auto is_wanted = plan.is_done || arguments.confirm(to, "This cannot be undone.");
@@ -29,6 +32,8 @@ int carry_out(const recover_arguments& arguments, const streams& to, const Plan&
       return report(to, "cannot change " + plan.directory + ": " + applied.error().message()
                             + "; correct that and run this command again");
   auto steps = next_steps(plan);
+  if (!store_step.empty())
+    steps.insert(steps.size() > 1 ? steps.end() - 1 : steps.end(), store_step);
   if (arguments.is_json) {
     auto line = plan_as_json(plan);
     line.update({{"done", is_wanted}, {"changed", is_wanted && !plan.is_done}, {"next_steps", steps}});
@@ -88,6 +93,8 @@ int run_recover(const recover_arguments& arguments, const streams& to) {
     return exit_usage;
   if (auto owned = check_directory_owner(node->data_directory); !owned)
     return report(to, owned.error());
+  if (arguments.keep != kept_history::undecided && node->object_store.empty())
+    return report_usage(to, error{errc::invalid_argument, "--keep needs an object_store in the node's configuration"});
   auto& fs = storage::posix_file_system();
   if (arguments.rejoins) {
     auto plan = recovery::plan_rejoin(fs, node->data_directory, node_id{node->node_id});
@@ -104,7 +111,13 @@ int run_recover(const recover_arguments& arguments, const streams& to) {
   auto is_alone = node->peer_listener.empty() && plan->members.voters.size() == 1;
   if (auto active = plan->is_done || is_alone ? std::nullopt : find_active_quorum(*file, arguments.file))
     return report(to, why_not_recover(*active, plan->lineage.cluster_id));
-  return carry_out(arguments, to, *plan, find_replica_changes(*node, *plan->image, plan->image), recovery::recover);
+  auto apply = [&](storage::file_system& files, const recovery::recovery_plan& confirmed) {
+    return recovery::recover(files, confirmed).and_then([&] { return store_recovery_choice(*node, arguments.keep); });
+  };
+  const auto* store_step =
+      "If `troupe status` says that the cluster is detached from its object store, run `troupe tier attach`.";
+  return carry_out(arguments, to, *plan, find_replica_changes(*node, *plan->image, plan->image), apply,
+                   node->object_store.empty() || plan->dropped ? "" : store_step);
 }
 
 } // namespace
@@ -125,6 +138,7 @@ void add_recover_command(CLI::App& app, invocation& chosen) {
       ->add_flag("--drop-bad-entry", arguments->drops_bad_entry,
                  "Drop the metadata entry that no controller can apply, and those after it; keeps a copy")
       ->excludes("--rejoin");
+  add_keep_option(*recover, arguments->keep)->excludes("--rejoin");
   recover->callback(
       [arguments, &chosen] { chosen = [arguments](const streams& to) { return run_recover(*arguments, to); }; });
 }

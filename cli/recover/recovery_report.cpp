@@ -74,7 +74,7 @@ json risk_as_json(const recovery::partition_at_risk& one) {
 
 std::string deletions_text(const replica_changes& changes) {
   auto directories = strings::join(changes.directories, ",", printable);
-  auto advice = "To keep a copy, save " + directories
+  auto advice = "The node sets them aside for a day. To keep a copy for longer, save " + directories
                 + " first. `troupe log dump DIR --topic-partition=ID --records`\n"
                   "prints a partition's records from it, and the newest ones with --journal.\n";
   if (!changes.deleted)
@@ -197,11 +197,12 @@ std::string risks_text(const recovery::recovery_plan& plan) {
 }
 
 std::string risks_text(const recovery::rejoin_plan& plan) {
-  auto text = "The cluster was recovered from node " + std::to_string(plan.lineage.survivor.value())
-              + ". Rejoining discards this node's metadata log and keeps its replicas.\n\nWhat may be lost:\n"
-                "  - Records that the recovered cluster's partition leaders do not have. This node truncates them, so "
-                "save its\n"
-                "    data directories first if you may need them.\n";
+  auto text =
+      "The cluster was recovered from node " + std::to_string(plan.lineage.survivor.value())
+      + ". Rejoining discards this node's metadata log and keeps its replicas.\n\nWhat may be lost:\n"
+        "  - Records that the recovered cluster's partition leaders do not have. This node sets them aside for a "
+        "day,\n"
+        "    if its disk has room.\n";
   if (plan.lost_entries > 0)
     text += "  - " + std::to_string(plan.lost_entries) + " metadata log entries that the survivor did not have.\n";
   for (const auto& topic : plan.lost_topics.value_or(std::vector<std::string>{}))
@@ -240,7 +241,7 @@ std::vector<std::string> next_steps(const recovery::recovery_plan& plan) {
     return steps;
   if (!recovery::partitions_at_risk(*plan.image, survivor).empty())
     steps.emplace_back("For partitions that still have no leader, accept the loss with `troupe cluster elect-leaders "
-                       "TOPIC --unclean`.");
+                       "TOPIC --unclean`; --dry-run shows it first.");
   steps.push_back(restart_clients);
   return steps;
 }

@@ -201,7 +201,8 @@ restore_plan plan_restore(const restore_source& source, const std::optional<rest
     std::erase_if(plan.broker_configs, [](const auto& one) { return is_throttle_config(one.first); });
     plan_actor_definitions(source, target, has_all_offsets, plan);
   }
-  note_restore_losses(source.stored, plan);
+  if (!choices.is_whole_cluster() || !choices.live) // a cluster that goes on loses none of that
+    note_restore_losses(source.stored, plan);
   if (target)
     check_waiting_actors(*target, plan);
   if (std::ranges::count(plan.topics, topic_action::resume, &topic_plan::action) > 0)

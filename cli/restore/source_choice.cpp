@@ -4,7 +4,6 @@
 #include "cli/restore/topic_planning.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/object_store/blocking_store.hpp"
-#include "runtime/tier/writer_watch.hpp"
 
 #include <algorithm>
 
@@ -18,7 +17,7 @@ constexpr std::string_view own_advice =
 /// The newest snapshot and the highest heads may be those of a clone.
 result<void> check_single_writer(const backup_reader& reader, const std::string& cluster,
                                  const restore_choices& choices) {
-  auto rivals = reader.writer_markers(cluster).map(tier::rivals_among);
+  auto rivals = reader.rivals(cluster);
   if (!rivals || rivals->empty() || choices.writer)
     return rivals.map([](const auto&) {});
   std::string text;

@@ -7,6 +7,8 @@
 #include "runtime/object_store/blocking_store.hpp"
 #include "runtime/tier/framing.hpp"
 #include "runtime/tier/history.hpp"
+#include "runtime/tier/ownership_watch.hpp"
+#include "runtime/tier/writer_watch.hpp"
 
 #include <future>
 #include <set>
@@ -152,6 +154,21 @@ result<std::vector<tier::writer_marker>> backup_reader::writer_markers(const std
         markers.push_back(*marker);
     return markers;
   });
+}
+
+result<std::vector<metadata::store_claim>> backup_reader::claims(const std::string& cluster) const {
+  return objects::blocking_store{*store_}
+      .list(tier::claims_folder(cluster))
+      .map(std::bind_front(tier::claims_in, cluster));
+}
+
+result<std::set<metadata::writer_token>> backup_reader::rivals(const std::string& cluster) const {
+  auto all = claims(cluster);
+  auto found = all.and_then([&](const auto&) { return writer_markers(cluster); }).map(tier::rivals_among);
+  if (found && !all->empty() && all->back().generation == metadata::store_ownership{all->back().generation}.veto())
+    for (const auto& one : *all)
+      found->insert(one.writer);
+  return found;
 }
 
 result<backup> backup_reader::find_partitions(cluster_snapshot snapshot,

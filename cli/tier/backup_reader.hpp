@@ -27,6 +27,10 @@ public:
   result<cluster_snapshot> snapshot(const std::string& cluster,
                                     const std::function<bool(const metadata::metadata_image&)>& accepts = {}) const;
   result<std::vector<tier::writer_marker>> writer_markers(const std::string& cluster) const;
+  /// By generation.
+  result<std::vector<metadata::store_claim>> claims(const std::string& cluster) const;
+  /// The writers that have run side by side, as long as no operator has chosen between them.
+  result<std::set<metadata::writer_token>> rivals(const std::string& cluster) const;
   /// Adds the topics that `is_wanted` names, with the folders of their partitions but without states.
   result<backup> find_partitions(cluster_snapshot snapshot,
                                  const std::function<bool(const std::string&)>& is_wanted) const;

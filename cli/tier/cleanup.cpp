@@ -54,8 +54,9 @@ public:
 
   /// The snapshot knows which topics were deleted, and so have a purge of their own.
   result<void> add_unknown_topics() {
-    auto newest = reader_.snapshot(cluster_.cluster_id,
-                                   [this](const auto& image) { return image.store_writer() == cluster_.writer; });
+    auto newest = reader_.snapshot(cluster_.cluster_id, [this](const auto& image) {
+      return image.store_writer() == cluster_.writer && !is_of_earlier_era(image);
+    });
     if (!newest && is_damage(newest.error()))
       return fail(errc::busy,
                   "the cluster has not yet written a snapshot since it started; try again in a few seconds");
@@ -70,7 +71,7 @@ public:
     for (const auto& folder : unknown)
       if (auto added = add_unknown_topic(folder); !added)
         return added;
-    return {};
+    return add_earlier_snapshots(*found->snapshot.image);
   }
 
   result<void> add_writers() {
@@ -86,6 +87,26 @@ public:
   cleanup_plan plan;
 
 private:
+  bool is_of_earlier_era(const metadata::metadata_image& image) const {
+    return image.store_ownership().era() < metadata::store_ownership{cluster_.generation}.era();
+  }
+
+  /// The restore of a deleted topic needs a snapshot that describes it.
+  result<void> add_earlier_snapshots(const metadata::metadata_image& newest) {
+    auto stays = [&](const objects::listed_object& one) {
+      auto image =
+          calls_.get(one.key).and_then([](const bytes& data) { return metadata::decode_snapshot(data.view()); });
+      auto is_needed = !image || !is_of_earlier_era(**image);
+      newest.retired_topics().for_each(
+          [&](const topic_id& id, bool) { is_needed = is_needed || (*image)->find_topic(id); });
+      return is_needed;
+    };
+    return calls_.list(tier::snapshots_folder(cluster_.cluster_id)).map([&](tier::listing&& snapshots) {
+      std::erase_if(snapshots, stays);
+      add("snapshots", "the topics, configs and users from before `troupe tier attach`", std::move(snapshots));
+    });
+  }
+
   result<void> add_partition(const live_topic& topic, std::size_t number, tier::listing objects) {
     auto state = number < topic.partitions.size() ? topic.partitions[number].state : metadata::tier_state{};
     auto label = partition_label(topic.name, number);

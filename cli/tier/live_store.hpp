@@ -10,18 +10,24 @@ namespace troupe::command {
 struct live_partition {
   metadata::tier_state state{};
   offset local_start = no_offset; ///< of the leader's log; no_offset: unknown
+  std::int32_t leader = -1;
+  bool is_undecided = false; ///< see wire::describe_tiers_response
+  bool is_unwritten = false;
 };
 
 struct live_topic {
   std::string name;
   topic_id id;
-  std::vector<live_partition> partitions{}; ///< may be empty if it has nothing in the store
+  std::vector<live_partition> partitions{};
 };
 
 struct live_store {
   std::string cluster_id;
   metadata::writer_token writer;
   std::vector<live_topic> topics{}; ///< all of them
+  std::uint64_t generation = 0;
+  bool is_starting = false;
+  bool is_detached = false;
 };
 
 } // namespace troupe::command

@@ -143,7 +143,7 @@ private:
 };
 
 /// The commits after that of the lost manifest wrote nothing. 0.3.0 made such ones on top of a newer head, which so
-/// becomes a successor again.
+/// becomes undecided again.
 result<void> reconsider_heads(const backup_reader& reader, const std::string& folder, const tier::object_id& lost,
                               const std::string& lost_key, repair_plan& plan) {
   auto& history = plan.state.history;
@@ -158,7 +158,8 @@ result<void> reconsider_heads(const backup_reader& reader, const std::string& fo
       return fail(std::move(head));
     if (head->state.manifest == lost_key)
       plan.dead_heads.push_back(key);
-    else if (head->damage.empty() && head->state.end > plan.state.end && tier::descends_from(head->state, plan.state))
+    else if (head->damage.empty() && head->state.history.writer() == tier::no_writer && head->state.end > plan.state.end
+             && tier::descends_from(head->state, plan.state))
       plan.newer_end = std::max(plan.newer_end, head->state.end);
   }
   if (plan.newer_end == no_offset)

@@ -16,7 +16,7 @@ struct offset_range {
 struct repair_plan {
   std::string cause;                ///< what is wrong now
   std::vector<offset_range> lost{}; ///< consumers will skip them
-  /// Above the old end: a newer head, which the leader then adopts or keeps as another history.
+  /// Above the old end: a newer head, on which `troupe tier attach` then decides.
   offset newer_end = no_offset;
   /// To be committed. It ends lower than the old one if the leader's log has the rest.
   metadata::tier_state state{};

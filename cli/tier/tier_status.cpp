@@ -160,7 +160,8 @@ int show_tier_status(const tier_status_arguments& arguments, const streams& to, 
                        {"object_store", store},
                        {"topics", topics},
                        {"problems", problems},
-                       {"writer", overview->writer.value()}});
+                       {"writer", overview->writer.value()},
+                       {"detached", overview->is_detached}});
   } else {
     if (store.is_string())
       to.out << "object store  " << store.get<std::string>() << "  (writer " << overview->writer.value() << ")\n\n";

@@ -7,6 +7,7 @@
 #include "cli/common/moment.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
+#include "cli/tier/attach_command.hpp"
 #include "cli/tier/cleanup.hpp"
 #include "cli/tier/cluster_store.hpp"
 #include "cli/tier/repair.hpp"
@@ -15,6 +16,7 @@
 #include "runtime/metadata/metadata_version.hpp"
 #include "runtime/object_store/blocking_store.hpp"
 #include "runtime/tier/failed_read.hpp"
+#include "runtime/tier/ownership_watch.hpp"
 
 #include <troupe/cluster_access.hpp>
 
@@ -24,48 +26,6 @@ namespace {
 /// A leader may commit between the plan and the repair.
 constexpr int repair_attempts = 5;
 constexpr std::int64_t repair_poll_ms = 100;
-
-/// Problems of brokers include another writer that is running.
-result<live_store> describe_store(const upkeep& run, bool tolerates_problems) {
-  auto cluster = run.admin.describe_cluster();
-  auto topics = cluster.and_then([&](const auto& one) { return check_cluster_store(run.admin, one.id, run.store); })
-                    .and_then([&] { return run.admin.list_topics(); });
-  auto overview = topics.and_then([&](const auto&) { return describe_tiers(run.admin, std::nullopt); });
-  if (!overview)
-    return fail(std::move(overview));
-  for (const auto& problem : overview->problems)
-    if (!tolerates_problems && problem.find(tier::failed_read_text) == std::string::npos)
-      return fail(errc::busy, problem);
-  if (overview->writer == tier::no_writer)
-    return fail(errc::unsupported_version,
-                "this command needs metadata.version 10: " + std::string{metadata::finalize_upgrade_hint});
-  live_store found{cluster->id, overview->writer};
-  for (const auto& topic : *topics) {
-    auto& partitions = found.topics.emplace_back(live_topic{topic.name, topic.id}).partitions;
-    for (const auto& one : overview->topics[topic.name].partitions) {
-      auto state = one.head.empty() ? metadata::tier_state{} : tier::decode_head(one.head.view());
-      if (!state)
-        return fail(std::move(state));
-      partitions.push_back({std::move(*state), offset{one.local_start_offset}});
-    }
-  }
-  for (const auto& name : run.arguments.topics)
-    if (std::ranges::count(found.topics, name, &live_topic::name) == 0)
-      return fail(errc::not_found, "the cluster has no topic '" + name + "'");
-  return found;
-}
-
-/// The exit status, unless the command is to go on.
-std::optional<int> end_before_change(const upkeep& run, int code) {
-  run.to.out << std::flush;
-  if (run.arguments.is_dry_run) {
-    run.to.out << "Nothing was changed.\n";
-    return code;
-  }
-  if (!run.arguments.is_confirmed && !ask_for_yes(run.to, "Type yes to go ahead: "))
-    return report(run.to, "nothing was changed; to go ahead without a terminal, add --yes");
-  return std::nullopt;
-}
 
 // --- repair ---
 
@@ -94,6 +54,9 @@ result<std::vector<partition_repair>> plan_repairs(const upkeep& run, const std:
                                     cluster->writer, access.seed.value_or(system_seed()), now);
       if (!plan)
         return fail(std::move(plan));
+      if (*plan && (cluster->is_detached || one.is_undecided))
+        return fail(errc::busy, "first choose between the disks and the store, which also repairs: "
+                                    + std::string{tier::attach_advice});
       if (*plan)
         repairs.push_back({topic.name, name, std::move(**plan)});
       if (*plan && one.local_start == no_offset)
@@ -115,8 +78,7 @@ std::string repair_text(const partition_repair& repair) {
     text += "  No record is lost: the store or the leader has them all.\n";
   if (plan.newer_end != no_offset)
     text += "  The store also has newer records, up to offset " + std::to_string(plan.newer_end.value() - 1)
-            + ". They come back, unless others have taken their offsets; then `troupe tier status` says how to read "
-              "them.\n";
+            + ". Afterwards, `troupe tier attach` takes them or leaves them as another history.\n";
   return text;
 }
 
@@ -140,7 +102,7 @@ result<bool> commit_repair(const upkeep& run, const partition_repair& repair) {
     });
     if (!now)
       return fail(std::move(now));
-    if (now->manifest == state.manifest && now->history.is_checked())
+    if (now->manifest == state.manifest && (now->history.is_checked() || !state.history.is_checked()))
       return true;
     if ((now->sequence >= state.sequence && now->manifest != state.manifest) || !timer.pause(repair_poll_ms))
       return false;
@@ -185,12 +147,13 @@ std::string cleanup_text(const cleanup_plan& plan) {
            "read a topic, and with --writer another history. No other copy of this cluster may need them.\n";
 }
 
-void add_upkeep_command(CLI::App& tier, invocation& chosen, const std::string& name, const std::string& about,
-                        int (*run)(const upkeep&)) {
-  auto arguments = std::make_shared<upkeep_arguments>();
+CLI::App*
+add_upkeep_command(CLI::App& tier, invocation& chosen, const std::string& name, const std::string& about,
+                   int (*run)(const upkeep&), const std::string& example = "--topic orders",
+                   const std::shared_ptr<upkeep_arguments>& arguments = std::make_shared<upkeep_arguments>()) {
   auto* app = add_command(tier, name, about,
                           "  troupe tier " + name + " --config cluster.toml --dry-run\n  troupe tier " + name
-                              + " --config cluster.toml --topic orders --yes\n");
+                              + " --config cluster.toml " + example + " --yes\n");
   app->add_option("--topic", arguments->topics, "Only this topic; may be repeated")->allow_extra_args(false);
   app->add_flag("--dry-run", arguments->is_dry_run, "Show what would be done and change nothing");
   app->add_flag("-y,--yes", arguments->is_confirmed, "Do not ask for confirmation");
@@ -206,6 +169,7 @@ void add_upkeep_command(CLI::App& tier, invocation& chosen, const std::string& n
                                    });
     };
   });
+  return app;
 }
 
 int run_store_repair(const upkeep& run, json& summary) {
@@ -288,10 +252,69 @@ int run_upkeep(const upkeep& run, int (*action)(const upkeep&, json&)) {
 
 } // namespace
 
+result<live_store> describe_store(const upkeep& run, bool tolerates_problems) {
+  auto cluster = run.admin.describe_cluster();
+  auto topics = cluster.and_then([&](const auto& one) { return check_cluster_store(run.admin, one.id, run.store); })
+                    .and_then([&] { return run.admin.list_topics(); });
+  auto overview = topics.and_then([&](const auto& all) {
+    std::vector<std::string> names; // also those whose tiering is disabled
+    std::ranges::transform(all, std::back_inserter(names), &admin_client::topic_info::name);
+    return describe_tiers(run.admin, std::move(names));
+  });
+  if (!overview)
+    return fail(std::move(overview));
+  for (const auto& problem : overview->problems)
+    if (!tolerates_problems && problem.find(tier::failed_read_text) == std::string::npos)
+      return fail(errc::busy, problem);
+  if (overview->writer == tier::no_writer)
+    return fail(errc::unsupported_version,
+                "this command needs metadata.version 10: " + std::string{metadata::finalize_upgrade_hint});
+  live_store found{cluster->id,          overview->writer,      {},
+                   overview->generation, overview->is_starting, overview->is_detached};
+  for (const auto& topic : *topics) {
+    auto& partitions = found.topics.emplace_back(live_topic{topic.name, topic.id}).partitions;
+    for (const auto& one : overview->topics[topic.name].partitions) {
+      auto state = one.head.empty() ? metadata::tier_state{} : tier::decode_head(one.head.view());
+      if (!state)
+        return fail(std::move(state));
+      partitions.push_back(
+          {std::move(*state), offset{one.local_start_offset}, one.leader_id, one.is_undecided, one.is_unwritten});
+    }
+  }
+  for (const auto& name : run.arguments.topics)
+    if (std::ranges::count(found.topics, name, &live_topic::name) == 0)
+      return fail(errc::not_found, "the cluster has no topic '" + name + "'");
+  return found;
+}
+
+std::optional<int> end_before_change(const upkeep& run, int code) {
+  run.to.out << std::flush;
+  if (run.arguments.is_dry_run) {
+    run.to.out << "Nothing was changed.\n";
+    return code;
+  }
+  if (!run.arguments.is_confirmed && !ask_for_yes(run.to, "Type yes to go ahead: "))
+    return report(run.to, "nothing was changed; to go ahead without a terminal, add --yes");
+  return std::nullopt;
+}
+
 int repair_store(const upkeep& run) { return run_upkeep(run, run_store_repair); }
 int clean_store(const upkeep& run) { return run_upkeep(run, run_store_cleanup); }
+int attach_to_store(const upkeep& run) { return run_upkeep(run, run_attachment); }
 
 void add_upkeep_commands(CLI::App& tier, invocation& chosen) {
+  auto choice = std::make_shared<upkeep_arguments>();
+  auto* attach =
+      add_upkeep_command(tier, chosen, "attach",
+                         "Choose between the disks and the object store after a start from an older copy, or after\n"
+                         "a clone has used the store. Shows the difference first.",
+                         attach_to_store, "--keep disks", choice);
+  add_keep_option(*attach, choice->keep);
+  attach
+      ->add_option_function<std::uint32_t>(
+          "--writer", [choice](std::uint32_t token) { choice->writer.emplace(token); },
+          "Where the store has several other histories, that of this writer")
+      ->type_name("TOKEN");
   add_upkeep_command(tier, chosen, "repair",
                      "Make tiered partitions readable whose manifest or objects are missing. Keeps every record\n"
                      "that the store or the leader still has, and lists the offsets that are lost.",

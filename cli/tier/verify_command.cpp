@@ -12,7 +12,6 @@
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/metadata/topic_traits.hpp"
-#include "runtime/tier/writer_watch.hpp"
 
 #include <mutex>
 #include <ostream>
@@ -121,10 +120,10 @@ result<void> find_checked_partitions(const backup_reader& reader, const verify_a
     std::ranges::move(found->unknown_folders, std::back_inserter(all.unknown_folders));
     for (const auto& [name, topic] : found->topics)
       add_checked_partitions(cluster, topic, found->snapshot.image->store_writer(), all);
-    auto markers = reader.writer_markers(cluster.id);
-    if (!markers)
-      return fail(std::move(markers));
-    if (!tier::rivals_among(*markers).empty())
+    auto rivals = reader.rivals(cluster.id);
+    if (!rivals)
+      return fail(std::move(rivals));
+    if (!rivals->empty())
       all.notes.push_back("Several copies of cluster " + cluster.id
                           + " have written here side by side. Only each partition's highest head was checked.");
   }

@@ -283,6 +283,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not see every broker in its object store, and removes no tiered segments."
+      - alert: TroupeObjectStoreDetached
+        expr: max by (job) (troupe_tier_detached) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The cluster is detached from its object store, and uploads nothing. Run troupe tier attach."
       - alert: TroupeMetadataBackupOld
         expr: >-
           time() - max by (job) (troupe_tier_snapshot_timestamp_seconds)

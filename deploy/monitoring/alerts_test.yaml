@@ -467,6 +467,16 @@ tests:
             exp_annotations: {summary: "n1 does not see every broker in its object store, and removes no tiered segments."}
   - interval: 1m
     input_series:
+      - {series: 'troupe_tier_detached{job="troupe",instance="n1"}', values: 0x35 1x60}
+    alert_rule_test:
+      - {alertname: TroupeObjectStoreDetached, eval_time: 30m}
+      - alertname: TroupeObjectStoreDetached
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe}
+            exp_annotations: {summary: "The cluster is detached from its object store, and uploads nothing. Run troupe tier attach."}
+  - interval: 1m
+    input_series:
       - {series: 'troupe_tier_snapshot_timestamp_seconds{job="troupe",instance="n1"}', values: 0+60x30 1800x60}
       - {series: 'troupe_tier_snapshot_timestamp_seconds{job="troupe",instance="n2"}', values: 0x90}
       - {series: 'troupe_tier_upload_interval_seconds{job="troupe",instance="n1"}', values: 300x90}

@@ -26,6 +26,7 @@ struct directory_condition {
   bool is_sick = false;
   bool is_hung = false;             ///< even asking for its free space may block
   std::uint64_t promised_bytes = 0; ///< that replicas on their way here have yet to write
+  std::uint64_t set_aside_bytes = 0;
 };
 
 struct directory {

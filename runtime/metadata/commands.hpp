@@ -165,7 +165,7 @@ struct alter_partition_reply {
 enum class election_kind : std::int8_t { preferred = 0, unclean = 1 };
 
 /// Errors: unknown_topic_or_partition, election_not_needed, preferred_leader_not_available,
-/// eligible_leaders_not_available.
+/// eligible_leaders_not_available, busy (a replica has yet to report its log).
 struct elect_leaders {
   election_kind kind = election_kind::preferred;
   std::optional<std::vector<named_partition>> partitions; // nothing: all that need it
@@ -449,7 +449,7 @@ struct report_cordon {
   bool cordoned = true;
 };
 
-/// A broker's logs of the partitions for which awaits_longest_log() holds. Answered with a fencing_reply. Since
+/// A broker's logs of the partitions that have no leader. Answered with a fencing_reply. Since
 /// metadata.version 10.
 struct report_logs {
   struct item {
@@ -491,6 +491,28 @@ struct commit_tiers {
   std::vector<topic_id> purged = {}; ///< retired topics whose objects are gone
 };
 
+/// A leader has found a head that its partition's state, with this sequence, does not account for.
+struct foreign_head {
+  topic_id topic;
+  partition_id partition;
+  troupe::leader_epoch leader_epoch;
+  std::uint64_t sequence = 0;
+};
+
+/// What a broker has seen in the object store. This command and the next are answered with a fencing_reply, and exist
+/// since metadata.version 11.
+struct report_store {
+  std::vector<store_claim> claims = {}; ///< the highest ones of one listing
+  timestamp_ms listed_at{0};
+  std::optional<std::uint64_t> used_generation = {}; ///< asks for the next one
+  std::vector<foreign_head> heads = {};
+};
+
+/// Ends a detachment.
+struct attach_store {
+  std::uint64_t highest_generation = 0; ///< in the store, when the operator decided
+};
+
 /// Creates a topic whose partitions have records in the object store. Answered with a create_topics_reply. Since
 /// metadata.version 9.
 struct restore_topic {
@@ -513,7 +535,7 @@ struct command
           alter_reassignments, describe_quorum, change_quorum, report_room, update_features, alter_security,
           report_sickness, report_replicas, report_connections, move_replicas, alter_placement, report_load,
           describe_moves, register_unsynced_broker, commit_tiers, restore_topic, alter_link, sync_link, commit_mirrors,
-          report_logs, report_directory_load, report_sick_directories, report_cordon>> {
+          report_logs, report_directory_load, report_sick_directories, report_cordon, report_store, attach_store>> {
   using compiled_variant::compiled_variant;
 };
 struct reply

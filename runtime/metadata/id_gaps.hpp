@@ -7,7 +7,7 @@
 
 namespace troupe::metadata {
 
-/// Skipped after a recovery, a restore, or the adoption of a newer head.
+/// Skipped after a recovery, a restore, or `troupe tier attach`.
 constexpr std::int32_t epoch_gap = 1'000'000;
 /// Skipped where a log may have lost its end while the metadata have not: by a link's failover, and by an unclean
 /// election of _schemas. It is smaller, so that a recovery also gets past those that it has missed.
@@ -22,6 +22,13 @@ constexpr leader_epoch after_loss(leader_epoch epoch) {
 /// The epochs that were skipped between the two. The schema registry skips as many ids.
 constexpr std::int32_t skipped_epochs(leader_epoch from, leader_epoch to) {
   return std::max(to.value() - std::max(from.value(), 0), 0) / loss_epoch_gap * loss_epoch_gap;
+}
+
+/// Two recoveries from the same copy skip the same epochs. So the registry skips up to another gap, ten ids for each
+/// second on the clock.
+constexpr std::int32_t with_clock_gap(std::int32_t ids, timestamp_ms now) {
+  return std::min(ids, INT32_MAX - epoch_gap)
+         + static_cast<std::int32_t>(std::max<std::int64_t>(now.value(), 0) / 100 % epoch_gap);
 }
 
 /// Above every id that a cluster has given out by `now`, if it began at an earlier floor and has used fewer than 10,000

@@ -90,7 +90,7 @@ bool operator==(const metadata_image& a, const metadata_image& b) {
       || a.broker_configs_ != b.broker_configs_ || a.topics_.size() != b.topics_.size()
       || a.brokers_.size() != b.brokers_.size() || a.partition_count_ != b.partition_count_
       || a.move_settings_ != b.move_settings_ || a.retired_topics_.size() != b.retired_topics_.size()
-      || a.store_writer_ != b.store_writer_)
+      || a.store_writer_ != b.store_writer_ || a.store_ownership_ != b.store_ownership_)
     return false;
   auto same =
       a.actors() == b.actors() && a.security().snapshot() == b.security().snapshot()

@@ -10,6 +10,7 @@
 #include "runtime/metadata/persistent_map.hpp"
 #include "runtime/metadata/shared_state.hpp"
 #include "runtime/metadata/sickness.hpp"
+#include "runtime/metadata/tier_state.hpp"
 
 #include <map>
 #include <memory>
@@ -74,6 +75,7 @@ struct partition {
   /// Of `replicas`: in a sick data directory. An entry counts only while its broker has a directory_sickness.
   std::vector<node_id> sick = {};
   std::int64_t move_bytes = -1; ///< about what each of `adding` has to store; -1: the leader has not reported it
+  troupe::leader_epoch unclean_epoch = no_leader_epoch; ///< the last one whose leader may have lacked committed records
 
   bool is_reassigned() const { return !adding.empty() || !removing.empty(); }
   /// How many replicas the partition is to have: those that a reassignment adds count once it is done.
@@ -161,6 +163,10 @@ public:
   const persistent_map<topic_id, bool>& retired_topics() const { return retired_topics_; }
 
   writer_token store_writer() const { return store_writer_; }
+  const metadata::store_ownership& store_ownership() const { return store_ownership_; }
+  bool owns_store() const {
+    return level() < metadata_level::release_0_5 || store_ownership_.status == store_status::owner;
+  }
   const link_table& links() const { return links_; }
   /// Null if there is none.
   const cluster_link* find_link(std::string_view name) const;
@@ -215,6 +221,7 @@ private:
   metadata::move_settings move_settings_;
   persistent_map<topic_id, bool> retired_topics_;
   writer_token store_writer_{0};
+  metadata::store_ownership store_ownership_;
   link_table links_;
 };
 

@@ -168,6 +168,7 @@ public:
     std::erase_if(state.offline, [&r](node_id node) { return !contains(r.replicas, node); });
     state.unsynced = std::move(before.unsynced);
     std::erase_if(state.unsynced, [&r](node_id node) { return !contains(r.last_known_elr, node); });
+    state.unclean_epoch = before.unclean_epoch;
     state.sick = std::move(before.sick);
     std::erase_if(state.sick, [&r](node_id node) { return !contains(r.replicas, node); });
     state.move_bytes = state.adding.empty() ? -1 : before.move_bytes;
@@ -191,6 +192,9 @@ public:
   }
   result<void> on(const move_size_record& r) {
     return change_partition(r, "size of unknown partition", [&r](partition& p) { p.move_bytes = r.size_bytes; });
+  }
+  result<void> on(const unclean_election_record& r) {
+    return change_partition(r, "election in unknown partition", [&r](partition& p) { p.unclean_epoch = r.epoch; });
   }
   result<void> on(const unsynced_replicas_record& r) {
     return change_partition(r, "unsynced replicas of unknown partition",
@@ -241,6 +245,12 @@ public:
   result<void> on(const store_writer_record& r) {
     image_->store_writer_ = r.token;
     delta_.cluster = true;
+    return {};
+  }
+
+  result<void> on(const store_ownership_record& r) {
+    delta_.cluster |= r.ownership.status != image_->store_ownership_.status;
+    image_->store_ownership_ = r.ownership;
     return {};
   }
 

@@ -318,6 +318,20 @@ struct move_size_record {
   friend bool operator==(const move_size_record&, const move_size_record&) = default;
 };
 
+/// Replaces metadata_image::store_ownership(). Since metadata.version 11.
+struct store_ownership_record {
+  store_ownership ownership;
+  friend bool operator==(const store_ownership_record&, const store_ownership_record&) = default;
+};
+
+/// Sets partition::unclean_epoch. Since metadata.version 11.
+struct unclean_election_record {
+  topic_id topic;
+  partition_id partition;
+  leader_epoch epoch;
+  friend bool operator==(const unclean_election_record&, const unclean_election_record&) = default;
+};
+
 /// The position in this list is the tag on disk: new ones go to the end, none is ever taken out.
 struct record
     : compiled_variant<std::variant<
@@ -329,7 +343,7 @@ struct record
           broker_drain_record, broker_absence_record, partition_placement_record, move_settings_record,
           unsynced_replicas_record, tier_record, retired_topic_record, link_record, topic_mirror_record,
           mirror_progress_record, store_writer_record, directory_sickness_record, sick_replicas_record,
-          broker_cordon_record, move_size_record>> {
+          broker_cordon_record, move_size_record, store_ownership_record, unclean_election_record>> {
   using compiled_variant::compiled_variant;
 };
 

@@ -25,6 +25,8 @@ void append_topic(std::vector<record>& records, const topic& t, metadata_level l
       records.push_back(sick_replicas_record{t.id, next, p.sick});
     if (p.move_bytes != -1)
       records.push_back(move_size_record{t.id, next, p.move_bytes});
+    if (p.unclean_epoch != no_leader_epoch)
+      records.push_back(unclean_election_record{t.id, next, p.unclean_epoch});
     if (p.tier)
       records.push_back(tier_record{t.id, next, *p.tier});
     if (p.mirror)
@@ -86,6 +88,8 @@ std::vector<record> records_of(const metadata_image& image) {
   });
   if (image.store_writer() != writer_token{0})
     records.push_back(store_writer_record{image.store_writer()});
+  if (image.store_ownership() != store_ownership{})
+    records.push_back(store_ownership_record{image.store_ownership()});
   for (const auto& [name, link] : image.links())
     records.push_back(link_record{*link});
   for (auto& [name, configs] : image.actors())

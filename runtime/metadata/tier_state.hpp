@@ -6,6 +6,7 @@
 #include "runtime/metadata/basic_types.hpp"
 #include "runtime/metadata/shared_state.hpp"
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -73,5 +74,43 @@ struct tier_state {
 };
 
 using shared_tier_state = shared_state<tier_state>;
+
+/// An object in the store by which a cluster claims it.
+struct store_claim {
+  std::uint64_t generation = 0;
+  writer_token writer{0};
+
+  friend bool operator==(const store_claim&, const store_claim&) = default;
+};
+
+enum class store_status : std::uint8_t {
+  starting, ///< the claims have not been listed since a cold start
+  owner,
+  displaced, ///< detached while it was the owner
+  detached,  ///< since it started
+};
+
+/// Whether the cluster may change its folder in the object store. Since metadata.version 11.
+struct store_ownership {
+  /// Each `troupe tier attach` begins an era. The last generation of an era is a veto, which nobody owns.
+  static constexpr std::uint64_t era_generations = 1'000'000'000;
+  static constexpr std::size_t claimants_max = 64;
+
+  std::uint64_t generation = 0;
+  std::vector<writer_token> claimants{}; ///< the cluster's tokens in this generation
+  bool is_confirmed = false;             ///< a listing has shown this generation as the highest
+  store_status status = store_status::starting;
+  timestamp_ms owned_since{0}; ///< after a cold start; no_timestamp until that is confirmed
+  std::string doubt{};         ///< why it is detached
+
+  bool is_detached() const { return status >= store_status::displaced; }
+  std::uint64_t era() const { return generation / era_generations; }
+  std::uint64_t veto() const { return (era() + 1) * era_generations - 1; }
+  bool is_contested_by(const store_claim& claim) const {
+    return claim.generation > generation
+           || (claim.generation == generation && std::ranges::count(claimants, claim.writer) == 0);
+  }
+  friend bool operator==(const store_ownership&, const store_ownership&) = default;
+};
 
 } // namespace troupe::metadata

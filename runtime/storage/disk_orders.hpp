@@ -69,6 +69,19 @@ struct segment_cut {
   partition_checkpoint checkpoint; ///< as it is, but for producers: as of `end`
 };
 
+/// Keeps a copy of records that are about to be removed without a request: see set_aside.hpp.
+struct aside_request {
+  struct log {
+    topic_partition partition;
+    offset from{0};
+    std::optional<std::vector<segment_name>> segments{}; ///< nothing: all that the directory has
+    std::vector<bytes> tail{};                           ///< the batches that are in no segment yet
+  };
+  timestamp_ms time{0};
+  std::string reason{};
+  std::vector<log> logs{};
+};
+
 /// What is left.
 struct segment_cut_result {
   topic_partition partition;

@@ -37,8 +37,7 @@ struct archiver::upload {
 archiver::archiver(const tier_ports& ports, archiver_ports partition, const storage::partition_log& log,
                    archiver_start start)
     : ports_(ports), partition_(std::move(partition)), log_(log), start_(std::move(start)), random_(start_.seed),
-      schedule_(ports.options.upload_interval_ms, ports.now_ms()),
-      succession_(ports, log, state_, others_, start_.epoch, start_.has_paused),
+      schedule_(ports.options.upload_interval_ms, ports.now_ms()), succession_(ports, state_, others_, start_.epoch),
       sweeper_(ports, others_, start_.folder, start_.epoch) {}
 
 void archiver::advance(const metadata::shared_tier_state& committed, const archiver_goal& goal) {
@@ -51,13 +50,15 @@ void archiver::advance(const metadata::shared_tier_state& committed, const archi
   schedule_.observe(log_.log_end(), state_->end, ports_.now_ms()); // records behind an open transaction wait too
   if (state_->is_tiered())
     wanted_start_ = std::max(wanted_start_, goal.start);
-  if (auto next = proposal_ ? std::nullopt : succession_.advance(goal.writer, goal.is_leading))
+  if (auto next = proposal_ ? std::nullopt
+                            : succession_.advance({goal.writer, goal.owns_store, goal.is_detached}, goal.is_leading))
     propose(std::move(*next));
   if (!proposal_ && pacer_.may_begin())
     take_step();
-  if (known_manifest() && goal.is_leading && succession_.is_settled())
+  auto may_expire = goal.is_leading && !goal.is_detached;
+  if (may_expire && known_manifest() && succession_.is_settled())
     apply_retention();
-  else if (goal.is_leading && !succession_.is_patient())
+  else if (may_expire && !succession_.is_patient())
     apply_retention_without_store();
   if (may_sweep())
     sweeper_.advance(*state_, head_key(start_.folder, head_), manifest_);
@@ -101,8 +102,12 @@ partition_report archiver::report() const {
   report.problem = succession_.problem();
   if (report.problem.empty())
     report.problem = pacer_.problem().empty() ? sweeper_.problem() : pacer_.problem();
-  if (report.problem.empty() && succession_.is_settled())
-    report.problem = others_.problem();
+  report.has_other_history = succession_.is_settled() && others_.has_records(goal_.writer);
+  if (succession_.is_undecided())
+    report.undecided = {start_.epoch, state_->sequence};
+  report.is_unwritten = refuses_writes()
+                        && (log_.last_record_epoch() < state_->history.unchecked_epoch || log_.log_end() <= state_->end)
+                        && state_->last_epoch < state_->history.unchecked_epoch;
   return report;
 }
 
@@ -150,7 +155,7 @@ void archiver::send_commit() {
 // --- planning ---
 
 void archiver::take_step() {
-  if ((goal_.kind != state_->kind || were_objects_deleted()) && goal_.is_leading)
+  if (goal_.kind != state_->kind && goal_.is_leading && !refuses_writes())
     change_kind();
   else if (!state_ || (!succession_.is_settled() && succession_.is_patient())) // the state may yet be replaced
     return;
@@ -184,12 +189,6 @@ void archiver::note_start(offset start) {
 
 bool archiver::defers_trimming() const { return trim_at_ms_ && ports_.now_ms() < *trim_at_ms_; }
 
-// These metadata are a copy from before tiering was disabled. The local log is all that is left, and is uploaded again.
-bool archiver::were_objects_deleted() const {
-  return is_manifest_lost_ && state_->is_tiered() && state_->has_records() && succession_.is_settled()
-         && others_.has_disabled_tiering();
-}
-
 // This needs no store, and precedes every write to it: a deleted topic is purged only if it has a state.
 void archiver::change_kind() {
   if (log_.is_deleting()) // the new state would bring those records back
@@ -212,9 +211,8 @@ bool archiver::has_head() const {
   auto is_current = head_.history.writer() == state_->history.writer();
   auto raised = head_;
   raised.start = std::max(raised.start, state_->start);
-  return head_.sequence > 0 && has_same_content(std::move(raised), *state_)
-         && (is_current
-             || (!goal_.has_rival && state_->sequence < head_.sequence + metadata::tier_history::writers_max / 2));
+  return head_.sequence > 0 && has_same_content(std::move(raised), *state_) && (is_current || !goal_.has_rival)
+         && state_->sequence < head_.sequence + metadata::tier_history::writers_max / 2;
 }
 
 void archiver::write_head() {
@@ -236,7 +234,7 @@ void archiver::write_head() {
   }));
 }
 
-// An operator may have removed them, which ends the problem and frees what only they needed.
+// An operator may have removed them, which ends the warning and frees what only they needed.
 void archiver::watch_other_heads() {
   watch_at_ms_ = ports_.now_ms() + std::min(ports_.options.grace_ms(), watch_pause_max_ms);
   others_.refresh(pacer_.then<void>([this, count = others_.size()] {

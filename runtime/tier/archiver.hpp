@@ -30,7 +30,6 @@ struct archiver_start {
   std::string folder;
   leader_epoch epoch;
   std::uint64_t seed = 0;
-  bool has_paused = false; ///< its predecessor in this leader epoch has asked for that
 };
 
 /// What the topic and the node ask for at the moment.
@@ -48,6 +47,8 @@ struct archiver_goal {
   metadata::writer_token writer = no_writer;
   bool may_remove = true; ///< no other writer is known
   bool has_rival = false; ///< one has run beside this cluster
+  bool owns_store = true;
+  bool is_detached = false;
 };
 
 class archiver {
@@ -59,8 +60,7 @@ public:
   void advance(const metadata::shared_tier_state& committed, const archiver_goal& goal);
   std::int64_t due_ms() const;
   bool may_lead() const { return succession_.may_lead(); }
-  /// The store has a newer head, and the partition must stop leading so that a new archiver can adopt it.
-  bool wants_pause() const { return succession_.wants_pause(); }
+  bool refuses_writes() const { return succession_.refuses_writes(); }
   /// Whether the manifest is known, or is not worth waiting for any longer.
   bool has_tried_manifest() const;
   /// Applies retention once, as soon as the manifest is known.
@@ -87,9 +87,10 @@ private:
   void send_commit();
   void take_step();
   void propose(metadata::tier_state state, manifest_ptr content = {}, std::vector<std::string> dropped = {});
-  bool were_objects_deleted() const;
   void change_kind();
-  bool is_ready_to_write() const { return goal_.is_leading && !goal_.is_held && succession_.is_settled(); }
+  bool is_ready_to_write() const {
+    return goal_.is_leading && !goal_.is_held && goal_.owns_store && succession_.is_settled();
+  }
   bool has_head() const;
   bool may_sweep() const;
   void watch_other_heads();

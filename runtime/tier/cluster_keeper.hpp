@@ -1,9 +1,11 @@
 // A broker's work in the object store that belongs to no partition.
 //
 // Every broker leaves a marker there and looks for those of the others, which shows that they all use the same store.
-// The unfenced broker with the lowest id also stores copies of the metadata and purges deleted topics.
+// The unfenced broker with the lowest id also claims the store, stores copies of the metadata and purges deleted
+// topics.
 #pragma once
 
+#include "runtime/tier/ownership_watch.hpp"
 #include "runtime/tier/snapshot_writer.hpp"
 #include "runtime/tier/topic_purge.hpp"
 #include "runtime/tier/writer_watch.hpp"
@@ -25,12 +27,19 @@ public:
   bool is_store_shared() const { return strangers_.empty(); }
   /// Whether most live brokers have a marker. Otherwise a commit could name objects that no other broker can read.
   bool may_upload() const { return may_upload_; }
-  const writer_watch& writers() const { return writers_; }
+  /// On the monotonic clock.
+  std::int64_t may_remove_until_ms() const;
+  std::optional<metadata::report_store> take_report() { return ownership_.take_report(); }
+  bool has_rival() const { return uses_markers() && writers_.has_rival(); }
+  std::string warning() const { return uses_markers() ? writers_.warning() : ""; }
   std::string problem() const;
 
 private:
   bool is_in_charge() const;
-  bool may_remove() const { return ports_.now_ms() < writers_.may_remove_until_ms(); }
+  bool uses_claims() const { return image_->level() >= metadata::metadata_level::release_0_5; }
+  /// An upgrade does not make it forget a rival that it knows.
+  bool uses_markers() const { return !uses_claims() || writers_.has_rival(); }
+  bool may_remove() const { return ports_.now_ms() < may_remove_until_ms(); }
   std::string marker_of(const metadata::broker& broker) const;
   void write_marker(const std::string& key);
   void check_markers(const listing& markers);
@@ -49,6 +58,7 @@ private:
   step_pacer pacer_{ports_};
 
   writer_watch writers_{ports_, self_};
+  ownership_watch ownership_{ports_};
   snapshot_writer snapshots_{ports_};
   topic_purge purge_;
 };

@@ -30,8 +30,17 @@ bool has_same_content(metadata::tier_state one, const metadata::tier_state& othe
   return one == other;
 }
 
+static std::uint64_t checked_sequence_of(const metadata::tier_state& state) {
+  return state.history.is_checked() ? state.sequence : state.history.checked_sequence;
+}
+
+bool is_undecided(const metadata::tier_state& state, const head_name& head, metadata::writer_token writer) {
+  return head.sequence > checked_sequence_of(state) && !is_own(state, head)
+         && (writer == no_writer || head.writer != writer);
+}
+
 bool descends_from(const metadata::tier_state& head, const metadata::tier_state& state) {
-  auto base = state.history.is_checked() ? state.sequence : state.history.checked_sequence;
+  auto base = checked_sequence_of(state);
   auto ours = writer_at(state.history, base);
   auto theirs = writer_at(head.history, base);
   return head.sequence > base && (!ours || !theirs || ours == theirs);

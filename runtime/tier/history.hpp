@@ -19,6 +19,10 @@ bool is_own(const metadata::tier_state& state, const object_id& object);
 /// Whether `head` is a later commit on top of the last one of `state` that was compared with the store.
 bool descends_from(const metadata::tier_state& head, const metadata::tier_state& state);
 
+/// Whether another history has a commit after the last one of `state` that was compared with the store. `writer` is the
+/// cluster's current token.
+bool is_undecided(const metadata::tier_state& state, const head_name& head, metadata::writer_token writer);
+
 /// Makes `token` the writer of the commits from `first_sequence` on. Token 0 leaves no history.
 void begin_writer(metadata::tier_history& history, metadata::writer_token token, std::uint64_t first_sequence);
 

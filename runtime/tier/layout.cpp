@@ -63,6 +63,7 @@ std::string snapshots_folder(std::string_view cluster_id) { return cluster_folde
 std::string brokers_folder(std::string_view cluster_id) { return cluster_folder(cluster_id) + "brokers/"; }
 
 std::string writers_folder(std::string_view cluster_id) { return cluster_folder(cluster_id) + "writers/"; }
+std::string claims_folder(std::string_view cluster_id) { return cluster_folder(cluster_id) + "claims/"; }
 std::string schema_ids_folder(std::string_view cluster_id) { return cluster_folder(cluster_id) + "schema-ids/"; }
 
 bool is_partition_folder(std::string_view folder) {
@@ -104,6 +105,17 @@ std::optional<head_name> head_name_of(const std::string& of_partition, std::stri
   if (auto numbers = numbers_in<3>(key, folder, head_suffix); numbers && numbers->back() <= UINT32_MAX)
     return head_name{numbers->front(), token_of(numbers->back())};
   return std::nullopt;
+}
+
+std::string claim_key(std::string_view cluster_id, const metadata::store_claim& claim) {
+  return claims_folder(cluster_id) + padded(claim.generation) + '-' + std::to_string(claim.writer.value());
+}
+
+std::optional<metadata::store_claim> claim_of(std::string_view cluster_id, std::string_view key) {
+  auto numbers = numbers_in<2>(key, claims_folder(cluster_id), "");
+  if (!numbers || numbers->back() > UINT32_MAX)
+    return std::nullopt;
+  return metadata::store_claim{numbers->front(), token_of(numbers->back())};
 }
 
 std::string writer_key(std::string_view cluster_id, const writer_marker& marker) {

@@ -36,6 +36,7 @@ std::string heads_folder(const std::string& of_partition);
 std::string snapshots_folder(std::string_view cluster_id);
 std::string brokers_folder(std::string_view cluster_id);
 std::string writers_folder(std::string_view cluster_id);
+std::string claims_folder(std::string_view cluster_id);
 std::string schema_ids_folder(std::string_view cluster_id);
 /// Whether partition_folder() could have returned it.
 bool is_partition_folder(std::string_view folder);
@@ -56,7 +57,11 @@ struct head_name {
 /// Likewise.
 std::optional<head_name> head_name_of(const std::string& of_partition, std::string_view key);
 
-/// An object without content, by which one writer shows itself to others.
+/// The keys of claims sort by generation.
+std::string claim_key(std::string_view cluster_id, const metadata::store_claim& claim);
+std::optional<metadata::store_claim> claim_of(std::string_view cluster_id, std::string_view key);
+
+/// An object without content, by which one writer shows itself to others at metadata.version 10.
 struct writer_marker {
   metadata::writer_token writer;
   metadata::writer_token seen = no_writer; ///< another writer, whose marker this one has found

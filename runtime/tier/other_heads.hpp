@@ -2,7 +2,6 @@
 #pragma once
 
 #include "runtime/tier/catalog.hpp"
-#include "runtime/tier/writer_watch.hpp"
 
 namespace troupe::tier {
 
@@ -19,20 +18,16 @@ public:
   std::size_t size() const { return heads_.size(); }
   /// Whether one of them leads to that object.
   bool need(const std::string& key) const;
-  /// The newest whole one of the state's kind that descends from it, and is no rival's; may be null.
-  const stored_head* successor() const;
-  /// Whether the newest one had the state's manifest and has disabled tiering since, which deletes the objects.
-  bool has_disabled_tiering() const;
+  /// Whether one of them differs from the state, and no operator has chosen between the two.
+  bool has_undecided(metadata::writer_token writer) const;
   std::uint64_t highest_sequence() const;
   /// The key of the highest head, if that is one of the partition's own.
   const std::string& own_highest() const { return own_highest_; }
-  /// Empty unless one of them has records of its own, or may have.
-  std::string problem() const;
+  /// Whether one of them is of another writer, and has records.
+  bool has_records(metadata::writer_token writer) const;
 
 private:
   void load_from(std::vector<std::string> keys, objects::completion<void> done);
-  void load_markers(objects::completion<void> done);
-  bool is_of_rival(const stored_head& head) const;
 
   objects::object_store& store_;
   std::string folder_;
@@ -40,7 +35,6 @@ private:
   std::map<std::string, stored_head> heads_; ///< by key
   std::set<std::string> needed_;
   std::string own_highest_;
-  writer_pairs meetings_;
 };
 
 } // namespace troupe::tier

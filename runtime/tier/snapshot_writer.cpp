@@ -49,9 +49,17 @@ void snapshot_writer::update(metadata::image_ptr image, const metadata::metadata
   image_ = std::move(image);
 }
 
+bool snapshot_writer::awaits_generation() const {
+  const auto& own = image_->store_ownership();
+  return may_write_ && own.generation > 0 && ports_.now_ms() >= write_at_ms_
+         && (!own.is_confirmed || own.generation == used_generation_);
+}
+
 void snapshot_writer::advance(bool may_write, bool may_remove) {
   may_write_ = may_write;
   may_remove_ = may_remove;
+  if (!may_write && image_->store_ownership().is_confirmed) // another broker uses it
+    used_generation_ = image_->store_ownership().generation;
   if (ports_.now_ms() >= due_ms())
     ports_.store.list(snapshots_folder(image_->cluster_id()),
                       pacer_.then<listing>([this](const listing& found) { write(found); }));
@@ -65,13 +73,15 @@ void snapshot_writer::write(const listing& found) {
   for (const auto& one : found)
     if (auto older = snapshot_of(image_->cluster_id(), one.key)) {
       name.number = older->number + 1;
-      snapshots.push_back(one.key);
+      if (!of_earlier_eras_.contains(one.key))
+        snapshots.push_back(one.key);
     }
   std::erase_if(topics_, [&](const auto& one) { return !std::ranges::binary_search(snapshots, one.first); });
   const auto key = snapshots.emplace_back(snapshot_key(image_->cluster_id(), name));
   is_stale_ = false;
   auto done = pacer_.then<void>([this, name, key, snapshots, image = image_] {
     write_at_ms_ = ports_.now_ms() + delay_ms();
+    used_generation_ = image->store_ownership().generation;
     ports_.board.snapshot_at_ms.set(name.taken_at.value());
     pacer_.clear();
     if (!may_remove_)
@@ -89,6 +99,8 @@ void snapshot_writer::read_topics(const keys& snapshots) {
     auto done = pacer_.then<bytes>([this, snapshots, key = *unread](const bytes& data) {
       auto image = metadata::decode_snapshot(data.view());
       topics_[key] = image ? topics_of(**image) : std::vector<topic_id>{};
+      if (image && (*image)->store_ownership().era() < image_->store_ownership().era())
+        of_earlier_eras_.insert(key);
       read_topics(snapshots);
     });
     ports_.store.get(*unread, std::nullopt, [done](result<bytes> data) {
@@ -112,7 +124,7 @@ snapshot_writer::keys snapshot_writer::obsolete(const keys& snapshots,
   std::set<topic_id> described;
   std::size_t newer = 0;
   for (const auto& key : std::views::reverse(snapshots)) {
-    auto is_needed = newer++ < snapshots_kept;
+    auto is_needed = newer++ < snapshots_kept || of_earlier_eras_.contains(key);
     for (const auto& id : topics_.at(key))
       is_needed |= described.insert(id).second && has_objects(id);
     if (!is_needed)

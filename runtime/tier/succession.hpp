@@ -1,12 +1,8 @@
-// Settles a partition's state with the heads in the store before a new writer builds on it.
+// Compares a partition's state with the heads in the store before a new writer builds on it.
 //
-// After a start of all brokers the metadata may be an older copy. So a leader lists the heads first, and then commits:
-//
-//   a newer head, if there is one and nothing has been appended in its place        (adopted)
-//   its own state under the new token, above all other heads                        (claimed)
-//   the same, marked as unchecked, if the store does not respond                    (checked later)
-//
-// Each of these replaces one sequence, so a leader that has seen its own commit knows that no adoption is in flight.
+// After a start of all brokers the metadata may be an older copy. So a leader lists the heads first, and then commits
+// its state under the new token. That state stays marked as unchecked while the store does not respond, or has another
+// history. Only `troupe tier attach` chooses between two histories.
 #pragma once
 
 #include "runtime/storage/log/partition_log.hpp"
@@ -18,22 +14,31 @@ namespace troupe::tier {
 /// Whether the log reaches the end of `state`, with the same history as far as can be told.
 bool continues(const storage::partition_log& log, const metadata::tier_state& state);
 
+/// How the cluster stands to the store.
+struct store_standing {
+  metadata::writer_token writer = no_writer;
+  bool is_owner = true;
+  bool is_detached = false;
+};
+
 class succession {
 public:
-  /// The references outlive it. `has_paused`: it waits for the store although the state is unchecked already.
-  succession(const tier_ports& ports, const storage::partition_log& log, const metadata::shared_tier_state& state,
-             other_heads& others, leader_epoch epoch, bool has_paused)
-      : ports_(ports), log_(log), state_(state), others_(others), epoch_(epoch), has_paused_(has_paused),
+  /// The references outlive it.
+  succession(const tier_ports& ports, const metadata::shared_tier_state& state, other_heads& others, leader_epoch epoch)
+      : ports_(ports), state_(state), others_(others), epoch_(epoch),
         patient_until_ms_(ports.now_ms() + store_patience_ms) {}
 
   /// Takes the next step, and returns the state to commit, if any. Not to be called while a commit is in flight.
-  std::optional<metadata::tier_state> advance(metadata::writer_token writer, bool is_leading);
+  std::optional<metadata::tier_state> advance(const store_standing& cluster, bool is_leading);
   std::int64_t due_ms() const;
 
   /// Whether the state may be built on.
-  bool is_settled() const { return has_listed_ && is_claimed() && state_->history.is_checked() && !is_behind(); }
+  bool is_settled() const { return has_listed_ && is_claimed() && state_->history.is_checked() && !is_undecided(); }
   bool may_lead() const;
-  bool wants_pause() const { return wants_pause_; }
+  /// The store has another history, and an operator must choose.
+  bool is_undecided() const;
+  /// So it has been since the cluster started. A write would take offsets that the store may have.
+  bool refuses_writes() const;
   bool is_patient() const { return ports_.now_ms() < patient_until_ms_ && pacer_.problem().empty(); }
   std::int64_t patient_until_ms() const { return patient_until_ms_; }
   std::string problem() const;
@@ -42,28 +47,21 @@ public:
   metadata::tier_history next_history() const;
 
 private:
-  bool is_claimed() const { return state_->history.writer() == writer_; }
-  /// Below metadata.version 10, two histories cannot share a folder.
-  bool is_behind() const { return writer_ == no_writer && !others_.empty(); }
-  leader_epoch doubtful_epoch() const;
-  bool may_adopt(const metadata::tier_state& head) const;
-  std::optional<metadata::tier_state> decide(bool is_leading);
+  bool is_claimed() const { return state_->history.writer() == cluster_.writer; }
+  /// It has only begun to use the store, so no head in its folder continues it.
+  bool is_new() const { return !state_->history.is_checked() && state_->history.checked_sequence == 0; }
+  leader_epoch first_unchecked_epoch() const;
 
   const tier_ports& ports_;
-  const storage::partition_log& log_;
   const metadata::shared_tier_state& state_;
   other_heads& others_;
   leader_epoch epoch_;
-  bool has_paused_;
   std::int64_t patient_until_ms_;
 
-  metadata::writer_token writer_ = no_writer;
-  std::optional<std::uint64_t> first_sequence_; ///< of the state that this leadership has found
+  store_standing cluster_;
   bool has_listed_ = false;
   bool was_settled_ = false;
-  bool is_continuous_ = false; ///< it has been leading while the token changed, so these metadata are no copy
-  std::optional<std::uint64_t> adopting_from_; ///< the sequence that an adoption in flight replaces
-  bool wants_pause_ = false;
+  std::int64_t list_at_ms_ = 0;
   step_pacer pacer_{ports_};
 };
 

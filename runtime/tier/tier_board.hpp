@@ -6,6 +6,7 @@
 
 #include <map>
 #include <mutex>
+#include <utility>
 
 namespace troupe::tier {
 
@@ -20,6 +21,10 @@ struct partition_report {
   bool is_loading = false; ///< a backup is being loaded into the log, which serves no client meanwhile
   std::string problem{};   ///< the last failure, until the work succeeds again
   std::int64_t remote_bytes = 0;
+  /// The leader epoch and the sequence of a state for which the store has another history, until an operator chooses.
+  std::optional<std::pair<leader_epoch, std::uint64_t>> undecided{};
+  bool is_unwritten = false;      ///< then: it refuses writes, and has taken none since the cluster started
+  bool has_other_history = false; ///< after the choice
 
   std::int64_t lag_ms(std::int64_t now_ms) const {
     return now_ms - std::min(pending_since_ms.value_or(now_ms), now_ms);
@@ -38,6 +43,7 @@ public:
   metrics::counter damaged_reads; ///< of those: the object was missing or corrupt
   metrics::gauge cached_bytes;
   metrics::gauge upload_interval_ms;
+  metrics::gauge is_detached;
   metrics::gauge snapshot_at_ms; ///< of the last copy of the metadata that this node wrote
 
   /// The last failure of a read, and the current problem of the cluster-wide work; empty: none.
@@ -58,6 +64,8 @@ public:
 
   void set(const topic_partition& name, partition_report report) {
     const std::lock_guard lock{mutex_};
+    if (report.undecided)
+      undecided_.insert_or_assign(name, *report.undecided);
     partitions_.insert_or_assign(name, std::move(report));
   }
   void erase(const topic_partition& name) {
@@ -67,6 +75,11 @@ public:
   std::map<topic_partition, partition_report> partitions() const {
     const std::lock_guard lock{mutex_};
     return partitions_;
+  }
+  /// What has been reported as undecided since the last call.
+  auto take_undecided() {
+    const std::lock_guard lock{mutex_};
+    return std::exchange(undecided_, {});
   }
   void set_problem(std::string problems::*which, std::string text) {
     const std::lock_guard lock{mutex_};
@@ -80,6 +93,7 @@ public:
 private:
   mutable std::mutex mutex_;
   std::map<topic_partition, partition_report> partitions_;
+  std::map<topic_partition, std::pair<leader_epoch, std::uint64_t>> undecided_;
   problems problems_;
   std::string warning_;
 };

@@ -72,6 +72,9 @@ void collect_metrics(const tier_board& board, bool is_store_shared, std::int64_t
   to.gauge("troupe_tier_snapshot_timestamp_seconds",
            "When this node last uploaded the cluster's metadata, or 0. One broker does it; take the maximum.",
            seconds_of(board.snapshot_at_ms.value()));
+  to.gauge("troupe_tier_detached",
+           "1 while the cluster is detached from its object store and waits for troupe tier attach.",
+           static_cast<double>(board.is_detached.value()));
   to.gauge("troupe_tier_store_shared",
            "1 if this node has seen every live broker write to its object store. While 0, it keeps local segments.",
            is_store_shared ? 1 : 0);

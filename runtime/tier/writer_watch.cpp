@@ -15,19 +15,15 @@ constexpr std::int64_t missed_heartbeats_max = 4;
 
 } // namespace
 
-writer_pairs meetings_among(const std::vector<writer_marker>& markers) {
-  writer_pairs answers;
+std::set<writer_token> rivals_among(const std::vector<writer_marker>& markers) {
+  std::set<std::pair<writer_token, writer_token>> answers;
   for (const auto& one : markers)
     if (one.seen != no_writer)
       answers.emplace(one.writer, one.seen);
-  std::erase_if(answers, [&](const auto& one) { return !answers.contains({one.second, one.first}); });
-  return answers;
-}
-
-std::set<writer_token> rivals_among(const std::vector<writer_marker>& markers) {
   std::set<writer_token> rivals;
-  for (const auto& one : meetings_among(markers))
-    rivals.insert(one.first);
+  for (const auto& [writer, seen] : answers)
+    if (answers.contains({seen, writer}))
+      rivals.insert(writer);
   return rivals;
 }
 

@@ -1,4 +1,5 @@
-// Finds out whether another copy of this cluster uses the same folder in the object store.
+// Finds out whether another copy of this cluster uses the same folder in the object store. Only at
+// metadata.version 10, where brokers of 0.4.0 take part; ownership_watch replaces it after that.
 //
 // Each writer leaves a marker, and answers the marker of every other writer with one that names both. A predecessor
 // cannot answer, and its markers are removed after a while. Two writers that have answered each other have run side by
@@ -11,11 +12,7 @@
 
 namespace troupe::tier {
 
-using writer_pairs = std::set<std::pair<metadata::writer_token, metadata::writer_token>>;
-
-/// The writers that have answered each other, in both orders.
-writer_pairs meetings_among(const std::vector<writer_marker>& markers);
-/// The writers in those pairs.
+/// The writers that have answered each other.
 std::set<metadata::writer_token> rivals_among(const std::vector<writer_marker>& markers);
 
 class writer_watch {

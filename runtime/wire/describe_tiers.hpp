@@ -36,8 +36,10 @@ struct describe_tiers_response {
     std::int64_t pending_bytes = 0;
     std::int64_t lag_ms = 0; ///< how long the oldest pending record has waited, at most
     bool is_loading = false;
-    std::string problem{}; ///< has details only with Describe on the cluster
-    bytes head{};          ///< the whole state, encoded as in the store; empty before 0.4.0
+    std::string problem{};     ///< has details only with Describe on the cluster
+    bytes head{};              ///< the whole state, encoded as in the store; empty before 0.4.0
+    bool is_undecided = false; ///< the store has another history
+    bool is_unwritten = false; ///< then: it has taken no write since the cluster started
 
     bool operator==(const partition&) const = default;
   };
@@ -58,6 +60,9 @@ struct describe_tiers_response {
   std::vector<topic> topics{};
   std::int64_t writer = 0;             ///< the cluster's token in the store; 0: it has none
   std::vector<std::string> warnings{}; ///< need Describe on the cluster too
+  std::int64_t generation = 0;
+  bool is_starting = false; ///< the cluster has yet to find out whether it owns the store
+  bool is_detached = false;
 
   bool operator==(const describe_tiers_response&) const = default;
 };
@@ -72,6 +77,9 @@ void describe(F& f, describe_tiers_response& m) {
   f("topics", m.topics);
   f("writer", m.writer, since(0).tagged(0));
   f("warnings", m.warnings, since(0).tagged(1));
+  f("generation", m.generation, since(0).tagged(2));
+  f("is_starting", m.is_starting, since(0).tagged(3));
+  f("is_detached", m.is_detached, since(0).tagged(4));
 }
 
 template <class F>
@@ -94,6 +102,8 @@ void describe(F& f, describe_tiers_response::partition& m) {
   f("is_loading", m.is_loading);
   f("problem", m.problem);
   f("head", m.head, since(0).tagged(0));
+  f("is_undecided", m.is_undecided, since(0).tagged(1));
+  f("is_unwritten", m.is_unwritten, since(0).tagged(2));
 }
 
 } // namespace troupe::wire

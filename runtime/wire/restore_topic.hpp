@@ -1,5 +1,6 @@
 // RestoreTopic (key 16001), version 0, which only Troupe has: creates a topic whose partitions continue from manifests
-// in the cluster's object store, or gives partitions of an existing topic a repaired manifest.
+// in the cluster's object store, or gives partitions of an existing topic a repaired manifest, or attaches the
+// cluster to the store.
 #pragma once
 
 #include "runtime/wire/message.hpp"
@@ -67,6 +68,9 @@ struct restore_topic_request {
   std::int32_t timeout_ms = 60'000;
   bool validate_only = false;
   std::vector<repair> repairs{}; ///< if there are any, no topic is created
+  /// With a repair: that chooses between two histories. Without: the cluster becomes the owner above that generation.
+  bool attaches = false;
+  std::int64_t highest_generation = 0;
 
   bool operator==(const restore_topic_request&) const = default;
 };
@@ -82,6 +86,8 @@ void describe(F& f, restore_topic_request& m) {
   f("timeout_ms", m.timeout_ms);
   f("validate_only", m.validate_only);
   f("repairs", m.repairs, since(0).tagged(0));
+  f("attaches", m.attaches, since(0).tagged(1));
+  f("highest_generation", m.highest_generation, since(0).tagged(2));
 }
 
 template <class F>

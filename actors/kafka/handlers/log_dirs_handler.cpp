@@ -30,6 +30,10 @@ class describe_log_dirs_operation final : public operation {
 public:
   void start(const operation_context& context, const wire::describe_log_dirs_request& request) {
     directories_ = directories_of(*context.environment.options);
+    includes_logs_ = request.include_logs;
+    if (!request.include_set_aside)
+      for (auto& one : directories_)
+        one.condition.set_aside_bytes = 0;
     if (request.topics)
       for (auto& topic : *request.topics)
         for (auto partition : topic.partitions)
@@ -50,6 +54,8 @@ public:
       return;
     parts_[reply.tag.part].size_bytes = reply.size_bytes;
     parts_[reply.tag.part].log_end = reply.log_end;
+    if (includes_logs_)
+      parts_[reply.tag.part].log = std::move(reply);
     --waiting_;
   }
 
@@ -80,6 +86,8 @@ public:
         topics.push_back({part.topic, {}});
       topics.back().partitions.push_back(
           {part.partition, static_cast<std::int64_t>(size_bytes), lag, index != part.at.home});
+      if (part.log && index == part.at.home)
+        add_log(*part.log, topics.back().partitions.back());
     };
     for (auto& part : parts_) {
       if (!part.size_bytes)
@@ -100,12 +108,23 @@ private:
     caf::actor_id asked = 0; ///< whose reply is due; 0: nobody's
     std::optional<std::uint64_t> size_bytes = {};
     offset log_end = {};
+    std::optional<partition_size_reply> log = {};
   };
+
+  static void add_log(const partition_size_reply& log,
+                      wire::describe_log_dirs_response::describe_log_dirs_partition& to) {
+    to.has_log = true;
+    to.log_start_offset = log.log_start.value();
+    to.log_end_offset = log.log_end.value();
+    for (const auto& [epoch, start] : log.epochs)
+      to.epochs.push_back({epoch.value(), start.value()});
+  }
 
   static wire::describe_log_dirs_response::describe_log_dirs_result describe(const directory_board::summary& one) {
     wire::describe_log_dirs_response::describe_log_dirs_result directory;
     directory.log_dir = one.path;
     directory.is_cordoned = one.condition.is_cordoned;
+    directory.set_aside_bytes = static_cast<std::int64_t>(one.condition.set_aside_bytes);
     std::error_code failed;
     if (!one.is_online)
       directory.error_code = wire::number(wire::error_code::kafka_storage_error);
@@ -129,7 +148,8 @@ private:
     if (actor) {
       ++waiting_;
       part.asked = (*actor)->id();
-      caf::anon_send(admin_of(*actor), partition_size_request{context.part(parts_.size()), context.environment.self});
+      caf::anon_send(admin_of(*actor),
+                     partition_size_request{context.part(parts_.size()), context.environment.self, includes_logs_});
     }
     if (actor || part.size_bytes)
       parts_.push_back(std::move(part));
@@ -138,6 +158,7 @@ private:
   std::vector<directory_board::summary> directories_;
   std::vector<sized_part> parts_;
   std::size_t waiting_ = 0;
+  bool includes_logs_ = false;
 };
 
 /// Responds once the catalog has the moves, so that a restart resumes them.

@@ -21,22 +21,51 @@ auto& entry_of(Topics& topics, const std::string& name, std::string Topics::valu
   return topics.back();
 }
 
+/// Asks again for the partitions whose replicas have yet to report their logs.
 class election_operation final : public controller_operation<wire::elect_leaders_response> {
 public:
   void start(const operation_context& context, wire::elect_leaders_request& request) {
-    metadata::elect_leaders what;
-    what.kind = static_cast<metadata::election_kind>(request.election_type);
+    wanted_.kind = static_cast<metadata::election_kind>(request.election_type);
     if (request.topics) {
-      what.partitions.emplace();
+      wanted_.partitions.emplace();
       for (auto& topic : *request.topics)
         for (auto partition : topic.partitions)
-          what.partitions->push_back({topic.topic, partition_id{partition}});
-      wanted_ = *what.partitions;
+          wanted_.partitions->push_back({topic.topic, partition_id{partition}});
     }
-    ask(context, std::move(what), request.timeout_ms);
+    retry_until_ns_ =
+        context.environment.clock->monotonic_ns() + std::min(request.timeout_ms, timeout_max_ms) / 2 * ns_per_ms;
+    ask(context, wanted_, request.timeout_ms);
+  }
+
+  void on_reply(const operation_context& context, any_reply reply) override {
+    reply.pass_to<controller_reply, request_deadline>(*this, context);
+  }
+
+  void on(const operation_context& context, controller_reply& reply) {
+    const auto* held = std::get_if<metadata::elect_leaders_reply>(&reply.what);
+    auto is_busy = [](const auto& item) { return item.what == errc::busy; };
+    is_pausing_ = !done() && held && std::ranges::any_of(held->partitions, is_busy)
+                  && context.environment.clock->monotonic_ns() + 2 * retry_ms * ns_per_ms < retry_until_ns_;
+    if (!is_pausing_)
+      return controller_operation::on(context, reply);
+    wanted_.partitions.emplace();
+    for (const auto& item : held->partitions)
+      if (is_busy(item))
+        wanted_.partitions->push_back(item.partition);
+      else
+        add(item.partition, item.what);
+    context.wake_after(std::chrono::milliseconds{retry_ms});
+  }
+
+  void on(const operation_context& context, request_deadline& deadline) {
+    if (!std::exchange(is_pausing_, false))
+      return controller_operation::on(context, deadline);
+    context.ask_controller(wanted_);
   }
 
 private:
+  static constexpr std::int64_t retry_ms = 100;
+
   void fill(const operation_context&, controller_reply& reply) override {
     auto* held = std::get_if<metadata::elect_leaders_reply>(&reply.what);
     if (reply.code != errc::none || !held) {
@@ -51,17 +80,21 @@ private:
 
   void refuse_all(errc why) override {
     response_.error_code = controller_error_number(why);
-    for (auto& partition : wanted_)
+    for (auto& partition : wanted_.partitions.value_or(std::vector<metadata::named_partition>{}))
       add(partition, {why, {}});
   }
 
-  void add(const metadata::named_partition& partition, const error& what) {
+  void add(const metadata::named_partition& partition, error what) {
+    if (what == errc::busy && !what.detail.empty())
+      what.code = errc::eligible_leaders_not_available;
     auto& topic =
         entry_of(response_.results, partition.topic, &wire::elect_leaders_response::replica_election_result::topic);
     topic.partitions.push_back({partition.partition.value(), controller_error_number(what.code), message_of(what)});
   }
 
-  std::vector<metadata::named_partition> wanted_;
+  metadata::elect_leaders wanted_;
+  std::int64_t retry_until_ns_ = 0;
+  bool is_pausing_ = false;
 };
 
 class reassignment_operation final : public controller_operation<wire::alter_partition_reassignments_response> {

@@ -70,34 +70,51 @@ private:
 
 /// The commit is the one that the leaders would send, so it is fenced as theirs are. The client sees from DescribeTiers
 /// whether it has applied.
-result<metadata::commit_tiers> repair_command(const metadata::metadata_image& image,
-                                              const wire::restore_topic_request& request) {
+result<metadata::command> repair_command(const metadata::metadata_image& image,
+                                         const wire::restore_topic_request& request) {
   if (image.level() < metadata::metadata_level::release_0_4)
     return fail(errc::unsupported_version,
                 "a repair needs metadata.version 10: " + std::string{metadata::finalize_upgrade_hint});
   const auto* topic = image.find_topic(request.name);
-  const auto& [index, previous, head] = request.repairs.front();
+  const auto index = request.repairs.front().partition_index;
+  const auto previous = request.repairs.front().previous_sequence;
   const auto* known = topic ? topic->find_partition(partition_id{index}) : nullptr;
   if (!known)
     return fail(errc::unknown_topic_or_partition, "there is no such partition");
-  auto state = tier::decode_head(head.view());
+  auto state = tier::decode_head(request.repairs.front().head.view());
   auto folder = tier::partition_folder(image.cluster_id(), {topic->id, partition_id{index}});
-  if (request.repairs.size() != 1 || request.validate_only || !state || !state->is_tiered() || !known->tier->is_tiered()
-      || state->end > known->tier->end || state->start > known->tier->start || state->history.is_adopted
-      || std::cmp_not_equal(state->sequence - 1, previous) || !tier::id_of(folder, state->manifest))
+  auto is_choice = [&] {
+    return state->kind == known->tier->kind && std::cmp_greater(state->sequence, previous)
+           && state->history.writer() == image.store_writer() && state->end <= offset{INT64_MAX / 2}
+           && (state->manifest.empty() || is_manifest_key(state->manifest));
+  };
+  auto is_repair = [&] {
+    return state->is_tiered() && known->tier->is_tiered() && state->end <= known->tier->end
+           && state->start <= known->tier->start && !state->history.is_adopted
+           && std::cmp_equal(state->sequence - 1, previous) && tier::id_of(folder, state->manifest);
+  };
+  if (request.repairs.size() != 1 || request.validate_only || !state || !(request.attaches ? is_choice() : is_repair()))
     return fail(errc::invalid_request,
                 "a repair gives one tiered partition a new manifest for the offsets that it has");
   const auto* leader = image.find_broker(known->leader);
   if (!leader)
     return fail(errc::invalid_request, "the partition has no leader");
-  return metadata::commit_tiers{leader->node,
-                                leader->epoch,
-                                {{topic->id, partition_id{index}, known->leader_epoch, *state, state->sequence - 1}}};
+  return metadata::commit_tiers{
+      leader->node,
+      leader->epoch,
+      {{topic->id, partition_id{index}, known->leader_epoch, *state, static_cast<std::uint64_t>(previous)}}};
+}
+
+result<metadata::command> attach_command(const metadata::metadata_image& image,
+                                         const wire::restore_topic_request& request) {
+  if (image.level() < metadata::metadata_level::release_0_5 || request.validate_only)
+    return fail(errc::invalid_request, "attaching needs metadata.version 11, and cannot only be validated");
+  return metadata::attach_store{static_cast<std::uint64_t>(request.highest_generation)};
 }
 
 class repair_operation final : public controller_operation<wire::restore_topic_response> {
 public:
-  void start(const operation_context& context, metadata::commit_tiers what, std::int32_t timeout_ms) {
+  void start(const operation_context& context, metadata::command what, std::int32_t timeout_ms) {
     ask(context, std::move(what), timeout_ms);
   }
 
@@ -107,7 +124,7 @@ private:
 };
 
 result<operation_ptr> handle_repair(const operation_context& context, const wire::restore_topic_request& request) {
-  auto what = repair_command(*context.view.image, request);
+  auto what = (request.repairs.empty() ? attach_command : repair_command)(*context.view.image, request);
   if (!what)
     return answer(wire::restore_topic_response{0, controller_error_number(what.error().code), what.error().detail});
   auto work = std::make_unique<repair_operation>();
@@ -134,6 +151,10 @@ public:
     return described;
   }
 
+  bool has_other_history() const {
+    return std::ranges::any_of(reports_, [](const auto& one) { return one.second.has_other_history; });
+  }
+
 private:
   void add_report(const tier::partition_report& report, wire::describe_tiers_response::partition& to) const {
     to.has_report = true;
@@ -142,6 +163,8 @@ private:
     to.pending_bytes = static_cast<std::int64_t>(report.pending_bytes);
     to.lag_ms = std::max<std::int64_t>(now_ms_ - report.pending_since_ms.value_or(now_ms_), 0);
     to.is_loading = report.is_loading;
+    to.is_undecided = report.undecided.has_value();
+    to.is_unwritten = report.is_unwritten;
     to.problem = with_details_ || report.problem.empty()
                      ? report.problem
                      : "a request to the object store failed; the details need Describe on the cluster";
@@ -171,7 +194,7 @@ result<operation_ptr> handle_restore_topic(const operation_context& context, con
   if (context.view.image->level() < metadata::metadata_level::release_0_3) // the controller may not know the command
     return answer(response{0, wire::number(wire::error_code::unsupported_version),
                            "a restore needs metadata.version 9: " + std::string{metadata::finalize_upgrade_hint}});
-  if (!request->repairs.empty())
+  if (!request->repairs.empty() || request->attaches)
     return handle_repair(context, *request);
   if (auto problem = restore_problem(*request); !problem.empty())
     return answer(response{0, wire::number(wire::error_code::invalid_request), std::move(problem)});
@@ -194,6 +217,14 @@ result<operation_ptr> handle_describe_tiers(const operation_context& context, co
   if (with_details) {
     response.object_store = context.environment.options->object_store;
     response.writer = client.image().store_writer().value();
+    const auto& own = client.image().store_ownership();
+    response.generation = static_cast<std::int64_t>(own.generation);
+    response.is_detached = own.is_detached();
+    response.is_starting = !own.is_detached() && !client.image().owns_store();
+    if (description.has_other_history())
+      response.warnings.emplace_back(
+          "the object store keeps another history: `troupe tier verify` lists it, `troupe restore` "
+          "with --topic, --as and --writer reads it, and `troupe tier clean` removes it");
     if (auto warning = context.environment.tiers->warning(); !warning.empty())
       response.warnings.push_back(std::move(warning));
     auto [reading, cluster] = context.environment.tiers->current_problems();

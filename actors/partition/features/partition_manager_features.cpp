@@ -1,12 +1,11 @@
 // The partition manager's part in the features. It records the topics that use write caching before their replicas may,
-// and reports the logs of partitions whose replicas have all lost their caches.
+// and reports the logs of partitions that have no leader.
 #include "actors/interface/controller_messages.hpp"
 #include "actors/partition/features/caching/cached_topics.hpp"
 #include "actors/partition/manager/partition_manager.hpp"
 #include "actors/scheduler/blocking_section.hpp"
 #include "actors/tier/tier_service.hpp"
 #include "runtime/metadata/node_list.hpp"
-#include "runtime/metadata/partition_queries.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -21,15 +20,18 @@ constexpr std::size_t logs_per_report = 4'096;
 
 void partition_manager_state::update_features(const metadata_update& update) {
   *settings_.environment.allows_tiering = update.image->level() >= metadata::metadata_level::release_0_3;
-  if (const auto& tier = settings_.environment.tier)
+  if (const auto& tier = settings_.environment.tier) {
     tier->resources->writer = update.image->store_writer();
+    tier->resources->owns_store = update.image->owns_store();
+    tier->resources->is_detached = update.image->store_ownership().is_detached();
+  }
   find_cached_topics(update,
                      !plays_ || update.delta->everything || update.delta->broker_configs || update.delta->cluster);
   auto may_wait = !plays_ || update.delta->everything || update.delta->cluster;
   for (const auto& change : update.delta->topics)
     for (auto id : change.partitions)
       if (const auto* state = update.image->find_partition({change.id, id}))
-        may_wait |= metadata::awaits_longest_log(*state);
+        may_wait |= state->leader == metadata::no_leader;
   if (may_wait)
     report_logs_later();
 }
@@ -64,7 +66,7 @@ void partition_manager_state::report_logs() {
   };
   for (const auto& [name, child] : children_) {
     const auto* state = next_.image->find_partition(name);
-    if (!state || !metadata::awaits_longest_log(*state))
+    if (!state || state->leader != metadata::no_leader)
       continue;
     report_logs_later();
     if (auto noted = settings_.environment.cached->noted_log(name))

@@ -2,6 +2,7 @@
 
 #include "actors/partition/log/replicated_batches.hpp"
 #include "runtime/base/compact_bytes.hpp"
+#include "runtime/metadata/id_gaps.hpp"
 #include "runtime/storage/log/batch_facts.hpp"
 
 #include <algorithm>
@@ -165,15 +166,18 @@ void follower_role::carry_out(replication::follower_effects effects, std::span<s
         replica_.evict_copy({std::min(effect.at, replica_.high_watermark())});
       break;
     case kind::truncate:
+      keep_if_committed(effect.at, loses_committed);
       if (reaches_compacted(effect.at, loses_committed))
         restart_copy("its compaction may have relied on the records that were lost");
       else
         begin_cut(effect.at, false);
       break;
     case kind::begin_at:
+      keep_if_committed(no_offset, loses_committed);
       begin_cut(effect.at, true);
       break;
     case kind::discard:
+      keep_if_committed(log().log_start(), false);
       restart_copy("that broker may have compacted the log differently");
       break;
     case kind::ask_again_at:
@@ -219,6 +223,19 @@ bool follower_role::reaches_compacted(offset at, bool loses_committed) const {
   auto last = log().segment_at(log().flushed_end() - 1);
   auto is_closed = last && (at < last->base || (last->revision > 0 && at < last->end));
   return at < log().compacted_end() || (loses_committed && log().options().compacts && is_closed);
+}
+
+// After a restart, the high watermark may be lower than it was. So it cannot prove that a tail was never committed.
+// Without `from`, the whole log gives way to the leader's start.
+void follower_role::keep_if_committed(offset from, bool loses_committed) {
+  const auto& state = context_.role.state;
+  auto last_epoch = log().last_record_epoch();
+  // The leader's records that replace them. One that has only evicted its own knows their epoch.
+  auto new_epoch =
+      from == no_offset && origin_ && !origin_->epochs.empty() ? origin_->epochs.back().epoch : state.leader_epoch;
+  if (loses_committed || (last_epoch < state.unclean_epoch && state.unclean_epoch <= new_epoch)
+      || metadata::skipped_epochs(last_epoch, new_epoch) > 0)
+    truncation_.set_aside_from(from, "the leader lacks them after a recovery or an unclean election");
 }
 
 void follower_role::restart_copy(std::string_view why) {

@@ -41,6 +41,7 @@ private:
   void pay_for_move(offset end, offset high_watermark, std::size_t size_bytes);
   void append_replicated(std::span<storage::tail_batch> batches);
   bool reaches_compacted(offset at, bool loses_committed) const;
+  void keep_if_committed(offset from, bool loses_committed);
   void restart_copy(std::string_view why);
   void begin_cut(offset at, bool anew);
   const storage::partition_log& log() const { return replica_.log(); }

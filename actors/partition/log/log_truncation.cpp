@@ -1,5 +1,7 @@
 #include "actors/partition/log/log_truncation.hpp"
 
+#include "runtime/metadata/id_gaps.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -23,6 +25,7 @@ void log_truncation::start(cutting cut) {
 // it had said it has: whenever it is made a replica again, it may begin with nothing. Without a leader, this log
 // may be the last copy. Batches that wait for a full journal are abandoned: only this removal may make room for them.
 void log_truncation::empty_former_replica() {
+  was_replica_ |= context_.is_replica();
   auto is_empty = log().log_start() == log().log_end();
   if (context_.is_replica() || !context_.role.has_leader || cutting_ || log().flush_outstanding()
       || (is_empty && is_clean()))
@@ -31,6 +34,11 @@ void log_truncation::empty_former_replica() {
     context_.log_event(partition_event::replica_removed,
                        fmt::format("this broker is no longer a replica; deleting the local log up to offset {}",
                                    log().log_end().value()));
+  // Otherwise it has seen the move end, for which the new replicas had to be in sync.
+  const auto& state = context_.role.state;
+  if (state.unclean_epoch > log().last_record_epoch()
+      || (!was_replica_ && metadata::skipped_epochs(log().last_record_epoch(), state.leader_epoch) > 0))
+    set_aside_from(log().log_start(), "this broker is no longer a replica after a recovery or an unclean election");
   replica_.set_high_watermark(log().log_start());
   replica_.abandon_writes();
   begin(log().log_start(), false);
@@ -46,6 +54,8 @@ log_truncation::progress log_truncation::advance() {
   if (cut.where == cutting::step::waits) {
     replica_.sync();
     if (log().flush_outstanding() || log().durable_end() < log().log_end())
+      return progress::running;
+    if (begin_setting_aside())
       return progress::running;
     auto end = cut.at;
     if (!cut.anew) {
@@ -69,11 +79,35 @@ log_truncation::progress log_truncation::advance() {
   return progress::running;
 }
 
+bool log_truncation::begin_setting_aside() {
+  const auto [wanted, why] = std::exchange(aside_, {});
+  storage::aside_request::log kept{context_.name, std::max(wanted, log().log_start())};
+  if (!why || kept.from >= log().log_end())
+    return false;
+  auto& names = kept.segments.emplace();
+  for (const auto& segment : log().segments())
+    if (segment.end > kept.from)
+      names.push_back(segment.name());
+  if (auto tail = log().read(std::max(kept.from, log().flushed_end()), log().log_end(), SIZE_MAX, true))
+    kept.tail = std::move(tail->batches);
+  auto reason =
+      fmt::format("{}, offsets {} to {}: {}", context_.label(), kept.from.value(), log().log_end().value() - 1, why);
+  cutting_->where = cutting::step::setting_aside;
+  cutting_->journal_end = no_offset;
+  context_.self->send(context_.environment.flusher,
+                      cut_order{{}, context_.self, storage::aside_request{context_.wall(), reason, {std::move(kept)}}});
+  return true;
+}
+
 log_truncation::progress log_truncation::on_flushed(const flush_done& message) {
   return message.outcome || cutting_->where == cutting::step::waits ? advance() : fail(message.outcome.error());
 }
 
 log_truncation::progress log_truncation::on_cut(const cut_done& message) {
+  if (cutting_->where == cutting::step::setting_aside) {
+    cutting_->where = cutting::step::waits;
+    return advance();
+  }
   replica_.on_truncated(message);
   return message.outcome ? finish() : fail(message.outcome.error());
 }

@@ -25,6 +25,8 @@ public:
   void begin(offset at, bool whole_log);
   /// Removes all records. The log then starts at `at`, with what its earlier records had left behind.
   void begin_with(offset at, storage::log_origin origin);
+  /// The next truncation first keeps a copy of the records from there on. `why` is a literal.
+  void set_aside_from(offset from, const char* why) { aside_ = {from, why}; }
   /// Begins to remove all records if this node is no longer a replica, the partition has a leader, and no flush is in
   /// flight.
   void empty_former_replica();
@@ -46,13 +48,14 @@ private:
     offset at;
     bool anew = false;               ///< all goes: the log begins and ends at `at`
     storage::log_origin origin = {}; ///< then: what is known of the records before
-    enum class step { waits, in_journal, in_segments } where = step::waits;
+    enum class step { waits, setting_aside, in_journal, in_segments } where = step::waits;
     std::optional<storage::segment_cut> order = {}; ///< for the flusher, once the journal has it
     offset journal_end = {};
   };
 
   void start(cutting cut);
   progress advance();
+  bool begin_setting_aside();
   progress finish();
   progress fail(const error& why) const;
   bool is_clean() const;
@@ -63,6 +66,8 @@ private:
   segment_repair& repair_;
   std::optional<cutting> cutting_;
   std::optional<flush_now> deferred_flush_;
+  std::pair<offset, const char*> aside_{}; ///< null: nothing is kept
+  bool was_replica_ = false;
 
   // --- only for programs written against 0.3.0: see features/released_members.cpp ---
 public:

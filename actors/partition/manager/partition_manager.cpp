@@ -240,7 +240,7 @@ void partition_manager_state::remove_topic(const metadata::topic& topic) {
     directories_.remove(std::move(leaves->gone));
 }
 
-// The topic was deleted, and the node stopped before the files were.
+// The topic was deleted, and the node stopped before the files were. Or these metadata are an older copy.
 void partition_manager_state::remove_leftovers() {
   auto names = directories_.leftovers();
   if (names.empty())
@@ -248,7 +248,7 @@ void partition_manager_state::remove_leftovers() {
   replica_directories::removals gone;
   std::map<topic_id, std::size_t> counts;
   for (const auto& name : names) {
-    directories_.forget(name, gone);
+    directories_.forget_leftover(name, gone);
     ++counts[name.topic];
   }
   for (const auto& [topic, count] : counts)

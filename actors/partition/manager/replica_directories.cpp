@@ -187,6 +187,9 @@ void replica_directories::conclude() {
         for (auto holders = board().lock()->take_stale(name); auto index : holders) {
           spdlog::info("partition_manager: removing the superseded log of {} from {}", label(name), path_of(index));
           logs[index].partitions.push_back(name);
+          logs[index].aside.reason = "logs that another data directory has replaced after an unclean election";
+          if (const auto* state = image_->find_partition(name); state && state->unclean_epoch != no_leader_epoch)
+            logs[index].aside.logs.push_back({name});
         }
     remove(std::move(logs));
     std::erase_if(due_, [this](const topic_partition& name) { return !image_->find_partition(name); });
@@ -293,6 +296,21 @@ caf::actor_id replica_directories::forget(const topic_partition& name, removals&
   return stopping;
 }
 
+void replica_directories::forget_leftover(const topic_partition& name, removals& into) {
+  std::vector<bytes> tail;
+  if (auto found = recovered_->find(name); found != recovered_->end())
+    for (const auto& batch : found->second.tail)
+      tail.push_back(batch.data);
+  auto home = board().lock()->find(name).home;
+  forget(name, into);
+  for (auto& [index, gone] : into)
+    if (gone.partitions.back() == name) {
+      gone.aside.reason =
+          "topics that the metadata lack: they were deleted while this node was down, or the metadata are older";
+      gone.aside.logs.push_back({.partition = name, .tail = index == home ? tail : std::vector<bytes>{}});
+    }
+}
+
 std::set<topic_partition> replica_directories::leftovers() const {
   std::set<topic_partition> names;
   auto all = board().lock();
@@ -305,8 +323,10 @@ std::set<topic_partition> replica_directories::leftovers() const {
 }
 
 void replica_directories::remove(removals logs) {
-  for (auto& [index, gone] : logs)
+  for (auto& [index, gone] : logs) {
+    gone.aside.time = clock_->wall();
     self_->send(settings_.actors[index].flusher, std::move(gone));
+  }
 }
 
 std::string replica_directories::label(const topic_partition& name) const {

@@ -80,6 +80,8 @@ public:
 
   /// For a partition of a deleted topic. Returns the id of its actor if that is still stopping for a move, else 0.
   caf::actor_id forget(const topic_partition& name, removals& into);
+  /// Likewise for one of leftovers(), whose records are set aside.
+  void forget_leftover(const topic_partition& name, removals& into);
   /// The partitions that it knows and the metadata do not.
   std::set<topic_partition> leftovers() const;
   void remove(removals logs);

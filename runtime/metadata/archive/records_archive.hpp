@@ -241,6 +241,18 @@ void serialize(Archive& archive, store_writer_record& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, store_ownership_record& r, unsigned version) {
+  auto& own = r.ownership;
+  fields<store_ownership_record>(archive, version, own.generation, own.claimants, own.is_confirmed, own.status,
+                                 own.owned_since, own.doubt);
+}
+
+template <class Archive>
+void serialize(Archive& archive, unclean_election_record& r, unsigned version) {
+  fields<unclean_election_record>(archive, version, r.topic, r.partition, r.epoch);
+}
+
+template <class Archive>
 void serialize(Archive& archive, tier_record& r, unsigned version) {
   fields<tier_record>(archive, version, r.topic, r.partition, r.state);
 }
@@ -293,5 +305,7 @@ TROUPE_ARCHIVED_CLASS(sick_replicas_record, 1)
 TROUPE_ARCHIVED_CLASS(broker_cordon_record, 1)
 TROUPE_ARCHIVED_CLASS(move_size_record, 1)
 TROUPE_ARCHIVED_CLASS(store_writer_record, 1)
+TROUPE_ARCHIVED_CLASS(store_ownership_record, 1)
+TROUPE_ARCHIVED_CLASS(unclean_election_record, 1)
 TROUPE_ARCHIVED_CLASS(tier_record, 1)
 TROUPE_ARCHIVED_CLASS(retired_topic_record, 1)

@@ -27,9 +27,33 @@ void serialize(Archive& archive, restore_topic& r, unsigned version) {
   fields<restore_topic>(archive, version, r.topic, r.partitions, r.next_producer_id, r.validate_only);
 }
 
+template <class Archive>
+void serialize(Archive& archive, store_claim& r, unsigned version) {
+  fields<store_claim>(archive, version, r.generation, r.writer);
+}
+
+template <class Archive>
+void serialize(Archive& archive, foreign_head& r, unsigned version) {
+  fields<foreign_head>(archive, version, r.topic, r.partition, r.leader_epoch, r.sequence);
+}
+
+template <class Archive>
+void serialize(Archive& archive, report_store& r, unsigned version) {
+  fields<report_store>(archive, version, r.claims, r.listed_at, r.used_generation, r.heads);
+}
+
+template <class Archive>
+void serialize(Archive& archive, attach_store& r, unsigned version) {
+  fields<attach_store>(archive, version, r.highest_generation);
+}
+
 } // namespace troupe::metadata
 
 TROUPE_ARCHIVED_CLASS(tier_commit, 1)
 TROUPE_ARCHIVED_CLASS(commit_tiers, 1)
 TROUPE_ARCHIVED_CLASS(restore_topic::item, 1)
 TROUPE_ARCHIVED_CLASS(restore_topic, 1)
+TROUPE_ARCHIVED_CLASS(store_claim, 1)
+TROUPE_ARCHIVED_CLASS(foreign_head, 1)
+TROUPE_ARCHIVED_CLASS(report_store, 1)
+TROUPE_ARCHIVED_CLASS(attach_store, 1)

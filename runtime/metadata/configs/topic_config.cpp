@@ -237,7 +237,8 @@ topic_options topic_defaults::resolve(const config_overrides& topic, broker_over
 replica_rules topic_defaults::rules_of(const topic& t, const metadata_image& image) const {
   resolver from{t.configs, image.overrides_of(every_broker), node_, t.name};
   return {from.number32("min.insync.replicas"), to_flag(from.text(unclean_election_key)),
-          traits_of(t.name).gives_out_ids, image.level() >= metadata_level::release_0_4};
+          traits_of(t.name).gives_out_ids, image.level() >= metadata_level::release_0_4,
+          image.level() >= metadata_level::release_0_5};
 }
 
 std::vector<effective_config> topic_defaults::describe(const config_overrides& topic, std::int32_t replication_factor,

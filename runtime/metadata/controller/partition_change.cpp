@@ -206,8 +206,15 @@ node_id partition_change::best_unsynced() const {
 void partition_change::lead_alone(node_id node) {
   if (rules_.marks_losses && !holds_everything(node))
     after_.leader_epoch = after_loss(after_.leader_epoch);
+  if (rules_.compares_all_logs && !holds_everything(node))
+    after_.unclean_epoch = after_.leader_epoch + 1;
   after_.leader = node;
   after_.isr = {node};
+}
+
+void partition_change::elect_unclean(node_id node) {
+  elected_unclean_ = true;
+  lead_alone(node);
 }
 
 void partition_change::choose_leader() {
@@ -221,13 +228,11 @@ void partition_change::choose_leader() {
       return lead_alone(node);
   if (auto node = best_unsynced(); node != no_leader && is_electable(node))
     return lead_alone(node);
-  if (unclean_ || rules_.unclean_election)
+  if (unclean_ || (rules_.unclean_election && !(rules_.compares_all_logs && after_.replicas.size() > 1)))
     for (auto& candidates : {after_.unsynced, after_.last_known_elr, after_.replicas})
       for (auto node : candidates)
-        if (contains(after_.replicas, node) && is_electable(node)) {
-          elected_unclean_ = true;
-          return lead_alone(node);
-        }
+        if (contains(after_.replicas, node) && is_electable(node))
+          return elect_unclean(node);
   after_.leader = no_leader;
 }
 
@@ -284,6 +289,8 @@ record to_record(const topic_id& topic, std::size_t number, partition after) {
 
 void append_change(std::vector<record>& to, const topic_id& topic, std::size_t number, const partition& before,
                    partition after) {
+  if (after.unclean_epoch != before.unclean_epoch)
+    to.push_back(unclean_election_record{topic, partition_id{static_cast<std::int32_t>(number)}, after.unclean_epoch});
   auto unsynced = after.unsynced;
   to.push_back(to_record(topic, number, std::move(after)));
   if (unsynced != before.unsynced)

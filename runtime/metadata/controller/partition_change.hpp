@@ -94,6 +94,8 @@ public:
   void lead_alone(node_id node);
   /// To whatever replica is ready, if no other may lead: acknowledged records may get lost.
   void allow_unclean() { unclean_ = true; }
+  /// It leads alone, although it may lack acknowledged records.
+  void elect_unclean(node_id node);
 
   /// A new set of replicas is to be reached; a reassignment that is under way is replaced. Error
   /// invalid_replica_assignment: none of those that would remain has everything.
@@ -129,7 +131,7 @@ private:
 
 /// The record that makes `after` the partition's state.
 record to_record(const topic_id& topic, std::size_t number, partition after);
-/// The same, and a record for partition::unsynced if that has changed. A loss of data needs both.
+/// The same, and records for partition::unsynced and unclean_epoch if they have changed. A loss of data needs all.
 void append_change(std::vector<record>& to, const topic_id& topic, std::size_t number, const partition& before,
                    partition after);
 

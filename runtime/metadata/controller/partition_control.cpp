@@ -1,5 +1,6 @@
 #include "runtime/metadata/controller/partition_control.hpp"
 
+#include "runtime/metadata/controller/log_comparison.hpp"
 #include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/partition_queries.hpp"
 
@@ -117,13 +118,14 @@ error partition_control::elect_one(const topic& t, std::size_t number, election_
   partition_change change{before, rules, round.standing()};
   if (is_preferred)
     change.elect_preferred();
-  else
-    change.allow_unclean();
+  else if (elect_best_log({t.id, partition_id{static_cast<std::int32_t>(number)}}, round.standing(), change)
+           != errc::none)
+    return {errc::busy, "a replica has not reported its log yet: try again in 30 s"};
   auto after = std::move(change).finish();
   auto is_elected = after && (is_preferred ? after->leader == after->replicas.front() : after->leader != no_leader);
   if (!is_elected)
     return {is_preferred ? errc::preferred_leader_not_available : errc::eligible_leaders_not_available, {}};
-  round.changes().push_back(to_record(t.id, number, std::move(*after)));
+  append_change(round.changes(), t.id, number, before, std::move(*after));
   return {};
 }
 
@@ -143,6 +145,8 @@ elect_leaders_reply partition_control::elect_all(election_kind kind, partition_r
 elect_leaders_reply partition_control::decide(const elect_leaders& what) {
   elect_leaders_reply answer;
   partition_round round{into()};
+  if (logs_)
+    logs_->prune(image());
   if (what.kind != election_kind::preferred && what.kind != election_kind::unclean) {
     answer.what = {errc::invalid_request, "unknown election type " + std::to_string(static_cast<int>(what.kind))
                                               + ": 0 is preferred, 1 is unclean"};

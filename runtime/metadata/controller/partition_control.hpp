@@ -24,6 +24,8 @@ private:
   error check_alteration(const alter_partition::item& wanted, const partition& known, node_id leader) const;
   alter_partition_reply::item alter_one(const alter_partition::item& wanted, node_id leader, partition_round& round);
   error elect_one(const topic& t, std::size_t number, election_kind kind, partition_round& round);
+  /// errc::busy until every replica that can lead has reported its log.
+  errc elect_best_log(const topic_partition& name, const broker_standing& brokers, partition_change& change);
   elect_leaders_reply elect_all(election_kind kind, partition_round& round);
   void report_one(node_id node, const report_replicas::item& replica, partition_round& round);
 

@@ -25,29 +25,13 @@ tier_state after_commit(const tier_state& current, const tier_commit& commit) {
   return next;
 }
 
-/// An adoption shows that these metadata are an older copy. Unless a recovery has done so, all partitions then skip the
-/// leader epochs that the lost future may have used. The new epoch also has the adopting leader prepare its log again.
-/// `adopted` has the last epoch of each head.
-std::vector<record> epochs_after_adoption(const metadata_image& image,
-                                          const std::map<topic_partition, leader_epoch>& adopted) {
-  auto is_behind = std::ranges::any_of(adopted, [&](const auto& one) {
-    return image.find_partition(one.first)->leader_epoch - one.second < epoch_gap / 2;
-  });
-  std::vector<record> records;
-  image.for_each_topic([&](const topic& t) {
-    for (std::size_t i = 0; i < t.partitions.size(); ++i) {
-      auto head = adopted.find({t.id, partition_id{static_cast<std::int32_t>(i)}});
-      if (!is_behind && head == adopted.end())
-        continue;
-      auto after = t.partitions[i];
-      auto epoch = std::max(after.leader_epoch, head == adopted.end() ? no_leader_epoch : head->second);
-      after.leader_epoch = epoch + (is_behind && epoch < restored_epoch_max ? epoch_gap : 1);
-      ++after.partition_epoch;
-      records.push_back(to_record(t.id, i, std::move(after)));
-    }
-  });
-  return records;
+record with_leader_epoch(const topic_partition& name, partition state, leader_epoch epoch) {
+  state.leader_epoch = epoch;
+  ++state.partition_epoch;
+  return to_record(name.topic, static_cast<std::size_t>(name.partition.value()), std::move(state));
 }
+
+leader_epoch after_gap(leader_epoch epoch) { return epoch + (epoch < restored_epoch_max ? epoch_gap : 1); }
 
 /// Disabling deletes records, so it does not rest on a leader's copy of the configs.
 bool allows_disabling(const topic& of) {
@@ -96,9 +80,13 @@ std::vector<record> restored_records(const restore_topic& what, const topic& cre
 
 } // namespace
 
-void tier_control::draw_store_writer() {
-  if (image().level() >= metadata_level::release_0_4)
-    add({store_writer_record{writer_token{static_cast<std::uint32_t>(1 + into().random().below(UINT32_MAX))}}});
+void tier_control::skip_epochs() {
+  std::vector<record> records;
+  image().for_each_topic([&](const topic& t) {
+    for (partition_id id{0}; const auto* state = t.find_partition(id); ++id)
+      records.push_back(with_leader_epoch({t.id, id}, *state, after_gap(state->leader_epoch)));
+  });
+  add(std::move(records));
 }
 
 fencing_reply tier_control::decide(const commit_tiers& what) {
@@ -123,12 +111,17 @@ fencing_reply tier_control::decide(const commit_tiers& what) {
       adopted[{commit.topic, commit.partition}] = std::min(next.last_epoch, leader_epoch{INT32_MAX - epoch_gap});
     records.push_back(tier_record{commit.topic, commit.partition, std::move(next)});
   }
-  if (!adopted.empty())
-    std::ranges::move(epochs_after_adoption(image(), adopted), std::back_inserter(records));
   for (const auto& id : what.purged)
     if (image().retired_topics().find(id))
       records.push_back(retired_topic_record{id, std::nullopt});
   add(std::move(records));
+  // Clients may know the epochs of a head that is taken. The new epoch also has its leader prepare the log again.
+  for (const auto& [name, last_epoch] : adopted) {
+    if (image().find_partition(name)->leader_epoch - last_epoch < epoch_gap / 2)
+      skip_epochs();
+    const auto& state = *image().find_partition(name);
+    add({with_leader_epoch(name, state, std::max(state.leader_epoch + 1, after_gap(last_epoch)))});
+  }
   return {};
 }
 

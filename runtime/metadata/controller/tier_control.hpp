@@ -11,12 +11,16 @@ public:
   using subject_control::subject_control;
 
   fencing_reply decide(const commit_tiers& what);
+  fencing_reply decide(const report_store& what);
+  fencing_reply decide(const attach_store& what);
   create_topics_reply decide(const restore_topic& what);
 
-  /// Replaces metadata_image::store_writer(), if metadata.version allows.
+  /// Replaces metadata_image::store_writer(), if metadata.version allows. The store must then be claimed again.
   void draw_store_writer();
 
 private:
+  /// Every partition skips the leader epochs that another history may have used.
+  void skip_epochs();
   error restore(const restore_topic& what, created_topic& answer);
 };
 

@@ -185,6 +185,8 @@ result<segment_store::open_segment*> segment_store::open(const flush_request& re
   while (open_.size() >= options_.open_files_max)
     close_segment(std::prev(open_.end()));
   auto path = segment_path(options_.directory, request.partition, request.segment);
+  if (request.creates_segment && garbage_.contains({request.partition, request.segment})) // it may have been set aside
+    static_cast<void>(fs_.remove(path));
   auto opened = fs_.open(path, {.create = request.creates_segment, .write = true, .direct = true, .fills_cache = true});
   if (!opened && opened.error() == errc::not_found) { // its directory may be gone too
     directories_.erase(request.partition);

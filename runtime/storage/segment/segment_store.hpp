@@ -60,6 +60,9 @@ public:
   /// corrupt as it was. errc::not_found: the segment is gone, and the request does not restore it.
   result<void> patch(const segment_patch& request);
 
+  /// Before a cut or a removal. Returns the folder of the copy, which is empty if there were no records.
+  result<std::string> set_aside(const aside_request& request);
+
   /// Deletes a partition: its files go once the checkpoint is durable. Flushes that come for it later are refused with
   /// errc::unknown_topic_or_partition, unless they adopt a log for it.
   void remove_partition(const topic_partition& partition);

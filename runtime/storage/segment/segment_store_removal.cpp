@@ -1,4 +1,5 @@
 // The part of the segment store that removes files, and the checkpoint that must be durable before.
+#include "runtime/storage/directories/set_aside.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 #include "runtime/storage/segment/segment_store.hpp"
 
@@ -9,6 +10,12 @@ namespace {
 bool is_gone(const result<void>& removed) { return removed || removed.error().code == errc::not_found; }
 
 } // namespace
+
+result<std::string> segment_store::set_aside(const aside_request& request) {
+  for (const auto& log : request.logs)
+    close_partition(log.partition); // which frees the space that was allocated ahead
+  return storage::set_aside(fs_, options_.directory, request, options_.disk_reserve_bytes);
+}
 
 void segment_store::remove_partition(const topic_partition& partition) {
   close_partition(partition);

@@ -1,5 +1,6 @@
 #include "tests/integration/replicas/replica_workshop.hpp"
 
+#include "actors/partition/features/caching/cached_topics.hpp"
 #include "actors/storage/disk.hpp"
 #include "actors/storage/flusher.hpp"
 #include "actors/storage/reader_keeper.hpp"
@@ -256,6 +257,7 @@ void replica_workshop::start(int id) {
                                      environment.reader, metrics);
   environment.clock = clock_.get();
   environment.cache = std::make_shared<cache_budget>(1 << 20);
+  environment.cached = cached_topics::open(n.disk, "data").value_or(nullptr);
   environment.self = node_id{id};
   environment.gate = network_->open(node_id{id});
   environment.lease = n.lease = std::make_shared<broker_lease>();

@@ -318,7 +318,7 @@ CAF_TEST(what was cut off stays away though it was in segments) {
   w.crash(1);
   w.fence(1);
   w.start(2);
-  CAF_CHECK_EQUAL(w.leader(), 2);
+  CAF_CHECK(w.pass_until([&] { return w.leader() == 2; }, 1s)); // once it has reported its log
   CAF_CHECK_EQUAL(w.write("a"), 1);
   CAF_CHECK_EQUAL(w.write("b"), 2);
   w.start(1);

@@ -28,7 +28,7 @@ struct workshop : replica_workshop {
     pass(1s);
     lose(1);
     start(2);
-    CAF_REQUIRE_EQUAL(leader(), 2);
+    CAF_REQUIRE(pass_until([&] { return leader() == 2; }, 1s)); // once it has reported its log
     for (int i = 1; i < records; ++i)
       CAF_REQUIRE_EQUAL(write(std::to_string(i)), i);
   }

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::int64_t local_logs_interval_ms = 200;
 constexpr std::int64_t await_interval_ms = 100;
-/// After a start of all brokers, until they know that their predecessor is gone.
+/// After a start of all brokers, nothing is removed for a while.
 constexpr std::int64_t removal_hold_ms = 20'000;
 
 known_log known_log_of(const ledger& known, const place& where) {

@@ -136,7 +136,8 @@ def a_single_node_from_its_archive():
     with brokers:
         operator = Operator(brokers)
         operator.run(f"echo saved | troupe produce {brokers.create_topic('orders', replicas=1)}")
-        for lost_id in (1, 1_000_002):  # the first archive is older than _schemas
+        lost_id = 1
+        for _ in range(2):  # the first archive is older than _schemas
             operator.back_up()
             brokers.start()
             operator.run("echo lost | troupe produce orders")
@@ -148,9 +149,12 @@ def a_single_node_from_its_archive():
             operator.put_back()
             brokers.start()
             check_equal(operator.values("orders"), ["saved"], "the records")
-            check_equal(
-                registry.register(f"next-{lost_id}", avro_record(f"g{lost_id}")), lost_id + 1_000_000, "the next id"
-            )
+            next_id = registry.register(f"next-{lost_id}", avro_record(f"g{lost_id}"))
+            check_equal((next_id - lost_id) // 1_000_000, 1, "the millions of ids that are skipped")
+            lost_id = next_id + 1
+        operator.put_back()
+        brokers.start()
+        check_equal(registry.register("again", avro_record("h")) == next_id, False, "the same id from the same archive")
 
 
 @cases.case

@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import time
 
 import linked
 import process
@@ -9,11 +10,12 @@ import report
 import transaction_wire
 import wire
 from backups import COMPACTED, TIERED, StoreCluster, copy_of, new_store
-from commands import troupe
+from commands import BINARY, troupe
 from report import check, check_contains, check_equal
 
 cases = report.Cases("copies of a cluster")
 EVICTED = TIERED | {"local.retention.ms": "1"}
+NOT_ENOUGH_REPLICAS = 19
 
 
 def values(brokers, topic):
@@ -30,6 +32,16 @@ def await_status(brokers, code, text, *command):
 
 def upkeep(brokers, action, *arguments, code=0):
     return brokers.run("tier", action, "--from", brokers.url, *arguments, code=code).text
+
+
+def attach(brokers, keep, *arguments, code=0):
+    if keep == "disks":
+        brokers.expected_problem = "keeps another history"
+    return upkeep(brokers, "attach", "--keep", keep, "--yes", *arguments, code=code)
+
+
+def unread(brokers, group, topic):
+    return [int(value) for value in brokers.values(topic, "-g", group)]
 
 
 def write(brokers, numbers, *topics):
@@ -64,11 +76,19 @@ def lose_future(store):
 def an_older_copy_gets_the_newer_records_and_topics():
     older, _ = lose_future(new_store())
     with older:
+        await_status(older, 1, "troupe tier attach")
+        with older.connect_leader("events") as connection:
+            check_equal(connection.produce("events", 0, wire.batch([b"0"]))[0], NOT_ENOUGH_REPLICAS, "a write")
+        check_contains(upkeep(older, "attach", code=2), "0 to 9", "0 to 19", "'later' is only in the store", "--keep")
+        check_contains(upkeep(older, "attach", "--keep", "store", code=1), "add --yes")
+        attach(older, "store", "--dry-run")
+        check_contains(upkeep(older, "clean", "--yes", code=1), "troupe tier attach")
+        attach(older, "Store")
+        check_contains(attach(older, "disks"), "nothing to choose")
         write(older, [20], "events", "prices")
         for topic in ("events", "prices"):
             check_equal(values(older, topic), list(range(21)), f"the records of {topic}")
         check_contains(upkeep(older, "clean", "--dry-run"), "later")
-        older.restore("--topic", "later")
         check_equal(values(older, "later"), list(range(10, 20)), "the topic that the copy did not know")
         upkeep(older, "clean", "--yes")
         check_equal(len(values(older, "later")), 10, "its records after a clean-up")
@@ -87,6 +107,7 @@ def verify_names_what_an_older_copy_does_not_serve():
         write(brokers, range(10, 20), "plain")
         brokers.await_backup("grown")
     with older:
+        check_contains(attach(older, "disks"), "grown/1", "plain/0")
         older.await_backup("grown")
         verified = troupe("tier", "verify", "--from", older.url).out
         check_contains(verified, "grown/1 has records up to offset 4 that the cluster has forgotten")
@@ -103,12 +124,14 @@ def two_histories_are_both_kept():
     with older:
         older.produce_numbers("events", range(100, 105))
         store.with_name("away").rename(store)
-        await_status(older, 1, "troupe tier repair")
-        await_status(older, 1, "run `troupe tier repair` first", "tier", "clean", "--from", older.url, "--yes")
-        check_contains(upkeep(older, "repair", code=1), "add --yes")
-        check_contains(upkeep(older, "repair", "--yes"), "No record is lost")
+        await_status(older, 1, "detached")
+        check_contains(upkeep(older, "repair", "--yes", code=1), "troupe tier attach")
+        check_contains(attach(older, "store", code=1), "--keep disks --topic events", f"--writer {writer}")
+        attach(older, "disks", "--topic", "events")
+        attach(older, "store")
+        older.await_backup("events")
         check_equal(values(older, "events"), [*range(10), *range(100, 105)], "the records of this history")
-        await_status(older, 1, f"--writer {writer}")
+        await_status(older, 0, "keeps another history")
         check_contains(
             troupe("tier", "verify", "--from", older.url).out, f"another history up to offset 19, by writer {writer}"
         )
@@ -119,39 +142,134 @@ def two_histories_are_both_kept():
         check_equal(values(older, "prices"), list(range(20)), "the topic that nothing was appended to")
 
 
+@cases.case
+def a_rollback_undoes_deletions_and_tombstones():
+    with StoreCluster(new_store()) as brokers:
+        topics = [brokers.add_topic(*one) for one in (("events", TIERED), ("prices", COMPACTED), ("gone", TIERED))]
+        write(brokers, range(10), *topics)
+        older = copy_disk(brokers)
+        folders = [brokers.folder_of(topic) for topic in ("events", "gone")]
+        brokers.run("topic", "delete-records", "events", "--before", 10)
+        brokers.run("topic", "delete", "gone")
+        brokers.kcat("-P", "-t", "prices", "-K:", "-Z", lines=[f"k{key}:" for key in range(10)])
+        brokers.await_backup("events", "prices")
+    for path in [path for folder in folders for path in folder.glob("*.data")]:
+        path.unlink()  # as the cluster does after a while
+    troupe("recover", older.file, "--name", "n1", "--yes")
+    with older:
+        await_status(older, 1, "troupe tier attach")
+        check_contains(upkeep(older, "attach", "--dry-run"), "the store has DELETED 0 to 9")
+        attach(older, "disks")
+        write(older, [10], *topics)
+        check_equal([values(older, topic) for topic in topics], [list(range(11))] * 3, "the records")
+    with StoreCluster(older.store) as restored:
+        restored.restore()
+        check_equal([values(restored, topic) for topic in topics], [list(range(11))] * 3, "the restored records")
+
+
+@cases.case
+def a_recovery_takes_only_additions_unless_it_is_told_more():
+    for flags, count in (((), 10), (("--keep", "store"), 20)):
+        older, _ = lose_future(new_store())
+        troupe("recover", older.file, "--name", "n1", "--yes", *flags)
+        with older:
+            log, done = older.members[0].log_text, "is attached" if flags else "Done."
+            process.wait_until(lambda log=log, done=done: done in log(), 60, "the choice", step_s=0.1)
+            await_status(older, 0 if flags else 1, "good" if flags else "troupe tier attach")
+            check_equal([len(values(older, name)) for name in ("events", "prices")], [20, count], "the records")
+
+
+@cases.case
+def the_store_brings_configs_partitions_and_the_offsets_that_have_records():
+    with StoreCluster(new_store()) as brokers:
+        topics = [brokers.add_topic("events", TIERED), brokers.add_topic("plain"), brokers.add_topic("kept", TIERED)]
+        for first in (0, 10):
+            older = copy_disk(brokers) if first else None
+            topics += [brokers.add_topic("later", TIERED)] if first else []
+            for topic in topics:
+                brokers.produce_numbers(topic, range(first, first + 10))
+                brokers.commit("billing", topic, len(values(brokers, topic)) - 1)
+            brokers.await_backup("events", "__consumer_offsets", *topics[2:])
+        brokers.run("topic", "alter", "events", "-p", 2, "-o", "max.message.bytes=5000")
+        brokers.produce_numbers("events", [77], "-p", 1)
+        brokers.await_backup("events")
+    with older:
+        attach(older, "disks", "--topic", "kept")
+        for topic in ("plain", "kept"):
+            older.produce_numbers(topic, range(100, 115))
+        attach(older, "store")
+        check_equal(older.configs("events")["max.message.bytes"], "5000", "the newer config")
+        got = [sorted(unread(older, "billing", topic)) for topic in topics]
+        check_equal(got, [[19, 77], [9, *range(100, 115)], [*range(100, 115)], [19]], "what the group reads next")
+
+
+@cases.case
+def an_attachment_that_fails_half_way_continues_and_no_group_skips_records():
+    with StoreCluster(new_store()) as brokers:
+        brokers.add_topic("plain")
+        for first in (0, 10):
+            older = copy_disk(brokers) if first else None
+            brokers.produce_numbers("plain", range(first, first + 10))
+            brokers.commit("billing", "plain", first + 9)
+            brokers.await_backup("__consumer_offsets")
+    with older:
+        await_status(older, 1, "troupe tier attach")
+        older.produce_numbers("plain", range(100, 115))
+        argv = [BINARY, "tier", "attach", "--from", older.url, "--keep", "store", "--yes", "--server", older.address]
+        command = process.launch(argv, older.store.with_name("attach.log"))
+        process.wait_until(lambda: any(older.store.rglob("attaching/*.json")), 60, "the saved offsets", step_s=0.001)
+        time.sleep(0.05)  # it commits the store's offsets, and pauses for twice as long
+        command.kill()
+        command.wait()
+        attach(older, "store")
+        check_equal(unread(older, "billing", "plain"), [9, *range(100, 115)], "what the group reads next")
+
+
+@cases.case
+def a_drill_on_another_machine_leaves_nothing_in_production():
+    with StoreCluster(new_store()) as production:
+        write(production, range(10), production.add_topic("events", EVICTED))
+        production.commit("billing", "events", 8)
+        production.await_backup("__consumer_offsets")
+        production.stop()
+        drill = StoreCluster(production.store)
+        process.run(["cp", "-aT", str(production.members[0].data), str(drill.members[0].data)], 60)
+        with drill:
+            write(drill, [99], "events")
+            drill.commit("billing", "events", 11)
+            drill.await_backup("__consumer_offsets")
+        await_status(production.start(), 1, "troupe tier attach")
+        attach(production, "disks")
+        check_equal(unread(production, "billing", "events"), [8, 9], "what the group reads next")
+        production.stop()
+        write(production.start(), [10], "events")
+        await_status(production, 0, "good")
+
+
 @cases.background
-def a_clone_removes_nothing_and_both_say_so():
+def an_older_clone_changes_nothing():
     store = new_store()
     with StoreCluster(store) as production:
         write(production, range(10), production.add_topic("events", EVICTED), production.add_topic("idle", TIERED))
         clone = copy_disk(production)
         write(production, range(10, 20), "events")
-        clone.expected_problem = "is using the same object store"
         with clone:
-            write(clone, [99], "events", "idle")
-            clone.run("topic", "delete-records", "events", "--before", 15)
-            for one in (production, clone):
-                await_status(one, 1, "is using the same object store")
-            check_equal(clone.tiers("idle")[0]["tiered_end"], 11, "the clone's uploads")
-            check_contains(upkeep(production, "clean", "--yes", code=1), "is using the same object store")
+            await_status(clone, 1, "is using the same object store")
+            clone.produce_numbers("idle", [99])
             clone.run("topic", "delete", "events")
-        await_status(production, 0, "troupe tier clean")
+            check_contains(upkeep(clone, "clean", "--yes", code=1), "is using the same object store")
+            write(production, [20], "events")
         production.stop()
         check_equal(values(production.start(), "idle"), list(range(10)), "the records after a restart")
-        check_contains(
-            troupe("restore", "--from", production.url, "--dry-run", "--timeout", "100ms", code=2).text, "--writer"
-        )
         production.restore("--topic", "events", "--as", "copy")
-        check_equal(values(production, "copy"), list(range(20)), "the records that a restore gets")
-        upkeep(production, "clean", "--yes")
+        check_equal(values(production, "copy"), list(range(21)), "the records that a restore gets")
         await_status(production, 0, "ok", "tier", "status")
-        check_equal(values(production, "events"), list(range(20)), "production's records")
 
         production.stop()
         own_store = copy_of(store)
         with copy_disk(production.start(), own_store) as staging:
             write(staging, [77], "events")
-            check_equal(values(staging, "events"), [*range(20), 77], "the records of a clone with its own store")
+            check_equal(values(staging, "events"), [*range(21), 77], "the records of a clone with its own store")
 
 
 @cases.case
@@ -266,6 +384,7 @@ def a_mirror_that_loads_its_backup_leaves_the_markers_to_its_source():
             else:
                 check_equal(second.end(True), 0, "the second commit")
             with older:
+                attach(older, "store")
                 link.target = older
                 link("failover", "--yes") if is_source_lost else link.catch_up()
                 offsets = [record["offset"] for record in linked.records(older, "table")]

@@ -137,7 +137,7 @@ std::vector<refusals> with_recovery_refusals(std::vector<refusals> all, const st
 
 std::vector<refusals> with_store_refusals(std::vector<refusals> all) {
   for (auto command : {words{"restore"}, words{"tier", "verify"}, words{"tier", "own"}, words{"tier", "repair"},
-                       words{"tier", "clean"}}) {
+                       words{"tier", "clean"}, words{"tier", "attach"}}) {
     all.push_back({command, "--from", {"", "bucket", "ftp://host/x", "s3://"}});
     command.emplace_back("--from=file:///nonexistent");
     all.push_back({command, "--config", {"/nonexistent.toml"}});
@@ -149,6 +149,9 @@ std::vector<refusals> with_store_refusals(std::vector<refusals> all) {
   }
   all.push_back({{"restore"}, "--stall-timeout", no_duration});
   all.push_back({{"restore"}, "--writer", {"x", "-1", "99999999999"}});
+  all.push_back({{"tier", "attach", "--from=file:///nonexistent"}, "--writer", {"x", "-1", "99999999999"}});
+  all.push_back({{"tier", "attach", "--from=file:///nonexistent"}, "--keep", {"", "both"}});
+  all.push_back({{"recover"}, "--keep", {"", "both"}});
   return all;
 }
 

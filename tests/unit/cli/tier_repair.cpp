@@ -58,6 +58,7 @@ CAF_TEST(a partition that the last release has rolled back gets all its records 
     auto older = rig.state();
     rig.upload(10);
     rig.settle();
+    const auto newer = rig.state();
     const auto records = rig.batches;
     const auto future = rig.reachable();
     // 0.3.0 committed the old state above the newer head, although its manifest was gone.
@@ -74,13 +75,13 @@ CAF_TEST(a partition that the last release has rolled back gets all its records 
 
     auto done = rig.repair();
     CAF_CHECK(done.lost.empty() && done.newer_end == offset{400});
-    CAF_REQUIRE_EQUAL(rig.current().wants_pause(), !has_appended);
+    CAF_REQUIRE_EQUAL(rig.current().report().is_unwritten, !has_appended);
+    rig.choose(has_appended ? rig.state() : newer);
     if (has_appended) {
-      CAF_CHECK(rig.current().report().problem.find("another history of offsets 200 to 399") != std::string::npos);
+      rig.settle();
+      CAF_CHECK(rig.current().report().has_other_history);
       CAF_CHECK(std::ranges::includes(rig.keys(), future));
     } else {
-      rig.prepare_again(true);
-      rig.await_leading();
       rig.batches = records;
     }
     CAF_CHECK(rig.state().end == offset{has_appended ? 210 : 400});

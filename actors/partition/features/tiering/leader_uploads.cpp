@@ -8,11 +8,11 @@ namespace {
 
 constexpr std::size_t waiting_deletions_max = 256;
 
-tier::archiver_start archiver_start_of(const partition_context& context, bool has_paused) {
+tier::archiver_start archiver_start_of(const partition_context& context) {
   auto seed = random_source{static_cast<std::uint64_t>(context.now_ns())}.next()
               ^ static_cast<std::uint64_t>(context.wall().value());
   return {context.name, tier::partition_folder(context.environment.tier->cluster_id, context.name),
-          context.role.state.leader_epoch, seed, has_paused};
+          context.role.state.leader_epoch, seed};
 }
 
 } // namespace
@@ -22,15 +22,14 @@ struct leader_uploads::reservation {
   memory::byte_semaphore::permit permit;
 };
 
-leader_uploads::leader_uploads(const partition_context& context, local_replica& replica, tiered_log& whole,
-                               bool has_paused)
+leader_uploads::leader_uploads(const partition_context& context, local_replica& replica, tiered_log& whole)
     : context_(context), replica_(replica), whole_(whole), service_(*context.environment.tier),
       store_(*service_.resources->store, context.self->address(), [this] { advance(); }),
       ports_{store_, *context.environment.clock, service_.resources->options, *service_.resources->board},
       archiver_(ports_,
                 {std::bind_front(&leader_uploads::read, this), std::bind_front(&leader_uploads::reserve, this),
                  [this](metadata::tier_commit commit) { context_.self->send(service_.commits, std::move(commit)); }},
-                replica.log(), archiver_start_of(context, has_paused)),
+                replica.log(), archiver_start_of(context)),
       read_round_(static_cast<std::uint64_t>(context.now_ns())) {}
 
 leader_uploads::~leader_uploads() {
@@ -59,6 +58,8 @@ tier::archiver_goal leader_uploads::goal() const {
   wanted.writer = shared.writer;
   wanted.may_remove = context_.now_ms() < shared.may_remove_until_ms;
   wanted.has_rival = shared.has_rival;
+  wanted.owns_store = shared.owns_store;
+  wanted.is_detached = shared.is_detached;
   return wanted;
 }
 
@@ -70,8 +71,9 @@ void leader_uploads::advance() {
   timer_.set(archiver_.due_ms());
   if (reports_)
     publish_report();
-  const std::array verdicts{archiver_.may_lead(), archiver_.has_tried_manifest(), archiver_.wants_pause()};
-  if (std::exchange(verdicts_, verdicts) != verdicts && (!is_leading_ || archiver_.wants_pause()))
+  const std::array verdicts{archiver_.may_lead(), archiver_.has_tried_manifest(), archiver_.refuses_writes(),
+                            archiver_.known_manifest() != nullptr};
+  if (std::exchange(verdicts_, verdicts) != verdicts && !is_leading_)
     context_.self->send(context_.self, housekeep{});
 }
 
@@ -80,6 +82,7 @@ void leader_uploads::publish_report() {
   if (!std::exchange(has_problem_, !report.problem.empty()) && has_problem_)
     context_.log_event(partition_event::tier_failed, "cannot use the object store: " + report.problem);
   report.topic = context_.topic_name;
+  report.is_unwritten |= archiver_.refuses_writes() && !context_.options.mirror_link.empty(); // it only copies
   report.is_loading = !is_leading_;
   ports_.board.set(context_.name, std::move(report));
 }

@@ -10,8 +10,8 @@ namespace troupe {
 
 class leader_uploads {
 public:
-  /// The node has an object store. `has_paused`: see tier::archiver_start.
-  leader_uploads(const partition_context& context, local_replica& replica, tiered_log& whole, bool has_paused);
+  /// The node has an object store.
+  leader_uploads(const partition_context& context, local_replica& replica, tiered_log& whole);
   leader_uploads(const leader_uploads&) = delete;
   leader_uploads& operator=(const leader_uploads&) = delete;
   ~leader_uploads();
@@ -51,7 +51,7 @@ private:
   bool has_problem_ = false;
   bool is_leading_ = false;
   bool reports_ = true;
-  std::array<bool, 3> verdicts_{};
+  std::array<bool, 4> verdicts_{};
   deadline_timer timer_{context_.self, [this] { advance(); }, [this] { return context_.now_ms(); }};
 };
 

@@ -2,6 +2,8 @@
 
 #include "actors/partition/features/tiering/backup_loader.hpp"
 #include "actors/partition/features/tiering/leader_uploads.hpp"
+#include "runtime/storage/log/log_outline.hpp"
+#include "runtime/tier/ownership_watch.hpp"
 
 namespace troupe {
 
@@ -23,7 +25,7 @@ void partition_tier::start_uploads() {
   const auto& environment = context_.environment;
   if (!uploads_ && environment.tier && *environment.allows_tiering
       && (context_.role.state.tier || context_.wanted_tier() != tier_kind::none))
-    uploads_ = std::make_unique<leader_uploads>(context_, replica_, whole_, std::exchange(has_paused_, false));
+    uploads_ = std::make_unique<leader_uploads>(context_, replica_, whole_);
 }
 
 /// A log that continues at the end of the store needs the manifest for the transactions that are open there. So does a
@@ -37,8 +39,10 @@ bool partition_tier::must_wait() {
   auto began_in_store = [&](const auto& open) { return open.second.first < tier.end; };
   auto lacks_markers = !context_.options.mirror_link.empty() && tier.has_records()
                        && std::ranges::any_of(replica_.log().transactions().open(), began_in_store);
-  return !archiver.may_lead()
-         || ((lacks_markers || (tier.is_tiered() && has_diverged())) && !archiver.has_tried_manifest());
+  if (archiver.refuses_writes() && (has_diverged() || backup_loader::is_needed(context_, replica_)))
+    return true; // the operator's choice decides how the log must change
+  return !archiver.may_lead() || (lacks_markers && !archiver.known_manifest() && !archiver.refuses_writes())
+         || (tier.is_tiered() && has_diverged() && !archiver.has_tried_manifest());
 }
 
 bool partition_tier::delays_leadership() {
@@ -73,7 +77,8 @@ void partition_tier::resume_from_store() {
                      "the local log lacks records of the object store; continuing at offset "
                          + std::to_string(tier.end.value()));
   auto origin = storage::log_origin::after(tier.last_epoch, tier.end);
-  if (auto listed = whole_.stored().known; listed && tier.has_records())
+  const auto listed = whole_.stored().known;
+  if (listed && tier.has_records())
     for (const auto& [producer, epoch, first, commits] : listed->unfinished)
       origin.transactions.append({.base = first,
                                   .last = first,
@@ -82,6 +87,11 @@ void partition_tier::resume_from_store() {
                                   .producer = producer,
                                   .producer_epoch = epoch,
                                   .part = storage::transaction_part::records});
+  const auto& log = replica_.log();
+  auto stored_end = listed ? storage::shared_end({log.log_start(), log.log_end(), log.epochs_from(offset{0})},
+                                                 {tier.start, tier.end, listed->epochs})
+                           : offset{0};
+  truncation_.set_aside_from(stored_end, "the log continues from the object store, which may have other records");
   replica_.set_high_watermark(tier.end);
   truncation_.begin_with(tier.end, std::move(origin));
 }
@@ -91,6 +101,7 @@ void partition_tier::load_backup() {
   const auto& log = replica_.log();
   auto is_misplaced = log.log_end() < tier.start || (log.log_start() == log.log_end() && log.log_end() != tier.start);
   if (!tier.is_tiered() && (std::exchange(replaces_log_, false) || is_misplaced)) {
+    truncation_.set_aside_from(log.log_start(), "the backup in the object store has replaced the log");
     replica_.set_high_watermark(tier.start);
     truncation_.begin(tier.start, true);
     return;
@@ -136,7 +147,19 @@ bool partition_tier::continue_loading() {
   return true;
 }
 
-bool partition_tier::begins_pause() { return has_paused_ = uploads_ && uploads_->archiver().wants_pause(); }
+bool partition_tier::refuses_writes() const { return uploads_ && uploads_->archiver().refuses_writes(); }
+
+bool partition_tier::refuses_append(const append_request& request) {
+  if (!refuses_writes())
+    return false;
+  append_reply reply;
+  reply.tag = request.tag;
+  reply.code = errc::not_enough_replicas; // which clients and coordinators retry
+  reply.message = "the object store has another history of this partition; " + std::string{tier::attach_advice};
+  context_.counters->refused_batches.add_alone();
+  context_.self->send(request.reply_to, std::move(reply));
+  return true;
+}
 
 void partition_tier::resign() {
   loader_.reset();
@@ -175,7 +198,7 @@ bool partition_tier::takes_deletion(const delete_records_request& request) {
 }
 
 void partition_tier::delete_records(const delete_records_request& request) {
-  if (uploads_)
+  if (uploads_ && !refuses_writes())
     uploads_->delete_records(request);
   else
     context_.self->send(request.reply_to, delete_records_reply{request.tag, errc::io_error});

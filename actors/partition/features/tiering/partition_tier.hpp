@@ -21,12 +21,13 @@ public:
   ~partition_tier() override;
 
   bool delays_leadership() override;
-  /// A leader pauses to adopt a newer head. Otherwise this continues loading, and is true when that has just ended.
-  bool wants_to_prepare(bool leads) override { return leads ? begins_pause() : continue_loading(); }
+  /// Continues loading, and is true when that has just ended.
+  bool wants_to_prepare(bool leads) override { return !leads && continue_loading(); }
   void resign(std::vector<append_request>& /*held*/) override { resign(); }
   void on_housekeeping(const housekeep& message) override;
   void review(bool leads) override;
   void on_read(fetch_reply& reply) override;
+  bool refuses_append(const append_request& request) override;
   bool takes_deletion(const delete_records_request& request) override;
 
   void resign();
@@ -48,7 +49,7 @@ public:
 
 private:
   bool continue_loading();
-  bool begins_pause();
+  bool refuses_writes() const;
   bool has_diverged() const;
   bool must_wait();
   void start_uploads();
@@ -64,7 +65,6 @@ private:
   std::unique_ptr<leader_uploads> uploads_;
   bool has_warned_ = false;
   bool is_waiting_ = false;
-  bool has_paused_ = false;
   bool has_loaded_ = false;   ///< in this leadership
   bool replaces_log_ = false; ///< by the backup, which the loader has verified
 };

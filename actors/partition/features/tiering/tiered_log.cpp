@@ -95,6 +95,10 @@ offset tiered_log::removable_end() const {
     return high_watermark;
   const auto& service = context_.environment.tier;
   auto is_uploaded = context_.tier().is_tiered() && service && service->resources->is_store_shared && !doubts_store_;
+  // Older metadata may list objects that have been deleted since.
+  const auto& history = context_.tier().history;
+  is_uploaded = is_uploaded && service->resources->owns_store && history.is_checked()
+                && history.writer() == service->resources->writer.load();
   return std::min(high_watermark, is_uploaded ? context_.tier().end : start());
 }
 

@@ -121,7 +121,8 @@ CAF_TEST(a former replica keeps its log while the partition has no leader) {
   CAF_CHECK_EQUAL(three.partition(2, "t").leader_id, -1);
   CAF_CHECK_EQUAL(log.count("no longer a replica"), 0u);
   CAF_REQUIRE(three.admin().elect_leaders({{"t", {partition_id{0}}}}, true));
-  CAF_CHECK(three.eventually([&] { return log.count("no longer a replica") == 1; }));
+  CAF_CHECK(three.eventually([&] { return log.count("no longer a replica; deleting") == 1; }));
+  CAF_CHECK(three.eventually([&] { return log.count("the records are set aside") == 1; }));
 }
 
 CAF_TEST(a single node does not start without its metadata log) {

@@ -121,6 +121,10 @@ public:
       return report_sick_directories{node(), epoch(), {sickness_cause::hung_disk, text()}, {{id(), partition()}}};
     case 35:
       return report_cordon{node(), epoch(), flip()};
+    case 36:
+      return report_store{{{7, writer_token{8}}}, timestamp_ms{number()}, 9, {{id(), partition(), leader_epoch{1}, 2}}};
+    case 37:
+      return attach_store{static_cast<std::uint64_t>(number())};
     }
     CHECK(false, "a kind that there is not");
   }

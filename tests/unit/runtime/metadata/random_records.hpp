@@ -130,6 +130,11 @@ public:
       return broker_cordon_record{node_id{number()}, flip()};
     case 39:
       return move_size_record{id(), partition_id{number()}, number()};
+    case 40:
+      return store_ownership_record{
+          {7, {writer_token{8}}, flip(), store_status::displaced, timestamp_ms{number()}, text()}};
+    case 41:
+      return unclean_election_record{id(), partition_id{number()}, leader_epoch{number()}};
     }
     CHECK(false, "a kind that there is not");
   }

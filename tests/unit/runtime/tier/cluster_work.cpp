@@ -52,7 +52,7 @@ struct keepers : tier_rig {
     });
   }
 
-  bool may_remove(const broker& one) const { return time_ms() < one.keeper.writers().may_remove_until_ms(); }
+  bool may_remove(const broker& one) const { return time_ms() < one.keeper.may_remove_until_ms(); }
 
   void delete_topic(const std::string& topic) {
     run<metadata::delete_topics_reply>(metadata::delete_topics{{{topic, {}}}});
@@ -238,14 +238,14 @@ CAF_TEST(two writers report each other and remove nothing until the markers are 
   settle();
   const auto& left = brokers.front();
   CAF_CHECK(!may_remove(left));
-  CAF_CHECK(left.keeper.writers().problem().empty());
-  CAF_CHECK(left.keeper.writers().warning().find("troupe tier clean") != std::string::npos);
+  CAF_CHECK(left.keeper.problem().find("is using the same object store") == std::string::npos);
+  CAF_CHECK(left.keeper.warning().find("troupe tier clean") != std::string::npos);
   bucket.before_remove = {};
   for (const auto& key : keys({}, "one/writers/"))
     bucket.drop(key);
   pass(5'000);
   CAF_CHECK(may_remove(left));
-  CAF_CHECK(left.keeper.writers().warning().empty());
+  CAF_CHECK(left.keeper.warning().empty());
 }
 
 CAF_TEST(a broker with another store is noticed) {

@@ -48,12 +48,17 @@ struct rolled_back : tier_rig {
 
 CAF_TEST_FIXTURE_SCOPE(old_metadata_tests, rolled_back)
 
-CAF_TEST(a newer head is adopted before the partition leads) {
+CAF_TEST(a newer head stops writes and uploads until it is chosen) {
   CAF_REQUIRE(!bucket.objects().contains(older.manifest));
   create("untiered");
+  const auto before = keys();
   start();
   await_leading();
-  CAF_CHECK(has_adopted());
+  settle();
+  CAF_CHECK(state().end == older.end && keys() == before);
+  CAF_CHECK(current().refuses_writes() && current().report().is_unwritten && reports("troupe tier attach"));
+  choose(newer);
+  CAF_CHECK(has_adopted() && !current().refuses_writes());
   CAF_CHECK_GREATER(partition().leader_epoch.value(), 1'000'000);
   CAF_CHECK_GREATER_OR_EQUAL(image().find_topic("untiered")->partitions.front().leader_epoch.value(), 1'000'000);
   settle();
@@ -62,58 +67,29 @@ CAF_TEST(a newer head is adopted before the partition leads) {
   CAF_CHECK(keys() == reachable());
 }
 
-CAF_TEST(it is adopted later if the store is down and nothing is appended) {
+CAF_TEST(it is found later if the store is down through several starts) {
   bucket.faults.is_down = true;
   start();
   await_leading();
   start_from(state());
   await_leading();
-  CAF_CHECK(state().end == older.end);
+  CAF_CHECK(!current().refuses_writes());
   bucket.faults.is_down = false;
   settle();
-  CAF_REQUIRE(current().wants_pause());
-  CAF_CHECK(has_future());
-  prepare_again(true);
-  await_leading();
-  CAF_CHECK(has_adopted());
+  CAF_CHECK(current().refuses_writes() && current().report().is_unwritten);
+  CAF_CHECK(state().end == older.end && has_future());
 }
 
-CAF_TEST(a partition whose tiering is disabled does not pause for a newer head) {
-  goal.kind = metadata::tier_kind::none;
-  commit({metadata::topic_config_record{name.topic, "remote.storage.enable", "false"},
-          metadata::topic_config_record{name.topic, "remote.log.delete.on.disable", "true"}});
-  settle();
-  auto copy = state();
-  CAF_REQUIRE(copy.kind == metadata::tier_kind::none);
-  start_from(copy);
+CAF_TEST(a head with the same content is no other history) {
+  start_from(newer);
   await_leading();
   goal.has_rival = true; // so that the claim writes a head
   settle();
   CAF_REQUIRE(*keys(".head").rbegin() == head_key(folder(), state()));
-  CAF_REQUIRE_GREATER(state().sequence, copy.sequence);
   goal.has_rival = false;
-  start_from(copy);
+  start_from(newer);
   await_leading();
-  settle();
-  CAF_CHECK(!current().wants_pause());
-  CAF_CHECK(state().history.is_checked() && state().sequence > copy.sequence);
-  CAF_CHECK(current().report().problem.empty());
-}
-
-CAF_TEST(a copy from before tiering was disabled uploads its log again) {
-  goal.kind = metadata::tier_kind::none;
-  commit({metadata::topic_config_record{name.topic, "remote.storage.enable", "false"},
-          metadata::topic_config_record{name.topic, "remote.log.delete.on.disable", "true"}});
-  settle();
-  CAF_REQUIRE(keys(".data").empty());
-  goal.kind = metadata::tier_kind::tiered;
-  commit({metadata::topic_config_record{name.topic, "remote.storage.enable", "true"}});
-  start();
-  await_leading();
-  settle();
-  CAF_CHECK(state().start == offset{0} && state().end == older.end);
-  CAF_CHECK(store_equals_log());
-  CAF_CHECK_EQUAL(current().report().problem, "");
+  CAF_CHECK(state().history.is_checked() && !current().refuses_writes());
 }
 
 CAF_TEST(a store that hangs delays the leader only for a while) {
@@ -131,9 +107,9 @@ CAF_TEST(both histories stay if records have taken the same offsets) {
   write(400);
   bucket.faults.is_down = false;
   settle();
-  CAF_CHECK(!current().wants_pause());
+  CAF_CHECK(!current().report().is_unwritten);
   CAF_CHECK(state().end == older.end);
-  CAF_CHECK(reports("troupe tier repair"));
+  CAF_CHECK(reports("troupe tier attach"));
   CAF_CHECK(has_future());
 }
 
@@ -148,7 +124,7 @@ CAF_TEST(the other history stays whole if the records at its offsets have expire
   CAF_CHECK(state().start == offset{400});
   bucket.faults.is_down = false;
   settle();
-  CAF_CHECK(!current().wants_pause() && reports("another history"));
+  CAF_CHECK(!current().report().is_unwritten && reports("another history"));
   CAF_CHECK(has_future());
 }
 
@@ -169,28 +145,31 @@ CAF_TEST(a rewritten backup leaves the other history whole until its head is rem
   write(20);
   bucket.faults.is_down = false;
   settle();
+  choose(state());
+  settle();
   CAF_CHECK(state().end == log.log_end() && store_equals_log());
   CAF_CHECK(has_future());
-  CAF_CHECK(reports("another history of offsets 800 to 899"));
+  CAF_CHECK(current().report().has_other_history);
   CAF_CHECK(*keys(".head").rbegin() == head_key(folder(), state()));
   bucket.drop(other_head);
   settle();
-  CAF_CHECK(current().report().problem.empty());
+  CAF_CHECK(current().report().problem.empty() && !current().report().has_other_history);
   CAF_CHECK_EQUAL(keys(".data").size(),
                   std::ranges::count_if(reachable(), [](auto& key) { return key.ends_with(".data"); }) + 1u);
 }
 
-CAF_TEST(a head that is not whole is skipped and its objects stay) {
+CAF_TEST(a head that is not whole keeps its objects) {
   write(10);
   pass(1'000);
   bucket.drop(state().manifest);
   auto unlisted = *keys(".data").rbegin();
   start();
   await_leading();
+  choose(newer);
   settle();
   CAF_CHECK(has_adopted());
   CAF_CHECK(bucket.objects().contains(unlisted));
-  CAF_CHECK(reports("up to offset 819, which cannot be used"));
+  CAF_CHECK(current().report().has_other_history);
 }
 
 CAF_TEST(an upload whose commit the metadata have lost stays) {
@@ -220,16 +199,12 @@ CAF_TEST(restarts write few heads and leave none behind) {
   CAF_CHECK(keys() == reachable());
 }
 
-CAF_TEST(the head of a writer that has run beside this cluster is not adopted) {
-  const auto ours = older.history.writer();
+CAF_TEST(the head of a clone is not taken) {
   goal.may_remove = false;
   start_from(state());
   await_leading();
   write(1);
   settle();
-  const auto theirs = state().history.writer();
-  for (const auto& marker : {writer_marker{ours, theirs}, writer_marker{theirs, ours}})
-    bucket.store(writer_key(cluster_id, marker), bytes::copy_of("troupe\n"));
   auto clones_end = state().end;
   roll_back_log(newer.end);
   start_from(newer);
@@ -253,9 +228,10 @@ CAF_TEST(records that were not uploaded survive a clone that ran while this clus
     append_as_is(one.data);
   start_from(newer);
   await_leading();
+  CAF_CHECK(reports("another history"));
+  choose(state());
   settle();
   CAF_CHECK(state().end == own.back().facts.end() && store_equals_log());
-  CAF_CHECK(reports("another history"));
 }
 
 CAF_TEST(nothing is removed while another writer is known) {
@@ -267,7 +243,7 @@ CAF_TEST(nothing is removed while another writer is known) {
 
 CAF_TEST_FIXTURE_SCOPE_END()
 
-CAF_TEST(below version 10 a complete log adopts a newer head and a short one stops) {
+CAF_TEST(below version 10 a newer head stops the uploads) {
   for (auto is_complete : {true, false}) {
     rolled_back rig{9};
     if (!is_complete)
@@ -277,13 +253,12 @@ CAF_TEST(below version 10 a complete log adopts a newer head and a short one sto
     rig.elect_other();
     rig.settle();
     CAF_CHECK(rig.state().history == metadata::tier_history{});
-    CAF_CHECK(is_complete ? rig.has_adopted() : rig.has_future() && rig.reports("metadata.version 10"));
+    CAF_CHECK(rig.has_future() && rig.reports("metadata.version 10"));
     rig.commit({metadata::feature_level_record{"metadata.version", 10},
                 metadata::store_writer_record{metadata::writer_token{7}}});
     rig.pass(1'000);
-    CAF_CHECK_EQUAL(rig.current().wants_pause(), !is_complete);
-    rig.prepare_again(true);
-    rig.await_leading();
+    CAF_CHECK(rig.current().report().is_unwritten);
+    rig.choose(rig.newer);
     CAF_CHECK(rig.has_adopted());
   }
 }

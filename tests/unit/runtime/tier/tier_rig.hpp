@@ -7,6 +7,7 @@
 #include "runtime/tier/archiver.hpp"
 #include "runtime/tier/catalog.hpp"
 #include "runtime/tier/cluster_keeper.hpp"
+#include "runtime/tier/history.hpp"
 #include "runtime/tier/remote_reader.hpp"
 #include "tests/support/manual_clock.hpp"
 #include "tests/unit/runtime/metadata/helpers.hpp"
@@ -25,7 +26,7 @@ inline metadata::controller_config with_object_store() {
 struct tier_rig : metadata::controller_fixture {
   /// One leadership. Once deposed, it keeps the last state that it saw and runs on.
   struct leader {
-    leader(tier_rig& rig, node_id id, leader_epoch in, bool has_paused = false)
+    leader(tier_rig& rig, node_id id, leader_epoch in)
         : epoch(in), store(rig.bucket), ports{store, rig.clock, rig.options, rig.board},
           core(ports,
                {[this, &rig](offset from, offset limit, std::size_t max_bytes, const auto& done) {
@@ -33,7 +34,7 @@ struct tier_rig : metadata::controller_fixture {
                 },
                 [this, &rig](std::size_t, const auto& done) { soon(rig, [done] { done(nullptr); }); },
                 [&rig, id](const metadata::tier_commit& commit) { rig.send_commit(id, commit); }},
-               rig.log, {rig.name, rig.folder(), in, rig.random.next(), has_paused}) {}
+               rig.log, {rig.name, rig.folder(), in, rig.random.next()}) {}
 
     void soon(tier_rig& rig, const std::function<void()>& job) const {
       rig.defer(0, [job, leads = std::weak_ptr{life}] {
@@ -124,21 +125,31 @@ struct tier_rig : metadata::controller_fixture {
     commit({metadata::tier_record{name.topic, name.partition, older},
             metadata::store_writer_record{metadata::writer_token{static_cast<std::uint32_t>(++tokens)}}});
     elect_other();
-    prepare_again(false);
+    prepare_again();
   }
 
-  void prepare_again(bool has_paused) {
+  void prepare_again() {
     goal.is_leading = false;
     leaders.clear();
-    leaders.emplace_back(*this, partition().leader, partition().leader_epoch, has_paused);
+    leaders.emplace_back(*this, partition().leader, partition().leader_epoch);
   }
 
   /// Follows a change of the epoch, as the partition does.
   void await_leading() {
     for (pass(1); !current().may_lead() || leaders.back().epoch != partition().leader_epoch; pass(1))
       if (leaders.back().epoch != partition().leader_epoch)
-        prepare_again(false);
+        prepare_again();
     goal.is_leading = true;
+  }
+
+  /// The commit of `troupe tier attach`, with the partition's own state or another head.
+  void choose(metadata::tier_state kept) {
+    kept.history = {.writers = kept.history.writers, .is_adopted = kept != state()};
+    begin_writer(kept.history, image().store_writer(), kept.sequence + 1);
+    kept.sequence += 10'000;
+    send_commit(partition().leader, {name.topic, name.partition, partition().leader_epoch, kept, state().sequence});
+    pass(10);
+    await_leading();
   }
 
   // --- the log ---

@@ -1,0 +1,103 @@
+// The chain of generations by which one copy of a cluster owns the object store. See docs/design/tiering.md.
+#include "runtime/metadata/controller/tier_control.hpp"
+
+namespace troupe::metadata {
+
+namespace {
+
+constexpr std::uint64_t attached_generation_max = INT64_MAX / 2;
+
+error check_ownership_level(const metadata_image& image) {
+  if (image.level() >= metadata_level::release_0_5)
+    return {};
+  return {errc::unsupported_version,
+          "owning the store needs metadata.version 11: " + std::string{finalize_upgrade_hint}};
+}
+
+void begin_generation(store_ownership& own, std::uint64_t generation, writer_token writer) {
+  own.generation = generation;
+  own.claimants = {writer};
+  own.is_confirmed = false;
+}
+
+// An unconfirmed generation stays, so that restarts without the store cannot overtake another copy.
+store_ownership after_cold_start(store_ownership own, writer_token writer) {
+  if (own.is_confirmed)
+    begin_generation(own, own.generation + 1, writer);
+  else
+    own.claimants.push_back(writer);
+  if (own.claimants.size() > store_ownership::claimants_max)
+    own.claimants.erase(own.claimants.begin());
+  own.status = own.is_detached() ? store_status::detached : store_status::starting;
+  own.owned_since = no_timestamp;
+  return own;
+}
+
+store_ownership in_doubt(store_ownership own, bool was_running, std::string doubt) {
+  own.status = was_running && own.status == store_status::owner ? store_status::displaced : store_status::detached;
+  own.doubt = std::move(doubt);
+  return own;
+}
+
+// The controller judges, because a broker with older metadata would take this cluster's newer objects for foreign.
+store_ownership after_store_report(const metadata_image& image, const report_store& what) {
+  auto own = image.store_ownership();
+  if (own.is_detached())
+    return own;
+  for (const auto& claim : what.claims)
+    if (own.is_contested_by(claim))
+      return in_doubt(own, true, "writer " + std::to_string(claim.writer.value()) + " has used it more recently");
+  for (const auto& head : what.heads)
+    if (const auto* state = image.find_partition({head.topic, head.partition});
+        state && state->leader_epoch == head.leader_epoch && state->tier->sequence == head.sequence)
+      return in_doubt(own, state->tier->history.is_checked(),
+                      "it has another history of topic " + image.find_topic(head.topic)->name);
+  if (std::ranges::count(what.claims, store_claim{own.generation, image.store_writer()}) > 0) {
+    own.is_confirmed = true;
+    own.status = store_status::owner;
+    own.owned_since = own.owned_since == no_timestamp ? what.listed_at : own.owned_since;
+  }
+  if (what.used_generation == own.generation && (own.is_confirmed || own.generation == 0))
+    begin_generation(own, own.generation + 1, image.store_writer());
+  return own;
+}
+
+} // namespace
+
+void tier_control::draw_store_writer() {
+  if (image().level() < metadata_level::release_0_4)
+    return;
+  add({store_writer_record{writer_token{static_cast<std::uint32_t>(1 + into().random().below(UINT32_MAX))}}});
+  if (image().store_ownership().generation > 0)
+    add({store_ownership_record{after_cold_start(image().store_ownership(), image().store_writer())}});
+}
+
+fencing_reply tier_control::decide(const report_store& what) {
+  if (auto wrong = check_ownership_level(image()); wrong != errc::none)
+    return {std::move(wrong)};
+  if (image().store_writer() == writer_token{0})
+    draw_store_writer();
+  if (auto next = after_store_report(image(), what); next != image().store_ownership())
+    add({store_ownership_record{std::move(next)}});
+  return {};
+}
+
+fencing_reply tier_control::decide(const attach_store& what) {
+  if (auto wrong = check_ownership_level(image()); wrong != errc::none)
+    return {std::move(wrong)};
+  if (what.highest_generation > attached_generation_max)
+    return {{errc::invalid_request, "the generation is out of range"}};
+  auto own = image().store_ownership();
+  if (!own.is_detached())
+    return {};
+  if (own.status == store_status::detached) // a cluster that has kept running knows all the epochs that its clients do
+    skip_epochs();
+  own.generation = std::max(own.generation, what.highest_generation);
+  begin_generation(own, own.veto() + 1, image().store_writer());
+  own.status = store_status::starting;
+  own.doubt.clear();
+  add({store_ownership_record{std::move(own)}});
+  return {};
+}
+
+} // namespace troupe::metadata

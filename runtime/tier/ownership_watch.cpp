@@ -1,0 +1,92 @@
+#include "runtime/tier/ownership_watch.hpp"
+
+namespace troupe::tier {
+
+namespace {
+
+constexpr std::int64_t claims_pause_max_ms = 30'000;
+constexpr std::int64_t claims_resend_ms = 1'000;
+/// An original that is running needs this long to veto its clone.
+constexpr std::int64_t veto_patience_min_ms = 8'000;
+constexpr std::size_t reported_claims_max = 2 * metadata::store_ownership::claimants_max;
+
+} // namespace
+
+std::vector<metadata::store_claim> claims_in(std::string_view cluster_id, const listing& found) {
+  std::vector<metadata::store_claim> claims;
+  for (const auto& one : found)
+    if (auto claim = claim_of(cluster_id, one.key))
+      claims.push_back(*claim);
+  return claims;
+}
+
+std::int64_t ownership_watch::due_ms() const { return std::min(pacer_.earliest_ms(look_at_ms_), renew_at_ms_); }
+
+void ownership_watch::advance(metadata::image_ptr image, bool is_in_charge, bool renews) {
+  const auto before = std::exchange(image_, std::move(image));
+  auto has_changed = std::exchange(is_in_charge_, is_in_charge) != is_in_charge || before->store_ownership() != own();
+  if (has_changed && (own().is_detached() || (is_in_charge && !own().is_confirmed)))
+    look_at_ms_ = 0;
+  auto now_ms = ports_.now_ms();
+  if (before->store_ownership().owned_since != own().owned_since)
+    owned_since_ms_ = now_ms;
+  if (!is_in_charge || own().is_detached() || !(own().generation == 0 || (renews && own().is_confirmed))) {
+    renew_at_ms_ = INT64_MAX;
+  } else if (renew_at_ms_ == INT64_MAX || now_ms >= renew_at_ms_) {
+    renew_at_ms_ = now_ms + claims_resend_ms;
+    (report_ ? *report_ : report_.emplace()).used_generation = own().generation;
+  }
+  if (now_ms < pacer_.earliest_ms(look_at_ms_))
+    return;
+  ports_.store.list(claims_folder(image_->cluster_id()), pacer_.then<listing>([this, now_ms](const listing& found) {
+    review(claims_in(image_->cluster_id(), found), now_ms);
+  }));
+}
+
+// A claim is written only after a listing, so that an old copy does not disturb the owner, and counts only after the
+// next one, so that two copies cannot both win.
+void ownership_watch::review(const std::vector<metadata::store_claim>& claims, std::int64_t listed_ms) {
+  auto is_contested = std::ranges::any_of(claims, [this](const auto& one) { return own().is_contested_by(one); });
+  uncontested_until_ms_ = is_contested ? 0 : listed_ms + ports_.options.grace_ms();
+  auto may_claim = is_in_charge_ && own().generation > 0 && !own().is_detached() && !is_contested;
+  if (may_claim && std::ranges::count(claims, metadata::store_claim{own().generation, image_->store_writer()}) == 0)
+    return write_claim(own().generation);
+  if (own().status == metadata::store_status::displaced && (claims.empty() || claims.back().generation < own().veto()))
+    return write_claim(own().veto());
+  pacer_.clear();
+  look_at_ms_ = listed_ms + std::min(ports_.options.grace_ms() / 4, claims_pause_max_ms);
+  if (is_contested ? !own().is_detached() : may_claim && !own().is_confirmed) {
+    auto highest = std::span{claims}.last(std::min(claims.size(), reported_claims_max));
+    report_ = metadata::report_store{{highest.begin(), highest.end()}, ports_.clock.wall()};
+    look_at_ms_ = std::min(look_at_ms_, ports_.now_ms() + claims_resend_ms);
+  }
+  std::vector<std::string> lower;
+  for (const auto& one : claims)
+    if (may_claim && one.generation < own().generation)
+      lower.push_back(claim_key(image_->cluster_id(), one));
+  if (!lower.empty()) // a failure must not delay the next listing, which tries again
+    ports_.store.remove(std::move(lower), [](const result<void>&) {});
+}
+
+void ownership_watch::write_claim(std::uint64_t generation) {
+  ports_.store.put(claim_key(image_->cluster_id(), {generation, image_->store_writer()}), {bytes::copy_of("troupe\n")},
+                   pacer_.then<void>([] {}));
+}
+
+// A fresh clone of a stopped cluster cannot be told from it. The wait gives the original time to come back.
+std::int64_t ownership_watch::may_remove_until_ms() const {
+  auto wait_ms = std::max({ports_.options.deletion_delay_ms, ports_.options.grace_ms(), veto_patience_min_ms});
+  auto has_waited = std::max(ports_.clock.wall() - own().owned_since, ports_.now_ms() - owned_since_ms_) >= wait_ms;
+  return own().status == metadata::store_status::owner && has_waited ? uncontested_until_ms_ : 0;
+}
+
+std::string ownership_watch::problem() const {
+  if (!own().is_detached())
+    return pacer_.problem();
+  return "the cluster is detached from the object store, because " + own().doubt
+         + ": these disks are an older copy, or a clone is using the same object store. Nothing is uploaded or removed "
+           "until you decide; "
+         + std::string{attach_advice};
+}
+
+} // namespace troupe::tier

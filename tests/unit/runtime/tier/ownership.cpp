@@ -1,0 +1,131 @@
+// Two copies of a cluster, each with a controller and one broker, share a bucket.
+#define CAF_SUITE ownership
+#include "caf/test/unit_test.hpp"
+
+#include "tests/unit/runtime/tier/tier_rig.hpp"
+
+using namespace troupe;
+using namespace troupe::tier;
+using metadata::store_status;
+
+namespace {
+
+struct two_copies : tier_rig {
+  struct copy : metadata::controller_fixture {
+    copy(two_copies& rig, const metadata::image_ptr& disks)
+        : controller_fixture(rig.next_config()), store(rig.bucket), ports{store, rig.clock, rig.options, rig.board} {
+      core.restore(disks);
+      version = disks->version();
+      run<metadata::register_broker_reply>(metadata::register_broker{
+          node_id{1}, metadata::broker_incarnation{rig.starts}, {{"kafka", "127.0.0.1", 9092}}, {}, false, {}, true});
+    }
+
+    std::int64_t advance() {
+      keeper.update(core.image(), {});
+      keeper.advance(true);
+      auto report = keeper.take_report();
+      if (report)
+        run<metadata::fencing_reply>(*report);
+      return report ? 0 : keeper.due_ms();
+    }
+
+    store_status status() const { return image().store_ownership().status; }
+    bool may_remove() const { return ports.now_ms() < keeper.may_remove_until_ms(); }
+
+    objects::simulated_object_store store;
+    tier_ports ports;
+    cluster_keeper keeper{ports, node_id{1}, [](const topic_id&) {}};
+  };
+
+  two_copies() : tier_rig(11) {
+    leaders.clear();
+    fence(2);
+    also_advance = [this] {
+      return std::min(original ? original->advance() : INT64_MAX, clone ? clone->advance() : INT64_MAX);
+    };
+    start(original, core.image());
+  }
+
+  metadata::controller_config next_config() {
+    auto config = with_object_store();
+    config.seed = ++starts;
+    return config;
+  }
+
+  void start(std::optional<copy>& which, const metadata::image_ptr& disks) {
+    which.emplace(*this, metadata::image_ptr{disks});
+    pass(3'300);
+  }
+
+  std::uint64_t starts = 100;
+  std::optional<copy> original;
+  std::optional<copy> clone;
+};
+
+} // namespace
+
+CAF_TEST_FIXTURE_SCOPE(ownership_tests, two_copies)
+
+CAF_TEST(a power cut at any moment needs no operator) {
+  for (int ms = 0; ms < 200; ms += 3) {
+    original.emplace(*this, metadata::image_ptr{original->core.image()});
+    pass(ms);
+  }
+  pass(3'000);
+  CAF_CHECK(original->status() == store_status::owner);
+  CAF_CHECK_LESS_OR_EQUAL(keys({}, "one/claims/").size(), 2u);
+}
+
+CAF_TEST(removals wait for the deletion delay after a cold start) {
+  options.deletion_delay_ms = 60'000;
+  CAF_CHECK(original->may_remove());
+  start(original, original->core.image());
+  pass(50'000);
+  CAF_CHECK(!original->may_remove());
+  pass(10'000);
+  CAF_CHECK(original->may_remove());
+}
+
+CAF_TEST(an older copy detaches and does not disturb the owner) {
+  const auto disks = original->core.image();
+  pass(3'000);
+  start(clone, disks);
+  CAF_CHECK(clone->status() == store_status::detached && original->status() == store_status::owner);
+  CAF_CHECK(clone->keeper.problem().find("troupe tier attach") != std::string::npos);
+}
+
+CAF_TEST(restarts without the store do not overtake a newer copy and its snapshots stay) {
+  const auto disks = original->core.image();
+  pass(3'000);
+  original.reset();
+  pass(1'000);
+  const auto snapshots = keys(".snapshot", "one/");
+  bucket.faults.is_down = true;
+  start(original, disks);
+  for (int i = 0; i < 10; ++i)
+    start(original, original->core.image());
+  CAF_CHECK(original->status() == store_status::starting);
+  bucket.faults.is_down = false;
+  settle();
+  CAF_CHECK(original->status() == store_status::detached && keys(".snapshot", "one/") == snapshots);
+  original->run<metadata::fencing_reply>(metadata::attach_store{100});
+  settle();
+  CAF_CHECK(original->may_remove() && original->first("t").leader_epoch.value() > 1'000'000);
+  CAF_CHECK(std::ranges::includes(keys(".snapshot", "one/"), snapshots));
+  CAF_CHECK_LESS_OR_EQUAL(keys(".snapshot", "one/").size(), snapshots.size() + 4);
+}
+
+CAF_TEST(a running original vetoes a fresh clone before that removes anything) {
+  options.upload_interval_ms = 300'000;
+  pass(5'000);
+  start(clone, original->core.image());
+  CAF_REQUIRE(clone->status() == store_status::owner && !clone->may_remove());
+  pass(70'000);
+  CAF_CHECK(clone->status() == store_status::displaced && original->status() == store_status::displaced);
+  original->run<metadata::fencing_reply>(metadata::attach_store{original->image().store_ownership().veto()});
+  pass(700'000);
+  CAF_CHECK(original->may_remove() && !clone->may_remove());
+  CAF_CHECK_LESS(original->first("t").leader_epoch.value(), 100);
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
