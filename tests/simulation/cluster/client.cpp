@@ -133,8 +133,10 @@ written_to client::written(const place& where, std::int64_t offset, std::string 
 }
 
 void client::conserve(written_to record) {
-  if (world_.drawn.standalone || world_.drawn.is_clone)
+  if (world_.drawn.standalone)
     return;
+  if (world_.drawn.is_clone)
+    return world_.records.written_by_clone(std::move(record));
   if (record.is_cached && world_.disks.copies(record.where, record.offset, 0) == 0)
     world_.features.saw(feature::caching);
   world_.records.acknowledged(std::move(record));

@@ -119,6 +119,8 @@ void driver::await(const std::string& what, const std::function<std::string()>& 
       spdlog::info("waiting for {}: {}", what, missing); // not in the history, since commands may print real times
     if (!healed_at_ms_ && world.clock.ms() - begin_ms > with_faults_max_ms)
       heal();
+    if (on_delay && world.clock.ms() - begin_ms > with_faults_max_ms)
+      on_delay();
     if (healed_at_ms_ && attempted_ms - std::max(begin_ms, *healed_at_ms_) > without_faults_max_ms)
       world.report.fail(otherwise, what + ": " + missing);
   }

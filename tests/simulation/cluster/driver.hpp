@@ -105,6 +105,7 @@ public:
   const run_plan drawn;
   stage world;
   census_taker copies{world.store.bucket()};
+  std::function<void()> on_delay; ///< a step of the operator, if await() takes long
   std::optional<link_faults> between_clusters;
   std::set<std::pair<std::int32_t, std::int64_t>> actor_resets; ///< the input partitions and offsets of every reset
 

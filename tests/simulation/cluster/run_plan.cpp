@@ -156,6 +156,9 @@ private:
       if (one.strikes_standby != standby)
         continue;
       drawn.gets_clone |= one.kind == disaster::clone;
+      for (auto& node : drawn.nodes) // which protects an original that is down while its clone runs
+        node.remote_deletion_delay_ms =
+            std::max<std::int64_t>(node.remote_deletion_delay_ms, drawn.gets_clone ? 40'000 : 0);
       drawn.rot = false; // the replicas that could repair it may be lost
       // New producer ids come from the wall clock, which must not be behind that of the lost time.
       drawn.clock_jumps &= one.kind != disaster::older_cluster;

@@ -2,7 +2,6 @@
 
 #include "tests/simulation/cluster/healing/healing_run.hpp"
 #include "tests/simulation/disasters/disasters.hpp"
-#include "tests/simulation/disasters/store_commands.hpp"
 
 namespace troupe::simulation::cluster {
 
@@ -85,11 +84,8 @@ void world::audit_conservation() {
     return;
   driver_.check_copies("in the end");
   census read;
-  for (auto* one : driver_.world.sites()) {
+  for (auto* one : driver_.world.sites())
     driver_.read_everything(*one, read);
-    if (one->drawn.tiering)
-      give_up_other_histories(driver_, *one);
-  }
   if (!driver_.failed())
     driver_.world.records.check_readable(read);
 }

@@ -5,6 +5,7 @@
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/record/record_view.hpp"
 #include "runtime/record/transaction_marker.hpp"
+#include "runtime/storage/directories/set_aside.hpp"
 #include "runtime/tier/layout.hpp"
 #include "tests/simulation/cluster/stored.hpp"
 #include "tests/simulation/tiering/store_checker.hpp"
@@ -92,6 +93,17 @@ void census_taker::add_disks(const std::string& cluster, const std::vector<membe
       }
     if (is_complete && !replicas.empty())
       into.push_back(common_to(replicas));
+  }
+}
+
+void census_taker::add_set_aside(const std::string& cluster, const std::vector<member*>& nodes, census& into) const {
+  for (auto* node : nodes) {
+    auto disk = node->disk().durable_copy();
+    for (const auto& directory : config::data_directories_of(node->options()))
+      for (const auto& entry : storage::list_aside(*disk, directory).value_or(std::vector<storage::aside_entry>{}))
+        for (const auto& [name, log] : durable_logs(*disk, entry.path))
+          if (auto where = place_of(name))
+            into.push_back({cluster, *where, false, std::make_shared<object_records>(records_in(log))});
   }
 }
 

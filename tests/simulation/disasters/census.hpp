@@ -19,13 +19,14 @@ public:
   /// What these nodes have. It is safe if each of them that `image` names as a replica has it.
   void add_disks(const std::string& cluster, const std::vector<member*>& nodes, const metadata::metadata_image& image,
                  census& into) const;
+  void add_set_aside(const std::string& cluster, const std::vector<member*>& nodes, census& into) const;
   /// What the whole heads lead to.
   void add_heads(census& into);
   /// What is committed to the store, and may not have its head yet.
   void add_commits(const std::string& cluster, const metadata::metadata_image& image, census& into);
+  std::optional<place> place_of(const topic_partition& which) const;
 
 private:
-  std::optional<place> place_of(const topic_partition& which) const;
   void add_objects(const holding& like, const metadata::tier_state& state, census& into);
 
   const objects::simulated_bucket& bucket_;

@@ -21,6 +21,10 @@ bool has_copy(const holding& in, const written_to& record) {
   return found && is_same(record, *found);
 }
 
+bool has_safe_copy(const std::vector<const holding*>& all, const written_to& record) {
+  return std::ranges::any_of(all, [&](const holding* one) { return one->is_safe && has_copy(*one, record); });
+}
+
 std::map<std::string_view, std::int64_t> latest_offsets(const std::vector<const holding*>& all) {
   std::map<std::string_view, std::int64_t> latest;
   for (const auto* one : all)
@@ -48,6 +52,11 @@ void conservation::acknowledged(written_to record) {
 void conservation::aborted(written_to record) {
   if (record.value) // a tombstone cannot be told from another one
     aborted_.push_back(std::move(record));
+}
+
+void conservation::written_by_clone(written_to record) {
+  if (record.value)
+    of_clones_.push_back(std::move(record));
 }
 
 void conservation::id_given(const std::string& cluster, const std::string& kind, std::int64_t id,
@@ -96,6 +105,15 @@ void conservation::lose(const std::string& cluster, const census& left, const se
   });
 }
 
+void conservation::undo_deletions(const std::string& cluster, deletion_id first, const census& disks) {
+  for_each_record(disks, [&](tracked& record, const holdings& here) {
+    if (has_safe_copy(here, record))
+      for (auto id = first; id < deletions_.size(); ++id)
+        if (deletions_[id].cluster == cluster && deletions_[id].until_ms != INT64_MAX)
+          record.undone.insert(id);
+  });
+}
+
 void conservation::discard(const std::string& cluster, const selection& among, const census& left) {
   lose(cluster, left, among);
   for_each_record({}, [&](tracked& record, const holdings&) {
@@ -121,6 +139,20 @@ void conservation::name_as_lost(const std::string& cluster, const selection& amo
   });
 }
 
+void conservation::leave_in_store(const std::string& cluster, const selection& among) {
+  for_each_record({}, [&](tracked& record, const holdings&) {
+    if (among(record.where, record.offset))
+      record.left_by.insert(cluster);
+  });
+}
+
+void conservation::name_left_in_store(const std::string& cluster, const census& own) {
+  for_each_record(own, [&](tracked& record, const holdings& here) {
+    if (record.left_by.contains(cluster) && !has_safe_copy(here, record))
+      record.named_in.insert(cluster);
+  });
+}
+
 /// Whether no other record may get its offset in the cluster that acknowledged it.
 bool conservation::holds_offset(const tracked& record) const {
   auto failure = caches_lost_ms_.find(record.cluster);
@@ -133,7 +165,8 @@ bool conservation::is_removed(const tracked& record, bool counts_keeper) const {
   auto is_kept = counts_keeper && keeper_ && record.safe_in.contains(*keeper_);
   auto covers = [&](const deletion& one) {
     return one.where == record.where && record.offset < one.before && record.sent_ms <= one.until_ms
-           && (!is_kept || one.cluster == keeper_);
+           && (!is_kept || one.cluster == keeper_)
+           && !record.undone.contains(static_cast<deletion_id>(&one - deletions_.data()));
   };
   return record.is_superseded || now_ms_() >= record.expires_ms || std::ranges::any_of(deletions_, covers);
 }
@@ -158,6 +191,21 @@ void conservation::check_copies(const census& found, const std::string& when) {
   });
 }
 
+void conservation::check_kept(const std::string& cluster, const census& before, const census& after) {
+  auto is_in = [](const holdings& here, const tracked& record) {
+    return std::ranges::any_of(here, [&](const holding* one) { return has_copy(*one, record); });
+  };
+  std::set<const tracked*> had;
+  for_each_record(before, [&](const tracked& record, const holdings& here) {
+    if (is_in(here, record) && !record.discarded_in.contains(cluster))
+      had.insert(&record);
+  });
+  for_each_record(after, [&](const tracked& record, const holdings& here) {
+    if (had.contains(&record) && !is_in(here, record) && !is_removed(record, false))
+      wrong(record, "had survived the disaster, and the recovery has destroyed it");
+  });
+}
+
 void conservation::check_readable(const census& read, const std::optional<std::string>& cluster) {
   for_each_record(read, [&](tracked& record, const holdings& here) {
     auto is_owed = holds_offset(record) && cluster.value_or(record.cluster) == record.cluster;
@@ -170,10 +218,12 @@ void conservation::check_readable(const census& read, const std::optional<std::s
         && !is_removed(record, !cluster))
       wrong(record, "is not readable, and no command has named it as lost");
   });
-  for (const auto& record : aborted_)
-    for (const auto& one : read)
-      if (one.where == record.where && has_copy(one, record))
-        wrong(record, "was aborted, and " + one.cluster + "delivers it");
+  for (const auto* hidden : {&aborted_, &of_clones_})
+    for (const auto& record : *hidden)
+      for (const auto& one : read)
+        if (one.where == record.where && has_copy(one, record))
+          wrong(record,
+                (hidden == &aborted_ ? "was aborted, and " : "is a clone's, and ") + one.cluster + "delivers it");
   check_offsets();
 }
 

@@ -46,14 +46,18 @@ public:
   /// For a transaction's record: once its commit is acknowledged.
   void acknowledged(written_to record);
   void aborted(written_to record);
+  /// No other cluster may ever deliver it.
+  void written_by_clone(written_to record);
   /// `kind` is "producer id" or "schema id".
   void id_given(const std::string& cluster, const std::string& kind, std::int64_t id, const std::string& meaning);
   /// The ids with their meanings.
   const std::map<std::int64_t, std::string>& ids(const std::string& cluster, const std::string& kind) {
     return ids_[{cluster, kind}];
   }
-  /// The cluster cannot know which ones were given out.
-  void forget_ids(const std::string& cluster, const std::string& kind) { ids_.erase({cluster, kind}); }
+  /// The cluster cannot know which ones above that were given out.
+  void forget_ids(const std::string& cluster, const std::string& kind, std::int64_t above = -1) {
+    std::erase_if(ids_[{cluster, kind}], [above](const auto& one) { return one.first > above; });
+  }
 
   /// A request removes the records below `before` that are sent within that time. Without one: until stop_deleting().
   deletion_id deleting(const std::string& cluster, const place& where, std::int64_t before,
@@ -61,6 +65,9 @@ public:
   /// Its response has told how far it went.
   void deleted(deletion_id which, std::int64_t before) { deletions_.at(which).before = before; }
   void stop_deleting(const place& where);
+  deletion_id next_deletion() const { return deletions_.size(); }
+  /// The operator has gone back to `disks` on purpose, which undoes the cluster's deletions since they were copied.
+  void undo_deletions(const std::string& cluster, deletion_id first, const census& disks);
   /// What that cluster has copied stays, whatever the other one deletes.
   void keep_deleted_in(std::optional<std::string> cluster) { keeper_ = std::move(cluster); }
 
@@ -74,11 +81,17 @@ public:
   void give_up_other_histories(const std::string& cluster, const census& own);
   /// A command has said that the cluster does not serve them. Their copies must stay.
   void name_as_lost(const std::string& cluster, const selection& among);
+  /// A command has said that the cluster does not take them from the store.
+  void leave_in_store(const std::string& cluster, const selection& among);
+  /// Of those, the cluster serves only what is safe in `own`. A record whose commit marker is left there is not.
+  void name_left_in_store(const std::string& cluster, const census& own);
   /// A recovery may join an open transaction with the commit of a later one.
   void forget_aborts() { aborted_.clear(); }
 
   /// `found`: every copy that there is.
   void check_copies(const census& found, const std::string& when);
+  /// Whatever the cluster owes: a record that had a copy in `before` has one in `after`, unless it was to be removed.
+  void check_kept(const std::string& cluster, const census& before, const census& after);
   /// `read`: all that read_committed consumers get from that cluster, or from all clusters. A topic counts as safe, and
   /// a restored copy under another name does not.
   void check_readable(const census& read, const std::optional<std::string>& cluster = {});
@@ -93,6 +106,8 @@ private:
     std::set<std::string> safe_in{};
     std::set<std::string> discarded_in{};
     std::set<std::string> named_in{};
+    std::set<std::string> left_by{};
+    std::set<deletion_id> undone{};
   };
   struct deletion {
     std::string cluster;
@@ -113,6 +128,7 @@ private:
   std::function<std::int64_t()> now_ms_;
   std::map<place, std::multimap<std::int64_t, tracked>> records_;
   std::vector<written_to> aborted_;
+  std::vector<written_to> of_clones_;
   std::vector<deletion> deletions_;
   std::map<std::pair<std::string, std::string>, std::map<std::int64_t, std::string>> ids_;
   std::map<std::string, std::int64_t> caches_lost_ms_;

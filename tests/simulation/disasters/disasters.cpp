@@ -1,7 +1,6 @@
 #include "tests/simulation/disasters/disasters.hpp"
 
 #include "actors/admin_client/placement_admin.hpp"
-#include "runtime/recovery/recovered_image.hpp"
 #include "runtime/tier/layout.hpp"
 #include "tests/simulation/applications/applications.hpp"
 #include "tests/simulation/cluster/admin.hpp"
@@ -15,7 +14,19 @@ namespace troupe::simulation::cluster {
 namespace {
 
 bool every_record(const place&, std::int64_t) { return true; }
-bool no_record(const place&, std::int64_t) { return false; }
+
+bool has_store(const site& one) { return !one.drawn.nodes.front().object_store.empty(); }
+
+command::kept_history draw_history(driver& runs) {
+  return runs.draw(2) == 0 ? command::kept_history::disks : command::kept_history::store;
+}
+
+std::int64_t marked_schema_id(driver& runs, const site& of) {
+  std::int32_t highest = 0;
+  for (const auto& [key, content] : runs.world.store.bucket().objects())
+    highest = std::max(highest, tier::schema_id_of(cluster_id_of(of), key).value_or(0));
+  return highest;
+}
 
 std::string name_of(disaster kind) { return disaster_names.at(static_cast<std::size_t>(kind)); }
 
@@ -38,9 +49,16 @@ conservation::selection left_in_other_histories(const command::json& printed) {
 
 disaster_course::disaster_course(driver& runs, site& victim, disaster kind)
     : driver_(runs), victim_(victim), kind_(kind) {
-  runs.note("disaster: the disks are copied");
-  for (const auto& node : victim.nodes)
+  copy_disks();
+}
+
+void disaster_course::copy_disks() {
+  driver_.note("disaster: the disks are copied");
+  older_.clear();
+  for (const auto& node : victim_.nodes)
     older_.push_back(node->disk().durable_copy());
+  older_image_ = victim_.faults.newest();
+  first_deletion_ = driver_.world.records.next_deletion();
 }
 
 disaster_course::aftermath disaster_course::strike() {
@@ -59,26 +77,16 @@ disaster_course::aftermath disaster_course::strike() {
   return result_;
 }
 
-void disaster_course::keep_only(const std::vector<member*>& nodes, const metadata::metadata_image& image,
-                                const conservation::selection& at_risk) {
+void disaster_course::keep_only(const std::vector<member*>& nodes, const metadata::metadata_image& image) {
   const auto& name = victim_.drawn.name;
   census left;
-  driver_.copies.add_heads(left);
-  // The metadata are from before the partition used the store, or before a leader saw its heads. `tier verify` lists
-  // its objects.
-  std::set<place> forgotten;
-  for (const auto& one : left)
-    if (const auto* topic = image.find_topic(one.where.topic); topic && one.cluster == name && !nodes.empty())
-      if (const auto* state = topic->find_partition(partition_id{one.where.partition});
-          !state || state->tier->kind == metadata::tier_kind::none || !state->tier->history.is_checked())
-        forgotten.insert(one.where);
-  std::erase_if(left, [&](const holding& one) { return forgotten.contains(one.where); });
-  driver_.world.records.lose(name, left, at_risk);
   driver_.copies.add_disks(name, nodes, image, left);
+  driver_.world.records.name_left_in_store(name, left);
+  driver_.copies.add_heads(left);
   driver_.world.records.lose(name, left, every_record);
 }
 
-/// `recover` and `restore` say that they lose these topics, and `tier verify` lists their folders.
+/// `restore` says that it loses these topics, and `tier verify` lists their folders.
 void disaster_course::name_unknown_topics(const std::function<bool(const metadata::topic&)>& is_known) {
   std::set<std::string> unknown;
   victim_.image().for_each_topic([&](const metadata::topic& topic) {
@@ -116,38 +124,58 @@ void disaster_course::recover(site& next) {
       node->wipe();
     return is_empty;
   });
-  auto at_risk = recovery::partitions_at_risk(*planned->image, left.front()->id());
-  keep_only(left, *planned->image, [&](const place& where, std::int64_t) {
-    return std::ranges::any_of(at_risk, [&](const auto& one) {
-      return original_of(one.topic) == where.topic && one.partition.value() == where.partition;
-    });
-  });
-  name_unknown_topics([&](const metadata::topic& topic) { return planned->image->find_topic(topic.id) != nullptr; });
+  keep_only(left, *planned->image);
+  census survived;
+  driver_.copies.add_disks(next.drawn.name, left, *planned->image, survived);
   driver_.world.records.forget_aborts();
+  start_in_any_order(next, *left.front());
+  if (has_store(next)) {
+    if (driver_.draw(2) == 0) // as the node does without `recover --keep`
+      attach_tiers(driver_, next, command::kept_history::additions);
+    choose_history(driver_, next, draw_history(driver_));
+  }
+  await_service(driver_, next);
+  auto kept = driver_.take_census();
+  driver_.copies.add_set_aside(next.drawn.name, next.present_nodes(), kept);
+  driver_.world.records.check_kept(next.drawn.name, survived, kept);
+}
+
+/// The operator may accept the losses before all nodes are back.
+void disaster_course::start_in_any_order(site& next, member& survivor) {
   auto others = next.present_nodes();
-  std::erase(others, left.front());
+  std::erase(others, &survivor);
   for (auto* node : others)
     next.faults.take_away(node->number(), false);
   driver_.heal();
   driver_.run_for(driver_.draw(3'000));
-  for (auto* node : others)
-    next.faults.bring_in(node->number());
-  await_service(driver_, next);
+  while (!others.empty()) {
+    if (driver_.draw(6) == 0)
+      elect_uncleanly(driver_, next);
+    auto chosen = others.begin() + driver_.draw(std::ssize(others));
+    next.faults.bring_in((*chosen)->number());
+    others.erase(chosen);
+  }
+  await_leaders(driver_, next);
 }
 
 void disaster_course::start_older_copy(site& next) {
   for (auto& node : next.nodes)
     node->wipe(std::move(older_.at(static_cast<std::size_t>(node->number()))));
-  keep_only(next.present_nodes(), *older_image_, no_record);
-  const auto has_newer_head = std::ranges::any_of(driver_.world.put_at_ms, [this](const auto& put) {
-    return put.second >= copied_at_ms_ && put.first.starts_with(cluster_id_of(victim_))
-           && put.first.find("/heads/") != std::string::npos;
-  });
-  if (!next.drawn.tiering || !has_newer_head) // nothing tells the registry of the loss: see docs/schemas.md
-    driver_.world.records.forget_ids(next.drawn.name, schema_id_kind);
+  keep_only(next.present_nodes(), *older_image_);
+  auto& records = driver_.world.records;
+  // Nothing is left that knows the higher ones: see docs/design/data-safety.md.
+  records.forget_ids(next.drawn.name, schema_id_kind, marked_schema_id(driver_, victim_));
+  const auto keep = draw_history(driver_);
+  if (keep == command::kept_history::disks || !has_store(next)) {
+    census disks;
+    driver_.copies.add_disks(next.drawn.name, next.present_nodes(), *older_image_, disks);
+    records.undo_deletions(next.drawn.name, first_deletion_, disks);
+  }
   driver_.heal();
+  await_leaders(driver_, next);
+  if (has_store(next))
+    choose_history(driver_, next, keep);
   await_service(driver_, next);
-  name_unknown_topics([&](const metadata::topic& topic) { return next.image().find_topic(topic.id) != nullptr; });
 }
 
 // A replica of a bucket gets the objects late, and in any order.
@@ -169,7 +197,7 @@ void disaster_course::restore(site& next) {
   driver_.run_for(late_put_max_ms);
   if (kind_ == disaster::lagging_store)
     drop_recent_objects(struck_ms);
-  keep_only({}, next.image(), no_record);
+  keep_only({}, next.image());
   auto source_id = cluster_id_of(victim_);
   const auto& objects = driver_.world.store.bucket().objects();
   auto snapshot = objects.lower_bound(tier::snapshots_folder(source_id));
@@ -238,6 +266,9 @@ site& disaster_course::start_clone() {
   driver_.note("disaster: " + name_of(kind_));
   driver_.world.features.struck(kind_);
   victim_.store_checks.reset(); // two writers share the folders
+  if (driver_.draw(2) == 0)     // a fresh clone may win the store
+    copy_disks();
+  driver_.on_delay = [&runs = driver_] { attach_tiers(runs, runs.first(), command::kept_history::disks); };
   auto drawn = victim_.drawn;
   drawn.name = "clone ";
   drawn.is_clone = true;
@@ -252,6 +283,12 @@ site& disaster_course::start_clone() {
     clone.known.topics().push_back(*topic);
     clone.add_client<producer>(first_producer(clone.drawn) + 50'000);
   }
+  if (driver_.draw(2) == 0) {
+    driver_.run_for(driver_.draw(3'000));
+    driver_.note("clone: deletes a topic");
+    driver_.with_admin(
+        clone, [&](admin_client& admin) { static_cast<void>(admin.delete_topic(victim_.drawn.topics.back().name)); });
+  }
   return clone;
 }
 
@@ -259,6 +296,8 @@ void end_clone(driver& runs, site& clone) {
   runs.world.retire(clone);
   runs.heal();
   runs.run_for(late_put_max_ms);
+  runs.on_delay = nullptr;
+  runs.await("`tier attach`", [&] { return attach_tiers(runs, runs.first(), command::kept_history::disks).problem(); });
   runs.first().has_had_clone = true;
   runs.first().start_store_checks();
 }

@@ -28,8 +28,9 @@ private:
   void restore(site& next);
   void drop_recent_objects(std::int64_t struck_ms);
   /// Only the store and these nodes' disks are left of the cluster.
-  void keep_only(const std::vector<member*>& nodes, const metadata::metadata_image& image,
-                 const conservation::selection& at_risk);
+  void keep_only(const std::vector<member*>& nodes, const metadata::metadata_image& image);
+  void start_in_any_order(site& next, member& survivor);
+  void copy_disks();
   void name_unknown_topics(const std::function<bool(const metadata::topic&)>& is_known);
   void start_afresh(site& next);
 
@@ -37,8 +38,8 @@ private:
   site& victim_;
   disaster kind_;
   disk_list older_;
-  metadata::image_ptr older_image_ = victim_.faults.newest();
-  std::int64_t copied_at_ms_ = driver_.world.clock.ms();
+  metadata::image_ptr older_image_;
+  conservation::deletion_id first_deletion_ = 0; ///< after the copy
   aftermath result_;
 };
 

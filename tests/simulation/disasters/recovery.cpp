@@ -1,6 +1,7 @@
 #include "tests/simulation/disasters/recovery.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
+#include "cli/cluster/election_preview.hpp"
 #include "runtime/recovery/markers.hpp"
 #include "runtime/wire/raft_voters.hpp"
 #include "tests/simulation/applications/applications.hpp"
@@ -38,20 +39,17 @@ admin_client::partitions_by_topic leaderless_in(const metadata::metadata_image& 
   return found;
 }
 
-/// The command says that it loses the records which the new leader lacks.
-std::string elect_uncleanly(driver& runs, site& at) {
-  if (!runs.run_until([&] { return leaderless_in(at.image()).empty(); }, leaderless_patience_ms)) {
-    auto partitions = leaderless_in(at.image());
-    runs.world.records.lose(at.drawn.name, runs.take_census(), [&](const place& where, std::int64_t) {
-      return std::ranges::any_of(partitions, [&](const auto& one) {
-        return original_of(one.first) == where.topic
-               && std::ranges::count(one.second, partition_id{where.partition}) > 0;
-      });
-    });
-    runs.note("operator: unclean elections in " + std::to_string(partitions.size()) + " topics");
-    runs.with_admin(at, [&](admin_client& admin) { static_cast<void>(admin.elect_leaders(partitions, true)); });
-  }
-  return at.faults.what_is_missing();
+/// The dry run names what a replica that is offline would lose. The logs that it compares must lose nothing that all of
+/// them have.
+void accept_losses(driver& runs, site& at, const std::vector<command::election_preview>& previews) {
+  census stored;
+  runs.copies.add_heads(stored);
+  for (const auto& one : previews)
+    for (const auto& replica : one.replicas)
+      if (!replica.log && one.leader >= 0)
+        runs.world.records.lose(at.drawn.name, stored, [&](const place& where, std::int64_t offset) {
+          return where == place{original_of(one.topic), one.partition.value()} && offset >= replica.loses_from.value();
+        });
 }
 
 using open_transactions = std::map<std::tuple<std::string, partition_id, offset>, admin_client::producer_info>;
@@ -99,14 +97,34 @@ result<void> rejoin_quorum(member& one, const cluster_lineage& lineage) {
       .and_then([&](const auto& plan) { return recovery::rejoin(one.disk(), plan); });
 }
 
-void await_service(driver& runs, site& at) {
-  runs.await("all brokers", [&] {
-    auto missing = at.faults.what_is_missing();
-    return missing.find("is not ready") == std::string::npos && missing.find("is fenced") == std::string::npos
-               ? ""
-               : missing;
+bool elect_uncleanly(driver& runs, site& at) {
+  if (runs.run_until([&] { return leaderless_in(at.image()).empty(); }, leaderless_patience_ms))
+    return true;
+  auto partitions = leaderless_in(at.image());
+  runs.note("operator: unclean elections in " + std::to_string(partitions.size()) + " topics");
+  runs.with_admin(at, [&](admin_client& admin) {
+    if (auto previews = command::preview_elections(admin, partitions, true)) {
+      accept_losses(runs, at, *previews);
+      static_cast<void>(admin.elect_leaders(partitions, true));
+    }
   });
-  runs.await("all leaders and replicas", [&] { return elect_uncleanly(runs, at); });
+  return false;
+}
+
+void await_leaders(driver& runs, site& at) {
+  runs.await("all brokers", [&] {
+    auto serves = [&](const member* node) {
+      const auto* broker = at.image().find_broker(node->id());
+      return node->is_ready() && (!node->is_broker() || (broker && !broker->fenced));
+    };
+    return std::ranges::all_of(at.present_nodes(), serves) ? "" : at.faults.what_is_missing();
+  });
+  runs.await("all leaders", [&] { return elect_uncleanly(runs, at) ? "" : at.faults.what_is_missing(); });
+}
+
+void await_service(driver& runs, site& at) {
+  await_leaders(runs, at);
+  runs.await("all replicas", [&] { return at.faults.what_is_missing(); });
   runs.await("all voters", [&] { return add_missing_voters(runs, at); });
 }
 

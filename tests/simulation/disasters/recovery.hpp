@@ -11,7 +11,11 @@ result<recovery::recovery_plan> recover_quorum(member& survivor);
 /// `troupe recover --rejoin`. The simulated network has no handshake, in which a real node finds that it is fenced.
 result<void> rejoin_quorum(member& one, const cluster_lineage& lineage);
 
-/// Until all nodes serve and vote, and all partitions have leaders, if need be by unclean elections.
+/// True if every partition has a leader without that.
+bool elect_uncleanly(driver& runs, site& at);
+/// Until all nodes serve and all partitions have leaders, if need be by unclean elections.
+void await_leaders(driver& runs, site& at);
+/// And until all replicas are in sync, and all voters vote.
 void await_service(driver& runs, site& at);
 /// Aborts the transactions whose markers or coordinators are lost.
 void abort_hanging_transactions(driver& runs, site& at);

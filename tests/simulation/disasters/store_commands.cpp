@@ -1,7 +1,6 @@
 #include "tests/simulation/disasters/store_commands.hpp"
 
 #include "cli/restore/restore_command.hpp"
-#include "cli/tier/upkeep_commands.hpp"
 #include "runtime/base/cluster_lineage.hpp"
 
 namespace troupe::simulation::cluster {
@@ -89,12 +88,43 @@ command_result restore_skipping_damage(driver& runs, site& into, const std::stri
   return done;
 }
 
-command_result run_upkeep(driver& runs, site& at, const std::string& name, int (*run)(const command::upkeep&)) {
-  command::upkeep_arguments arguments;
+command_result run_upkeep(driver& runs, site& at, const std::string& name, int (*run)(const command::upkeep&),
+                          command::upkeep_arguments arguments = {}) {
   arguments.is_confirmed = true;
   return runs.run_command(at, "tier " + name, [&](const command::streams& to, admin_client& admin) {
     return run({arguments, to, open_bucket(runs, at, cluster_id_of(at)), admin});
   });
+}
+
+census own_copies(driver& runs, site& at) {
+  census own;
+  runs.copies.add_commits(at.drawn.name, at.image(), own);
+  runs.copies.add_disks(at.drawn.name, at.present_nodes(), at.image(), own);
+  return own;
+}
+
+conservation::selection printed_range(const command::json& partition, const command::json& range) {
+  const place named{original_of(partition.at("topic").get<std::string>()),
+                    partition.at("partition").get<std::int32_t>()};
+  return [named, from = range.at("from").get<std::int64_t>(), until = range.at("until").get<std::int64_t>()](
+             const place& where, std::int64_t offset) { return where == named && offset >= from && offset < until; };
+}
+
+void name_what_is_left(driver& runs, const site& at, const command::json& printed) {
+  for (const auto& one : printed.value("partitions", command::json::array())) {
+    if (one.at("keeps") != "disks")
+      continue;
+    if (!one.at("store").is_null())
+      runs.world.records.leave_in_store(at.drawn.name, printed_range(one, one.at("store")));
+    for (const auto& lost : one.at("lost"))
+      runs.world.records.name_as_lost(at.drawn.name, printed_range(one, lost));
+  }
+  for (const auto& one : printed.value("other_topics", command::json::array())) {
+    const auto left = runs.copies.place_of({topic_id::parse(one.at("id").get<std::string>()).value(), {}});
+    if (left && one.at("restored") == false)
+      runs.world.records.name_as_lost(at.drawn.name,
+                                      [&](const place& where, std::int64_t) { return where.topic == left->topic; });
+  }
 }
 
 } // namespace
@@ -103,11 +133,30 @@ std::string cluster_id_of(const site& one) { return cluster_lineage::parse(one.i
 
 command_result repair_tiers(driver& runs, site& at) { return run_upkeep(runs, at, "repair", command::repair_store); }
 
-void give_up_other_histories(driver& runs, site& at) {
-  census own;
-  runs.copies.add_commits(at.drawn.name, at.image(), own);
-  runs.copies.add_disks(at.drawn.name, at.present_nodes(), at.image(), own);
-  runs.world.records.give_up_other_histories(at.drawn.name, own);
+command_result attach_tiers(driver& runs, site& at, command::kept_history keep,
+                            const std::vector<std::string>& topics) {
+  command::upkeep_arguments arguments;
+  arguments.topics = topics;
+  arguments.keep = keep;
+  arguments.is_json = true;
+  constexpr std::array words{"", "disks", "store", "additions"};
+  return run_upkeep(runs, at, std::string{"attach "} + words.at(static_cast<std::size_t>(keep)),
+                    command::attach_to_store, arguments);
+}
+
+void choose_history(driver& runs, site& at, command::kept_history keep) {
+  const auto own = own_copies(runs, at);
+  runs.await("`tier attach`", [&] {
+    auto done = attach_tiers(runs, at, keep);
+    name_what_is_left(runs, at, done.printed);
+    for (const auto& one : done.printed.value("partitions", command::json::array()))
+      if (one.at("blocked") == true && keep == command::kept_history::store) // as the command advises
+        name_what_is_left(
+            runs, at,
+            attach_tiers(runs, at, command::kept_history::disks, {one.at("topic").get<std::string>()}).printed);
+    return done.problem();
+  });
+  runs.world.records.name_left_in_store(at.drawn.name, own);
 }
 
 command_result clean_tiers(driver& runs, site& at) {
@@ -116,7 +165,7 @@ command_result clean_tiers(driver& runs, site& at) {
   // The command lists the topics that the cluster does not know.
   runs.world.records.discard(at.drawn.name,
                              [&](const place& where, std::int64_t) { return !known.contains(where.topic); });
-  give_up_other_histories(runs, at);
+  runs.world.records.give_up_other_histories(at.drawn.name, own_copies(runs, at));
   auto done = run_upkeep(runs, at, "clean", command::clean_store);
   if (done.errors.find("troupe tier repair") != std::string::npos)
     repair_tiers(runs, at);

@@ -337,8 +337,8 @@ void plan_deletions(plan& drawn, random_source& random) {
 std::vector<lasting_fault_kind> changing_node_faults() {
   // A cached partition could wait for the lost node. The disaster of the same name has those features.
   return {{"new-broker", 3, make_fault<new_broker>, plan_a_spare, {feature::balancing}},
-          {"lost-broker", 4, make_fault<lost_broker>, plan_a_loss, {feature::balancing}, {feature::caching}},
-          {"lost-voter", 3, make_fault<lost_voter>, plan_a_loss, {feature::balancing}, {feature::caching}},
+          {"lost-broker", 4, make_fault<lost_broker>, plan_a_loss, {feature::balancing}},
+          {"lost-voter", 3, make_fault<lost_voter>, plan_a_loss, {feature::balancing}},
           {"drain", 4, make_fault<drained_broker>, plan_a_drain},
           {"lost-majority",
            3,
@@ -348,7 +348,7 @@ std::vector<lasting_fault_kind> changing_node_faults() {
            {feature::caching, feature::tiering, feature::balancing},
            true},
           {"full-broker", 4, make_fault<full_broker>, plan_reserve, {}, {}, true},
-          {"full-cluster", 3, make_fault<full_cluster>, plan_deletions, {}, {feature::caching}, true}};
+          {"full-cluster", 3, make_fault<full_cluster>, plan_deletions, {}, {}, true}};
 }
 
 } // namespace troupe::simulation::cluster
