@@ -2,6 +2,7 @@
 
 #include "actors/controller/quorum_metrics.hpp"
 #include "runtime/raft/codec.hpp"
+#include "runtime/raft/lost_commits.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -108,6 +109,11 @@ void raft_driver_state::on_peer(const peer_received& message) {
   }
   if (read->type == raft::message_type::profile)
     return replacement_.hear_profile(read->from, std::move(read->rack));
+  if (raft::shows_lost_commit(*core_, *read) && std::exchange(lost_commit_term_, read->term) != read->term)
+    spdlog::error(
+        "raft_driver: quorum leader {} lacks committed metadata, because a controller has started from an older copy. "
+        "This node cannot follow it. Stop all nodes, and run `troupe recover` on one whose metadata you want to keep",
+        message.from.value());
   core_->step(std::move(*read));
   arm();
 }

@@ -65,7 +65,8 @@ private:
   raft_driver_actor::pointer self_;
   std::unique_ptr<storage::durable_log> log_;
   std::optional<raft::raft_core> core_;
-  peer_gate_actor gate_; ///< null: alone
+  raft::term lost_commit_term_; ///< of the last leader that was reported to lack committed entries
+  peer_gate_actor gate_;        ///< null: alone
   std::shared_ptr<quorum_metrics> monitor_;
   node_id node_;
   random_source random_{0};

@@ -1,4 +1,4 @@
-"""Unclean elections, and the records that a node sets aside."""
+"""Unclean elections, older copies, and the records that a node sets aside."""
 
 import pathlib
 import shutil
@@ -85,6 +85,33 @@ def a_topic_that_older_metadata_lack_stays_for_a_day():
         entry = pathlib.Path(set_aside(second)[0]["path"])
         entry.rename(entry.with_name(f"{int(entry.name.split('-')[0]) - 86_400_000}-1"))
         expect(lambda: set_aside(second), [], "what is left after a day")
+
+
+@cases.case
+def a_voter_from_a_copy_is_named_and_a_recovery_keeps_the_newer_topic():
+    with cluster.Cluster(process.workdir("voter")) as made:
+        current, copied, behind = made.members
+        process.run(["cp", "-a", "--sparse=always", str(copied.data), str(made.folder / "snapshot")], 60)
+        behind.stop()
+        current.produce(made.create_topic("orders", replicas=2), RECORDS[:10])
+        current.stop()  # which stores its commit index
+        copied.kill()
+        shutil.rmtree(copied.data)
+        (made.folder / "snapshot").rename(copied.data)
+        copied.launch()
+        behind.start()
+        current.launch()
+        expect(lambda: "lacks committed metadata" in current.log_text(), True, "the error")
+        for member in made.members:
+            member.kill()
+        troupe("recover", made.file, "--name", current.name, "--yes")
+        current.start()
+        for member in (copied, behind):
+            member.launch().ended()
+            troupe("recover", made.file, "--name", member.name, "--rejoin", "--yes")
+            member.start()
+        made.await_settled("orders")
+        check_equal(made.values("orders"), RECORDS[:10], "the records")
 
 
 if __name__ == "__main__":
