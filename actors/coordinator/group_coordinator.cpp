@@ -44,8 +44,13 @@ result<void> group_coordinator_state::replay(const coordinator::logged_record& r
   auto decoded = coordinator::decode(record.key, record.value);
   if (!decoded)
     return fail(std::move(decoded));
-  if (*decoded)
-    core_->replay(**decoded, record.transaction);
+  if (!*decoded)
+    return {};
+  // After a recovery, the metadata version may be lower than it was. A stored one from then would shut the link out.
+  if (auto* one = std::get_if<coordinator::offset_record>(&**decoded); one && one->value)
+    one->value->link_version =
+        std::min(one->value->link_version, static_cast<std::int64_t>(context().image->version().value()));
+  core_->replay(**decoded, record.transaction);
   return {};
 }
 

@@ -5,6 +5,7 @@
 #include "runtime/base/io_threads.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/object_store/blocking_store.hpp"
 #include "runtime/tier/history.hpp"
 
@@ -18,10 +19,23 @@ constexpr std::size_t attach_requests_max = 32;
 /// Also gets past the heads that the other writer still has in flight.
 constexpr std::uint64_t choice_sequence_gap = 1'000;
 
+/// Those that decide how a topic uses the store.
+result<metadata::topic_options> tiering_options(admin_client& admin, const std::string& topic) {
+  return admin.describe_configs({.name = topic}).map([](const auto& configs) {
+    metadata::config_overrides chosen;
+    for (const auto& one : configs)
+      if (one.value && (one.name.starts_with("remote.") || one.name == "cleanup.policy"))
+        chosen[one.name] = *one.value;
+    return metadata::topic_defaults{}.resolve(chosen);
+  });
+}
+
 class choice_planner {
 public:
-  choice_planner(const upkeep& run, const live_store& cluster, timestamp_ms now, partition_choice& one)
-      : run_(run), cluster_(cluster), now_(now), one_(one), own_(one.live.state) {}
+  choice_planner(const upkeep& run, const live_store& cluster, timestamp_ms now, const metadata::topic_options& options,
+                 partition_choice& one)
+      : run_(run), cluster_(cluster), now_(now), one_(one), own_(one.live.state),
+        wanted_kind_(metadata::wanted_tier(options, one.topic, own_.kind)) {}
 
   result<void> plan() {
     auto done =
@@ -88,7 +102,7 @@ private:
       return "the store has no newer history";
     if (!one_.other->damage.empty())
       return "the store's history is damaged: " + one_.other->damage;
-    if (own_.kind != one_.other->state.kind || own_.kind == metadata::tier_kind::none)
+    if (own_.kind != one_.other->state.kind || own_.kind != wanted_kind_ || own_.kind == metadata::tier_kind::none)
       return "its tiering or cleanup policy was changed in one of the histories";
     return {};
   }
@@ -145,6 +159,7 @@ private:
   timestamp_ms now_;
   partition_choice& one_;
   const metadata::tier_state& own_;
+  metadata::tier_kind wanted_kind_; ///< the leader changes to it after the choice, and then gives up the objects
   backup_reader reader_{*run_.store.objects, run_.arguments.writer};
   std::string folder_ = tier::partition_folder(cluster_.cluster_id, one_.name);
   std::uint64_t highest_sequence_ = 0;
@@ -183,6 +198,13 @@ result<std::vector<partition_choice>> plan_partition_choices(const upkeep& run, 
       all.push_back({topic.name, {topic.id, id}, i < topic.partitions.size() ? topic.partitions[i] : live_partition{}});
     }
   }
+  std::map<std::string, metadata::topic_options> options;
+  for (const auto& [topic, partitions] : existing) {
+    auto described = tiering_options(run.admin, topic);
+    if (!described)
+      return fail(std::move(described));
+    options.emplace(topic, std::move(*described));
+  }
   const auto logs = describe_replica_logs(run.admin, existing);
   const auto now = wall_time(run.admin);
   std::vector<result<void>> planned(all.size());
@@ -190,7 +212,7 @@ result<std::vector<partition_choice>> plan_partition_choices(const upkeep& run, 
     auto& one = all[index];
     if (auto log = logs.find({one.topic, one.name.partition, one.live.leader}); log != logs.end())
       one.log = log->second;
-    planned[index] = choice_planner{run, cluster, now, one}.plan();
+    planned[index] = choice_planner{run, cluster, now, options.at(one.topic), one}.plan();
   });
   for (auto& one : planned)
     if (!one)

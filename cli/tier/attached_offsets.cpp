@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/admin_client/link_admin.hpp"
 #include "cli/common/json.hpp"
 #include "cli/tier/backup.hpp"
 #include "runtime/object_store/blocking_store.hpp"
@@ -20,12 +21,17 @@ std::string saved_offset_name(const std::string& group, const client::named_part
   return partition_label(input.topic, static_cast<std::size_t>(input.partition.value())) + '/' + group;
 }
 
-/// Except those of actors, which must match their state.
+/// Except those of actors, which must match their state, and those of mirrors, where a commit would stop their link.
 result<offsets_by_group> read_group_offsets(admin_client& admin) {
   auto actors = list_actors(admin);
-  auto groups = actors.and_then([&](const auto&) { return admin.list_groups(); });
+  auto linked = actors.and_then([&](const auto&) { return describe_links(admin); });
+  auto groups = linked.and_then([&](const auto&) { return admin.list_groups(); });
   if (!groups)
     return fail(std::move(groups));
+  std::set<std::string> mirrors;
+  for (const auto& one : linked->topics)
+    if (static_cast<metadata::mirror_state>(one.state) != metadata::mirror_state::promoted)
+      mirrors.insert(one.name);
   offsets_by_group all;
   for (const auto& [name, state, protocol, type] : *groups) {
     if (actors->contains(name) || protocol == "share")
@@ -33,6 +39,7 @@ result<offsets_by_group> read_group_offsets(admin_client& admin) {
     auto offsets = fetch_group_commits(admin, name, false);
     if (!offsets)
       return fail(std::move(offsets));
+    std::erase_if(*offsets, [&](const auto& one) { return mirrors.contains(one.first.topic); });
     all[name] = std::move(*offsets);
   }
   return all;

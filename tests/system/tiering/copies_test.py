@@ -391,5 +391,32 @@ def a_mirror_that_loads_its_backup_leaves_the_markers_to_its_source():
                 check(offsets == ([0] if is_source_lost else [0, 1]), f"the committed offsets are {offsets}")
 
 
+@cases.case
+def a_link_goes_on_copying_the_offsets_that_come_from_the_store():
+    with StoreCluster(None) as source, StoreCluster(new_store()) as standby:
+        source.produce_numbers(source.add_topic("events"), range(10))
+        link = linked.Link(standby, "dr").create(source, "events")
+
+        def follow(offset):
+            source.commit("billing", "events", offset)
+            with link.target.members[0].connect() as connection:
+                report.expect(lambda: connection.committed_offset("billing", "events", 0), (0, offset), "the offset")
+
+        follow(1)
+        standby.await_backup("__consumer_offsets")
+        older = copy_disk(standby)
+        with standby.connect_leader("events") as connection:
+            for number in range(300):  # so the copy's metadata version stays lower
+                connection.create_topic(f"filler-{number}", 1, None, 1)
+        standby.run("topic", "delete", *(f"filler-{number}" for number in range(300)))
+        follow(5)
+        standby.await_backup("__consumer_offsets")
+        standby.stop()
+        with older:
+            attach(older, "store")
+            link.target = older
+            follow(8)
+
+
 if __name__ == "__main__":
     report.main(cases)
