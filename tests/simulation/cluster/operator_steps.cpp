@@ -83,8 +83,11 @@ void operator_steps::delete_topic() {
   census stored;
   if (is_undone)
     driver_.copies.add_heads(stored);
-  records.discard(
-      drawn.name, [](const place& where, std::int64_t) { return where.topic == doomed_topic; }, stored);
+  auto is_doomed = [](const place& where, std::int64_t) { return where.topic == doomed_topic; };
+  records.discard(drawn.name, is_doomed, stored);
+  census committed; // a restore does not take what only a clone has uploaded
+  driver_.copies.add_commits(drawn.name, cluster().image(), committed);
+  records.lose(drawn.name, committed, is_doomed);
 
   topic.state = topic_state::leaving;
   driver_.await("the deletion of a topic", [this] {

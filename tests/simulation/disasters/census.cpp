@@ -6,6 +6,7 @@
 #include "runtime/record/record_view.hpp"
 #include "runtime/record/transaction_marker.hpp"
 #include "runtime/storage/directories/set_aside.hpp"
+#include "runtime/tier/history.hpp"
 #include "runtime/tier/layout.hpp"
 #include "tests/simulation/cluster/stored.hpp"
 #include "tests/simulation/tiering/store_checker.hpp"
@@ -52,7 +53,7 @@ holding common_to(const std::vector<holding>& replicas) {
     if (std::ranges::all_of(replicas, has_it))
       common->insert(entry);
   }
-  return {replicas.front().cluster, replicas.front().where, true, std::move(common)};
+  return {replicas.front().cluster, replicas.front().where, true, std::move(common), replicas.front().from};
 }
 
 } // namespace
@@ -125,13 +126,18 @@ void census_taker::add_objects(const holding& like, const metadata::tier_state& 
 }
 
 void census_taker::add_heads(census& into) {
-  std::string given_up; // the folder in which a higher head says that the partition has left the store
+  // By folder: the higher heads which say that the partition has left the store. Each speaks only for its own history.
+  std::map<std::string, std::vector<metadata::tier_state>> given_up;
   for (const auto& [key, content] : std::views::reverse(bucket_.objects())) {
-    if (!key.ends_with(".head") || (!given_up.empty() && key.starts_with(given_up)))
+    if (!key.ends_with(".head"))
+      continue;
+    const auto folder = key.substr(0, key.rfind("heads/"));
+    const auto name = tier::head_name_of(folder, key).value();
+    if (std::ranges::any_of(given_up[folder], [&](const auto& later) { return tier::is_own(later, name); }))
       continue;
     auto state = tier::decode_head(content.view());
     if (state && state->kind == metadata::tier_kind::none)
-      given_up = key.substr(0, key.rfind('/') + 1);
+      given_up[folder].push_back(*state);
     auto topic_at = key.find('/') + 1;
     auto partition_at = key.find('/', topic_at) + 1;
     auto topic = topic_id::parse(key.substr(topic_at, partition_at - topic_at - 1));

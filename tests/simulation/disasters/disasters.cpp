@@ -242,8 +242,10 @@ void disaster_course::start_afresh(site& next) {
   }
   ask_for_topics(next);
   driver_.await("the topics", [&] { return next.unfinished(); });
-  if (next.drawn.has(feature::actor) && !result_.has_restored_actor)
+  if (next.drawn.has(feature::actor) && !result_.has_restored_actor) {
+    abort_hanging_transactions(driver_, next); // one may hold the actor's offsets
     reset_placed_actor(driver_, next);
+  }
   abort_hanging_transactions(driver_, next);
   census read;
   driver_.read_everything(next, read);

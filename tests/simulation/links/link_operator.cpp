@@ -7,6 +7,19 @@
 
 namespace troupe::simulation::cluster {
 
+namespace {
+
+/// The lowest log start among that cluster's copies of each partition.
+std::map<place, std::int64_t> starts_in(const census& copies, const std::string& cluster) {
+  std::map<place, std::int64_t> starts;
+  for (const auto& one : copies)
+    if (one.cluster == cluster && (!starts.contains(one.where) || one.from < starts.at(one.where)))
+      starts[one.where] = one.from;
+  return starts;
+}
+
+} // namespace
+
 command_result link_operator::run(const std::string& name, subcommand which) {
   command::link_arguments arguments{
       .name = link_.name, .give_up_ms = 8'000, .is_json = true, .is_confirmed = true, .deletes_mirrors = true};
@@ -42,6 +55,10 @@ command_result link_operator::run(const std::string& name, subcommand which) {
                                                                                                   std::int64_t at) {
             return where == named && at < until && decided_at(where, at) >= from;
           });
+  for (const auto& [where, start] : starts_in(before, link_.source.drawn.name))
+    for (const auto& warning : done.printed.at("warnings"))
+      if (warning.get<std::string>().starts_with(where.topic + " loses its oldest"))
+        records.deleting(link_.mirror.drawn.name, where, start, 0);
   for (const auto& one : done.printed.at("group_offsets"))
     if (one.at("group") == moving_group && place{one.at("topic"), one.at("partition")} == place{linked_topic, 0}
         && one.at("becomes").is_null())
