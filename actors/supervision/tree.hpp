@@ -100,7 +100,7 @@ inline constexpr std::array all{
   &peer_directory, &raft_driver, &controller, &controller_access, &broker, &broker_registration, &disk, &reader_keeper,
   &reader, &flusher, &partition_manager, &partition, &log_cleaner, &producer_ids, &coordinator_host, &group_coordinator,
   &group, &transaction_router, &transaction_host, &transaction_coordinator, &share_manager, &share_partition,
-  &log_scanner, &kafka_listener, &connection, &load_reporter, &link_manager};
+  &log_scanner, &kafka_listener, &connection, &load_reporter, &link_manager, &spool_writer};
 // clang-format on
 
 /// restart_all spares the root's children below this stage.

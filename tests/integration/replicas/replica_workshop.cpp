@@ -247,8 +247,7 @@ void replica_workshop::start(int id) {
   auto& environment = settings.environment;
   environment.disk = system.spawn(troupe::disk, std::shared_ptr{std::move(n.directory.journal)},
                                   static_cast<storage::file_system*>(&n.disk), std::string{"data"}, metrics);
-  storage::segment_reader_options reading;
-  reading.directory = "data";
+  const storage::segment_reader_options reading{.directory = "data"};
   make_reader make = [&system, &n, reading, metrics](reader_keeper_actor keeper) -> reader_actor {
     return system.spawn(reader, static_cast<storage::file_system*>(&n.disk), reading, std::move(keeper), metrics);
   };

@@ -191,7 +191,8 @@ def a_cluster_through_every_failure():
         n2.launch()
         n3.launch()
         operator.await_status(lambda voters, _: voters == [1, 2, 3] and brokers.brokers() == 4, "the lost nodes")
-        operator.terminal.run(*operator.steps("operating", "No complete replica is left"))
+        for step in operator.steps("operating", "No complete replica is left"):
+            operator.terminal.run(step)
         operator.await_health([1, 2, 3])
         check_equal((operator.values("kept"), operator.values("orders")), (["a"], []), "the records after the recovery")
 

@@ -96,6 +96,8 @@ def a_disk_copy_from_before_the_first_schema_reuses_no_id():
                 shutil.rmtree(data)
                 shutil.copytree(earlier, data)
             brokers.start()
+            if goes_back:
+                brokers.run("tier", "attach", "--from", brokers.url, "--keep", "disks", "--yes")
             check_equal(brokers.registry.register(f"s{wanted}", avro_record(f"f{wanted}")), wanted, "the next id")
 
 

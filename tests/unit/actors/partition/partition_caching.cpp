@@ -233,6 +233,9 @@ CAF_TEST(a truncation that waits for a full journal still flushes for it) {
   CAF_REQUIRE_EQUAL(box.flushes.size(), 1u);
   flushed();
   sync();
+  CAF_REQUIRE(box.cuts.size() == 1 && box.cuts[0].aside); // the record was committed
+  caf::anon_send(one, cut_done{});
+  run();
   CAF_CHECK(box.appends.back().is_cut());
 }
 
