@@ -61,7 +61,8 @@ result<attachment_plan> plan_attachment(const upkeep& run) {
     return fail(errc::not_found, "that writer has no newer history; `troupe tier verify` lists the other histories");
   for (auto& one : *partitions)
     if (run.arguments.keep == kept_history::store && newer->partition_counts.contains(one.topic) && one.live.leader < 0
-        && one.live.state.sequence == 0) {
+        && one.live.state.sequence == 0 && one.other && one.other->damage.empty()
+        && one.other->state.kind == one.wanted_kind) {
       one.keeps = kept_history::store;
       one.remark = "it is added";
     }

@@ -32,10 +32,8 @@ result<metadata::topic_options> tiering_options(admin_client& admin, const std::
 
 class choice_planner {
 public:
-  choice_planner(const upkeep& run, const live_store& cluster, timestamp_ms now, const metadata::topic_options& options,
-                 partition_choice& one)
-      : run_(run), cluster_(cluster), now_(now), one_(one), own_(one.live.state),
-        wanted_kind_(metadata::wanted_tier(options, one.topic, own_.kind)) {}
+  choice_planner(const upkeep& run, const live_store& cluster, timestamp_ms now, partition_choice& one)
+      : run_(run), cluster_(cluster), now_(now), one_(one), own_(one.live.state) {}
 
   result<void> plan() {
     auto done =
@@ -102,7 +100,7 @@ private:
       return "the store has no newer history";
     if (!one_.other->damage.empty())
       return "the store's history is damaged: " + one_.other->damage;
-    if (own_.kind != one_.other->state.kind || own_.kind != wanted_kind_ || own_.kind == metadata::tier_kind::none)
+    if (own_.kind != one_.other->state.kind || own_.kind != one_.wanted_kind || own_.kind == metadata::tier_kind::none)
       return "its tiering or cleanup policy was changed in one of the histories";
     return {};
   }
@@ -159,7 +157,6 @@ private:
   timestamp_ms now_;
   partition_choice& one_;
   const metadata::tier_state& own_;
-  metadata::tier_kind wanted_kind_; ///< the leader changes to it after the choice, and then gives up the objects
   backup_reader reader_{*run_.store.objects, run_.arguments.writer};
   std::string folder_ = tier::partition_folder(cluster_.cluster_id, one_.name);
   std::uint64_t highest_sequence_ = 0;
@@ -212,7 +209,8 @@ result<std::vector<partition_choice>> plan_partition_choices(const upkeep& run, 
     auto& one = all[index];
     if (auto log = logs.find({one.topic, one.name.partition, one.live.leader}); log != logs.end())
       one.log = log->second;
-    planned[index] = choice_planner{run, cluster, now, options.at(one.topic), one}.plan();
+    one.wanted_kind = metadata::wanted_tier(options.at(one.topic), one.topic, one.live.state.kind);
+    planned[index] = choice_planner{run, cluster, now, one}.plan();
   });
   for (auto& one : planned)
     if (!one)

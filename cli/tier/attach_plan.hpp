@@ -16,6 +16,8 @@ struct partition_choice {
   offset shared_end{0};                      ///< of the two
   /// For keeping the disks, if the objects of their history are missing.
   std::optional<repair_plan> repair{};
+  /// By the topic's configs. After the choice, the leader gives up the objects of any other kind.
+  metadata::tier_kind wanted_kind = metadata::tier_kind::none;
 
   kept_history keeps = kept_history::undecided;
   std::optional<metadata::tier_state> state{}; ///< to be committed

@@ -105,15 +105,21 @@ def verify_names_what_an_older_copy_does_not_serve():
         brokers.run("topic", "alter", "plain", "-o", "remote.storage.enable=true")
         brokers.produce_numbers("grown", range(5), "-p", 1)
         write(brokers, range(10, 20), "plain")
+        brokers.run("topic", "alter", "plain", "-p", 2)
+        brokers.produce_numbers("plain", [20], "-p", 1)
+        brokers.await_backup("plain")
         brokers.await_backup("grown")
     with older:
+        (plan,) = older.command("tier", "attach", "--from", older.url, "--keep", "store", "--dry-run")
+        kept = {one["topic"]: one["keeps"] for one in plan["partitions"] if one["partition"] == 1}
+        check_equal(kept, {"grown": "store", "plain": "disks"}, "what the new partitions would get")
         check_contains(attach(older, "disks"), "grown/1", "plain/0")
         older.await_backup("grown")
         verified = troupe("tier", "verify", "--from", older.url).out
         check_contains(verified, "grown/1 has records up to offset 4 that the cluster has forgotten")
         check_contains(verified, "`troupe restore --topic plain --as NAME` reads them")
         older.restore("--topic", "plain", "--as", "whole")
-        check_equal(values(older, "whole"), list(range(20)), "the records that were uploaded after the copy")
+        check_equal(values(older, "whole"), list(range(21)), "the records that were uploaded after the copy")
 
 
 @cases.case
