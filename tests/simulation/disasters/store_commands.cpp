@@ -114,8 +114,9 @@ void name_what_is_left(driver& runs, const site& at, const command::json& printe
   for (const auto& one : printed.value("partitions", command::json::array())) {
     if (one.at("keeps") != "disks")
       continue;
-    if (!one.at("store").is_null())
-      runs.world.records.leave_in_store(at.drawn.name, printed_range(one, one.at("store")));
+    if (!one.at("store").is_null()) // that history includes the records that it has deleted
+      runs.world.records.leave_in_store(at.drawn.name,
+                                        printed_range(one, {{"from", 0}, {"until", one.at("store").at("until")}}));
     for (const auto& lost : one.at("lost"))
       runs.world.records.name_as_lost(at.drawn.name, printed_range(one, lost));
   }
