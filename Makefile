@@ -169,7 +169,7 @@ fuzz: ## fuzz every decoder with libFuzzer for FUZZ_SECONDS each
 	@tests/fuzz/run.sh $(FUZZ_SECONDS) $(CASES)
 
 mutants: ## run mutation tests: find the seed that detects each planted bug; rewrites tests/mutants.md
-	@$(install) test
+	@$(install) mutants
 	@JOBS=$(JOBS) scripts/mutants/all.sh $(ROOMS)
 
 reference: build ## rewrite docs/kafka-apis.md and docs/metrics.md from the code

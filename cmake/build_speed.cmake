@@ -1,6 +1,7 @@
 # What keeps the build short: ccache, precompiled headers, grouped sources, and less optimization for cold code.
 option(TROUPE_UNITY "Compile the sources of a target in groups, which instantiates each template once" ON)
 set(TROUPE_UNITY_SIZE 32 CACHE STRING "Sources per group; smaller groups rebuild faster and need less memory")
+set(TROUPE_UNGROUPED "" CACHE STRING "Absolute paths of sources that change often: each is compiled alone, with -Og")
 option(TROUPE_CCACHE "Use ccache if it is installed" ON)
 
 # Paths below the source directory are hashed as relative ones, so a clone in another folder hits the same entries.
@@ -126,6 +127,14 @@ function(troupe_group_sources target)
     math(EXPR last "${count} - 1")
     foreach(first RANGE 0 ${last} ${size})
       list(SUBLIST grouped${level} ${first} ${size} group)
+      foreach(source ${group}) # after the split, so that the other groups stay as ccache knows them
+        get_filename_component(path ${source} ABSOLUTE)
+        if(path IN_LIST TROUPE_UNGROUPED)
+          list(REMOVE_ITEM group ${source})
+          list(APPEND compiled ${source})
+          set_property(SOURCE ${source} APPEND PROPERTY COMPILE_OPTIONS -Og)
+        endif()
+      endforeach()
       set(file ${CMAKE_CURRENT_BINARY_DIR}/${target}${level}-${first}.cpp)
       troupe_write_group(${file} ${group})
       set_source_files_properties(${file} PROPERTIES COMPILE_OPTIONS "$<$<CONFIG:Release,RelWithDebInfo>:${level}>")

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Installs what a job needs from the packages of Debian 12 or 13, and only what is missing.
 #
-#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb dist dist-test arm64 image deploy ecosystem migration clients tiering dashboard faults fuzz sanitize compat compare profile format lint upgrade
+#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb dist dist-test arm64 image deploy ecosystem migration clients tiering dashboard faults fuzz sanitize compat compare profile format lint upgrade mutants
 #   scripts/install-dependencies.sh --list JOB...  only print the packages
 #
 # As root, or with sudo. DEBIAN_PACKAGES=skip makes it check instead of install: it names what is missing and fails.
@@ -22,6 +22,7 @@ packages_of() {
     build) echo "${build[@]}" ;;
     demo) echo "${build[@]}" python3 kcat ;;
     test) echo "${tests[@]}" kcat patch openssl zsh ;;
+    mutants) echo "$(packages_of test)" rsync ;;
     deb) echo "${tests[@]}" dpkg-dev binutils lintian systemd procps util-linux ;;
     dist) echo "${build[@]}" ca-certificates python3 ;;
     dist-test) echo "${tests[@]}" python3-venv iproute2 util-linux openssl debootstrap ;;

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Judges the random runs and the simulations by the bugs that they find: runs the mutants.sh of every room, prints one table,
-# and writes it into tests/mutants.md. Fails if a bug is missed, if a patch does not build, or if fault is found with the tree
-# as it is.
+# and writes it into tests/mutants.md. Fails if a bug is missed, if a patch does not build, or if the seed that finds
+# it also fails without the patch.
 # Usage: all.sh [ROOM...]: only these; the rows of the others stay as they are.
 set -euo pipefail
 cd "$(dirname "$0")/../.."

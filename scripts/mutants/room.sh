@@ -2,8 +2,8 @@
 #   judge      who finds the bugs, in words
 #   target     the program, as the build names it
 #   arguments  of the program: an array
-# The program must end well with the tree as it is. Each patch in mutants/ puts one bug in; it counts as found only when the
-# program then says in which seed something is wrong ("seed 17: ..."), not when it fails otherwise or does not end.
+# Each patch in mutants/ puts one bug in. It counts as found only if the program then names a failing seed ("seed 17: ..."),
+# and that seed passes without the patch. Prefer a patch to a source file: one to a header rebuilds much more.
 # With --check: only whether every patch still applies, exactly as it is.
 # A patch begins with a sentence on its bug. "Listed: NAME" marks those that any simulation of a replicated log has to find.
 # The rows of the table go to build/mutants/ROOM.tsv; see all.sh.
@@ -27,24 +27,38 @@ log=$work/log
 rows=$work/$room.tsv
 jobs=${JOBS:-$(nproc)}
 
-# All files are new, so that nothing is left of a mutant that was being built when an earlier run was stopped.
+# Compares by content and gives changed files a new time, so a mutant that a stopped run has left is rebuilt.
 copy_tree() {
-  rm -rf "$tree"
-  mkdir -p "$tree"
-  tar -c -C "$root" --exclude=./build --exclude=./.git . | tar -x -m -C "$tree"
+  mkdir -p "$tree/build"
+  rsync -rlp --checksum --delete --exclude=/build --exclude=/.git "$root/" "$tree"
 }
 
 # As `make build` does, so that ccache knows most of it.
-build() {
-  (cd "$tree" && mkdir -p build && cmake --preset release \
-    && cmake --build --preset release -j "$jobs" --target "$target") > "$log" 2>&1
+configure() {
+  local patched
+  patched=$(find "$root/tests" -path '*/mutants/*.patch' -exec sed -n "s|^+++ b/\([^[:space:]]*\).*|$tree/\1|p" {} + | sort -u | paste -sd ';')
+  (cd "$tree" && cmake --preset release -DTROUPE_TESTS=ON "-DTROUPE_UNGROUPED=$patched" -DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=gold) > "$log" 2>&1
+}
+
+build() { cmake --build "$tree/build/release" -j "$jobs" --target "$target" > "$log" 2>&1; }
+built() { find "$tree/build/release/tests" -type f -name "$target"; }
+
+# A simulation runs only that seed. A random test runs whole, since it also checks what its seeds cover together.
+declare -A passed
+passes_unpatched() {
+  local seed=$1 narrowed=("${arguments[@]}") i
+  for i in "${!arguments[@]}"; do
+    [[ ${arguments[i]} != --seeds ]] || narrowed[i + 1]=$seed
+  done
+  [[ -n ${passed[${narrowed[*]}]:-} ]] || timeout "$limit_s" "$work/unpatched" "${narrowed[@]}" > "$log" 2>&1 || return
+  passed[${narrowed[*]}]=1
 }
 
 # Fails when something is wrong; `said` is what the program says of the first seed in which it is.
 run() {
   said=
   local status=0
-  { timeout "$limit_s" "$(find "$tree/build/release/tests" -type f -name "$target")" "${arguments[@]}" > "$log" 2>&1; } 2> /dev/null || status=$?
+  { timeout "$limit_s" "$(built)" "${arguments[@]}" > "$log" 2>&1; } 2> /dev/null || status=$?
   ((status == 0)) || said=$(grep -oE 'seed [0-9]+: .*' "$log" | sort -k2,2n -s | head -n 1 | sed -E 's/ +\[line.*//') || true
   return $status
 }
@@ -60,8 +74,8 @@ row() {
 mkdir -p "$work"
 : > "$rows"
 copy_tree
-build || { tail -n 30 "$log" >&2; echo "mutants: the tree as it is does not build" >&2; exit 1; }
-run || { tail -n 30 "$log" >&2; echo "mutants: $judge: fault is found with the tree as it is" >&2; exit 1; }
+{ configure && build; } || { tail -n 30 "$log" >&2; echo "mutants: the tree as it is does not build" >&2; exit 1; }
+cp "$(built)" "$work/unpatched"
 
 failed=0
 for patch in mutants/*.patch; do
@@ -77,7 +91,13 @@ for patch in mutants/*.patch; do
     failed=1
   else
     seed=${said#seed }
-    row "$patch" "${seed%%:*}" found
+    seed=${seed%%:*}
+    if passes_unpatched "$seed"; then
+      row "$patch" "$seed" found
+    else
+      row "$patch" "$seed" "FAILS WITHOUT THE PATCH"
+      failed=1
+    fi
   fi
   "${apply[@]}" -d "$tree" -R -i "$here/$patch"
 done
