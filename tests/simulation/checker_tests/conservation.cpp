@@ -82,6 +82,17 @@ CAF_TEST(a record that is named as lost need not be readable but keeps its copy)
   CAF_CHECK(says("has lost its last copy"));
 }
 
+CAF_TEST(another history names only what reached the store after the disaster) {
+  for (const bool is_late : {true, false}) {
+    one_record run;
+    run.records.lose("A", is_late ? census{} : census{in("A")}, everything);
+    run.records.check_copies({in("A")}, "");
+    run.records.name_late_uploads("A", everything);
+    run.records.check_readable({});
+    CAF_CHECK_EQUAL(run.report.failed(), !is_late);
+  }
+}
+
 CAF_TEST(a deleted record keeps its offset) {
   records.deleting("A", where, 1, 0);
   records.acknowledged({"A", where, 0, "l", "w"});

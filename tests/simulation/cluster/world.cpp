@@ -2,6 +2,7 @@
 
 #include "tests/simulation/cluster/healing/healing_run.hpp"
 #include "tests/simulation/disasters/disasters.hpp"
+#include "tests/simulation/disasters/store_commands.hpp"
 
 namespace troupe::simulation::cluster {
 
@@ -84,8 +85,10 @@ void world::audit_conservation() {
     return;
   driver_.check_copies("in the end");
   census read;
-  for (auto* one : driver_.world.sites())
+  for (auto* one : driver_.world.sites()) {
     driver_.read_everything(*one, read);
+    name_late_uploads(driver_, *one);
+  }
   if (!driver_.failed())
     driver_.world.records.check_readable(read);
 }

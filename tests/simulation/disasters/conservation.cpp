@@ -102,6 +102,9 @@ void conservation::lose(const std::string& cluster, const census& left, const se
       return;
     record.safe_in.erase(cluster);
     record.is_at_home &= record.cluster != cluster;
+    record.was_gone |= record.cluster == cluster && std::ranges::none_of(here, [&](const holding* one) {
+                         return one->cluster == cluster && has_copy(*one, record);
+                       });
   });
 }
 
@@ -149,6 +152,13 @@ void conservation::leave_in_store(const std::string& cluster, const selection& a
 void conservation::name_left_in_store(const std::string& cluster, const census& own) {
   for_each_record(own, [&](tracked& record, const holdings& here) {
     if (record.left_by.contains(cluster) && !has_safe_copy(here, record))
+      record.named_in.insert(cluster);
+  });
+}
+
+void conservation::name_late_uploads(const std::string& cluster, const selection& among) {
+  for_each_record({}, [&](tracked& record, const holdings&) {
+    if (record.was_gone && among(record.where, record.offset))
       record.named_in.insert(cluster);
   });
 }

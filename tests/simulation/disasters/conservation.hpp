@@ -85,6 +85,8 @@ public:
   void leave_in_store(const std::string& cluster, const selection& among);
   /// Of those, the cluster serves only what is safe in `own`. A record whose commit marker is left there is not.
   void name_left_in_store(const std::string& cluster, const census& own);
+  /// `tier verify` lists them in another history. That names only those whose upload a disaster had left under way.
+  void name_late_uploads(const std::string& cluster, const selection& among);
   /// A recovery may join an open transaction with the commit of a later one.
   void forget_aborts() { aborted_.clear(); }
 
@@ -103,6 +105,7 @@ private:
     bool is_at_home = true; ///< the cluster that acknowledged it has not lost it
     bool had_copy = false;  ///< in that cluster, outside its write caches
     bool is_superseded = false;
+    bool was_gone = false; ///< a disaster left its cluster no copy at all
     std::set<std::string> safe_in{};
     std::set<std::string> discarded_in{};
     std::set<std::string> named_in{};

@@ -1,6 +1,7 @@
 #include "tests/simulation/disasters/store_commands.hpp"
 
 #include "cli/restore/restore_command.hpp"
+#include "cli/tier/backup_reader.hpp"
 #include "runtime/base/cluster_lineage.hpp"
 
 namespace troupe::simulation::cluster {
@@ -158,6 +159,23 @@ void choose_history(driver& runs, site& at, command::kept_history keep) {
     return done.problem();
   });
   runs.world.records.name_left_in_store(at.drawn.name, own);
+}
+
+void name_late_uploads(driver& runs, const site& at) {
+  bucket_view store{runs.world.store.bucket()};
+  const command::backup_reader reader{store};
+  std::map<place, std::int64_t> ends;
+  at.image().for_each_topic([&](const metadata::topic& topic) {
+    for (std::int32_t number = 0; std::cmp_less(number, topic.partitions.size()); ++number) {
+      const auto folder = tier::partition_folder(cluster_id_of(at), {topic.id, partition_id{number}});
+      auto others = reader.head(folder).and_then([&](const auto& state) { return reader.other_heads(folder, state); });
+      auto& listed = ends[{original_of(topic.name), number}];
+      for (const auto& [writer, end] : others ? command::history_ends_of(*others) : command::history_ends{})
+        listed = std::max(listed, end.value());
+    }
+  });
+  runs.world.records.name_late_uploads(at.drawn.name,
+                                       [&](const place& where, std::int64_t offset) { return offset < ends[where]; });
 }
 
 command_result clean_tiers(driver& runs, site& at) {

@@ -18,6 +18,8 @@ command_result attach_tiers(driver& runs, site& at, command::kept_history keep,
                             const std::vector<std::string>& topics = {});
 /// After a disaster. Only what the command names as left in the store, or as lost, is excused.
 void choose_history(driver& runs, site& at, command::kept_history keep);
+/// Reads the other histories as `tier verify` does.
+void name_late_uploads(driver& runs, const site& at);
 command_result clean_tiers(driver& runs, site& at);
 
 } // namespace troupe::simulation::cluster
