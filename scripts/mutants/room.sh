@@ -43,15 +43,15 @@ configure() {
 build() { cmake --build "$tree/build/release" -j "$jobs" --target "$target" > "$log" 2>&1; }
 built() { find "$tree/build/release/tests" -type f -name "$target"; }
 
-# A simulation runs only that seed. A random test runs whole, since it also checks what its seeds cover together.
-declare -A passed
+# A simulation runs only that seed, and a random test all up to it. Some tests also check what their seeds cover together,
+# which a few cannot satisfy, so a failure counts only if it names a seed or is no ordinary failure.
 passes_unpatched() {
-  local seed=$1 narrowed=("${arguments[@]}") i
+  local seed=$1 narrowed=("${arguments[@]}") i status=0
   for i in "${!arguments[@]}"; do
     [[ ${arguments[i]} != --seeds ]] || narrowed[i + 1]=$seed
   done
-  [[ -n ${passed[${narrowed[*]}]:-} ]] || timeout "$limit_s" "$work/unpatched" "${narrowed[@]}" > "$log" 2>&1 || return
-  passed[${narrowed[*]}]=1
+  TROUPE_SEEDS=$seed timeout "$limit_s" "$work/unpatched" "${narrowed[@]}" > "$log" 2>&1 || status=$?
+  ((status == 0)) || { ((status == 1)) && ! grep -qE 'seed [0-9]+: ' "$log"; }
 }
 
 # Fails when something is wrong; `said` is what the program says of the first seed in which it is.
