@@ -53,6 +53,7 @@ private:
   /// The highest whole head of the other history, or else its highest.
   result<void> find_other() {
     auto keys = reader_.head_keys(folder_);
+    std::optional<tier::stored_head> twin; // of another writer, with the same content
     for (const auto& key : keys.value_or(std::vector<std::string>{})) {
       auto name = *tier::head_name_of(folder_, key);
       highest_sequence_ = std::max(highest_sequence_, name.sequence);
@@ -61,9 +62,14 @@ private:
       auto head = reader_.whole_head(key);
       if (!head)
         return fail(std::move(head));
-      if (!tier::has_same_content(head->state, own_) && (!one_.other || head->damage.empty()))
+      if (tier::has_same_content(head->state, own_))
+        twin = std::move(*head);
+      else if (!one_.other || head->damage.empty())
         one_.other = std::move(*head);
     }
+    // It would be another history after the next upload. A leader that has yet to compare skips its sequence by itself.
+    if (!one_.other && own_.history.is_checked() && own_.history.writer() == cluster_.writer)
+      one_.other = std::move(twin);
     if (own_.sequence == 0 && one_.other && !one_.other->state.has_records())
       one_.other.reset();
     return keys.map([](const auto&) {});
@@ -96,7 +102,7 @@ private:
 
   /// Why there is nothing to take from the store; empty if there is.
   std::string why_unusable() const {
-    if (!one_.other)
+    if (!one_.other || tier::has_same_content(one_.other->state, own_))
       return "the store has no newer history";
     if (!one_.other->damage.empty())
       return "the store's history is damaged: " + one_.other->damage;

@@ -252,6 +252,28 @@ def a_drill_on_another_machine_leaves_nothing_in_production():
         await_status(production, 0, "good")
 
 
+@cases.case
+def an_attachment_outranks_a_clones_head_with_the_same_records():
+    with StoreCluster(new_store()) as production:
+        write(production, range(10), production.add_topic("events", TIERED))
+        heads = production.folder_of("events") / "heads"
+        production.stop()
+        clone = StoreCluster(copy_of(production.store))
+        process.run(["cp", "-aT", str(production.members[0].data), str(clone.members[0].data)], 60)
+        await_status(production.start(), 0, "ok", "tier", "status")
+        clones_heads = clone.store / heads.relative_to(production.store)
+        for _ in range(4):  # each start takes a sequence, and replaces a missing head
+            shutil.rmtree(clones_heads)
+            with clone:
+                process.wait_until(lambda: any(clones_heads.glob("*.head")), 60, "the clone's head")
+        shutil.copytree(clones_heads, heads, dirs_exist_ok=True)
+        attach(production, "disks")
+        write(production, [10], "events")
+        production.restore("--topic", "events", "--as", "copy")
+        check_equal(values(production, "copy"), list(range(11)), "the records that a restore gets")
+        await_status(production, 0, "good")
+
+
 @cases.background
 def an_older_clone_changes_nothing():
     store = new_store()
