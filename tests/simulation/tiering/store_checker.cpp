@@ -46,7 +46,12 @@ void store_checker::learn(const metadata::image_ptr& image) {
         wrong(one.tier->manifest + " is committed in the later epoch " + std::to_string(previous_epoch.value()));
       if (std::exchange(known.committed, *one.tier) == *one.tier)
         continue;
-      if (auto found = references_of(objects_, known.committed))
+      auto found = references_of(objects_, known.committed);
+      // Only a restore takes the front of a backup: an actor's changelog, as far as its offsets are committed.
+      if (found && !found->data.empty() && found->data.back().second.end > known.committed.end
+          && known.committed.manifest.starts_with(folder))
+        wrong(known.committed.manifest + " has records above the end of its commit");
+      if (found)
         known.of_committed = std::move(found->keys);
       else
         wrong("commit " + std::to_string(known.committed.sequence) + " is unreadable: " + found.error().message());
@@ -91,7 +96,7 @@ result<references> references_of(const store_checker::bucket_objects& objects, c
       end = entry.base <= end ? entry.end : end;
     }
   }
-  if (end != state.end)
+  if (state.kind == metadata::tier_kind::backup ? end < state.end : end != state.end)
     return fail(errc::corrupt, state.manifest + " has records up to offset " + std::to_string(end.value())
                                    + " instead of " + std::to_string(state.end.value()));
   return found;

@@ -82,7 +82,8 @@ result<object_records> read_object(std::string_view data, const tier::part& entr
 std::string first_difference(const stored_range& stored, const known_log& known) {
   record_index records;
   for (const auto& object : stored.objects)
-    for (auto one = object->lower_bound(std::max(stored.start, known.from)); one != object->end(); ++one)
+    for (auto one = object->lower_bound(std::max(stored.start, known.from));
+         one != object->end() && one->first < stored.end; ++one)
       records[one->first] = &one->second;
   auto difference = first_foreign(records, known);
   return difference.empty() ? first_missing(stored, records, known) : difference;
