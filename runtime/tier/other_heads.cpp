@@ -51,6 +51,11 @@ bool other_heads::has_undecided(metadata::writer_token writer) const {
   });
 }
 
+bool other_heads::share_first_commit() const {
+  auto own = writer_at(state_->history, 1);
+  return std::ranges::any_of(heads_, [&](const auto& one) { return writer_at(one.second.state.history, 1) == own; });
+}
+
 std::uint64_t other_heads::highest_sequence() const {
   return heads_.empty() ? 0 : sequence_of_head(folder_, heads_.rbegin()->first).value_or(0);
 }

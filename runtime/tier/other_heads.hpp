@@ -20,6 +20,8 @@ public:
   bool need(const std::string& key) const;
   /// Whether one of them differs from the state, and no operator has chosen between the two.
   bool has_undecided(metadata::writer_token writer) const;
+  /// Whether one of them follows from the first commit of the state.
+  bool share_first_commit() const;
   std::uint64_t highest_sequence() const;
   /// The key of the highest head, if that is one of the partition's own.
   const std::string& own_highest() const { return own_highest_; }

@@ -48,8 +48,10 @@ public:
 
 private:
   bool is_claimed() const { return state_->history.writer() == cluster_.writer; }
-  /// It has only begun to use the store, so no head in its folder continues it.
-  bool is_new() const { return !state_->history.is_checked() && state_->history.checked_sequence == 0; }
+  /// It has only begun to use the store, and no head in its folder continues it.
+  bool is_new() const {
+    return !state_->history.is_checked() && state_->history.checked_sequence == 0 && !others_.share_first_commit();
+  }
   leader_epoch first_unchecked_epoch() const;
 
   const tier_ports& ports_;

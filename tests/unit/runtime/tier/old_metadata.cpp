@@ -80,6 +80,18 @@ CAF_TEST(it is found later if the store is down through several starts) {
   CAF_CHECK(state().end == older.end && has_future());
 }
 
+CAF_TEST(a copy from before the first comparison with the store does not skip its own future) {
+  roll_back_log(older.end);
+  metadata::tier_state first{.kind = older.kind, .sequence = 1};
+  first.history.writers = older.history.writers;
+  first.history.unchecked_epoch = leader_epoch{0};
+  start_from(first);
+  await_leading();
+  settle();
+  CAF_CHECK(current().refuses_writes() && reports("troupe tier attach"));
+  CAF_CHECK(has_future());
+}
+
 CAF_TEST(a head with the same content is no other history) {
   start_from(newer);
   await_leading();
