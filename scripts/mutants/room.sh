@@ -4,8 +4,10 @@
 #   arguments  of the program: an array
 # Each patch in mutants/ puts one bug in. It counts as found only if the program then names a failing seed ("seed 17: ..."),
 # and that seed passes without the patch. Prefer a patch to a source file: one to a header rebuilds much more.
+# PATCHES='NAME...' repeats only those, after a run of the whole room.
 # With --check: only whether every patch still applies, exactly as it is.
 # A patch begins with a sentence on its bug. "Listed: NAME" marks those that any simulation of a replicated log has to find.
+# "Arguments: ..." adds to the room's, so that more seeds draw a rare situation.
 # The rows of the table go to build/mutants/ROOM.tsv; see all.sh.
 set -euo pipefail
 here=$PWD
@@ -72,13 +74,19 @@ row() {
 }
 
 mkdir -p "$work"
-: > "$rows"
+[[ -n ${PATCHES:-} ]] || : > "$rows"
 copy_tree
 { configure && build; } || { tail -n 30 "$log" >&2; echo "mutants: the tree as it is does not build" >&2; exit 1; }
 cp "$(built)" "$work/unpatched"
 
 failed=0
+common=("${arguments[@]}")
 for patch in mutants/*.patch; do
+  name=$(basename "$patch" .patch)
+  [[ " ${PATCHES:-$name} " == *" $name "* ]] || continue
+  sed -i "\\|^$room/$name\t|d" "$rows"
+  read -ra added <<< "$(sed -n '/^--- /q; s/^Arguments: //p' "$patch")"
+  arguments=("${common[@]}" "${added[@]}")
   "${apply[@]}" -d "$tree" -i "$here/$patch"
   said=
   if ! build; then
@@ -101,4 +109,5 @@ for patch in mutants/*.patch; do
   fi
   "${apply[@]}" -d "$tree" -R -i "$here/$patch"
 done
+sort -o "$rows" "$rows"
 exit $failed

@@ -112,7 +112,6 @@ void faults::failed(int node) {
     fragile_failed_in_ = broker->epoch;
 }
 
-/// Stops in order.
 void faults::hit(int node) {
   if (!at(node).is_ready() || of(node).stopping || at(node).is_paused())
     return;

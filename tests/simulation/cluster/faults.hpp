@@ -34,6 +34,8 @@ public:
   const metadata::image_ptr& newest() const { return newest_; }
   /// The quorum leader has sent entries to a follower.
   void saw_proposal(int node);
+  /// Stops a node in order, which then starts again.
+  void hit(int node);
   /// Stalls a node's process.
   void pause_until(int node, std::int64_t at_ms);
   /// Crashes a node, which then starts again.
@@ -67,7 +69,6 @@ private:
   using pair_of_nodes = std::pair<int, int>;
 
   std::int64_t in(std::uint64_t ms_max) { return clock_.ms() + 1 + static_cast<std::int64_t>(random_.below(ms_max)); }
-  void hit(int node);
   void start(int node);
   void pause(int node);
   void wake(int node);

@@ -28,7 +28,23 @@ std::int64_t marked_schema_id(driver& runs, const site& of) {
   return highest;
 }
 
+/// The operator has disabled its tiering, and the head that says so may still be under way.
+bool has_left_store(const site& owner, const holding& stored) {
+  const auto* topic = stored.cluster == owner.drawn.name ? owner.image().find_topic(stored.where.topic) : nullptr;
+  const auto* state = topic ? topic->find_partition(partition_id{stored.where.partition}) : nullptr;
+  return state && state->tier->sequence > 0 && state->tier->kind == metadata::tier_kind::none;
+}
+
 std::string name_of(disaster kind) { return disaster_names.at(static_cast<std::size_t>(kind)); }
+
+constexpr std::int64_t survivor_stop_ms = 3'000;
+
+/// Half of the majorities are lost while the survivor is stopped, and so in no ISR. Null for the others.
+member* stopped_survivor(const site& victim, disaster kind) {
+  const auto seed = victim.drawn.seed;
+  auto& node = *victim.nodes[seed / 2 % victim.nodes.size()];
+  return kind == disaster::lost_majority && seed % 2 == 0 && node.options().is_controller() ? &node : nullptr;
+}
 
 /// The offsets above a restored end that the restore lists in other histories.
 conservation::selection left_in_other_histories(const command::json& printed) {
@@ -62,6 +78,12 @@ void disaster_course::copy_disks() {
 }
 
 disaster_course::aftermath disaster_course::strike() {
+  if (auto* survivor = stopped_survivor(victim_, kind_)) {
+    victim_.faults.hit(survivor->number());
+    driver_.run_until([survivor] { return !survivor->is_up(); }, survivor_stop_ms);
+    victim_.faults.take_away(survivor->number(), false);
+    driver_.run_for(driver_.draw(survivor_stop_ms));
+  }
   driver_.check_copies("before a disaster");
   driver_.note("disaster: " + victim_.drawn.name + name_of(kind_));
   driver_.world.features.struck(kind_);
@@ -82,7 +104,10 @@ void disaster_course::keep_only(const std::vector<member*>& nodes, const metadat
   census left;
   driver_.copies.add_disks(name, nodes, image, left);
   driver_.world.records.name_left_in_store(name, left);
-  driver_.copies.add_heads(left);
+  census stored;
+  driver_.copies.add_heads(stored);
+  std::ranges::copy_if(stored, std::back_inserter(left),
+                       [this](const holding& one) { return !has_left_store(victim_, one); });
   driver_.world.records.lose(name, left, every_record);
 }
 
@@ -101,7 +126,9 @@ void disaster_course::name_unknown_topics(const std::function<bool(const metadat
 void disaster_course::recover(site& next) {
   std::vector<member*> left;
   std::optional<recovery::recovery_plan> planned;
-  for (std::size_t i = 0, first = driver_.world.random.below(older_.size()); i < older_.size(); ++i) {
+  const auto* stopped = stopped_survivor(victim_, kind_);
+  const auto first = stopped ? static_cast<std::size_t>(stopped->number()) : driver_.world.random.below(older_.size());
+  for (std::size_t i = 0; i < older_.size(); ++i) {
     auto place = (first + i) % older_.size();
     auto& node = *next.nodes[place];
     if (node.options().is_controller() ? planned.has_value() : driver_.draw(2) == 0)
