@@ -25,6 +25,7 @@ struct member_options {
   std::string host = "127.0.0.1";
   std::string listen = "127.0.0.1:9092";
   std::int32_t count = 1;
+  std::string bind_host{};
 
   bool operator==(const member_options&) const = default;
 };

@@ -102,6 +102,18 @@ void add_alike_members(topology_reading& state, const member_reading& pattern) {
   }
 }
 
+void check_bind_host(member_reading& member) {
+  auto& bound = member.own.bind_host;
+  if (bound.empty())
+    return;
+  if (!net::canonical_ip(bound))
+    member.node.found.push_back({member.where("bind_host"), "'bind_host' is " + quoted_value(std::exchange(bound, {})),
+                                 R"(write an IP address without a port, or "::" for every interface)"});
+  else if (is_loopback(member.own.host))
+    member.node.found.push_back({member.where("bind_host"), "'bind_host' is set, but 'host' is a loopback address",
+                                 "write the name at which other machines reach this node as 'host'"});
+}
+
 void take_member(topology_reading& state, const toml::table& table) {
   member_reading member;
   member.node.source = state.source();
@@ -124,6 +136,7 @@ void take_member(topology_reading& state, const toml::table& table) {
   take_node_id(member);
   if (reject_port(found, member.where("host"), "host", member.own.host, "listen = " + quoted_value(member.own.host)))
     member.own.host = member_options{}.host;
+  check_bind_host(member);
   if (member.has_own("listen")) {
     auto where = member.own_set_at["listen"];
     if (auto listener = parse_listener(member.own.listen, {}); !listener)

@@ -7,6 +7,7 @@
 #include "config/node/environment.hpp"
 #include "config/node/host_checks.hpp"
 #include "config/node/listener.hpp"
+#include "config/node/listener_security.hpp"
 #include "runtime/topology/checks.hpp"
 
 #include <ostream>
@@ -77,9 +78,13 @@ bool report_foreign_data(const streams& to, const config::node_options& node) {
 }
 
 std::optional<config::address> client_address(const config::node_options& node) {
-  for (auto& listener : node.listeners)
-    if (listener.port != 0)
-      return config::address{config::is_unspecified(listener.host) ? "127.0.0.1" : listener.host, listener.port};
+  for (auto& listener : config::effective_listeners(node)) {
+    if (listener.port == 0)
+      continue;
+    if (config::has_tls(listener) && !listener.advertised_host.empty() && listener.advertised_port == 0)
+      return config::address{listener.advertised_host, listener.port}; // which its certificate names
+    return config::address{config::is_unspecified(listener.host) ? "127.0.0.1" : listener.host, listener.port};
+  }
   return std::nullopt;
 }
 

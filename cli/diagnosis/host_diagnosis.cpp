@@ -84,6 +84,20 @@ std::string connection_problem(const net::address& peer) {
   return problem;
 }
 
+constexpr auto bind_host_advice = R"(write bind_host = "::" under its [[node]] to listen on every interface)";
+
+/// Empty unless the host resolves to one.
+std::string loopback_address_of(const net::address& where) {
+  auto found = net::resolve(where, true);
+  return found && found->front().is_loopback() ? found->front().host() : "";
+}
+
+bool has_remote_peers(const config::node_options& node) {
+  return std::ranges::any_of(node.peers, [](const auto& one) {
+    return loopback_address_of({one.host, one.port}).empty();
+  });
+}
+
 class host_examination {
 public:
   std::vector<diagnosis> run(const std::vector<config::node_options>& nodes) && {
@@ -180,10 +194,15 @@ private:
     auto check = [&](const std::string& kind, const net::address& where, bool is_optional = false) {
       auto subject = where.to_string() + " (" + kind + ") ";
       auto bound = net::bind_to(where);
-      if (bound)
+      if (auto alias = config::is_loopback(where.host) ? "" : loopback_address_of(where); !alias.empty())
+        add("ports", level_of(has_remote_peers(node), true),
+            subject + "is the loopback address " + alias + " here (see /etc/hosts), which other machines cannot reach",
+            bind_host_advice);
+      else if (bound)
         add("ports", level::ok, subject + "is free");
       else if (bound.error() != errc::in_use)
-        add("ports", level::error, subject + "is unusable: " + sentence_of(bound.error()));
+        add("ports", level::error, subject + "is unusable: " + sentence_of(bound.error()),
+            std::string{"if the host is right, as behind NAT, "} + bind_host_advice);
       else if (is_running)
         add("ports", level::ok, subject + "is in use, and the node is running");
       else

@@ -48,6 +48,8 @@ std::string initial_topology(const init_arguments& arguments, const std::filesys
   std::map<std::string, std::int32_t> nodes_on;
   for (const auto& host : arguments.hosts) {
     text += "\n[[node]]\nhost = " + config::quoted_value(host) + '\n';
+    if (!config::is_loopback(host) && !net::canonical_ip(host))
+      text += "bind_host = \"::\" # every interface, whatever the name resolves to on that machine\n";
     auto port = static_cast<std::uint16_t>(arguments.ports.admin_port + nodes_on[host]++);
     if (arguments.is_secure)
       text += "admin_listener = " + config::quoted_value(config::written_address(host, port) + ",tls") + '\n';
@@ -55,6 +57,11 @@ std::string initial_topology(const init_arguments& arguments, const std::filesys
       text += "admin_allowed_hosts = " + config::quoted_value(host) + '\n';
   }
   return text;
+}
+
+std::string host_for_clients(const config::node_options& node) {
+  const auto& listener = node.listeners.front();
+  return listener.advertised_host.empty() ? listener.host : listener.advertised_host;
 }
 
 result<void> add_initial_certificates(const config::topology& cluster, cluster_files& files) {
@@ -68,7 +75,7 @@ result<void> add_initial_certificates(const config::topology& cluster, cluster_f
     return fail(std::move(authority));
   add("ca", *authority);
   for (const auto& node : cluster.nodes) {
-    std::vector hosts{node.listeners.front().host};
+    std::vector hosts{host_for_clients(node)};
     if (config::is_loopback(hosts.front()))
       hosts.emplace_back(hosts.front() == "localhost" ? "127.0.0.1" : "localhost");
     auto pair = security::make_node_certificate(*authority, node_id{node.node_id}, hosts, {.until_s = year_s});
@@ -106,8 +113,8 @@ result<cluster_files> initial_files(const init_arguments& arguments, const std::
                 "check --hosts and the ports: " + cluster.error().front().what + ": " + cluster.error().front().hint);
   std::string servers;
   for (const auto& node : cluster->nodes)
-    servers += (servers.empty() ? "" : ",")
-               + config::written_address(node.listeners.front().host, node.listeners.front().port);
+    servers +=
+        (servers.empty() ? "" : ",") + config::written_address(host_for_clients(node), node.listeners.front().port);
   files["client.properties"] = files["kcat.conf"] = "bootstrap.servers=" + servers + '\n';
   if (!arguments.is_secure)
     return files;

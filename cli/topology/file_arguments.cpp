@@ -1,5 +1,6 @@
 #include "cli/topology/file_arguments.hpp"
 
+#include "cli/config/cluster_file.hpp"
 #include "config/node/listener.hpp"
 
 #include <filesystem>
@@ -40,7 +41,7 @@ connection_arguments connection_to(const std::vector<config::node_options>& node
   for (auto& node : nodes) {
     auto listener = std::ranges::find_if(node.listeners, [](auto& one) { return one.port != 0; });
     if (listener != node.listeners.end() && !config::is_unspecified(listener->host))
-      connection.servers.push_back(config::written_address(listener->host, listener->port));
+      connection.servers.push_back(client_address(node)->to_string());
     else if (listener != node.listeners.end())
       connection.servers.push_back(config::written_address(
           listener->advertised_host, listener->advertised_port != 0 ? listener->advertised_port : listener->port));

@@ -78,6 +78,32 @@ void derive_addresses(member_reading& member, const cluster_options& cluster, ho
                                        + (registry->tls ? ",tls" : "") + (registry->insecure ? ",insecure" : "");
 }
 
+/// Moves the listeners at the member's host to its bind_host. The usual checks then apply to that address.
+void derive_bindings(member_reading& member) {
+  const auto& own = member.own;
+  if (own.bind_host.empty() || is_loopback(own.host))
+    return;
+  auto& options = member.node.options;
+  for (auto& listener : options.listeners)
+    if (listener.host == own.host) {
+      listener.advertised_host = listener.advertised_host.empty() ? own.host : listener.advertised_host;
+      listener.host = own.bind_host;
+    }
+  auto rebind = [&](std::string& listener) { // HOST:PORT[,FLAG]
+    auto where = parse_address(listener.substr(0, listener.find(',')));
+    auto is_at_host = where && where->host == own.host;
+    if (is_at_host)
+      listener.replace(0, listener.find(','), written_address(own.bind_host, where->port));
+    return is_at_host;
+  };
+  if (auto advertised = options.advertised_peer(); rebind(options.peer_listener))
+    options.advertised_peer_listener = advertised;
+  auto& allowed = options.admin_allowed_hosts;
+  for (auto* http : {&options.admin_listener, &options.schema_registry_listener})
+    if (rebind(*http) && !net::canonical_ip(own.host) && !(',' + allowed).ends_with(',' + own.host))
+      allowed += (allowed.empty() ? "" : ",") + own.host;
+}
+
 void fill_in(std::string& file, const node_options& node) {
   for (auto& [word, value] :
        {std::pair<std::string_view, std::string>{"{name}", node.name}, {"{id}", std::to_string(node.node_id)}})
@@ -235,6 +261,7 @@ void derive_members(std::vector<member_reading>& members, const cluster_options&
     else if (!member.node.has("extra_data_directories"))
       change_extra_directories(options, [&](std::string& path) { path += "/" + options.name; });
     derive_addresses(member, cluster, on_host[member.own.host], members.size() == 1 && !options.joins());
+    derive_bindings(member);
   }
   derive_replication(members);
 }

@@ -64,6 +64,9 @@ constexpr std::array member_rows{
                "[[node.listeners]]."},
     member_row{"count", integer, &member_options::count, 1, 256, "",
                "Declares this many alike nodes with consecutive ids, each named with 'name' followed by its id."},
+    member_row{"bind_host", text, &member_options::bind_host, 0, 0, "",
+               "The listeners at 'host' listen at this address instead, and still advertise 'host'. \"::\" is every "
+               "interface."},
 };
 
 constexpr std::array topic_rows{

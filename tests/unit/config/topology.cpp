@@ -462,3 +462,21 @@ CAF_TEST(the topologies that come along are good) {
   CAF_CHECK_EQUAL(racks->nodes[3].rack, racks->nodes[0].rack);
   CAF_CHECK(racks->nodes[1].rack != racks->nodes[0].rack);
 }
+
+CAF_TEST(bind_host moves the listeners at the host and still needs their security) {
+  const std::string nodes = "[[node]]\nhost = 'a.invalid'\nbind_host = '::'\nadmin_listener = 'a.invalid:9644,tls'\n"
+                            "[[node]]\nhost = 'b.invalid'\nbind_host = '0.0.0.0'\n[[node]]\nhost = 'c.invalid'\n";
+  auto all = cluster_of("tls_directory = '/certs'\nsecurity_protocol = 'SASL_SSL'\n" + nodes).nodes;
+  CAF_CHECK_EQUAL(kafka_address(all[0]), "[::]:9092");
+  CAF_CHECK_EQUAL(all[0].listeners.front().advertised_host, "a.invalid");
+  CAF_CHECK_EQUAL(all[0].peer_listener, "[::]:9192");
+  CAF_CHECK_EQUAL(all[0].admin_listener, "[::]:9644,tls");
+  CAF_CHECK_EQUAL(all[0].admin_allowed_hosts, "a.invalid");
+  CAF_CHECK_EQUAL(all[1].admin_listener, "127.0.0.1:9644");
+  CAF_CHECK_EQUAL(all[2].peer_listener, "c.invalid:9192");
+  CAF_CHECK_EQUAL(all[2].voters.front().host, "a.invalid");
+  for (auto [node, cause] : {std::pair{"host = 'a.invalid'\nbind_host = '::'", "without authentication"},
+                             {"bind_host = '::'", "'host' is a loopback address"},
+                             {"bind_host = '0.0.0.0:9092'", "without a port"}})
+    CAF_CHECK_NOT_EQUAL(only_mistake(std::string{"[[node]]\n"} + node).find(cause), std::string::npos);
+}
