@@ -44,10 +44,9 @@ void session_monitor::update(const metadata::controller_core& core, std::int64_t
   core.image()->for_each_broker([&](const metadata::broker& b) {
     auto timeout_ms = timeouts_ms_[b.node] = core.session_timeout_ms(b.node, now_ms);
     if (timeout_ms > configured_timeout_ms && before[b.node] <= configured_timeout_ms)
-      spdlog::warn(
-          "controller: heartbeats of broker {} keep being late: its session timeout is now {} ms; check the CPU "
-          "load of both nodes",
-          b.node.value(), timeout_ms);
+      spdlog::warn("controller: heartbeats of broker {} keep being late: its session timeout is now {} ms; check the "
+                   "network between that broker and this node, and the CPU load of both",
+                   b.node.value(), timeout_ms);
   });
 }
 

@@ -28,6 +28,9 @@ public:
         to.sample({{"listener", listener}}, static_cast<double>(expiry_s));
   }
 
+  /// About the first to expire, from 30 days before; else empty. `peer_expiry_s` is 0 without TLS between nodes.
+  std::string warning(std::int64_t peer_expiry_s, std::int64_t now_s) const;
+
 private:
   mutable std::mutex mutex_;
   std::map<std::string, std::int64_t> by_listener_;

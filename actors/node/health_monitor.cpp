@@ -67,6 +67,7 @@ private:
       report(sickness_ != before);
       if (settings_.driver)
         step_back_in_quorum();
+      settings_.check_certificates();
       observe_later();
     });
   }

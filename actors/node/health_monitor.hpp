@@ -43,6 +43,7 @@ struct health_monitor_settings {
   caf::typed_actor<caf::reacts_to<leader_search>> search{};
   broker_lease_ptr lease = std::make_shared<broker_lease>();
   std::shared_ptr<directory_board> directories{}; ///< may be null if there is one disk
+  std::function<void()> check_certificates = [] {};
 };
 
 caf::actor spawn_health_monitor(caf::actor_system& system, health_monitor_settings settings);

@@ -88,6 +88,15 @@ std::function<void()> set_aside_upkeep(const node_parts& parts, std::size_t inde
   };
 }
 
+std::function<void()> certificate_check(const node_parts& parts, const node_shared& shared) {
+  return [all = parts.ports.certificates, peers = shared.peer_metrics, board = parts.watch.warnings,
+          clock = parts.ports.clock] {
+    auto text = all->warning(peers->certificate_expires_s.value(), clock->wall().value() / 1'000);
+    if (!text.empty() && board->post("TLS", text, clock->monotonic_ns() / ns_per_ms))
+      spdlog::warn("health_monitor: {}", text);
+  };
+}
+
 } // namespace
 
 node_ports with_watched_disks(node_ports ports, const config::node_options& options) {
@@ -133,6 +142,7 @@ void start_health_checks(caf::actor_system& system, supervision::supervisor& roo
                                    cluster.cache,
                                    cluster.controller};
   settings.directories = parts.directories;
+  settings.check_certificates = certificate_check(parts, shared);
   if (cluster.gate) {
     settings.lease = shared.lease;
     settings.driver = cluster.driver;

@@ -44,12 +44,24 @@ metadata::controller_config controller_config_of(const node_parts& parts) {
   return config;
 }
 
+/// Stretches a timeout that suits the default broker_session_timeout_ms in proportion to a longer one.
+template <class Timeout>
+void follow_session_timeout(Timeout& timeout, const config::node_options& options) {
+  static const config::node_options defaults;
+  auto stretched = timeout * options.broker_session_timeout_ms / defaults.broker_session_timeout_ms;
+  timeout = std::max(timeout, static_cast<Timeout>(stretched));
+}
+
 result<peer_gate_actor> open_gate(caf::actor_system& system, const node_parts& parts, const node_shared& shared,
                                   peer_incarnation incarnation) {
   if (parts.ports.open_peers)
     return parts.ports.open_peers(system, incarnation);
   auto settings = peer_settings_of(parts.options, incarnation, parts.cluster_id);
   settings.handshakes_max = parts.ports.descriptors.peer_handshakes;
+  for (auto* timeout_ms :
+       {&settings.timeouts.silence_ms, &settings.timeouts.connect_ms, &settings.timeouts.greeting_ms})
+    follow_session_timeout(*timeout_ms, parts.options);
+  settings.warnings = parts.watch.warnings;
   settings.welcome = shared.welcome;
   settings.metrics = shared.peer_metrics;
   settings.supervision = parts.watch.supervision;
@@ -81,6 +93,7 @@ result<metadata_actors> start_metadata_actors(caf::actor_system& system, supervi
                system.spawn(peer_directory, peer_directory_settings{gate, cache, book_of(parts.options)}));
   if (parts.options.is_controller() || parts.options.is_spare_controller)
     parts.raft->voter_rack = parts.options.rack;
+  follow_session_timeout(parts.raft->config.election_ticks, parts.options);
   parts.raft->monitor = std::make_shared<quorum_metrics>();
   parts.watch.registry->add([quorum = parts.raft->monitor](metrics::sink& to) { quorum->collect(to); });
   auto driver = root.adopt(tree::raft_driver,

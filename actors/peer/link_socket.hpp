@@ -27,6 +27,7 @@ public:
   result<void> flush();
   void on_writable() noexcept { awaits_writable_ = false; }
 
+  int descriptor() const noexcept { return stream_.descriptor(); }
   std::uint64_t received_bytes() const noexcept { return received_bytes_; }
 
 private:

@@ -3,6 +3,7 @@
 #include "actors/peer/peer_scribe.hpp"
 #include "runtime/base/backoff.hpp"
 #include "runtime/base/clock.hpp"
+#include "runtime/net/name_cache.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -170,7 +171,7 @@ void peer_link_state::dial() {
   }
   auto answer = [link = caf::actor_cast<peer_link_actor>(self_), host = target.host, port = target.port,
                  number = ++retry_] {
-    caf::anon_send(link, link_resolved{number, resolve(host, port, true)});
+    caf::anon_send(link, link_resolved{number, net::name_cache::of_process().look_up({host, port})});
   };
   self_->system().spawn<caf::detached + caf::hidden>(
       [answer = std::move(answer)](caf::event_based_actor*) { answer(); });
@@ -374,6 +375,7 @@ void peer_link_state::up(caf::strong_actor_ptr remote) {
     self_->monitor(connection_->remote);
   ++retry_;
   counters_->connections.add();
+  quality_.connected(announced_ && announced_->incarnation == connection_->who.incarnation, monotonic_ns() / ns_per_ms);
   counters_->connected.set(1);
   spdlog::info("peer_gate: connected with {} at {}", node_name(peer_), connection_->over->address());
   environment_->welcome->let_in();

@@ -15,6 +15,7 @@
 #include "actors/peer/welcome.hpp"
 #include "actors/scheduler/loop_threads.hpp"
 #include "runtime/base/random.hpp"
+#include "runtime/net/link_quality.hpp"
 
 #include <array>
 #include <map>
@@ -35,6 +36,7 @@ struct link_environment {
   welcome_ptr welcome;
   supervision_log_ptr supervision{};
   std::shared_ptr<loop_threads> threads{}; ///< may be null if `self` speaks only protocol 4
+  std::shared_ptr<metrics::warning_board> warnings{};
 };
 
 /// Where to dial, one address after the other; none: not at all.
@@ -155,6 +157,7 @@ private:
   void up(caf::strong_actor_ptr remote);
   void lose(const std::string& why);
   void look_for_silence(std::int64_t now_ns);
+  void post_warnings(std::int64_t now_ms);
   void pump();
   void pump_after_mailbox();
   void transmit(link_frame frame);
@@ -194,6 +197,7 @@ private:
   bool pump_is_due_ = false;
   bool clock_is_set_ = false; ///< for what is held
   std::int64_t ticked_ns_ = 0;
+  net::link_quality quality_;
   std::optional<peer_status> announced_;
   bool stopping_ = false;
   std::int64_t drain_mark_ns_ = 0; ///< the heartbeat whose answer says that all has arrived

@@ -2,9 +2,12 @@
 #include "actors/peer/peer_link.hpp"
 #include "actors/scheduler/actor_status.hpp"
 #include "runtime/base/clock.hpp"
+#include "runtime/net/name_cache.hpp"
 
 #include <chrono>
 #include <utility>
+
+#include <spdlog/spdlog.h>
 
 namespace troupe::peer {
 
@@ -235,8 +238,23 @@ void peer_link_state::on_tick() {
   } else if (connection_ && now - connection_->since_ns > environment_->timeouts.greeting_ms * ns_per_ms) {
     lose("the handshake timed out");
   }
+  if (environment_->warnings)
+    post_warnings(now / ns_per_ms);
   ticked_ns_ = now;
   self_->delayed_send(self_, std::chrono::milliseconds{environment_->timeouts.heartbeat_ms}, link_tick{});
+}
+
+void peer_link_state::post_warnings(std::int64_t now_ms) {
+  auto post = [&](const char* kind, const std::string& text) {
+    auto subject = kind + std::to_string(peer_.value());
+    if (!text.empty() && environment_->warnings->post(subject, text, now_ms))
+      spdlog::warn("peer_gate: {}: {}", subject, text);
+  };
+  if (is_up() && connection_->socket)
+    quality_.observe(net::segment_counts_of(connection_->socket->descriptor()), now_ms);
+  post("link to node ", quality_.problem(now_ms));
+  if (!targets_.empty())
+    post("lookup of node ", net::name_cache::of_process().problem_of({targets_.front().host, targets_.front().port}));
 }
 
 // Any byte is a sign of life. While this process itself did not run it could not hear.

@@ -5,6 +5,7 @@
 #include "actors/peer/tls.hpp"
 #include "actors/peer/welcome.hpp"
 #include "actors/supervision/supervision_log.hpp"
+#include "runtime/metrics/warning_board.hpp"
 
 #include <string>
 
@@ -35,6 +36,7 @@ struct peer_settings {
   std::size_t handshakes_max = SIZE_MAX; ///< file descriptors for incoming connections that have not been identified
   supervision_log_ptr supervision{};     ///< records the restarts of links; may be null
   peer_versions versions = peer_versions::of_this_release();
+  std::shared_ptr<metrics::warning_board> warnings{}; ///< of bad links and failing lookups; may be null
 };
 
 /// INTERNAL to whoever starts the gate: this node has learnt which cluster it belongs to. Those of others are cut off.

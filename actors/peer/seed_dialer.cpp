@@ -3,6 +3,7 @@
 #include "actors/peer/peer_link.hpp"
 #include "runtime/base/backoff.hpp"
 #include "runtime/base/clock.hpp"
+#include "runtime/net/name_cache.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -50,7 +51,7 @@ void seed_dialer_state::dial() {
     return;
   }
   auto answer = [dialer = caf::actor_cast<seed_dialer_actor>(self_), host = seed.host, port = seed.port, number] {
-    caf::anon_send(dialer, seed_resolved{number, resolve(host, port, true)});
+    caf::anon_send(dialer, seed_resolved{number, net::name_cache::of_process().look_up({host, port})});
   };
   self_->system().spawn<caf::detached + caf::hidden>(
       [answer = std::move(answer)](caf::event_based_actor*) { answer(); });

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include <csignal>
-#include <ctime>
 
 #include <caf/io/middleman.hpp>
 #include <spdlog/spdlog.h>
@@ -42,22 +41,9 @@ result<socket_address> listening_address(const peer_settings& settings) {
   if (where.is_loopback() && where.host() != settings.host && settings.host != "localhost")
     spdlog::warn(
         "peer_gate: '{}' is {} on this machine (see /etc/hosts): nodes on other machines do not reach this one; "
-        "write its address as 'host'",
+        "write bind_host = \"::\" under its [[node]] to listen on every interface",
         settings.host, where.host());
   return where;
-}
-
-/// Live connections go on when it has ended, and none can be made any more.
-void watch_certificate(const tls_context& tls, peer_metrics& metrics) {
-  constexpr std::int64_t day_s = 86'400;
-  constexpr std::int64_t warned_of_days = 30;
-  metrics.certificate_expires_s.set(tls.expires_at_s());
-  auto left_days = (tls.expires_at_s() - std::time(nullptr)) / day_s;
-  if (left_days < warned_of_days)
-    spdlog::warn("peer_gate: this node's certificate ends in {} days (the earliest expiry in its chain), and other "
-                 "nodes will then refuse it: renew it with `troupe cert node --force`, after `troupe cert authority "
-                 "--force` if the CA expires",
-                 left_days);
 }
 
 /// Null without TLS.
@@ -114,6 +100,7 @@ result<started_peers> start_peers(caf::actor_system& system, peer_settings setti
   environment->metrics = settings.metrics;
   environment->welcome = settings.welcome;
   environment->supervision = settings.supervision;
+  environment->warnings = settings.warnings;
   environment->loopback_only = !*tls;
   door_settings entrance;
   entrance.self = environment->self;
@@ -130,7 +117,7 @@ result<started_peers> start_peers(caf::actor_system& system, peer_settings setti
   if (*tls)
     ignore_broken_pipes(system);
   if (*tls && settings.metrics)
-    watch_certificate(**tls, *settings.metrics);
+    settings.metrics->certificate_expires_s.set((*tls)->expires_at_s());
   environment->entrance = std::move(*opened);
   auto port = environment->entrance->port();
   return started_peers{spawn_peer_gate(system, std::move(environment)), port};

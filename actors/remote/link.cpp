@@ -2,6 +2,7 @@
 
 #include "actors/remote/link_threads.hpp"
 #include "actors/scheduler/migrating_actor.hpp"
+#include "runtime/net/name_cache.hpp"
 #include "runtime/net/stream.hpp"
 
 #include <chrono>
@@ -87,10 +88,12 @@ private:
 
   void look_up_server() {
     if (auto addresses = resolve(settings_.server, false))
-      connect(addresses);
-    else
-      self_->system().spawn<caf::detached>(
-          [server = settings_.server, link = handle()] { caf::anon_send(link, link_resolved{resolve(server, true)}); });
+      return connect(addresses);
+    auto has_tls = settings_.options.security && uses_tls(settings_.options.security->settings.protocol);
+    self_->system().spawn<caf::detached>([server = settings_.server, link = handle(), has_tls] {
+      caf::anon_send(link,
+                     link_resolved{has_tls ? net::name_cache::of_process().look_up(server) : resolve(server, true)});
+    });
   }
 
   void connect(const result<std::vector<socket_address>>& addresses) {

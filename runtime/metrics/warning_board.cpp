@@ -2,10 +2,13 @@
 
 namespace troupe::metrics {
 
-void warning_board::post(const std::string& subject, std::string text, std::int64_t now_ms) {
+bool warning_board::post(const std::string& subject, std::string text, std::int64_t now_ms) {
   const std::lock_guard lock{mutex_};
+  auto known = warnings_.find(subject);
+  auto is_new = known == warnings_.end() || known->second.expires_ms <= now_ms || known->second.text != text;
   if (warnings_.insert_or_assign(subject, warning{std::move(text), now_ms + lifetime_ms}).second)
     expire(now_ms);
+  return is_new;
 }
 
 std::vector<std::string> warning_board::messages(std::int64_t now_ms) {

@@ -15,8 +15,8 @@ public:
   static constexpr std::int64_t lifetime_ms = 5'000;
   static constexpr std::size_t shown_max = 5;
 
-  /// Replaces the subject's previous warning. Times are monotonic.
-  void post(const std::string& subject, std::string text, std::int64_t now_ms);
+  /// Replaces the subject's previous warning. Times are monotonic. Returns whether the text is new.
+  bool post(const std::string& subject, std::string text, std::int64_t now_ms);
   /// The first few warnings, and a count of the others.
   std::vector<std::string> messages(std::int64_t now_ms);
 

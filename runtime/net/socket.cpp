@@ -27,12 +27,19 @@ void set_option(int descriptor, int level, int name, int value) {
   ::setsockopt(descriptor, level, name, &value, sizeof value);
 }
 
+void set_connection_options(int descriptor) {
+  set_option(descriptor, IPPROTO_TCP, TCP_NODELAY, 1);
+  set_option(descriptor, SOL_SOCKET, SO_KEEPALIVE, 1); // with the system's intervals, as in Kafka
+}
+
 unique_socket new_socket(const socket_address& address) {
   return unique_socket{::socket(address.storage.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
 }
 
 /// The error's detail is only the cause.
 result<unique_socket> bind_socket(const socket_address& where, bool listens) {
+  if (where.host() == "::" && !has_ipv6()) // every interface that there is
+    return bind_socket(resolve("0.0.0.0", port_in(where), false)->front(), listens);
   auto socket = new_socket(where);
   if (socket.get() >= 0) {
     set_option(socket.get(), SOL_SOCKET, SO_REUSEADDR, 1);
@@ -106,7 +113,7 @@ result<int> begin_connect(const socket_address& to) {
   auto socket = new_socket(to);
   if (socket.get() < 0)
     return fail(errc::io_error, std::string{"cannot create a socket: "} + std::strerror(errno));
-  set_option(socket.get(), IPPROTO_TCP, TCP_NODELAY, 1);
+  set_connection_options(socket.get());
   if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&to.storage), to.size) == 0 || errno == EINPROGRESS)
     return socket.release();
   return fail(errno == ECONNREFUSED ? errc::not_found : errc::io_error, std::strerror(errno));
@@ -135,7 +142,7 @@ result<std::optional<accepted_socket>> accept_from(int listener) {
   unique_socket socket{
       ::accept4(listener, reinterpret_cast<sockaddr*>(&from.storage), &from.size, SOCK_NONBLOCK | SOCK_CLOEXEC)};
   if (socket.get() >= 0) {
-    set_option(socket.get(), IPPROTO_TCP, TCP_NODELAY, 1);
+    set_connection_options(socket.get());
     return std::optional{accepted_socket{std::move(socket), from}};
   }
   if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM)
