@@ -76,7 +76,7 @@ void gateway_state::on_link_up(const link_up& message) {
 
 void gateway_state::on_link_trouble(const link_trouble& message) {
   on_trouble(message.why);
-  if (message.code == errc::authentication_failed)
+  if (message.code == errc::authentication_failed && control_attempt_ + 1 >= candidates().size()) // all were tried
     settings_.report->set_rejected(message.why);
   if (message.link != control_)
     return;

@@ -109,6 +109,7 @@ private:
     std::int64_t deadline_ms = 0;
     caf::actor_id link = 0;
     std::size_t attempts = 0; ///< connections that could not be opened
+    std::string rejection{};  ///< of the first failed login or TLS handshake
   };
   using coordinator_key = std::pair<destination::kind, std::string>;
 
@@ -258,11 +259,15 @@ private:
       ++rotation_;
     for (auto id : lost.requests) {
       auto& failed = requests_.at(id);
+      auto targets = failed.request->to.what == destination::kind::any_broker ? all.size() : 1;
+      if (code == errc::authentication_failed && failed.rejection.empty())
+        failed.rejection = why;
       // Twice each: a host name often has an IPv6 and an IPv4 address, of which only one is served.
-      auto attempts_max = 2 * (failed.request->to.what == destination::kind::any_broker ? all.size() : 1);
-      if (!lost.is_up && code == errc::io_error && ++failed.attempts < attempts_max
-          && timer_.now_ms() < failed.deadline_ms)
+      auto attempts_max = code == errc::io_error ? 2 * targets : targets;
+      if (!lost.is_up && ++failed.attempts < attempts_max && timer_.now_ms() < failed.deadline_ms)
         route(id);
+      else if (!lost.is_up && !failed.rejection.empty())
+        complete(id, fail(errc::authentication_failed, failed.rejection));
       else
         complete(id, fail(lost.is_up ? errc::timed_out : code, why));
     }

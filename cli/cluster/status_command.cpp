@@ -1,5 +1,6 @@
 // troupe status
 #include "cli/cluster/cluster_status.hpp"
+#include "cli/cluster/server_survey.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 
@@ -10,6 +11,7 @@ namespace troupe::command {
 namespace {
 
 constexpr std::uint16_t admin_port = 9644;
+constexpr std::int64_t survey_share = 4; ///< of the timeout, since a host that is off does not refuse
 
 struct status_arguments {
   connection_arguments connection;
@@ -29,10 +31,9 @@ result<std::optional<config::address>> admin_address(const status_arguments& arg
   return address;
 }
 
-int show_status(const status_arguments& arguments, const streams& to, session& connected) {
+int show_status_at(const status_arguments& arguments, const streams& to, session& connected,
+                   const std::vector<std::string>& warnings) {
   auto admin = admin_address(arguments, connected);
-  if (!admin)
-    return report_usage(to, admin.error());
   auto status = look_at_cluster(connected, *admin);
   if (!status) {
     report(to, status.error());
@@ -40,6 +41,7 @@ int show_status(const status_arguments& arguments, const streams& to, session& c
       report(to, "the node at " + to_string(**admin) + " reports: " + problem);
     return exit_failed;
   }
+  status->warnings.insert(status->warnings.end(), warnings.begin(), warnings.end());
   auto problems = problems_of(*status);
   if (arguments.is_json) {
     to.out << status_as_json(*status) << '\n';
@@ -49,6 +51,22 @@ int show_status(const status_arguments& arguments, const streams& to, session& c
   for (auto& problem : problems)
     report(to, problem);
   return problems.empty() ? exit_done : exit_failed;
+}
+
+int show_status(const status_arguments& arguments, const streams& to, session& connected) {
+  if (auto admin = admin_address(arguments, connected); !admin)
+    return report_usage(to, admin.error());
+  connection_arguments connection{connected.servers(), arguments.connection.timeout_ms / survey_share, 0,
+                                  connected.properties_file()};
+  const auto opinions = survey_servers(connection);
+  const auto* best = best_informed(opinions);
+  const auto warnings = best ? disagreements(opinions, *best) : std::vector<std::string>{};
+  if (!best || best == &opinions.front())
+    return show_status_at(arguments, to, connected, warnings);
+  connection.servers = {best->server};
+  connection.timeout_ms = arguments.connection.timeout_ms;
+  auto other = session::open(connection);
+  return other ? show_status_at(arguments, to, **other, warnings) : report(to, other.error());
 }
 
 } // namespace

@@ -1,5 +1,6 @@
 #include "cli/recover/node_directory.hpp"
 
+#include "cli/cluster/server_survey.hpp"
 #include "cli/common/confirmation.hpp"
 #include "cli/topology/file_arguments.hpp"
 
@@ -38,17 +39,14 @@ result<void> check_directory_owner(const std::string& directory) {
 std::optional<active_quorum> find_active_quorum(const config::topology& file, const std::string& path) {
   auto connection = connection_to(file.nodes, path);
   connection.timeout_ms = 2'000;
-  if (connection.servers.empty())
+  const auto opinions = survey_servers(connection);
+  auto newest = std::ranges::max_element(opinions, {}, &server_opinion::controller_epoch);
+  if (newest == opinions.end() || newest->controller < 0)
     return std::nullopt;
-  auto opened = session::open(connection);
-  if (!opened)
-    return std::nullopt;
-  auto& admin = (*opened)->admin();
-  auto quorum = admin.describe_quorum();
-  if (!quorum || quorum->leader < 0)
-    return std::nullopt;
-  active_quorum active{quorum->leader, admin.describe_cluster().value_or(admin_client::cluster_info{}).id};
-  if (auto topics = admin.list_topics())
+  active_quorum active{newest->controller, *newest->cluster_id};
+  connection.servers = {newest->server};
+  if (auto topics =
+          session::open(connection).and_then([](const auto& opened) { return opened->admin().list_topics(); }))
     active.topics = std::move(*topics);
   return active;
 }
