@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build install run test test-rest test-all timing demo tutorial-test deb deb-test dist dist-test arm64 deploy-test rollout object-stores tiering ecosystem migration clients dashboard screenshots faults failover simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build install run test test-rest test-all timing demo tutorial-test deb deb-test dist dist-test arm64 deploy-test rollout object-stores tiering ecosystem migration clients dashboard screenshots faults failover hosts simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
 
 # No job may reach the cluster of the developer's current profile.
 export TROUPE_PROFILE := none
@@ -138,6 +138,10 @@ faults: build ## test kill -9, power failures, corruption and full disks
 	@$(install) faults
 	@$(call programs,tests/system/faults/all)
 	@tests/system/faults/run.sh $(CASES)
+
+hosts: build ## test the manual's cluster on three hosts in namespaces, with names, TLS and a bad network; needs root
+	@$(install) hosts
+	@TROUPE_BIN=$(CURDIR)/build/release/troupe PYTHONPATH=tests/support python3 -B tests/support/sandbox.py python3 -B tests/system/hosts/hosts_test.py $(CASES)
 
 failover: build ## test a cluster under crashes, pauses, power failures and network partitions; FAILOVERS=200, CUTS=50 set the rounds, CASES the cases
 	@$(install) faults

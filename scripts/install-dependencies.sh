@@ -1,7 +1,7 @@
 #!/bin/bash
 # Installs what a job needs from the packages of Debian 12 or 13, and only what is missing.
 #
-#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb dist dist-test arm64 image deploy ecosystem migration clients tiering dashboard faults fuzz sanitize compat compare profile format lint upgrade mutants
+#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb dist dist-test arm64 image deploy ecosystem migration clients tiering dashboard faults fuzz sanitize compat compare profile format lint upgrade mutants hosts
 #   scripts/install-dependencies.sh --list JOB...  only print the packages
 #
 # As root, or with sudo. DEBIAN_PACKAGES=skip makes it check instead of install: it names what is missing and fails.
@@ -39,6 +39,7 @@ packages_of() {
     lint) echo "${tests[@]}" git clang-tidy-22 universal-ctags shellcheck python3-venv golang-go nodejs npm ;;
     dashboard) echo "${tests[@]}" chromium ;;
     faults) echo "${tests[@]}" gcc kcat iproute2 openssl e2fsprogs xfsprogs ;;
+    hosts) echo "${build[@]}" python3 kcat iproute2 util-linux nftables dnsmasq-base libfaketime ;;
     fuzz) echo "${tests[@]}" clang-19 libclang-rt-19-dev ;;
     sanitize) echo "$(packages_of test) $(packages_of fuzz)" llvm-19 ;;
     compat) echo "${tests[@]}" dpkg-dev rapidjson-dev npm default-jdk-headless maven openssl ;;
