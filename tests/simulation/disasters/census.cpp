@@ -41,6 +41,17 @@ object_records records_in(const durable_log& log) {
   return found;
 }
 
+/// They are copies as on a disk: a recovery aborts a transaction whose commit the disaster has taken.
+object_records aborted_in(std::string_view object, const tier::part& entry, const object_records& delivered) {
+  durable_log log;
+  for (record::batch_cursor batches{object.substr(0, entry.data_bytes)}; auto batch = batches.next();)
+    if (batch->is_transactional() && !batch->is_control())
+      log.batches[batch->base_offset().value()] = batch->data();
+  auto found = records_in(log);
+  std::erase_if(found, [&](const auto& one) { return delivered.contains(one.first); });
+  return found;
+}
+
 /// The committed records that all of them have.
 holding common_to(const std::vector<holding>& replicas) {
   auto common = std::make_shared<object_records>();
@@ -122,6 +133,11 @@ void census_taker::add_objects(const holding& like, const metadata::tier_state& 
           return one.records == records && one.cluster == like.cluster && one.from <= from;
         }))
       into.push_back({like.cluster, like.where, true, records, from});
+    auto& aborted = objects_[key + " (aborted)"];
+    if (!aborted)
+      aborted = std::make_shared<object_records>(aborted_in(bucket_.objects().at(key).view(), entry, *records));
+    if (!aborted->empty())
+      into.push_back({like.cluster, like.where, false, aborted, from});
   }
 }
 
