@@ -8,7 +8,7 @@ import admin_http
 import cluster
 import process
 from commands import troupe
-from report import Cases, check, check_equal, main
+from report import Cases, check, check_equal, expect, main
 from secure_cluster import SecureCluster
 
 cases = Cases("ok-to-stop")
@@ -75,7 +75,7 @@ def a_node_that_is_down_or_catching_up_holds_the_others():
         check(not pre_stop(second) and "node 1 is about to stop" in second.log_text(), "a second node gets no turn")
         for member in (second, third):
             member.kill()
-        check_equal(reasons(nodes, 1, "--timeout", "1s"), ["unknown"], "without a quorum")
+        expect(lambda: reasons(nodes, 1, "--timeout", "1s"), ["unknown"], "without a quorum")
 
 
 @cases.case

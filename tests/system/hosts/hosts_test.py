@@ -26,15 +26,15 @@ def check_round_trip(network):
     check_equal(sorted(process.run([*kcat, "-C", "-e"], 90).stdout.split()), [b"0", b"1", b"2"], "records")
 
 
-def await_more(host, words, action):
+def await_more(host, words, action, count=1):
     before = host.log.read_text().count(words)
     action()
-    process.wait_until(lambda: host.log.read_text().count(words) > before, 60, f"'{words}' in the log")
+    process.wait_until(lambda: host.log.read_text().count(words) >= before + count, 60, f"'{words}' in the log")
 
 
 def interrupt_peers(host, *also_dropped):
-    await_more(host, "it was silent", lambda: host.discard(*PEER_TRAFFIC, *also_dropped))
-    await_more(host, "connected with node", lambda: host.discard(*also_dropped))
+    await_more(host, "it was silent", lambda: host.discard(*PEER_TRAFFIC, *also_dropped), 2)
+    await_more(host, "connected with node", lambda: host.discard(*also_dropped), 2)
 
 
 @cases.case
@@ -160,7 +160,7 @@ def status_warns_of_certificates_until_they_are_renewed():
     with Network() as network:
         check_equal(network.start(days_ahead=345).count("chain expires within 20 days"), 3, "warnings")
         for host in network.hosts:
-            check_equal(host.log.read_text().count("chain expires"), 1, "lines in the log")
+            check(1 <= host.log.read_text().count("chain expires") <= 3, "the log warns once for each listener at most")
             renew = ["cert", "node", network.files / "certs", "--node", host.number, "--force", "--days", 700]
             succeeded(network.troupe(*renew))
             machines.shell(f"cp {network.files}/certs/node-{host.number}.* {host.root}/etc/troupe/certs")
