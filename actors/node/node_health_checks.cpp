@@ -4,6 +4,7 @@
 #include "actors/node/health_monitor.hpp"
 #include "actors/supervision/tree.hpp"
 #include "config/node/data_directories.hpp"
+#include "runtime/metrics/warning_board.hpp"
 #include "runtime/storage/directories/set_aside.hpp"
 
 #include <spdlog/spdlog.h>

@@ -3,6 +3,7 @@
 #include "actors/peer/peer_scribe.hpp"
 #include "runtime/base/backoff.hpp"
 #include "runtime/base/clock.hpp"
+#include "runtime/net/link_quality.hpp"
 #include "runtime/net/name_cache.hpp"
 
 #include <algorithm>
@@ -47,6 +48,7 @@ void peer_link_state::start(node_id peer, std::shared_ptr<const link_environment
   environment_ = std::move(environment);
   loop_ = environment_->threads ? environment_->threads->assign() : nullptr;
   subscribers_ = std::move(subscribers);
+  quality_ = std::make_shared<net::link_quality>();
   counters_ = environment_->metrics->of(peer);
   random_ = random_source{environment_->self.incarnation.value() ^ static_cast<std::uint64_t>(monotonic_ns())
                           ^ static_cast<std::uint64_t>(peer.value())};
@@ -375,7 +377,8 @@ void peer_link_state::up(caf::strong_actor_ptr remote) {
     self_->monitor(connection_->remote);
   ++retry_;
   counters_->connections.add();
-  quality_.connected(announced_ && announced_->incarnation == connection_->who.incarnation, monotonic_ns() / ns_per_ms);
+  quality_->connected(announced_ && announced_->incarnation == connection_->who.incarnation,
+                      monotonic_ns() / ns_per_ms);
   counters_->connected.set(1);
   spdlog::info("peer_gate: connected with {} at {}", node_name(peer_), connection_->over->address());
   environment_->welcome->let_in();

@@ -15,7 +15,6 @@
 #include "actors/peer/welcome.hpp"
 #include "actors/scheduler/loop_threads.hpp"
 #include "runtime/base/random.hpp"
-#include "runtime/net/link_quality.hpp"
 
 #include <array>
 #include <map>
@@ -23,6 +22,10 @@
 #include <optional>
 
 #include <caf/all.hpp>
+
+namespace troupe::net {
+class link_quality;
+}
 
 namespace troupe::peer {
 
@@ -197,7 +200,7 @@ private:
   bool pump_is_due_ = false;
   bool clock_is_set_ = false; ///< for what is held
   std::int64_t ticked_ns_ = 0;
-  net::link_quality quality_;
+  std::shared_ptr<net::link_quality> quality_;
   std::optional<peer_status> announced_;
   bool stopping_ = false;
   std::int64_t drain_mark_ns_ = 0; ///< the heartbeat whose answer says that all has arrived

@@ -2,6 +2,8 @@
 #include "actors/peer/peer_link.hpp"
 #include "actors/scheduler/actor_status.hpp"
 #include "runtime/base/clock.hpp"
+#include "runtime/metrics/warning_board.hpp"
+#include "runtime/net/link_quality.hpp"
 #include "runtime/net/name_cache.hpp"
 
 #include <chrono>
@@ -251,8 +253,8 @@ void peer_link_state::post_warnings(std::int64_t now_ms) {
       spdlog::warn("peer_gate: {}: {}", subject, text);
   };
   if (is_up() && connection_->socket)
-    quality_.observe(net::segment_counts_of(connection_->socket->descriptor()), now_ms);
-  post("link to node ", quality_.problem(now_ms));
+    quality_->observe(net::segment_counts_of(connection_->socket->descriptor()), now_ms);
+  post("link to node ", quality_->problem(now_ms));
   if (!targets_.empty())
     post("lookup of node ", net::name_cache::of_process().problem_of({targets_.front().host, targets_.front().port}));
 }

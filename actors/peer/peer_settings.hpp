@@ -5,9 +5,12 @@
 #include "actors/peer/tls.hpp"
 #include "actors/peer/welcome.hpp"
 #include "actors/supervision/supervision_log.hpp"
-#include "runtime/metrics/warning_board.hpp"
 
 #include <string>
+
+namespace troupe::metrics {
+class warning_board;
+}
 
 namespace troupe::peer {
 
