@@ -11,6 +11,7 @@ namespace {
 /// An ordinary election is over long before.
 constexpr std::int64_t explain_after_ticks = 3'000 / raft_tick_ms;
 constexpr std::int64_t explain_every_ticks = 500 / raft_tick_ms;
+constexpr std::int64_t profile_every_ticks = 5'000 / raft_tick_ms;
 
 } // namespace
 
@@ -42,6 +43,10 @@ void raft_driver_state::watch_quorum() {
   ++ticks_;
   if (core_->current().leader != raft::no_node)
     led_at_ticks_ = ticks_;
+  // A message that arrives before the other node's driver has subscribed is dropped, so a spare repeats its profile.
+  if (auto leader = core_->current().leader; ticks_ % profile_every_ticks == 0 && !core_->members().has(node_)
+                                             && peers_.speaks(leader, peer_protocol::release_0_3))
+    exchange_profiles({leader, true, {}, false, {}});
   if (ticks_ % explain_every_ticks != 0)
     return;
   std::string problem;
