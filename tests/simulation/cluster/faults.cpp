@@ -171,7 +171,9 @@ void faults::look_after(int node) {
     crash(node, !plan_.standalone || random_.one_in(2), 3'000);
   } else if (at(node).has_ended()) {
     report_.note("node " + std::to_string(at(node).id().value()) + ": ended: " + at(node).why());
-    auto is_in_order = of(node).stopping && at(node).why().empty();
+    // A stop that cannot sync the spool on a full disk ends with an error, as documented. Its records are still owed.
+    auto has_unsynced_spool = at(node).why().find("may be lost: the disk is full") != std::string::npos;
+    auto is_in_order = of(node).stopping && (at(node).why().empty() || has_unsynced_spool);
     if (!is_in_order && !disk_has_failed(node))
       report_.fail(outcome::correctness,
                    "node " + std::to_string(at(node).id().value()) + " ended by itself: " + at(node).why());
