@@ -36,13 +36,13 @@ std::optional<http_response> health_response(const admin_environment& environmen
   // Whoever can say so lives: what could not be repaired would have ended the process.
   auto phase = environment.phase->load();
   auto runs = phase == node_phase::ready;
-  auto ready = runs && !environment.health->is_stale;
+  auto ready = runs && !environment.health->is_stale && !environment.health->isolated();
   auto waiting = environment.supervision->count().waiting;
   nlohmann::json body{{"live", true}};
   if (asks_for_ready)
     body["ready"] = ready;
   if (asks_for_all) {
-    auto quorum = environment.has_quorum->load();
+    auto quorum = environment.has_quorum->load() && !environment.health->isolated();
     auto sickness = environment.health->sickness();
     if (!has_details)
       sickness.detail.clear();
@@ -58,6 +58,8 @@ std::optional<http_response> health_response(const admin_environment& environmen
                      : waiting > 0 || corrupt > 0 || has_failed_directory ? "degraded"
                                                                           : "ready";
     body["quorum"] = quorum;
+    if (environment.health->isolated())
+      body["isolated"] = true;
     if (auto problem = environment.quorum_problem->get(); !problem.empty())
       body["quorum_problem"] = problem;
     body["node"] = environment.self.value();

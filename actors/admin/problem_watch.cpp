@@ -20,7 +20,8 @@ constexpr std::chrono::minutes scraped_check_age_max{10};
 constexpr admin_client_options problem_check_options{.timeout_ms = 2'000, .retry_backoff_ms = 2'000};
 
 command::admin_status own_admin_status(const admin_environment& environment, const std::string& address) {
-  command::admin_status own{address, true, !environment.health->is_stale, environment.version};
+  command::admin_status own{address, true, !environment.health->is_stale && !environment.health->isolated(),
+                            environment.version};
   own.restarting = static_cast<std::int64_t>(environment.supervision->count().waiting);
   own.node = environment.self.value();
   if (auto sickness = environment.health->sickness())

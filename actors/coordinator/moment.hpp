@@ -7,7 +7,8 @@
 namespace troupe {
 
 inline coordinator::moment moment_of(const clock_port& clock) {
-  return {clock.monotonic_ns() / ns_per_ms, clock.wall()};
+  auto wall = clock.wall();
+  return {clock.monotonic_ns() / ns_per_ms, wall, wall - clock.expiry_wall()};
 }
 
 } // namespace troupe

@@ -4,6 +4,7 @@
 
 #include "actors/interface/group_messages.hpp"
 #include "actors/interface/metadata_messages.hpp"
+#include "actors/interface/node_health.hpp"
 #include "actors/interface/session_messages.hpp"
 #include "actors/interface/share_reply.hpp"
 #include "actors/interface/transaction_messages.hpp"
@@ -31,6 +32,12 @@ struct broker_view {
 
   /// The nodes that can be asked for replicas that do not lead. Only native clients are told them.
   std::map<node_id, replica_reader> readers;
+
+  /// Set by a session while its node is isolated.
+  std::shared_ptr<const isolation> isolated{};
+
+  /// Clients must neither use this partition here, nor be told its leader.
+  bool is_in_doubt(const metadata::partition& state) const { return isolated && isolated->affects(state); }
 
   void set_routes(const topic_id& topic, topic_routes to) { route_editor{routes}.set(topic, std::move(to)); }
   void set_followers(const topic_id& topic, topic_routes to) { route_editor{followers}.set(topic, std::move(to)); }

@@ -32,8 +32,9 @@ enum class peer_service : std::uint8_t {
   share = 7,        // share-partition state, lag and dead letters; from metadata.version 8
   admin = 8,        // statistics for the console; from protocol 5
   registry = 9,     // requests to the schema registry; from protocol 6
+  probe = 10,       // clocks and fencing; from protocol 8
 };
-constexpr std::size_t peer_service_count = 10;
+constexpr std::size_t peer_service_count = 11;
 
 /// Drawn at random by each process: a restarted node is never taken for the one before.
 using peer_incarnation = named<struct peer_incarnation_tag, std::uint64_t>;

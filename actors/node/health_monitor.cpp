@@ -81,8 +81,9 @@ private:
 
   /// Whether the node can go on leading the replicas in its healthy directories.
   bool is_confined() const {
-    if (!sickness_ || !settings_.directories || image_->level() < metadata::metadata_level::release_0_4
-        || staleness_.state().cause() != sickness_cause::none || first_disk_cause() == sickness_cause::hung_disk)
+    if (!sickness_ || sickness_.cause == sickness_cause::clock || !settings_.directories
+        || image_->level() < metadata::metadata_level::release_0_4 || staleness_.state().cause() != sickness_cause::none
+        || first_disk_cause() == sickness_cause::hung_disk)
       return false;
     auto has_healthy = false;
     std::size_t sick_replicas = 0;
@@ -147,7 +148,17 @@ private:
       if (monitoring::more_severe(worst.cause, one.cause) != worst.cause)
         worst = sickness_of_disk(one);
     }
-    return worst;
+    auto of_clock = observe_clock();
+    is_acute_ |= !worst && clock_.is_acute();
+    return worst ? worst : of_clock;
+  }
+
+  metadata::sickness observe_clock() {
+    auto error = settings_.health->clock_error();
+    clock_.observe(error.empty() ? sickness_cause::none : sickness_cause::clock);
+    if (clock_.is_acute() || clock_.cause() == sickness_cause::none)
+      clock_error_ = std::move(error);
+    return {clock_.cause(), clock_error_};
   }
 
   void log_change(const metadata::sickness& before) const {
@@ -180,7 +191,9 @@ private:
     } else if (is_confined()) {
       if (is_acute_ || known->is_sick() || known->directory_sickness != sickness_)
         ask(sick_directories(*known));
-    } else if (sickness_) {
+    } else if (sickness_
+               && (sickness_.cause != sickness_cause::clock
+                   || !(known->directory_sickness || known->sickness.cause == sickness_cause::network))) {
       if (is_acute_ || known->sickness != sickness_)
         ask(metadata::report_sickness{known->node, known->epoch, sickness_});
     } else if (known->directory_sickness) {
@@ -240,6 +253,8 @@ private:
   health_monitor_settings settings_;
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   monitoring::staleness_detector staleness_;
+  monitoring::sickness_latch clock_;
+  std::string clock_error_;
   metadata::sickness sickness_;
   bool is_acute_ = false; ///< there are symptoms, and the sickness is not merely being held
   bool leads_quorum_ = false;
@@ -266,6 +281,8 @@ caf::actor spawn_health_monitor(caf::actor_system& system, health_monitor_settin
 void collect_health(const node_health& health, const monitored_disks& disks, metrics::sink& to) {
   to.gauge("troupe_metadata_stale", "Whether this node fails to apply the cluster's newer metadata.",
            health.is_stale ? 1 : 0);
+  to.gauge("troupe_node_isolated", "Whether this broker is cut off from the rest of the cluster.",
+           health.isolated() ? 1 : 0);
   if (!to.family("troupe_disk_sick", metrics::family_kind::gauge, "Whether a data directory is full, slow or hung."))
     return;
   for (const auto& one : disks)

@@ -69,24 +69,27 @@ std::function<bool()> presence_check(const node_parts& parts, std::size_t index)
 /// Deletes what was set aside after a day, or the oldest tenth while the disk is full, and publishes the size of the
 /// rest.
 std::function<void()> set_aside_upkeep(const node_parts& parts, std::size_t index) {
-  return [board = parts.directories, index, disk = parts.ports.disks[index], files = parts.ports.files,
-          clock = parts.ports.clock, entries = std::vector<storage::aside_entry>{}]() mutable {
-    if (auto listed = storage::list_aside(*files, disk->options().directory, entries))
-      entries = std::move(*listed);
-    std::uint64_t size_bytes = 0;
-    auto needed = disk->is_low() ? std::ssize(entries) / 10 + 1 : 0;
-    for (const auto& one : entries) {
-      auto age_ms = clock->wall() - one.time;
-      auto has_expired = age_ms >= storage::aside_retention_ms;
-      auto is_being_written = one.reason.empty() && age_ms < aside_writing_max_ms;
-      if ((has_expired || (!is_being_written && needed-- > 0)) && files->remove_all(one.path))
-        spdlog::warn("disk_prober: deleted {}, because {}: {}", one.path,
-                     has_expired ? "a day has passed" : "the disk is full", one.reason);
-      else
-        size_bytes += one.size_bytes + one.reason.size(); // so an entry that had no room shows too
-    }
-    board->lock()->condition(index).set_aside_bytes = size_bytes;
-  };
+  return
+      [board = parts.directories, index, disk = parts.ports.disks[index], files = parts.ports.files,
+       clock = parts.ports.clock, phase = parts.watch.phase, entries = std::vector<storage::aside_entry>{}]() mutable {
+        if (auto listed = storage::list_aside(*files, disk->options().directory, entries))
+          entries = std::move(*listed);
+        std::uint64_t size_bytes = 0;
+        auto needed = disk->is_low() ? std::ssize(entries) / 10 + 1 : 0;
+        for (const auto& one : entries) {
+          auto age_ms = clock->wall() - one.time;
+          // A node that is starting has not compared its clock yet.
+          auto has_expired =
+              *phase == admin::node_phase::ready && clock->expiry_wall() - one.time >= storage::aside_retention_ms;
+          auto is_being_written = one.reason.empty() && age_ms < aside_writing_max_ms;
+          if ((has_expired || (!is_being_written && needed-- > 0)) && files->remove_all(one.path))
+            spdlog::warn("disk_prober: deleted {}, because {}: {}", one.path,
+                         has_expired ? "a day has passed" : "the disk is full", one.reason);
+          else
+            size_bytes += one.size_bytes + one.reason.size(); // so an entry that had no room shows too
+        }
+        board->lock()->condition(index).set_aside_bytes = size_bytes;
+      };
 }
 
 std::function<void()> certificate_check(const node_parts& parts, const node_shared& shared) {

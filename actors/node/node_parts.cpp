@@ -13,10 +13,12 @@
 #include "config/node/broker_settings.hpp"
 #include "config/node/data_directories.hpp"
 #include "runtime/mirror/link_board.hpp"
+#include "runtime/monitoring/checked_clock.hpp"
 #include "runtime/raft/membership.hpp"
 #include "runtime/recovery/markers.hpp"
 
 #include <algorithm>
+#include <deque>
 #include <future>
 #include <span>
 
@@ -150,6 +152,14 @@ result<void> open_directories(node_parts& parts, std::shared_ptr<storage::file_l
   return survey ? open_extra_directories(parts, *directory, std::move(*survey)) : fail(std::move(survey));
 }
 
+/// It is never freed, because actors that read it may outlive their node.
+monitoring::checked_clock& new_checked_clock(const clock_port& machine) {
+  static std::mutex mutex;
+  static auto* const all = new std::deque<monitoring::checked_clock>;
+  const std::lock_guard lock{mutex};
+  return all->emplace_back(machine);
+}
+
 } // namespace
 
 result<void> open_security(const config::node_options& options, node_ports& ports) {
@@ -197,6 +207,9 @@ result<node_parts> open_node(const config::node_options& options, const node_por
   pools->limit(parts.ports.sizes);
   if (auto opened = open_security(options, parts.ports); !opened)
     return fail(std::move(opened));
+  if (!ports.checked_clock)
+    parts.ports.checked_clock = &new_checked_clock(*ports.clock);
+  parts.ports.clock = parts.ports.checked_clock;
   auto defaults = metadata::topic_defaults::make(broker_settings_of(options));
   if (!defaults)
     return fail(std::move(defaults));

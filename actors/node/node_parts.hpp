@@ -34,6 +34,9 @@ struct node_memory;
 namespace detail {
 class registry_link;
 }
+namespace monitoring {
+class checked_clock;
+}
 namespace worker {
 class state_backends;
 }
@@ -76,6 +79,8 @@ struct node_ports {
   remote::link_factory open_link_source = remote::open_link; ///< connects cluster links to their sources
   std::shared_ptr<tier_resources> tier{};                    ///< set by open_node() if the broker has an object store
   std::shared_ptr<detail::registry_link> actor_schemas{};    ///< null: the registry that the options name
+  /// Set by open_node(), which also points `clock` to it.
+  monitoring::checked_clock* checked_clock = nullptr;
 };
 
 /// A data directory besides the first. One that had failed at the start has only its path.

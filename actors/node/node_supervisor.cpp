@@ -6,6 +6,7 @@
 #include "actors/node/node_monitoring.hpp"
 #include "actors/node/node_registry.hpp"
 #include "actors/node/node_watch.hpp"
+#include "actors/node/peer_monitor.hpp"
 #include "actors/supervision/tree.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/metrics/warning_board.hpp"
@@ -49,6 +50,7 @@ void node_supervisor_state::start_children() {
   host_registry_ =
       start_registry(self_, children_, *parts_, shared_, *cluster, std::bind_front(&node_supervisor_state::fail, this));
   worker_ = worker_child_of(system, *parts_, shared_, *cluster);
+  start_peer_monitor(system, children_, *parts_, shared_, *cluster);
   start_health_checks(system, children_, *parts_, shared_, *cluster);
   start_monitoring(system, children_, *parts_, shared_, *cluster);
   parts_->watch.has_quorum->store(!cluster->gate); // a single node is its own quorum

@@ -87,6 +87,7 @@ struct partition_context {
   }
 
   timestamp_ms wall() const { return environment.clock->wall(); }
+  timestamp_ms expiry_wall() const { return environment.clock->expiry_wall(); }
   std::int64_t now_ns() const { return environment.clock->monotonic_ns(); }
   std::int64_t now_ms() const { return now_ns() / ns_per_ms; }
 

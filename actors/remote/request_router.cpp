@@ -250,7 +250,7 @@ private:
       return;
     auto& lost = entry.mapped();
     self_->send_exit(lost.link, caf::exit_reason::user_shutdown);
-    if (lost.requests.empty())
+    if (lost.requests.empty() && why.empty()) // not a failure
       return;
     failures_[lost.to.address] += lost.is_up ? 0 : 1;
     std::erase_if(coordinators_, [&](auto& pair) { return pair.second == lost.to; });

@@ -36,6 +36,7 @@ inline constexpr child_spec
       native_connection    {"native_connection",   &native_listener,   temporary,   0, dynamic},
     disk_prober            {"disk_prober",         &node,              restart,     2},
     health_monitor         {"health_monitor",      &node,              restart,     2},
+    peer_monitor           {"peer_monitor",        &node,              restart,     2},
     admin_relay            {"admin_relay",         &node,              restart,     2},
     registry_router        {"registry_router",     &node,              restart,     2},
     broker                 {"broker",              &node,              restart_all, 3, subtree},
@@ -100,7 +101,7 @@ inline constexpr std::array all{
   &peer_directory, &raft_driver, &controller, &controller_access, &broker, &broker_registration, &disk, &reader_keeper,
   &reader, &flusher, &partition_manager, &partition, &log_cleaner, &producer_ids, &coordinator_host, &group_coordinator,
   &group, &transaction_router, &transaction_host, &transaction_coordinator, &share_manager, &share_partition,
-  &log_scanner, &kafka_listener, &connection, &load_reporter, &link_manager, &spool_writer};
+  &log_scanner, &kafka_listener, &connection, &load_reporter, &link_manager, &spool_writer, &peer_monitor};
 // clang-format on
 
 /// restart_all spares the root's children below this stage.

@@ -71,7 +71,7 @@ handler_slot::due_timers handler_slot::check_timers() {
   if (!memory_ms && !times.is_used())
     return {};
   const auto now_ms = state_->monotonic_ms();
-  auto wall_ms = times.wall_due_ms();
+  auto wall_ms = times.wall_due_ms(state_->wall_ms() - state_->clock().expiry_wall().value());
   if (wall_ms) // the wall clock may be set meanwhile
     wall_ms = now_ms + std::min(*wall_ms - state_->wall_ms(), wall_clock_check_ms);
   auto idle_ms = !state_->shares_watermark || state_->progress.are_others_idle ? times.idle_due_ms() : std::nullopt;

@@ -29,7 +29,7 @@ void stored_calls::adopt(troupe::detail::any_handler& handler) {
 void stored_calls::expire() {
   if (!state_.times.is_used() || !state_.times.has_expiring_entries())
     return;
-  state_.times.expire(state_.wall_ms());
+  state_.times.expire(state_.clock().expiry_wall().value());
   state_.stores.accept();
 }
 

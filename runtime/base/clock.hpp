@@ -13,8 +13,10 @@ class clock_port {
 public:
   virtual ~clock_port() = default;
 
-  /// The wall clock, for timestamps and retention: may jump.
+  /// The wall clock, for timestamps: may jump.
   virtual timestamp_ms wall() const = 0;
+  /// The time by which data expires. It is earlier than wall() while the wall clock is in doubt.
+  virtual timestamp_ms expiry_wall() const { return wall(); }
   /// Never goes back; only differences have a meaning.
   virtual std::int64_t monotonic_ns() const = 0;
 };

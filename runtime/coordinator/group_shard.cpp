@@ -291,9 +291,9 @@ shard_output group_shard::tick(moment now) {
 /// Counts from when the group lost its last member, but for offsets that somebody has committed since.
 bool group_shard::has_expired(const group& of, const stored_offset& one, moment now) const {
   if (one.expires_at != no_timestamp)
-    return now.wall >= one.expires_at;
+    return now.expiry_wall() >= one.expires_at;
   auto since = std::max(one.committed_at, of.members.empty_since().value_or(no_timestamp));
-  return now.wall.value() - since.value() >= settings_->offsets_retention_ms;
+  return now.expiry_wall().value() - since.value() >= settings_->offsets_retention_ms;
 }
 
 void group_shard::expire_offsets(group_map::iterator of, moment now, shard_output& out) {

@@ -42,6 +42,9 @@ using ticket = std::uint64_t;
 struct moment {
   std::int64_t ms = 0;
   timestamp_ms wall;
+  std::int64_t doubt_ms = 0; ///< by so much `wall` may be ahead
+
+  timestamp_ms expiry_wall() const { return wall - doubt_ms; }
 };
 
 /// Adds a delay chosen by a client or an operator without overflow. A negative delay counts as none.

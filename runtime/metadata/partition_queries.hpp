@@ -11,7 +11,9 @@ namespace troupe::metadata {
 /// The broker is sick and leaves its work to healthy ones. A slow disk does not count while most brokers are sick:
 /// moving their work to the few others would make things worse.
 bool steps_aside(const metadata_image& image, const broker& which);
-/// The same for the replicas in its sick data directories.
+/// Whether its sickness also makes it a poor follower.
+bool is_too_sick_to_follow(const metadata_image& image, const broker& which);
+/// As steps_aside(), for the replicas in its sick data directories.
 bool directories_step_aside(const metadata_image& image, const broker& which);
 
 /// The registered brokers that new replicas may be placed on.

@@ -25,6 +25,8 @@ sickness_words words_of(sickness_cause cause) {
     return {"stale_metadata", "the metadata is stale"};
   case sickness_cause::network:
     return {"network", "the network is faulty"};
+  case sickness_cause::clock:
+    return {"clock", "the clock is wrong"};
   }
   return {"unknown", "unknown cause"};
 }

@@ -272,7 +272,7 @@ void archiver::apply_retention() {
     wanted_start_ = std::max(wanted_start_, std::min(log_.log_start(), goal_.stable_end));
   if (!is_retention_due_ || !state_->is_tiered())
     return;
-  auto now = ports_.clock.wall();
+  auto now = ports_.clock.expiry_wall();
   auto start = state_->start;
   if (state_->has_records())
     start = retained_start(*manifest_, start, goal_.retention, log_.size_above(state_->end).at_least_bytes, now);
@@ -289,7 +289,7 @@ void archiver::apply_retention_without_store() {
   if (!is_retention_due_ || !state_->is_tiered() || goal_.kind != state_->kind || proposal_ || is_manifest_lost_
       || !others_.empty() || log_.log_start() > state_->end)
     return;
-  auto now = ports_.clock.wall();
+  auto now = ports_.clock.expiry_wall();
   auto newest = std::max(state_->max_timestamp, state_->uploaded_at);
   auto has_expired = goal_.retention.expires(newest, 0, log_.size_above(state_->end).at_least_bytes, now);
   auto start = has_expired ? state_->end : state_->start;

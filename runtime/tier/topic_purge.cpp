@@ -130,7 +130,7 @@ bool topic_purge::await_expiry(const job_ptr& work, deleted_topic& topic) {
                      {bytes::copy_of("troupe\n")}, pacer_.then<void>([this] { pacer_.clear(); }));
     return true;
   }
-  auto left_ms = stored_at + ports_.options.deletion_delay_ms - now;
+  auto left_ms = stored_at + ports_.options.deletion_delay_ms - ports_.clock.expiry_wall();
   topic.due_ms = ports_.now_ms() + std::clamp<std::int64_t>(left_ms, 0, ports_.options.sweep_interval_ms());
   pacer_.clear();
   if (left_ms <= 0 && may_remove_)

@@ -197,11 +197,11 @@ void stored_time::expire(std::int64_t wall_ms) {
       entries->erase(take_earliest(*times, time_domain::wall).key);
 }
 
-std::optional<std::int64_t> stored_time::wall_due_ms() {
+std::optional<std::int64_t> stored_time::wall_due_ms(std::int64_t expiry_delay_ms) {
   auto due_ms = earliest_time(earliest_timer_table());
   for (auto [times, entries] : expiring_)
-    if (auto one = earliest_time(times); one && (!due_ms || one < due_ms))
-      due_ms = one;
+    if (auto one = earliest_time(times))
+      due_ms = std::min(*one + expiry_delay_ms, due_ms.value_or(INT64_MAX));
   return due_ms;
 }
 

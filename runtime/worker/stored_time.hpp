@@ -99,7 +99,7 @@ public:
   /// Erases the entries whose time to live has passed.
   void expire(std::int64_t wall_ms);
   /// The next timer or expiry, by the wall clock.
-  std::optional<std::int64_t> wall_due_ms();
+  std::optional<std::int64_t> wall_due_ms(std::int64_t expiry_delay_ms = 0);
   bool has_due_event();
   /// Erases and returns the earliest row that is due. Without `wall_ms`, only those of event time count.
   std::optional<due_row> take_due(std::optional<std::int64_t> wall_ms);

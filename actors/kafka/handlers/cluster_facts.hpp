@@ -31,7 +31,8 @@ void for_each_live_broker(const operation_context& context, F&& f) {
 /// The brokers that clients of this listener can connect to.
 class live_brokers {
 public:
-  explicit live_brokers(const operation_context& context) : is_stale_(context.environment.health->is_stale) {
+  explicit live_brokers(const operation_context& context)
+      : is_stale_(context.environment.health->is_stale), isolated_(context.view.isolated) {
     for_each_live_broker(context,
                          [this](const metadata::broker& broker, const auto&) { nodes_.push_back(broker.node); });
   }
@@ -39,14 +40,20 @@ public:
   bool has(node_id node) const { return std::binary_search(nodes_.begin(), nodes_.end(), node); }
   /// If so, no leader may be named.
   bool is_stale() const { return is_stale_; }
+  bool is_in_doubt(const metadata::partition& state) const { return isolated_ && isolated_->affects(state); }
   /// Whom clients are to ask for what the controller decides: any broker passes it on.
   std::int32_t controller(node_id self) const {
+    if (isolated_)
+      for (auto other : isolated_->unreachable.empty() ? nodes_ : isolated_->unreachable)
+        if (other != self && has(other))
+          return other.value();
     return has(self) || nodes_.empty() ? self.value() : nodes_.front().value();
   }
 
 private:
   std::vector<node_id> nodes_; // ascending
   bool is_stale_;
+  std::shared_ptr<const isolation> isolated_;
 };
 
 inline std::vector<std::int32_t> numbers_of(const std::vector<node_id>& nodes) {
@@ -63,7 +70,7 @@ void tell_partition(const live_brokers& live, const metadata::partition& partiti
   told.partition_index = index;
   told.leader_epoch = partition.leader_epoch.value();
   // A leader that cannot be reached is none: clients ask again.
-  auto has_leader = live.has(partition.leader) && !live.is_stale();
+  auto has_leader = live.has(partition.leader) && !live.is_stale() && !live.is_in_doubt(partition);
   told.leader_id = has_leader ? partition.leader.value() : metadata::no_leader.value();
   if (!has_leader)
     told.error_code = wire::number(wire::error_code::leader_not_available);

@@ -196,11 +196,8 @@ private:
   /// The leader, or for a client that says its rack, a follower.
   partition_match find_replica(const operation_context& context, const topic_match& topic,
                                std::int32_t partition) const {
-    auto found = find_partition(context.view, topic, partition);
-    if (found.code != errc::not_leader || !says_rack())
-      return found;
-    auto* follower = context.view.find_follower(topic.topic->id, partition);
-    return follower ? partition_match{follower, errc::none} : found;
+    return says_rack() ? find_replica_here(context.view, topic, partition)
+                       : find_partition(context.view, topic, partition);
   }
 
   /// Whom the client should ask instead of the leader, which is here.

@@ -49,8 +49,14 @@ public:
       else
         refuse(response_.coordinators.back(), errc::invalid_request);
     }
+    is_isolated_ = context.view.isolated != nullptr;
     if (done())
       tell_alone();
+  }
+
+  std::string close_reason() const override {
+    auto has_failed = std::ranges::any_of(response_.coordinators, [](const auto& one) { return one.node_id < 0; });
+    return std::string{is_isolated_ && has_failed ? isolated_close_reason : ""};
   }
 
 private:
@@ -79,6 +85,8 @@ private:
       answer.error_message = "transactions need metadata.version 8: " + std::string{metadata::finalize_upgrade_hint};
       if (auto client = context.environment.without_coordinator->first(header.client_id.value_or("")))
         spdlog::warn("kafka: refused client '{}': {}", *client, *answer.error_message);
+    } else if (context.doubts_coordinator(metadata::transaction_topic_name, answer.key)) {
+      refuse(answer, errc::coordinator_not_available);
     } else if (auto* log = context.view.image->find_topic(metadata::transaction_topic_name)) {
       auto index = coordinator::partition_of(answer.key, static_cast<std::int32_t>(log->partitions.size()));
       locate(context, answer, errc::none, log->find_partition(partition_id{index})->leader);
@@ -97,7 +105,7 @@ private:
           answer = {answer.key, broker.node.value(), at.host, at.port, 0, {}};
       });
     if (answer.node_id < 0)
-      refuse(answer, code == errc::none ? errc::coordinator_not_available : code);
+      refuse(answer, code == errc::none || code == errc::not_coordinator ? errc::coordinator_not_available : code);
   }
 
   /// Where the version's answer has room for one coordinator.
@@ -112,6 +120,7 @@ private:
     response_.port = only.port;
   }
 
+  bool is_isolated_ = false;
   bool is_alone_ = false;
 };
 

@@ -16,7 +16,7 @@ public:
   wire::leader_id_and_epoch look_up(const operation_context& context, const topic_match& match,
                                     std::int32_t partition) {
     auto* state = match.topic ? match.topic->find_partition(partition_id{partition}) : nullptr;
-    if (!state)
+    if (!state || context.view.is_in_doubt(*state))
       return {};
     list(context, state->leader);
     return {state->leader.value(), state->leader_epoch.value()};

@@ -63,7 +63,7 @@ public:
             && created_.try_emplace(*topic.name, errc::unknown_topic_or_partition).second
             && may_create(context, *topic.name))
           missing.topics.push_back({*topic.name, -1, -1, {}, {}});
-    if (missing.topics.empty()) {
+    if (missing.topics.empty() || context.view.isolated) {
       complete(context);
       return;
     }
@@ -111,6 +111,7 @@ public:
   }
 
   bool done() const override { return done_; }
+  std::string close_reason() const override { return std::string{has_doubts_ ? isolated_close_reason : ""}; }
 
   void write(const wire::request_header& request, std::vector<char>& out) override {
     write_response(request, response_, out);
@@ -141,7 +142,8 @@ private:
   }
 
   bool is_unsettled(const operation_context& context) const {
-    return knows_too_little(context) || loses_leaders(context) || is_first_to_start(context);
+    return !context.view.isolated
+           && (knows_too_little(context) || loses_leaders(context) || is_first_to_start(context));
   }
 
   /// This node is about to be unfenced. Clients that wait for a broker to be listed must not go on before that.
@@ -249,8 +251,10 @@ private:
       code = errc::invalid_topic;
     if (auto created = created_.find(wanted.name.value_or("")); !by_id && created != created_.end())
       code = created->second;
-    if (code == errc::unknown_topic_or_partition && live_->is_stale()) // it may exist by now
-      code = errc::none;
+    if (code == errc::unknown_topic_or_partition && (live_->is_stale() || context.view.isolated)) {
+      code = errc::none; // it may exist by now
+      has_doubts_ |= context.view.isolated != nullptr;
+    }
     if (is_denied)
       code = errc::topic_authorization_failed;
     // Made, but not visible here in time: it will be when the client asks again.
@@ -268,6 +272,7 @@ private:
     answer.partitions.reserve(topic.partitions.size());
     for (auto& partition : topic.partitions) {
       auto& mine = answer.partitions.emplace_back();
+      has_doubts_ |= live_->is_in_doubt(partition);
       tell_partition(*live_, partition, static_cast<std::int32_t>(answer.partitions.size() - 1), mine);
     }
   }
@@ -282,6 +287,7 @@ private:
   bool settles_ = false; ///< it has not begun
   int startup_waits_ = 0;
   bool has_heard_ = false;
+  bool has_doubts_ = false;
   bool replied_ = false;
   bool done_ = false;
 };

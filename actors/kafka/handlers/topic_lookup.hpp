@@ -34,16 +34,17 @@ struct partition_match {
 inline partition_match find_partition(const broker_view& view, const topic_match& match, std::int32_t partition) {
   if (!match.topic)
     return {nullptr, match.code};
-  if (!match.topic->find_partition(partition_id{partition}))
+  const auto* state = match.topic->find_partition(partition_id{partition});
+  if (!state)
     return {nullptr, errc::unknown_topic_or_partition};
-  auto* actor = view.find(match.topic->id, partition);
+  auto* actor = view.is_in_doubt(*state) ? nullptr : view.find(match.topic->id, partition);
   return {actor, actor ? errc::none : errc::not_leader};
 }
 
 /// The replica on this node, whether it leads or follows.
 inline partition_match find_replica_here(const broker_view& view, const topic_match& match, std::int32_t partition) {
   auto found = find_partition(view, match, partition);
-  if (found.code != errc::not_leader)
+  if (found.code != errc::not_leader || view.is_in_doubt(*match.topic->find_partition(partition_id{partition})))
     return found;
   auto* actor = view.find_follower(match.topic->id, partition);
   return {actor, actor ? errc::none : errc::not_leader};

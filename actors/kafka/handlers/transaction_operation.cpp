@@ -1,5 +1,7 @@
 #include "actors/kafka/handlers/transaction_operation.hpp"
 
+#include "runtime/metadata/topic_name.hpp"
+
 #include "runtime/record/transactional_producer_id.hpp"
 
 namespace troupe::kafka {
@@ -13,12 +15,13 @@ request_tag transaction_steps::expect(const operation_context& context, continua
 void transaction_steps::ask(const operation_context& context, std::string id, coordinator::transaction_command command,
                             continuation then) {
   auto tag = expect(context, std::move(then));
-  if (has_transactions(context) || std::holds_alternative<coordinator::list_transactions>(command)) {
+  auto is_in_doubt = context.doubts_coordinator(metadata::transaction_topic_name, id);
+  if ((has_transactions(context) && !is_in_doubt) || std::holds_alternative<coordinator::list_transactions>(command)) {
     caf::anon_send(context.environment.transactions,
                    transaction_request{tag, std::move(id), std::move(command), context.environment.self});
     return;
   }
-  transaction_reply refusal{tag, errc::unsupported_version};
+  transaction_reply refusal{tag, is_in_doubt ? errc::not_coordinator : errc::unsupported_version};
   on(context, refusal);
 }
 

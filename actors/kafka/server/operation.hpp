@@ -36,7 +36,12 @@ struct operation_context {
   controller_request request_for_controller(metadata::command what) const;
   /// Asks the coordinator of a group; the operation gets a group_reply with the tag of that part.
   void ask_coordinator(std::size_t index, std::string group, coordinator::group_command what) const;
+  /// Whether this node is isolated, and the coordinator of `key` in that internal topic may have changed.
+  bool doubts_coordinator(std::string_view topic, std::string_view key) const;
 };
+
+/// Clients keep asking a broker that they are connected to. So an isolated one disconnects those that it cannot help.
+constexpr std::string_view isolated_close_reason = "this node is isolated";
 
 class operation {
 public:
@@ -70,7 +75,7 @@ public:
   virtual std::vector<topic_partition> take_splice_sources() { return {}; }
   /// The client is not reading, and others need the memory: leave out of the response what it can ask for again.
   virtual void drop_records() {}
-  /// Not empty: the connection is closed instead of an answer (a failed Produce with acks=0).
+  /// Not empty: the connection is closed after the response, or in place of one (a failed Produce with acks=0).
   virtual std::string close_reason() const { return {}; }
   /// How long to mute the connection because of a quota that the API's rule has charged.
   std::int32_t throttle_ms() const { return throttle_ms_; }

@@ -4,6 +4,8 @@
 #include "actors/kafka/server/authenticator.hpp"
 #include "actors/kafka/server/dispatch_table.hpp"
 #include "actors/kafka/server/request_meter.hpp"
+#include "runtime/coordinator/shard.hpp"
+#include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -47,7 +49,19 @@ controller_request operation_context::request_for_controller(metadata::command w
 }
 
 void operation_context::ask_coordinator(std::size_t index, std::string group, coordinator::group_command what) const {
+  if (!std::holds_alternative<coordinator::list_groups>(what)
+      && doubts_coordinator(metadata::offsets_topic_name, group))
+    return caf::anon_send(environment.self, group_reply{part(index), errc::not_coordinator, {}});
   caf::anon_send(environment.groups, group_request{part(index), std::move(group), std::move(what), environment.self});
+}
+
+bool operation_context::doubts_coordinator(std::string_view topic, std::string_view key) const {
+  if (!view.isolated)
+    return false;
+  const auto* log = view.image->find_topic(topic);
+  return !log
+         || view.is_in_doubt(*log->find_partition(
+             partition_id{coordinator::partition_of(key, static_cast<std::int32_t>(log->partitions.size()))}));
 }
 
 session::session(session_environment environment, view_ptr view)
@@ -194,6 +208,7 @@ void session::receive(std::string_view data) {
 }
 
 void session::handle_frame(const bytes& frame) {
+  follow_isolation();
   frame_started_ns_ = 0;
   auto reservation = admission_.finish();
   auto request =
@@ -241,6 +256,11 @@ result<operation_ptr> session::start(wire::request_frame& request, std::uint64_t
 
 void session::on(const view_update& update) {
   view_ = update.view;
+  if (auto isolated = environment_.health->isolated(); isolated != view_->isolated) {
+    auto own = std::make_shared<broker_view>(*view_);
+    own->isolated = std::move(isolated);
+    view_ = std::move(own);
+  }
   if (sasl_ && !sasl_->is_still_valid(*view_->image)) {
     revoked_ = true;
     follow_authenticator();
@@ -251,7 +271,13 @@ void session::on(const view_update& update) {
   }
 }
 
+void session::follow_isolation() {
+  if (environment_.health->isolated() != view_->isolated)
+    on(view_update{view_});
+}
+
 void session::tick() {
+  follow_isolation();
   auto now = now_ns();
   admission_.check_progress(frames_.missing_bytes(), now);
   for (auto request = first_request_; request < first_request_ + slots_.size(); ++request) {

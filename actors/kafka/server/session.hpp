@@ -219,6 +219,7 @@ private:
   void handle_frame(const bytes& frame);
   result<operation_ptr> start(wire::request_frame& request, std::uint64_t number);
   void follow_authenticator();
+  void follow_isolation();
   void fill_outbox(std::size_t min_bytes);
   void resume_parked();
   void on_reloaded(fetch_reply& reply);

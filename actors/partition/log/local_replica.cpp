@@ -224,7 +224,7 @@ std::string_view local_replica::deletion_cause() const {
 
 void local_replica::schedule_housekeeping(const housekeep& message) {
   if (message.expire)
-    log_->expire_producers(context_.wall());
+    log_->expire_producers(context_.expiry_wall());
   if (context_.options.remote_storage)
     log_->seal_expired(context_.wall());
   if (retention_ == retention_check::failed || (message.expire && retention_ != retention_check::flushing))
@@ -249,7 +249,7 @@ void local_replica::expire_if_due(bool leads) {
   // Followers go by the leader's log start; one whose disk is full hears of none before there is room.
   if (!is_due || log_->flush_outstanding() || (!leads && has_room()))
     return;
-  auto now = context_.wall();
+  auto now = context_.expiry_wall();
   if (retention_ == retention_check::due && log_->has_expired_unflushed(now)) {
     retention_ = retention_check::flushing;
     log_->make_flush_due();
@@ -267,7 +267,7 @@ void local_replica::expire_if_due(bool leads) {
 // Nobody who writes or reads waits for any of it.
 void local_replica::compact_if_due() {
   replace_compacted(); // after a failure
-  auto now = context_.wall();
+  auto now = context_.expiry_wall();
   auto order = log_->next_compaction(now, high_watermark(), replicated_end_);
   if (!order)
     return;
@@ -280,7 +280,7 @@ void local_replica::compact_if_due() {
 }
 
 void local_replica::on_compacted(segment_compacted& message) {
-  auto now = context_.wall();
+  auto now = context_.expiry_wall();
   if (message.segment) {
     if (auto end = message.segment->compacted_end; end != no_offset)
       context_.log_event(partition_event::compacted, fmt::format("compacted the log below offset {}", end.value()));

@@ -294,7 +294,7 @@ transaction_output transaction_shard::tick(moment now) {
 void transaction_shard::expire_ids(moment now, transaction_output& out) {
   next_expiry_ms_ = now.ms + std::clamp(settings_.id_expiration_ms / 2, id_expiry_check_min_ms, id_expiry_check_max_ms);
   for (auto& [id, state] : states_)
-    if (now.wall - state.updated_at >= settings_.id_expiration_ms && !active_.contains(id))
+    if (now.expiry_wall() - state.updated_at >= settings_.id_expiration_ms && !active_.contains(id))
       start_write(id, {}, now, out);
 }
 

@@ -24,7 +24,9 @@ constexpr std::int64_t moved_lately_ms = 60ll * 60 * 1000;
 constexpr std::int64_t absence_records = 10;
 
 /// A broker with a full disk is not away: it is relieved of data instead.
-bool is_away(const metadata_image& image, const broker& b) { return b.fenced || (!b.full && steps_aside(image, b)); }
+bool is_away(const metadata_image& image, const broker& b) {
+  return b.fenced || (!b.full && is_too_sick_to_follow(image, b));
+}
 
 bool accepts_replicas(const broker& b) { return !b.fenced && !b.shutting_down && !b.is_sick() && !b.is_closed(); }
 

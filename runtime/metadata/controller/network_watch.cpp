@@ -20,9 +20,14 @@ constexpr std::int64_t hand_over_interval_ms = 10'000;
 
 bool has_network_fault(const broker& b) { return b.sickness.cause == sickness_cause::network; }
 
+/// Any other sickness could explain the symptoms.
+bool may_be_blamed(const broker& b) {
+  return !b.is_sick() || has_network_fault(b) || b.sickness.cause == sickness_cause::clock;
+}
+
 /// Its connections do not matter while it is out of the way.
 bool steps_aside_anyway(const metadata_image& image, const broker& b) {
-  return !has_network_fault(b) && steps_aside(image, b);
+  return !has_network_fault(b) && is_too_sick_to_follow(image, b);
 }
 
 std::map<node_id, std::int64_t> count_isr_memberships(const metadata_image& image) {
@@ -98,7 +103,7 @@ std::set<node_id> network_watch::culprits(const metadata_image& image) const {
   auto memberships = open.empty() ? std::map<node_id, std::int64_t>{} : count_isr_memberships(image);
   auto rank = [&](const std::pair<const node_id, int>& candidate) {
     const auto& b = *image.find_broker(candidate.first);
-    auto takes_blame = has_network_fault(b) || !b.is_sick();
+    auto takes_blame = may_be_blamed(b);
     return std::tuple{takes_blame,          candidate.second, has_network_fault(b),
                       -memberships[b.node], b.node != self_,  b.node};
   };
@@ -179,7 +184,7 @@ std::vector<report_sickness> network_watch::review(const metadata_image& image, 
     if (blamed.contains(b.node) || !is_connected(b.node)) {
       if (auto known = blames_.find(b.node); known != blames_.end())
         known->second.clear_since_ms.reset();
-      if (auto fault = confirmed_fault(b, sessions, now_ms); fault && (has_network_fault(b) || !b.is_sick()))
+      if (auto fault = confirmed_fault(b, sessions, now_ms); fault && may_be_blamed(b))
         report = on_fault(b, std::move(*fault), now_ms);
     } else if (has_network_fault(b)) {
       report = on_clear(b, now_ms);

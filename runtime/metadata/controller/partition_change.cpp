@@ -85,12 +85,16 @@ void partition_change::relieve(node_id node) {
     leave(node);
 }
 
-void partition_change::step_aside(node_id node) {
+bool partition_change::give_way(node_id node) {
   auto successor = successor_of(node);
   if (successor == no_leader || !brokers_.is_healthy(successor, after_))
-    return;
+    return false;
   hand_over(node);
-  if (std::ssize(after_.isr) > min_insync_of(rules_, after_))
+  return true;
+}
+
+void partition_change::step_aside(node_id node) {
+  if (give_way(node) && std::ssize(after_.isr) > min_insync_of(rules_, after_))
     leave(node);
 }
 

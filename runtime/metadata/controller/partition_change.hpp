@@ -71,6 +71,8 @@ public:
   void leave_unsynced(node_id node);
   /// Its disk is full: it is no longer in sync if another replica is that can take over, and has room.
   void relieve(node_id node);
+  /// A healthy in-sync replica takes over its leadership. False if there is none.
+  bool give_way(node_id node);
   /// It is sick: a healthy in-sync replica takes over its leadership, and it leaves the ISR if min.insync.replicas
   /// remain.
   void step_aside(node_id node);

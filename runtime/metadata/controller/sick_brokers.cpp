@@ -14,7 +14,8 @@ sickness sickness_after(const sickness& before, const report_sickness& report) {
   if (report.recovered)
     return before.cause == report.what.cause ? sickness{} : before;
   if (!report.what
-      || (before && before.cause != sickness_cause::network && report.what.cause == sickness_cause::network))
+      || (before && before.cause != sickness_cause::network && before.cause != sickness_cause::clock
+          && report.what.cause == sickness_cause::network))
     return before;
   return {report.what.cause, report.what.detail.substr(0, sickness_detail_max_bytes)};
 }
@@ -59,6 +60,10 @@ bool steps_aside(const metadata_image& image, const broker& which) {
   return is_reason_to_step_aside(image, which.sickness);
 }
 
+bool is_too_sick_to_follow(const metadata_image& image, const broker& which) {
+  return which.sickness.cause != sickness_cause::clock && steps_aside(image, which);
+}
+
 bool directories_step_aside(const metadata_image& image, const broker& which) {
   return is_reason_to_step_aside(image, which.directory_sickness);
 }
@@ -67,7 +72,8 @@ bool directories_step_aside(const metadata_image& image, const broker& which) {
 bool is_too_sick_for_isr(const metadata_image& image, const broker& which, const partition& of) {
   auto is_needed = (!of.elr.empty() || !of.last_known_elr.empty()) && image.level() >= metadata_level::release_0_3;
   return !is_needed
-         && (steps_aside(image, which) || (contains(of.sick, which.node) && directories_step_aside(image, which)));
+         && (is_too_sick_to_follow(image, which)
+             || (contains(of.sick, which.node) && directories_step_aside(image, which)));
 }
 
 fencing_reply broker_control::decide(const report_sickness& what) {
@@ -89,7 +95,10 @@ fencing_reply broker_control::decide(const report_sickness& what) {
       {}, standing,
       [&](const partition& p) { return (p.isr.size() > 1 || !p.elr.empty()) && contains(p.isr, what.node); },
       [&](partition_change& change) {
-        change.step_aside(what.node);
+        if (after.cause == sickness_cause::clock)
+          change.give_way(what.node);
+        else
+          change.step_aside(what.node);
         if (after.cause == sickness_cause::network)
           change.yield_to_eligible(what.node);
       });

@@ -85,6 +85,7 @@ void faults::strike() {
     report_.note("the clock of node " + std::to_string(at(node).id().value()) + " jumps");
     at(node).clock().jump(static_cast<std::int64_t>(random_.below(2'400'000)) - 1'200'000);
   });
+  add(plan_.wrong_clock.has_value(), [this] { set_wrong_clock(at(*plan_.wrong_clock)); });
   auto may_damage = !plan_.endures; // a lasting fault may have taken the other copies
   add(may_damage && plan_.wipes && may_wipe(), [this] { wipe(any_to_lose()); });
   add(may_damage && plan_.wipes && plan_.rollbacks && may_wipe(), [this] { roll_back(); });
@@ -93,6 +94,14 @@ void faults::strike() {
   add(may_damage && plan_.failing_disks && random_.one_in(3), [this] { fail_disk(any_to_lose()); });
   if (!choices.empty())
     choices[random_.below(choices.size())]();
+}
+
+void faults::set_wrong_clock(member& node) {
+  auto minutes = static_cast<std::int64_t>(2 + random_.below(random_.one_in(2) ? 60 : 40 * 24 * 60));
+  minutes *= random_.one_in(4) ? 0 : random_.one_in(3) ? -1 : 1;
+  report_.note("the clock of node " + std::to_string(node.id().value()) + " is off by " + std::to_string(minutes)
+               + " minutes");
+  node.clock().jump(minutes * 60'000);
 }
 
 /// The next node may lose its cache only when the metadata show that the last one has caught up after its loss.
@@ -449,6 +458,7 @@ void faults::heal() {
     node->disk().crash_after(never);
     node->disk().clear_failures();
     node->heal_slow_disk();
+    node->clock().jump(0);
     if (!disk_has_failed(node->number()))
       of(node->number()).fails_at.reset(); // else its node may yet end by it
     if (of(node->number()).room_again_at_ms > 0)

@@ -97,6 +97,7 @@ private:
   /// A node that may lose its write cache.
   int any_to_lose() { return plan_.tests(caching_plan::test::minority) ? fragile_ : any(); }
   void change_fragile_node();
+  void set_wrong_clock(member& node);
   member& at(int node) { return *nodes_[static_cast<std::size_t>(node)]; }
   trouble& of(int node) { return troubles_[static_cast<std::size_t>(node)]; }
 

@@ -95,6 +95,8 @@ std::string describe(node_id from, const peer_send& what) {
     return line + "admin";
   case peer_service::registry:
     return line + "registry";
+  case peer_service::probe:
+    return line + "probe";
   case peer_service::directory:
     return line + "directory";
   case peer_service::controller:

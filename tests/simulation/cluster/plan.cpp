@@ -402,6 +402,7 @@ std::string plan::to_string() const {
   add(partition_deaths, "deaths of actors");
   add(lost_connections, "lost connections");
   add(clock_jumps, "clock jumps");
+  add(wrong_clock.has_value(), "one wrong clock");
   add(wipes, "wipes");
   add(wipes && rollbacks, "rollbacks");
   add(deletions, "deletions");

@@ -96,6 +96,8 @@ struct plan {
   bool partition_deaths = false; ///< single actors die; their node goes on
   bool lost_connections = false; ///< of clients
   bool clock_jumps = false;
+  /// The number of the only node whose clock jumps, by up to 40 days. No check allows for it.
+  std::optional<int> wrong_clock;
   bool wipes = false;
   bool rollbacks = false;     ///< instead of an empty disk, a broker gets an older copy of its own
   bool rot = false;           ///< bits flip on disks

@@ -41,6 +41,8 @@ public:
       run_.second = draw_standby(first, is_recovered(true), random_);
       spare_for_disasters(run_.second, true);
     }
+    if (first.nodes.front().voters.size() >= 3 && run_.disasters.empty() && lasting_.empty() && !first.clock_jumps)
+      first.wrong_clock = static_cast<int>(random_.below(first.nodes.size()));
     return std::move(run_);
   }
 
