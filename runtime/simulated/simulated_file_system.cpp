@@ -52,6 +52,8 @@ public:
     if (verdict.what != outcome::normal) {
       if (alive())
         fs_.put_partly(*node_, position, data);
+      if (alive() && fs_.on_failed_write)
+        fs_.on_failed_write(path_, data);
       return fs_.failed(verdict, "write", path_);
     }
     auto& content = node_->content;

@@ -101,6 +101,8 @@ public:
   std::unique_ptr<simulated_file_system> durable_copy() const;
   /// Called with what a write with data_sync has just made durable.
   std::function<void(const std::string& path, std::string_view data)> on_durable_write;
+  /// Called with the data of a write that has failed. Any part of it may have reached the file.
+  std::function<void(const std::string& path, std::string_view data)> on_failed_write;
   /// Called before each operation with its kind and path.
   std::function<void(std::string_view kind, const std::string& path)> on_operation;
 

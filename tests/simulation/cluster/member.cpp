@@ -44,6 +44,10 @@ void member::wipe(std::unique_ptr<test::simulated_file_system> copy) {
   disk_->on_operation = [this](std::string_view kind, const std::string& path) {
     parts_.blocking.before_operation(process_number_, kind, path);
   };
+  disk_->on_failed_write = [this](const std::string& path, std::string_view data) {
+    if (path.find("/journal/") != std::string::npos)
+      watched_.journal_write_failed(path, data);
+  };
   disk_->on_durable_write = [this](const std::string& path, std::string_view data) {
     if (path.find("/journal/") != std::string::npos)
       watched_.journal_written(path, data);

@@ -15,6 +15,7 @@ struct observations {
   std::function<void(int observer, const quorum_leader&)> leader = [](int, const quorum_leader&) {};
   /// A group of its journal is durable.
   std::function<void(const std::string& path, std::string_view group)> journal_written = [](auto&, auto) {};
+  std::function<void(const std::string& path, std::string_view group)> journal_write_failed = [](auto&, auto) {};
   std::function<void(bool is_empty)> wiped = [](bool) {};
   /// Its actors have ended other than by an orderly stop.
   std::function<void(bool loses_cache)> failed = [](bool) {};

@@ -127,6 +127,10 @@ observations site::watch(int node) {
       controller = leader;
     cluster_checks.on(quorum_leader_seen{node, observer, leader});
   };
+  watched.journal_write_failed = [this, id](const std::string& path, std::string_view group) {
+    if (!drawn.standalone)
+      disks.wrote(id, path, group, true);
+  };
   watched.journal_written = [this, id](const std::string& path, std::string_view group) {
     if (!drawn.standalone)
       disks.wrote(id, path, group);

@@ -56,7 +56,7 @@ void synced_logs::take(node_id node, log& into, const topic_partition& partition
   }
 }
 
-void synced_logs::wrote(node_id node, const std::string& file, std::string_view group) {
+void synced_logs::wrote(node_id node, const std::string& file, std::string_view group, bool has_failed) {
   auto header = storage::decode_journal_group_header(group);
   if (!header || group.size() < header->length_bytes) // the disk had no room for its end
     return;
@@ -65,6 +65,11 @@ void synced_logs::wrote(node_id node, const std::string& file, std::string_view 
     auto entry = *storage::decode_journal_entry_header(group);
     auto body = group.substr(storage::journal_entry_header_size_bytes, entry.body_size_bytes);
     group.remove_prefix(storage::journal_entry_header_size_bytes + entry.body_size_bytes);
+    if (has_failed) {
+      if (entry.kind == storage::journal_entry_kind::truncation)
+        take(node, nodes_logs_[node].by_partition[entry.partition], entry.partition, entry.base_offset.value(), {});
+      continue;
+    }
     if (entry.kind == storage::journal_entry_kind::flushed) {
       take_flushed(node, entry, storage::decode_segments_end(body));
       continue;

@@ -29,8 +29,8 @@ public:
   /// Called for each cut of a node's log, once it is durable.
   void on_cut(std::function<void(node_id, const place&, std::int64_t at)> told) { told_of_cut_ = std::move(told); }
 
-  /// The node has made this durable in its journal.
-  void wrote(node_id node, const std::string& file, std::string_view group);
+  /// The node has made this durable in its journal. If the write has failed, its truncations may still take effect.
+  void wrote(node_id node, const std::string& file, std::string_view group, bool has_failed = false);
   void wiped(node_id node) { nodes_logs_.erase(node); }
   /// A replica in this directory stops counting once the metadata say that it is offline.
   void directory_failed(node_id node, std::string path) { failed_directories_.emplace(node, std::move(path)); }

@@ -38,6 +38,8 @@ public:
     auto& known = replicas_[{event.node, event.where}];
     if (event.epoch < known.since || event.high_watermark <= known.high_watermark)
       return;
+    if (is_empty_newcomer(event))
+      return;
     known.high_watermark = event.high_watermark;
     for (auto& batch : batches_of(event.node, event.where, known.compared, known.high_watermark)) {
       known.compared = batch.end;
@@ -94,6 +96,13 @@ private:
     synced_batch what;
   };
   using batches = std::map<std::int64_t, seen>;
+
+  /// The high watermark of an empty log is only its start. A former replica has that from the time when it left, and
+  /// the partition may have been set back since.
+  bool is_empty_newcomer(const high_watermark_known& event) {
+    return std::ranges::count(state_of(event.where)->adding, event.node) > 0
+           && batches_of(event.node, event.where, 0, event.high_watermark).empty();
+  }
 
   bool restarts_copy(const log_cut& event) {
     const auto& configs = newest_->find_topic(event.where.topic)->configs;
