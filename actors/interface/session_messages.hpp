@@ -45,6 +45,9 @@ struct append_reply {
   std::vector<refused_record> refused;
 };
 
+/// True while the same request would get the same empty reply. Any thread may read it.
+using idle_mark = std::shared_ptr<const std::atomic<bool>>;
+
 /// Answers fetch_request at once.
 struct fetch_reply {
   request_tag tag;
@@ -65,11 +68,13 @@ struct fetch_reply {
   offset last_stable = no_offset; ///< every transaction with records below it has ended
   /// With fetch_request::read_committed: the aborted transactions that may have records in `batches`, by first offset.
   std::vector<record::aborted_transaction> aborted = {};
+  idle_mark idle = {}; ///< set in an empty reply that a fetch_wakeup will follow
 };
 
 /// May follow a fetch_reply (see fetch_request::wake_below_bytes): there is more to read now. Sent at most once.
 struct fetch_wakeup {
   request_tag tag;
+  topic_partition partition = {}; ///< set if the reply may have had an idle_mark
 };
 
 /// Answers list_offset_request.

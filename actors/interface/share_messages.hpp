@@ -20,7 +20,10 @@ public:
   share_promise(const share_promise&) = delete;
   share_promise& operator=(const share_promise&) = delete;
 
-  void keep(share::outcome what) { caf::anon_send(std::exchange(to_, nullptr), share_reply{tag_, std::move(what)}); }
+  void keep(share::outcome what, idle_mark idle = {}) {
+    caf::anon_send(std::exchange(to_, nullptr), share_reply{tag_, std::move(what), std::move(idle)});
+  }
+  const share_client& client() const { return to_; }
 
 private:
   share_client to_;

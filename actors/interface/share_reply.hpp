@@ -9,6 +9,7 @@ namespace troupe {
 struct share_reply {
   request_tag tag;
   share::outcome what;
+  idle_mark idle = {}; ///< set if nothing is left to deliver; a fetch_wakeup follows its end
 };
 
 using share_client = caf::typed_actor<caf::reacts_to<share_reply>>;

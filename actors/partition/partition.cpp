@@ -48,6 +48,7 @@ void partition_state::play(const partition_role& role) {
     replica_.sync(); // another replica may have failed
   }
   context_.role = role;
+  reads_.end_idle(); // the metadata may move the log start
   features_.join_wanted(parts());
   context_.counters->moved_away.set(context_.is_replica() ? 0 : 1);
   replica_.assignment_changed();
@@ -337,6 +338,7 @@ void partition_state::flushed(flush_done& message) {
   if (log().log_start() > log_start) {
     context_.log_event(partition_event::records_deleted, fmt::format("deleted offsets {} to {}: {}", log_start.value(),
                                                                      log().log_start().value() - 1, cause));
+    reads_.end_idle();
     if (leader_)
       leader_->log_start_moved();
     if (follower_)

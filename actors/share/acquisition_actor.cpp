@@ -13,6 +13,8 @@ namespace troupe {
 namespace {
 
 constexpr std::int64_t acquisition_idle_ms = 60'000;
+/// Sessions ask at least this often, which keeps the actor alive and lets the core check its ownership.
+constexpr std::int64_t drained_max_ms = 15'000;
 constexpr std::int64_t letter_warning_interval_ms = 60'000;
 /// Tells the core to retry letters that this actor has not sent. No partition replies with this code.
 constexpr errc letters_withheld = errc::invalid_config;
@@ -22,6 +24,9 @@ public:
   static inline const char* name = "share_partition";
 
   explicit acquisition_state(caf::event_based_actor* self) : self_(self) {}
+  acquisition_state(const acquisition_state&) = delete;
+  acquisition_state& operator=(const acquisition_state&) = delete;
+  ~acquisition_state() { wake_sessions(); }
 
   caf::behavior start(acquisition_settings settings) {
     settings_ = std::move(settings);
@@ -108,14 +113,34 @@ private:
       report("it refuses the record; a compacted topic needs a key, and schema validation a registered schema");
     else if (out.letter_error != errc::none && out.letter_error != letters_withheld)
       report(sentence(out.letter_error));
+    if (!out.is_drained || now().ms >= drained_until_ms_)
+      wake_sessions();
     for (auto& [who, outcome] : out.replies)
       if (auto promise = std::move(promises_.extract(who).mapped()))
-        promise->keep(std::move(outcome));
+        promise->keep(std::move(outcome), out.is_drained ? mark_drained(promise->client()) : nullptr);
+    if (drained_)
+      out.due_ms = std::min(out.due_ms, drained_until_ms_);
     if (now().ms < idle_at_ms_)
       out.due_ms = std::min(out.due_ms, idle_at_ms_);
     else if (out.due_ms == coordinator::no_deadline_ms && core_->is_idle())
       self_->send(settings_.manager, acquisition_idle{settings_.of, requests_});
     timer_.set(out.due_ms);
+  }
+
+  idle_mark mark_drained(const share_client& session) {
+    if (!drained_) {
+      drained_ = std::make_shared<std::atomic<bool>>(true);
+      drained_until_ms_ = now().ms + drained_max_ms;
+    }
+    sessions_.emplace(session.id(), session.address());
+    return drained_;
+  }
+
+  void wake_sessions() {
+    if (auto mark = std::exchange(drained_, nullptr))
+      *mark = false;
+    for (const auto& [id, address] : std::exchange(sessions_, {}))
+      caf::anon_send(caf::actor_cast<partition_client>(address), fetch_wakeup{{UINT64_MAX, 0}, settings_.of.partition});
   }
 
   void append(bytes letters) {
@@ -158,6 +183,9 @@ private:
   std::optional<share::share_partition> core_;
   metadata::dead_letter_route route_;
   std::map<coordinator::ticket, std::shared_ptr<share_promise>> promises_;
+  std::shared_ptr<std::atomic<bool>> drained_;
+  std::int64_t drained_until_ms_ = 0;
+  std::map<caf::actor_id, caf::actor_addr> sessions_; ///< that have got `drained_`
   std::uint64_t requests_ = 0;
   std::int64_t idle_at_ms_ = 0;
   std::int64_t next_warning_ms_ = 0;

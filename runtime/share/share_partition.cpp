@@ -217,6 +217,7 @@ partition_output share_partition::poll(coordinator::moment now) {
     next = window_->next_available(window_->start(), config_);
     if (next && next->first >= readable_end_ && is_watching_)
       next.reset();
+    out_.is_drained = !next;
   }
   for (auto at = waiters_.begin(); at != waiters_.end();)
     if (auto one = at++; is_done(*one, next.has_value())) {

@@ -27,6 +27,7 @@ struct partition_output {
   delivery_counts counts;
   errc letter_error = errc::none;
   std::int64_t due_ms = coordinator::no_deadline_ms;
+  bool is_drained = false; ///< a fetch would only wait
 };
 
 class share_partition {

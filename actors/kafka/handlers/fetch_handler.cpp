@@ -1,7 +1,9 @@
-// Fetch: every partition is asked at once; if that gives less than the client's minimum, the operation waits until
-// partitions wake it or the client's time is over. Batches are passed on as slices of the log's memory.
+// Fetch: every partition that is not known to be idle is asked at once; if that gives less than the client's minimum,
+// the operation waits until partitions wake it or the client's time is over. Batches are passed on as slices of the
+// log's memory.
 #include "actors/kafka/access/permissions.hpp"
 #include "actors/kafka/handlers/fetch_trim.hpp"
+#include "actors/kafka/handlers/idle_partitions.hpp"
 #include "actors/kafka/handlers/leader_hints.hpp"
 #include "actors/kafka/handlers/replica_choice.hpp"
 #include "actors/kafka/handlers/topic_lookup.hpp"
@@ -11,6 +13,7 @@
 #include "runtime/wire/fetch.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <optional>
 
 #include <caf/send.hpp>
@@ -43,30 +46,44 @@ public:
     request_.min_bytes = std::min(request_.min_bytes, request_.max_bytes); // KIP-541
     memory_ = context.environment.budget;
     sessions_ = context.environment.fetch_sessions;
-    if (session_.session_id != 0)
+    if (session_.session_id != 0) {
+      parts_.reserve(session_.partitions.size());
       for (auto& one : session_.partitions)
-        parts_.push_back({&one.topic, &one.id, &one.wanted, {}, {}, 0});
-    else
+        add_part(one);
+    } else {
+      parts_.reserve(std::transform_reduce(request_.topics.begin(), request_.topics.end(), std::size_t{0}, std::plus{},
+                                           [](auto& topic) { return topic.partitions.size(); }));
       for (auto& topic : request_.topics)
         for (auto& partition : topic.partitions)
-          parts_.push_back({&topic.topic, &topic.topic_id, &partition, {}, {}, 0});
-    if (parts_.size() > 1) // no more is read than can be sent
+          parts_.push_back({&topic.topic, &topic.topic_id, &partition});
+    }
+    if (parts_.size() > 1 || session_.incremental) // no more is read than can be sent
       from_disk_ = std::make_shared<std::atomic<std::int64_t>>(std::max<std::int64_t>(sendable_bytes(), 1));
-    for (std::size_t i = 0; i < parts_.size(); ++i)
-      ask(context, i);
+    topic_match topic;
+    for (std::size_t i = 0; i < parts_.size(); ++i) {
+      if (i == 0 || parts_[i].topic != parts_[i - 1].topic)
+        topic = topic_of(context, parts_[i]);
+      ask(context, i, topic);
+    }
     settle(context);
   }
 
   void on_reply(const operation_context& context, any_reply reply) override {
-    reply.pass_to<fetch_reply, fetch_wakeup, request_deadline>(*this, context);
+    reply.pass_to<fetch_reply, partition_news, request_deadline>(*this, context);
   }
 
   void on(const operation_context& context, fetch_reply& reply) {
     if (done_ || reply.tag.part >= parts_.size())
       return;
     auto& part = parts_[reply.tag.part];
-    if (std::exchange(part.asked, 0) == 0)
+    auto asked = std::exchange(part.asked, 0);
+    if (asked == 0)
       return;
+    if (reply.idle)
+      context.environment.idle->remember(part.name(), idle_partitions::entry{question_of(part, asked), reply.idle,
+                                                                             reply.high_watermark, reply.last_stable,
+                                                                             reply.log_start, reply.tag,
+                                                                             session_.session_id, part.known});
     --asked_;
     part.answer = std::move(reply);
     if (part.answer.code != errc::none)
@@ -76,9 +93,18 @@ public:
     settle(context);
   }
 
-  void on(const operation_context& context, fetch_wakeup& wakeup) {
-    if (!done_ && wakeup.tag.part < parts_.size())
-      ask(context, wakeup.tag.part);
+  void on(const operation_context& context, partition_news& news) {
+    if (done_)
+      return;
+    if (news.resumed && news.session_id == session_.session_id)
+      resume(context, *news.resumed);
+    else if (news.waiter && news.waiter->request == context.tag.request)
+      ask(context, news.waiter->part);
+    else if (news.asker.request == context.tag.request && news.asker.part < parts_.size())
+      ask(context, news.asker.part);
+    else
+      return;
+    settle(context);
   }
 
   void on(const operation_context& context, request_deadline&) {
@@ -98,6 +124,12 @@ public:
       if (std::exchange(part.asked, 0) != 0)
         --asked_;
     }
+    for (std::size_t i = 0; i < parts_.size(); ++i) // an actor that has crashed wakes nobody
+      if (auto& one = parts_[i]; one.asked == 0 && one.answer.code == errc::none && one.answer.idle && !one.is_idle())
+        ask(context, i);
+    if (session_.watcher != 0)
+      for (auto& one : sessions_->resume_all(session_.session_id))
+        resume(context, std::move(one));
     settle(context);
   }
 
@@ -146,12 +178,44 @@ private:
     const std::string* topic;
     const topic_id* id;
     const fetch_request::fetch_partition* wanted;
-    fetch_reply answer;
-    wire::leader_id_and_epoch leader; ///< if it is not here
-    caf::actor_id asked = 0;          ///< whose reply is due; 0: nobody's
-    std::optional<node_id> nearest{}; ///< from whom it should be read
-    topic_id source{};                ///< the topic that was asked
+    std::shared_ptr<session_partition::memory> known{};
+    fetch_reply answer{};
+    wire::leader_id_and_epoch leader{}; ///< if it is not here
+    caf::actor_id asked = 0;            ///< whose reply is due; 0: nobody's
+    std::optional<node_id> nearest{};   ///< from whom it should be read
+    topic_id source{};                  ///< the topic that was asked
+
+    topic_partition name() const { return {source, partition_id{wanted->partition}}; }
+    bool is_idle() const { return answer.idle && *answer.idle; }
   };
+
+  void add_part(const session_partition& one) { parts_.push_back({&one.topic, &one.id, &one.wanted, one.known}); }
+
+  void resume(const operation_context& context, session_partition one) {
+    add_part(resumed_.emplace_back(std::move(one)));
+    ask(context, parts_.size() - 1);
+  }
+
+  idle_partitions::question question_of(const part& p, caf::actor_id partition) const {
+    return {partition, p.wanted->fetch_offset, p.wanted->current_leader_epoch, p.wanted->last_fetched_epoch,
+            request_.isolation_level == read_committed};
+  }
+
+  /// Uses the partition's last reply to this connection, if that still holds.
+  bool reuse_reply(const operation_context& context, std::size_t index, caf::actor_id partition) {
+    auto& p = parts_[index];
+    auto* last = p.asked == 0 ? context.environment.idle->find(p.name(), question_of(p, partition)) : nullptr;
+    if (!last)
+      return false;
+    last->waiter = context.part(index);
+    last->session_id = session_.session_id;
+    last->in_session = p.known;
+    p.answer.high_watermark = last->high_watermark;
+    p.answer.last_stable = last->last_stable;
+    p.answer.log_start = last->log_start;
+    p.answer.idle = last->mark;
+    return true;
+  }
 
   topic_match topic_of(const operation_context& context, const part& p) const {
     auto match = by_id_ ? find_topic(context.view, *p.id) : find_topic(context.view, *p.topic);
@@ -163,8 +227,11 @@ private:
   }
 
   void ask(const operation_context& context, std::size_t index) {
+    ask(context, index, topic_of(context, parts_[index]));
+  }
+
+  void ask(const operation_context& context, std::size_t index, const topic_match& topic) {
     auto& part = parts_[index];
-    auto topic = topic_of(context, part);
     auto [partition, code] = find_replica(context, topic, part.wanted->partition);
     if (code == errc::none && version_ < zstd_fetched_since && holds_zstd(*topic.topic))
       code = errc::unsupported_compression;
@@ -172,10 +239,12 @@ private:
       refuse(context, part, code);
       return;
     }
-    if (std::exchange(part.asked, (*partition)->id()) == 0)
-      ++asked_;
     part.source = topic.topic->id;
     part.nearest = nearest(context, topic, part.wanted->partition);
+    if (reuse_reply(context, index, (*partition)->id()))
+      return;
+    if (std::exchange(part.asked, (*partition)->id()) == 0)
+      ++asked_;
     auto max_bytes = std::min(static_cast<std::int32_t>(sendable_bytes()), part.wanted->partition_max_bytes);
     if (part.nearest)
       max_bytes = 0; // the leader only says whether the offset is good
@@ -242,7 +311,7 @@ private:
       found += part.answer.size_bytes;
       is_due |= part.answer.code != errc::none || part.answer.has_more || part.nearest || diverges(part);
     }
-    done_ = late_ || is_due || parts_.empty() || request_.max_wait_ms <= 0
+    done_ = late_ || is_due || (parts_.empty() && !session_.incremental) || request_.max_wait_ms <= 0
             || found >= static_cast<std::size_t>(std::max(request_.min_bytes, 0));
     if (!done_ && !std::exchange(alarm_set_, true))
       context.wake_after(std::chrono::milliseconds{std::min(request_.max_wait_ms, wait_max_ms)});
@@ -255,8 +324,8 @@ private:
     for (std::size_t i = 0; i < parts_.size(); ++i) {
       auto& data = all.emplace_back(answer_for(parts_[i], budget));
       auto is_refused = data.error_code != 0 || data.preferred_read_replica >= 0 || diverges(parts_[i]);
-      answers.push_back({session_.partitions[i].known, is_refused, !data.records->slices.empty(), data.high_watermark,
-                         data.log_start_offset});
+      answers.push_back({parts_[i].known, is_refused, !data.records->slices.empty(), data.high_watermark,
+                         data.log_start_offset, true, !is_refused && parts_[i].is_idle()});
     }
     sessions_->settle(session_, answers);
     for (std::size_t i = 0; i < parts_.size(); ++i)
@@ -315,7 +384,8 @@ private:
   std::shared_ptr<fetch_session_cache> sessions_;
   std::size_t held_bytes_ = 0;
   disk_allowance from_disk_;
-  std::vector<part> parts_; ///< points into request_ or session_, which stay where they are
+  std::list<session_partition> resumed_;
+  std::vector<part> parts_; ///< points into request_, session_ or resumed_, which stay where they are
   std::size_t asked_ = 0;   ///< partitions whose reply is due
   leader_hints leaders_;
   std::vector<topic_partition> splice_sources_;
@@ -333,7 +403,8 @@ result<operation_ptr> handle_fetch(const operation_context& context, const wire:
     return fail(std::move(request));
   session_plan session;
   if (auto& sessions = context.environment.fetch_sessions)
-    session = sessions->open(*request, header.version >= topic_ids_since, context.environment.clock->monotonic_ns());
+    session = sessions->open(*request, header.version >= topic_ids_since, context.environment.clock->monotonic_ns(),
+                             context.environment.idle->watcher_for(*request));
   else if (request->session_id != 0)
     session.code = wire::error_code::fetch_session_id_not_found;
   if (session.code != wire::error_code::none) {

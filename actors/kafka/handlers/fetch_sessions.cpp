@@ -25,11 +25,19 @@ struct session_partition::memory {
   std::int64_t log_start = -1;
   std::list<session_partition>::iterator place;
   bool forgotten = false;
+  bool is_idle = false;
 };
 
 class fetch_session_cache::session {
 public:
   session(std::int32_t id, bool by_id, std::int64_t now_ns) : id(id), by_id(by_id), began_ns(now_ns), used_ns(now_ns) {}
+
+  ~session() {
+    for (auto& one : idle_) // its watcher may still try to resume it
+      one.known->is_idle = false;
+  }
+  session(const session&) = delete;
+  session& operator=(const session&) = delete;
 
   void add(const fetch_request& request) {
     for (auto& topic : request.topics)
@@ -37,6 +45,7 @@ public:
         auto [found, is_new] = places_.try_emplace(key{topic.topic, topic.topic_id, partition.partition});
         if (!is_new) {
           found->second->wanted = partition;
+          set_idle(*found->second->known, false);
           continue;
         }
         names_bytes_ += topic.topic.size();
@@ -52,6 +61,7 @@ public:
         auto found = places_.find(key{topic.topic, topic.topic_id, partition});
         if (found == places_.end())
           continue;
+        set_idle(*found->second->known, false);
         found->second->known->forgotten = true;
         names_bytes_ -= topic.topic.size();
         order_.erase(found->second);
@@ -59,10 +69,27 @@ public:
       }
   }
 
-  void move_to_end(const session_partition::memory& known) { order_.splice(order_.end(), order_, known.place); }
+  void move_to_end(session_partition::memory& known) {
+    set_idle(known, false);
+    order_.splice(order_.end(), order_, known.place);
+  }
+
+  void set_idle(session_partition::memory& known, bool is_idle) {
+    if (std::exchange(known.is_idle, is_idle) == is_idle)
+      return;
+    auto& to = is_idle ? idle_ : order_;
+    to.splice(to.end(), is_idle ? order_ : idle_, known.place);
+  }
+
+  std::vector<session_partition> resume_all() {
+    std::vector<session_partition> all{idle_.begin(), idle_.end()};
+    for (auto& one : all)
+      set_idle(*one.known, false);
+    return all;
+  }
 
   std::vector<session_partition> partitions() const { return {order_.begin(), order_.end()}; }
-  std::size_t size() const { return order_.size(); }
+  std::size_t size() const { return places_.size(); }
   std::size_t names_bytes() const { return names_bytes_; }
 
   std::int32_t id;
@@ -70,6 +97,7 @@ public:
   std::int32_t epoch = 1; ///< of the next request
   std::int64_t began_ns;
   std::int64_t used_ns;
+  std::uint64_t watcher = 0;
 
 private:
   struct key {
@@ -87,6 +115,7 @@ private:
   };
 
   std::list<session_partition> order_;
+  std::list<session_partition> idle_;
   std::size_t names_bytes_ = 0;
   std::unordered_map<key, std::list<session_partition>::iterator, hash> places_;
 };
@@ -101,12 +130,13 @@ std::size_t fetch_session_cache::size() const {
   return sessions_.size();
 }
 
-session_plan fetch_session_cache::open(const fetch_request& request, bool by_id, std::int64_t now_ns) {
+session_plan fetch_session_cache::open(const fetch_request& request, bool by_id, std::int64_t now_ns,
+                                       std::uint64_t watcher) {
   if (request.session_epoch == final_epoch && request.session_id == 0)
     return {};
   std::lock_guard guard{mutex_};
   if (request.session_epoch != final_epoch && request.session_epoch != first_epoch)
-    return go_on(request, by_id, now_ns);
+    return go_on(request, by_id, now_ns, watcher);
   end(request.session_id);
   return request.session_epoch == first_epoch ? begin(request, by_id, now_ns) : session_plan{};
 }
@@ -131,7 +161,8 @@ session_plan fetch_session_cache::begin(const fetch_request& request, bool by_id
   return plan;
 }
 
-session_plan fetch_session_cache::go_on(const fetch_request& request, bool by_id, std::int64_t now_ns) {
+session_plan fetch_session_cache::go_on(const fetch_request& request, bool by_id, std::int64_t now_ns,
+                                        std::uint64_t watcher) {
   session_plan plan;
   plan.session_id = request.session_id;
   auto found = sessions_.find(request.session_id);
@@ -158,6 +189,10 @@ session_plan fetch_session_cache::go_on(const fetch_request& request, bool by_id
     end(which.id);
     return {};
   }
+  if (std::exchange(which.watcher, watcher) != watcher)
+    which.resume_all();
+  plan.watcher = watcher;
+  plan.next_epoch = which.epoch;
   plan.incremental = true;
   plan.partitions = which.partitions();
   if (is_too_much(0, 0, 0)) // it grows beyond the limit: the client begins anew
@@ -237,9 +272,28 @@ void fetch_session_cache::settle(const session_plan& plan, std::span<session_ans
                      || answer.high_watermark != known.high_watermark || answer.log_start != known.log_start;
     known.high_watermark = answer.failed ? -1 : answer.high_watermark;
     known.log_start = answer.log_start;
-    if (answer.has_records && found != sessions_.end() && !known.forgotten)
+    if (found == sessions_.end() || known.forgotten)
+      continue;
+    if (answer.has_records)
       found->second->move_to_end(known);
+    else if (answer.is_idle && plan.watcher != 0 && plan.next_epoch == found->second->epoch)
+      found->second->set_idle(known, true);
   }
+}
+
+std::optional<session_partition> fetch_session_cache::resume(std::int32_t session_id,
+                                                             session_partition::memory& known) {
+  const std::lock_guard guard{mutex_};
+  if (!known.is_idle)
+    return std::nullopt;
+  sessions_.at(session_id)->set_idle(known, false);
+  return *known.place;
+}
+
+std::vector<session_partition> fetch_session_cache::resume_all(std::int32_t session_id) {
+  const std::lock_guard guard{mutex_};
+  auto found = sessions_.find(session_id);
+  return found == sessions_.end() ? std::vector<session_partition>{} : found->second->resume_all();
 }
 
 } // namespace troupe::kafka

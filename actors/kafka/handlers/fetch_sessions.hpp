@@ -45,7 +45,8 @@ struct session_answer {
   bool has_records = false;
   std::int64_t high_watermark = -1;
   std::int64_t log_start = -1;
-  bool is_news = true; ///< out: belongs into the response
+  bool is_news = true;  ///< out: belongs into the response
+  bool is_idle = false; ///< later plans for the same watcher leave it out until resume()
 };
 
 /// How a request is to be served.
@@ -54,6 +55,8 @@ struct session_plan {
   std::int32_t session_id = 0;                    ///< for the response; 0: there is no session
   bool incremental = false;                       ///< the response leaves out what has not changed
   std::vector<session_partition> partitions;      ///< to be read, if there is a session; else those of the request
+  std::uint64_t watcher = 0;
+  std::int32_t next_epoch = 0;
 };
 
 class fetch_session_cache {
@@ -63,7 +66,12 @@ public:
   ~fetch_session_cache();
 
   /// Begins, continues or ends the session that the request names. `by_id`: its version names topics by id.
-  session_plan open(const wire::fetch_request& request, bool by_id, std::int64_t now_ns);
+  /// `watcher` identifies whoever is woken by the session's idle partitions. With 0 or a new one, the plan has all.
+  session_plan open(const wire::fetch_request& request, bool by_id, std::int64_t now_ns, std::uint64_t watcher = 0);
+  /// Returns the partition if it was idle.
+  std::optional<session_partition> resume(std::int32_t session_id, session_partition::memory& known);
+  /// Returns those that were idle.
+  std::vector<session_partition> resume_all(std::int32_t session_id);
   /// Fills in is_news, and remembers what the client is told. Partitions with records move to the end of their
   /// session, so that each has its turn when not all fit into one response.
   void settle(const session_plan& plan, std::span<session_answer> answers);
@@ -75,7 +83,7 @@ private:
   using session_map = std::unordered_map<std::int32_t, std::unique_ptr<session>>;
 
   session_plan begin(const wire::fetch_request& request, bool by_id, std::int64_t now_ns);
-  session_plan go_on(const wire::fetch_request& request, bool by_id, std::int64_t now_ns);
+  session_plan go_on(const wire::fetch_request& request, bool by_id, std::int64_t now_ns, std::uint64_t watcher);
   bool is_too_much(std::size_t sessions, std::size_t partitions, std::size_t names_bytes) const;
   bool make_room(std::size_t partitions, std::size_t names_bytes, std::int64_t now_ns);
   void count(const session& which);

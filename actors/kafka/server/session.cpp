@@ -1,6 +1,7 @@
 #include "actors/kafka/server/session.hpp"
 
 #include "actors/interface/controller_messages.hpp"
+#include "actors/kafka/handlers/idle_partitions.hpp"
 #include "actors/kafka/server/authenticator.hpp"
 #include "actors/kafka/server/dispatch_table.hpp"
 #include "actors/kafka/server/request_meter.hpp"
@@ -65,12 +66,14 @@ bool operation_context::doubts_coordinator(std::string_view topic, std::string_v
 }
 
 session::session(session_environment environment, view_ptr view)
-    : environment_(std::move(environment)), view_(std::move(view)),
+    : environment_(std::move(environment)), view_(std::move(view)), idle_(std::make_unique<idle_partitions>()),
       frames_(static_cast<std::size_t>(environment_.options->request_max_bytes)),
       admission_(environment_.budget->requests.get(), [address = environment_.self.address()] {
         if (auto self = caf::actor_cast<session_client>(address))
           caf::anon_send(self, request_deadline{{admitted_tag, 0}});
-      }) {}
+      }) {
+  environment_.idle = idle_.get();
+}
 
 session::~session() {
   environment_.budget->unsent.fetch_sub(accounted_bytes_, std::memory_order_relaxed);
@@ -261,12 +264,21 @@ void session::on(const view_update& update) {
     own->isolated = std::move(isolated);
     view_ = std::move(own);
   }
+  idle_->on_view(*view_->image);
   if (sasl_ && !sasl_->is_still_valid(*view_->image)) {
     revoked_ = true;
     follow_authenticator();
   }
   for (auto request = first_request_; request < first_request_ + slots_.size(); ++request) {
     find(request)->on_view(context_of(request));
+    check_finished(request);
+  }
+}
+
+void session::wake(const fetch_wakeup& wakeup) {
+  auto news = idle_->on_wakeup(wakeup, environment_.fetch_sessions.get());
+  for (auto request = first_request_; request < first_request_ + slots_.size(); ++request) {
+    find(request)->on_reply(context_of(request), any_reply::of(news));
     check_finished(request);
   }
 }

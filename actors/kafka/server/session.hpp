@@ -45,6 +45,7 @@ class worker_board;
 namespace troupe::kafka {
 
 class authenticator;
+class idle_partitions;
 class share_sessions;
 struct sasl_settings;
 
@@ -109,6 +110,7 @@ struct session_environment {
 
   mutable topic_grants readable = {};
   mutable topic_grants writable = {};
+  idle_partitions* idle = nullptr; ///< set by the session
 };
 
 class session {
@@ -136,7 +138,9 @@ public:
   requires requires(Reply& reply) { reply.tag.request; }
   void on(Reply& reply) {
     auto request = reply.tag.request;
-    if (request == unmute_tag) {
+    if constexpr (std::is_same_v<Reply, fetch_wakeup>) {
+      wake(reply);
+    } else if (request == unmute_tag) {
       unmute();
     } else if (request == admitted_tag) {
       admission_.resume();
@@ -226,6 +230,7 @@ private:
   void abandon_response(const error& why);
   void mute(std::int32_t time_ms);
   void unmute();
+  void wake(const fetch_wakeup& wakeup);
   void check_finished(std::uint64_t request);
   void give_turns();
   void refuse(std::string why);
@@ -236,6 +241,7 @@ private:
 
   session_environment environment_;
   view_ptr view_;
+  std::unique_ptr<idle_partitions> idle_;
   wire::frame_reader frames_;
   request_admission admission_;
   std::int64_t frame_started_ns_ = 0; ///< of the frame that is not complete; 0: there is none

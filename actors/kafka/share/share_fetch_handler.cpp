@@ -1,6 +1,7 @@
 // ShareFetch and ShareAcknowledge. Each partition gets one request and sends one reply. Once one has records or an
 // error, the others stop waiting.
 #include "actors/kafka/handlers/group_operation.hpp"
+#include "actors/kafka/handlers/idle_partitions.hpp"
 #include "actors/kafka/handlers/leader_hints.hpp"
 #include "actors/kafka/share/share_handlers.hpp"
 #include "actors/kafka/share/share_sessions.hpp"
@@ -112,13 +113,15 @@ public:
   }
 
   void on_reply(const operation_context& context, any_reply reply) override {
-    reply.pass_to<share_reply, request_deadline>(*this, context);
+    reply.pass_to<share_reply, partition_news, request_deadline>(*this, context);
   }
 
   void on(const operation_context& context, share_reply& reply) {
     auto& one = parts_.at(reply.tag.part);
     if (!std::exchange(one.is_due, false))
       return;
+    if (reply.idle)
+      context.environment.idle->remember(one.partition, idle_partitions::share_entry{group_, std::move(reply.idle)});
     --due_;
     for (const auto& batch : reply.what.batches) {
       held_bytes_ += batch.size();
@@ -136,7 +139,25 @@ public:
     settle(context);
   }
 
-  void on(const operation_context&, request_deadline&) { due_ = 0; }
+  void on(const operation_context& context, partition_news& news) {
+    auto found = std::ranges::lower_bound(parts_, news.partition, {}, &part::partition);
+    if (!awaits_wakeup_ || found == parts_.end() || found->partition != news.partition
+        || !std::exchange(found->is_drained, false))
+      return;
+    ask(context, static_cast<std::size_t>(found - parts_.begin()));
+    if (found->has_news())
+      stop_waiting(context);
+    settle(context);
+  }
+
+  void on(const operation_context& context, request_deadline&) {
+    if (parts_.empty()) { // it was refused
+      due_ = 0;
+    } else if (awaits_wakeup_) {
+      stop_waiting(context);
+      settle(context);
+    }
+  }
 
   void on_tick(const operation_context& context, std::int64_t now_ns) override {
     for (std::size_t i = 0; now_ns >= deadline_ns_ && i < parts_.size(); ++i) {
@@ -167,6 +188,7 @@ private:
     bool is_named = false; ///< in the request, rather than only in the session
     bool acknowledges = false;
     bool is_due = false;
+    bool is_drained = false; ///< it is asked only after a wake-up
 
     bool has_news() const { return got.code != errc::none || !got.acquired.empty(); }
   };
@@ -252,11 +274,22 @@ private:
       code = errc::topic_authorization_failed;
     if (code != errc::none)
       return take(one, {code, {code, {}}});
+    one.is_drained = one.asked.fetch && !one.acknowledges && !one.asked.is_first
+                     && context.environment.idle->is_drained(one.partition, group_);
+    if (one.is_drained)
+      return await_wakeup(context);
     one.is_due = true;
     ++due_;
     auto promise = std::make_shared<share_promise>(context.environment.self, context.part(index));
     caf::anon_send(context.environment.shares->manager(),
                    share_request{{group_, one.partition}, std::move(one.asked), std::move(promise)});
+  }
+
+  void await_wakeup(const operation_context& context) {
+    if (fetch_->wait_ms == 0 || has_stopped_waiting_ || std::exchange(awaits_wakeup_, true))
+      return;
+    ++due_;
+    context.wake_after(std::chrono::milliseconds{fetch_->wait_ms});
   }
 
   static void take(part& one, share::outcome got) {
@@ -268,6 +301,7 @@ private:
   void stop_waiting(const operation_context& context) {
     if (!fetch_ || std::exchange(has_stopped_waiting_, true))
       return;
+    due_ -= std::exchange(awaits_wakeup_, false) ? 1 : 0;
     for (const auto& one : parts_)
       if (one.is_due)
         stop_waiting(context, one);
@@ -313,6 +347,7 @@ private:
   std::int64_t deadline_ns_ = 0;
   std::size_t turn_ = 0;
   bool is_in_head_start_ = false;
+  bool awaits_wakeup_ = false; ///< counts as one in `due_`
   bool has_stopped_waiting_ = false;
   Response response_;
 };

@@ -85,6 +85,7 @@ void leader_role::carry_out(replication::effects effects) {
   for (auto& effect : effects)
     switch (effect.what) {
     case kind::high_watermark:
+      reads_.end_idle();
       replica_.set_high_watermark(effect.at);
       if (context_.is_replicated())
         replica_.settle(effect.at);

@@ -66,6 +66,11 @@ void consumer_reads::fetch(const fetch_request& request, errc refusal, replicati
   if (request.is_counted)
     context_.counters->fetched_bytes.add(reply.size_bytes);
   auto more_wanted = reply.size_bytes < request.wake_below_bytes && !plan->is_cut;
+  if (more_wanted && request.from >= limit) {
+    if (!idle_)
+      idle_ = std::make_shared<std::atomic<bool>>(true);
+    reply.idle = idle_;
+  }
   context_.self->send(request.reply_to, std::move(reply));
   if (more_wanted)
     wait_for_more(request, leader);
@@ -103,17 +108,24 @@ void consumer_reads::wait_for_more(const fetch_request& request, replication::le
                     leader ? leader->wait_for(replica_.high_watermark(), who) : replication::waiter{}};
 }
 
+void consumer_reads::end_idle() {
+  if (auto mark = std::exchange(idle_, nullptr))
+    *mark = false;
+}
+
 void consumer_reads::wake(replication::token who) {
+  end_idle();
   auto& client = waiting_.at(who);
-  context_.self->send(client.reply_to, fetch_wakeup{client.tag});
+  context_.self->send(client.reply_to, fetch_wakeup{client.tag, context_.name});
   client.reply_to = nullptr;
 }
 
 /// Of a follower, which has no more than a few: all are told.
 void consumer_reads::wake_all() {
+  end_idle();
   for (auto& [id, client] : waiting_)
     if (client.reply_to)
-      context_.self->send(std::exchange(client.reply_to, nullptr), fetch_wakeup{client.tag});
+      context_.self->send(std::exchange(client.reply_to, nullptr), fetch_wakeup{client.tag, context_.name});
 }
 
 void consumer_reads::forget(const caf::actor_addr& address, replication::leader_core* leader) {

@@ -12,12 +12,17 @@ namespace troupe {
 class consumer_reads {
 public:
   consumer_reads(const partition_context& context, local_replica& replica) : context_(context), replica_(replica) {}
+  consumer_reads(const consumer_reads&) = delete;
+  consumer_reads& operator=(const consumer_reads&) = delete;
+  ~consumer_reads() { end_idle(); }
 
   /// A fetch that has to wait is registered with `leader`, whose fetch_ready effect leads to wake().
   void fetch_as_leader(const fetch_request& request, replication::leader_core& leader);
   /// `readable`: the replica follows a leader and is not being truncated.
   void fetch_as_follower(const fetch_request& request, bool readable);
 
+  /// Earlier empty replies no longer hold. Must precede the acknowledgement of whatever has changed.
+  void end_idle();
   void wake(replication::token who);
   void wake_all();
   /// The client has terminated. `leader` is null unless this replica leads.
@@ -41,6 +46,7 @@ private:
 
   const partition_context& context_;
   local_replica& replica_;
+  std::shared_ptr<std::atomic<bool>> idle_;
   std::unordered_map<replication::token, waiting_client> waiting_; ///< by the client's actor id
 };
 
