@@ -48,6 +48,8 @@ struct peer_send {
   /// Set: what was sent about the same partition before, and still waits, is not needed any more.
   std::optional<topic_partition> about = {};
   bool can_wait = false; ///< for some 10 ms, in case that something newer takes its place
+  /// It passes queued messages that do not overtake: for acknowledgements, which must not wait behind records.
+  bool overtakes = false;
 };
 
 /// What another node sent; `body` is in one piece.

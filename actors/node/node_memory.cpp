@@ -50,7 +50,7 @@ node_memory::node_memory(const config::node_options& options, const clock_port& 
     : process(memory::read_process_limits()), plan(memory_plan_of(options, process)), clients(client_budget_of(plan)),
       unflushed(std::make_shared<unflushed_budget>(plan.unflushed_bytes, write_throttle(clients, disk, clock))),
       cache(std::make_shared<cache_budget>(plan.cache_bytes, unflushed)), catching_up(catch_up_window_of(plan)),
-      catching_up_slowly(catch_up_window_of(plan)) {
+      catching_up_slowly(catch_up_window_of(plan)), streaming(catch_up_window_of(plan)) {
   cache->limit_with_unflushed(plan.log_bytes);
 }
 
@@ -75,7 +75,7 @@ void node_memory::collect(const tier_resources* tier, metrics::sink& to) const {
     sample("unflushed", unflushed->used_bytes());
     sample("requests", requests.used_bytes());
     sample("responses", clients->unsent.load());
-    sample("replication", catching_up->total_bytes() + catching_up_slowly->total_bytes());
+    sample("replication", catching_up->total_bytes() + catching_up_slowly->total_bytes() + streaming->total_bytes());
     if (tier) {
       sample("uploads", tier->uploads->used_bytes());
       sample("downloads", tier->board->cached_bytes.value());

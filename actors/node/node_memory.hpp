@@ -27,6 +27,7 @@ struct node_memory {
   const std::shared_ptr<cache_budget> cache;
   const std::shared_ptr<catch_up_window> catching_up;
   const std::shared_ptr<catch_up_window> catching_up_slowly;
+  const std::shared_ptr<catch_up_window> streaming;
   metrics::counter trims;
 };
 

@@ -64,6 +64,10 @@ struct partition_environment {
   std::shared_ptr<std::atomic<bool>> allows_tiering = std::make_shared<std::atomic<bool>>(false);
   std::shared_ptr<const storage::watched_disk> watched = {}; ///< the disk of its data directory; may be null
   std::shared_ptr<schema_id_source> schemas = {};            ///< null unless the built-in schema registry is on
+  /// Records that in-sync followers have been sent ahead of their fetches, and have not acknowledged.
+  std::shared_ptr<catch_up_window> streaming = std::make_shared<catch_up_window>();
+  /// Whether metadata.version allows streamed replication. Set by the partition manager.
+  std::shared_ptr<std::atomic<bool>> allows_streams = std::make_shared<std::atomic<bool>>(false);
 };
 
 /// Written only by the partition actor. Its components hold a const reference.

@@ -9,7 +9,9 @@ namespace troupe::peer {
 
 namespace {
 
-/// The windows bound pieces, but not credit and heartbeats.
+/// What the kernel has taken, no heartbeat can overtake.
+constexpr int kernel_unsent_max_bytes = 128 * limits::kib;
+/// Pieces are bounded, but not credit and heartbeats.
 constexpr std::size_t socket_unsent_max_bytes =
     2 * (default_lane_limits[0].window_bytes + default_lane_limits[1].window_bytes);
 
@@ -24,6 +26,7 @@ result<void> link_socket::watch(std::shared_ptr<net::event_loop> loop, std::func
   if (!watch)
     return fail(std::move(watch));
   watch_ = std::move(*watch);
+  stream_.limit_unsent(kernel_unsent_max_bytes);
   watch_->wait(net::socket_event::readable);
   return {};
 }

@@ -27,6 +27,8 @@ public:
   result<void> flush();
   void on_writable() noexcept { awaits_writable_ = false; }
 
+  /// More records would only delay the heartbeats that follow them.
+  bool is_congested() const noexcept { return awaits_writable_ || unsent_bytes_ >= piece_max_bytes; }
   int descriptor() const noexcept { return stream_.descriptor(); }
   std::uint64_t received_bytes() const noexcept { return received_bytes_; }
 

@@ -32,12 +32,16 @@ bool outbound_lanes::push(peer_send&& message_in) {
                 static_cast<std::uint32_t>(size), std::move(message_in.body)};
   taken.parts.insert(taken.parts.begin(), std::move(message_in.head));
   lane_state.queued_bytes += size;
-  lane_state.queue.push_back(std::move(taken));
+  taken.overtakes = message_in.overtakes;
+  auto& queue = lane_state.queue;
+  auto stays_ahead = [](const message& one) { return one.overtakes || one.sent_bytes > 0; };
+  auto place = taken.overtakes ? std::ranges::partition_point(queue, stays_ahead) : queue.end();
+  queue.insert(place, std::move(taken));
   return true;
 }
 
-std::optional<piece> outbound_lanes::next() {
-  for (std::size_t i = 0; i < lane_count; ++i) {
+std::optional<piece> outbound_lanes::next(bool is_urgent_only) {
+  for (std::size_t i = 0; i < (is_urgent_only ? 1 : lane_count); ++i) {
     auto& lane_state = lanes_[i];
     if (lane_state.queue.empty())
       continue;

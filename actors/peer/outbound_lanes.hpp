@@ -39,7 +39,7 @@ struct lane_limits {
   std::size_t queue_max_bytes;
   std::size_t queue_max_messages;
 };
-/// Both windows together: what one node may have on its way to another.
+/// The smallest windows. That of the bulk lane grows with the rate and the round trip.
 constexpr std::array<lane_limits, lane_count> default_lane_limits{{
     {256 * limits::kib, 32 * limits::mib, 20'000},
     {768 * limits::kib, limits::gib, 200'000},
@@ -57,7 +57,10 @@ public:
   /// False: the queue is full, or the message is larger than any may be; nothing was taken.
   bool push(peer_send&& message);
   /// The next piece that the windows allow, the urgent lane's first; without its session.
-  std::optional<piece> next();
+  std::optional<piece> next(bool is_urgent_only = false);
+  void set_window(lane which, std::size_t size_bytes) {
+    limits_[static_cast<std::size_t>(which)].window_bytes = size_bytes;
+  }
   /// The other side has given this much of a window back.
   void give_back(lane which, std::uint64_t size_bytes);
 
@@ -75,6 +78,7 @@ private:
     std::size_t at_part = 0; ///< where the next piece begins
     std::size_t at_byte = 0;
     std::size_t sent_bytes = 0;
+    bool overtakes = false;
   };
   struct state {
     std::deque<message> queue;

@@ -25,7 +25,8 @@
 
 namespace troupe::net {
 class link_quality;
-}
+class send_window;
+} // namespace troupe::net
 
 namespace troupe::peer {
 
@@ -137,6 +138,7 @@ private:
     inbound_lanes in{};
     std::array<std::uint64_t, lane_count> owed_bytes{}; ///< credit that was not sent yet
     std::map<topic_partition, held_message> held{};     ///< what can wait, by what it is about
+    std::shared_ptr<net::send_window> window{};         ///< with `socket`
 
     std::uint64_t received_bytes() const { return socket ? socket->received_bytes() : over->received_bytes(); }
   };

@@ -5,6 +5,7 @@
 #include "runtime/metrics/warning_board.hpp"
 #include "runtime/net/link_quality.hpp"
 #include "runtime/net/name_cache.hpp"
+#include "runtime/net/send_window.hpp"
 
 #include <chrono>
 #include <utility>
@@ -29,6 +30,7 @@ std::int64_t traffic_now_ns() { return system_clock{}.monotonic_ns(); }
 void peer_link_state::open_socket() {
   auto session = connection_->who.session;
   connection_->socket = std::make_unique<link_socket>(*connection_->over);
+  connection_->window = std::make_shared<net::send_window>();
   auto watched = connection_->socket->watch(loop_, [address = self_->address(), session](net::socket_event event) {
     if (auto link = caf::actor_cast<peer_link_actor>(address))
       caf::anon_send<caf::message_priority::high>(link, link_ready{session, event});
@@ -114,6 +116,8 @@ void peer_link_state::on_pump(link_pump what) {
   if (connection_ && connection_->socket)
     if (auto flushed = connection_->socket->flush(); !flushed)
       lose(flushed.error().detail);
+  if (is_up() && connection_->out.queued_messages() > 0)
+    pump();
 }
 
 /// Whether it waits. Followers of a partition that is written to all the time hear with the next records what is
@@ -149,7 +153,7 @@ void peer_link_state::let_go() {
 void peer_link_state::pump() {
   auto& out = connection_->out;
   auto waiting = out.queued_messages();
-  while (auto next = out.next()) {
+  while (auto next = out.next(connection_->socket && connection_->socket->is_congested())) {
     next->session = connection_->who.session;
     counters_->sent_bytes.add_alone(next->content.size());
     transmit(std::move(*next));
@@ -164,6 +168,10 @@ void peer_link_state::on_credit(const credit& message) {
     return;
   connection_->out.give_back(lane::urgent, message.urgent_bytes);
   connection_->out.give_back(lane::bulk, message.bulk_bytes);
+  if (auto& window = connection_->window) {
+    window->on_delivered(message.bulk_bytes, traffic_now_ns());
+    connection_->out.set_window(lane::bulk, default_lane_limits[1].window_bytes + window->size_bytes());
+  }
   pump();
 }
 
@@ -228,6 +236,8 @@ void peer_link_state::on_heartbeat(const heartbeat& message) {
     return;
   }
   counters_->round_trips.observe(traffic_now_ns() - message.sent_ns);
+  if (connection_->window)
+    connection_->window->on_round_trip(traffic_now_ns() - message.sent_ns);
   if (drain_mark_ns_ != 0 && message.sent_ns == drain_mark_ns_)
     lose("this node is stopping");
 }

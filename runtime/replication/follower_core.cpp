@@ -71,8 +71,11 @@ follower_effects follower_core::connected(bool is, std::int64_t now_ms) {
 
 follower_effects follower_core::durable(offset end, std::int64_t now_ms) {
   effects_.clear();
+  auto before = know_.durable_end;
   know_.durable_end = std::max(know_.durable_end, std::min(end, know_.log_end));
   want_log_start();
+  if (is_streaming() && know_.durable_end > before)
+    emit(kind::fetch);
   auto waits = state_ == follower_state::storing || state_ == follower_state::waiting;
   if (waits && know_.durable_end == know_.log_end)
     go_on(now_ms);
@@ -84,7 +87,9 @@ follower_effects follower_core::log_start_durable(offset at, std::int64_t now_ms
   if (at <= know_.log_start || at > know_.log_end) // what it is of goes: the log begins anew elsewhere
     return effects_;
   know_.log_start = at;
-  if (state_ == follower_state::fetching)
+  if (is_streaming())
+    emit(kind::fetch);
+  else if (state_ == follower_state::fetching)
     go_on(now_ms);
   else if (is_reporting_)
     report();
@@ -132,9 +137,18 @@ follower_effects follower_core::release(std::int64_t until_ms, std::int64_t now_
 }
 
 replica_fetch follower_core::fetch() const {
-  return {know_.partition,      know_.epoch,    round_,           know_.self,
-          know_.broker_epoch,   know_.log_end,  know_.last_epoch, know_.durable_end,
-          know_.high_watermark, know_.log_start};
+  auto mode = allows_streams_ && !is_reporting_ ? fetch_mode::stream : fetch_mode::single;
+  return {know_.partition,
+          know_.epoch,
+          round_,
+          know_.self,
+          know_.broker_epoch,
+          know_.log_end,
+          know_.last_epoch,
+          know_.durable_end,
+          know_.high_watermark,
+          know_.log_start,
+          is_streaming() ? fetch_mode::acknowledgement : mode};
 }
 
 bool follower_core::expects(const replica_records& answer) const {
@@ -155,7 +169,7 @@ follower_effects follower_core::answered(const replica_records& answer, std::spa
     auto waits = state_ == follower_state::fetching || state_ == follower_state::resting;
     if (waits && answer.epoch == know_.epoch)
       go_on(now_ms);
-    else if (answer.epoch == know_.epoch && answer.log_start > offset{0})
+    if (answer.epoch == know_.epoch && answer.log_start > offset{0})
       report();
     return effects_;
   }
@@ -194,7 +208,10 @@ void follower_core::take_records(const replica_records& answer, std::span<const 
     go_on(now_ms);
     return;
   }
-  state_ = follower_state::storing;
+  if (answer.continues)
+    streamed_round_ = round_;
+  else
+    state_ = follower_state::storing;
   know_.log_end = batches.back().last + 1;
   know_.last_epoch = batches.back().epoch;
   emit(kind::append);

@@ -2,7 +2,8 @@
 // log. Pure; its owner carries out the effects in their order and tells what came of them.
 //
 //   waiting    -> fetching     there is a connection, and all of the log is on disk
-//   fetching   -> storing      records came
+//   fetching   -> fetching     records came, and the stream continues: they are acknowledged once they are on disk
+//   fetching   -> storing      the last records of the round came
 //   fetching   -> truncating   the log is of another history from some offset on, or begins too early
 //   fetching   -> resting      a refusal, or an answer that cannot be true
 //   fetching   -> fetching     the leader began anew, or this log now starts where the leader's does: it hears of it
@@ -107,6 +108,8 @@ public:
   void hold(std::int64_t until_ms) { held_until_ms_ = until_ms; }
   /// ... but at that one at the latest.
   follower_effects release(std::int64_t until_ms, std::int64_t now_ms);
+  /// Whether later fetches ask for a stream.
+  void allow_streams(bool are_allowed) { allows_streams_ = are_allowed; }
   /// Nothing more will come of it.
   void stop() { state_ = follower_state::stopped; }
 
@@ -125,6 +128,7 @@ public:
 
 private:
   bool awaits_disk() const;
+  bool is_streaming() const { return state_ == follower_state::fetching && streamed_round_ == round_; }
   void go_on(std::int64_t now_ms);
   void rest(std::int64_t now_ms);
   void refuse(const char* complaint, std::int64_t now_ms);
@@ -143,6 +147,8 @@ private:
   follower_start know_;       ///< kept up to date
   offset log_start_wanted_;   ///< the leader's
   bool is_reporting_ = false; ///< the last fetch was only a report
+  bool allows_streams_ = false;
+  std::uint64_t streamed_round_ = 0; ///< the last one in which records have continued
   random_source random_;
   follower_state state_ = follower_state::waiting;
   std::uint64_t round_;

@@ -67,7 +67,8 @@ struct follower_answer {
   replica_code code = replica_code::none;
   epoch_end diverging;
   offset from;
-  offset until; ///< records that end at or below this one, at least one batch
+  offset until;              ///< records that end at or below this one, at least one batch
+  bool may_continue = false; ///< see leader_core::continue_stream()
 };
 
 struct leader_start {
@@ -147,6 +148,9 @@ public:
   /// `own`: what this node's log has up to the fetch's last epoch, and where that ends. The answer may come with a
   /// later input. A fetch that came before, or is older than one that did, gets none.
   effects fetched(const replica_fetch& fetch, epoch_end own, std::int64_t now_ms);
+  /// All records of an answer that may continue have been sent. The follower gets later ones without fetching again.
+  /// This has no effects, and leaves those of the last call valid.
+  void continue_stream(const follower_answer& sent);
   /// The follower can't be reached any more: it will ask again.
   effects disconnected(node_id follower, std::int64_t now_ms);
   /// A follower that does not count for the high watermark gets nothing before that time: it is throttled
@@ -232,7 +236,11 @@ private:
     std::int64_t held_until_ms = 0;
     bool has_room = true;
     offset end_at_fetch; // this log's, at that time
+    bool accepts_stream = false;
+    offset streamed_end = no_offset; // in this round
 
+    /// It has acknowledged all that was sent, and waits for more.
+    bool is_waiting() const { return parked && durable_end >= streamed_end; }
     bool counts() const { return in_sync || eligible || proposed; }
   };
 
@@ -249,6 +257,7 @@ private:
   replica_code check(const replica_fetch& fetch, const replica* follower) const;
   replica_code compare(const replica_fetch& fetch, epoch_end own) const;
   void note(replica& follower, const replica_fetch& fetch, std::int64_t now_ms);
+  void acknowledge(replica& follower, const replica_fetch& progress);
   void lower(replica& follower, offset durable_end, broker_epoch life);
   void reply(follower_answer answer);
   bool is_held(const replica& follower) const;

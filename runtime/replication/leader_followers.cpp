@@ -12,11 +12,17 @@ effects leader_core::fetched(const replica_fetch& fetch, epoch_end own, std::int
   now_ms_ = now_ms;
   auto* follower = find(fetch.follower);
   auto code = check(fetch, follower);
+  if (code == replica_code::none && fetch.mode == fetch_mode::acknowledgement) {
+    acknowledge(*follower, fetch);
+    return effects_;
+  }
   if (code == replica_code::none && fetch.broker_epoch == follower->epoch && fetch.round <= follower->round)
     return effects_; // it came before, or was overtaken
   if (code == replica_code::none) {
     follower->epoch = fetch.broker_epoch;
     follower->round = fetch.round;
+    follower->accepts_stream = fetch.mode == fetch_mode::stream;
+    follower->streamed_end = no_offset;
     parked_followers_ -= std::exchange(follower->parked, false) ? 1 : 0;
     code = compare(fetch, own);
   }
@@ -41,6 +47,36 @@ effects leader_core::fetched(const replica_fetch& fetch, epoch_end own, std::int
   if (proposes)
     effects_.push_back({effect::kind::propose_isr, errc::none, 0, {}});
   return effects_;
+}
+
+// The fetch that began the round has compared the logs, and all later records are from this leader.
+void leader_core::acknowledge(replica& follower, const replica_fetch& progress) {
+  if (progress.broker_epoch != follower.epoch || progress.round != follower.round
+      || progress.durable_end < follower.durable_end || progress.durable_end > follower.streamed_end)
+    return;
+  follower.durable_end = progress.durable_end;
+  follower.known_log_start = std::max(follower.known_log_start, progress.log_start);
+  follower.waited = follower.is_waiting();
+  if (follower.durable_end >= follower.end_at_fetch) {
+    follower.caught_up_ms = std::max(follower.caught_up_ms, follower.fetched_ms);
+    follower.fetched_ms = now_ms_;
+    follower.end_at_fetch = handed_end_;
+  }
+  auto proposes = has_wishes(now_ms_) && propose(now_ms_);
+  advance();
+  answer_followers();
+  if (proposes)
+    effects_.push_back({effect::kind::propose_isr, errc::none, 0, {}});
+}
+
+void leader_core::continue_stream(const follower_answer& sent) {
+  auto* follower = find(sent.to);
+  CHECK(sent.may_continue && follower && !follower->parked);
+  follower->log_end = follower->streamed_end = sent.until;
+  follower->told_high_watermark = high_watermark_;
+  follower->told_log_start = log_start_;
+  follower->parked = true;
+  ++parked_followers_;
 }
 
 replica_code leader_core::check(const replica_fetch& fetch, const replica* follower) const {
@@ -134,7 +170,8 @@ void leader_core::send_more(replica& r) {
          gone ? replica_code::offset_out_of_range : replica_code::none,
          {},
          r.log_end,
-         gone ? r.log_end : handed_end_});
+         gone ? r.log_end : handed_end_,
+         !gone && r.accepts_stream && r.in_sync});
 }
 
 void leader_core::hold(node_id node, std::int64_t until_ms) {
@@ -163,17 +200,17 @@ bool leader_core::may_hold(node_id node) const {
 }
 
 bool leader_core::is_parked(node_id node) const {
-  return std::any_of(replicas_.begin(), replicas_.end(), [node](auto& r) { return r.node == node && r.parked; });
+  return std::any_of(replicas_.begin(), replicas_.end(), [node](auto& r) { return r.node == node && r.is_waiting(); });
 }
 
 effects leader_core::disconnected(node_id node, std::int64_t now_ms) {
   begin();
   now_ms_ = now_ms;
   auto* follower = find(node);
-  if (follower && std::exchange(follower->parked, false)) {
-    --parked_followers_;
+  if (follower && follower->is_waiting())
     follower->caught_up_ms = now_ms;
-  }
+  if (follower && std::exchange(follower->parked, false))
+    --parked_followers_;
   return effects_;
 }
 

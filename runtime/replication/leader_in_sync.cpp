@@ -143,7 +143,7 @@ std::optional<std::int64_t> leader_core::next_tick_ms() const {
     return next;
   }
   for (auto& r : replicas_) {
-    if (r.in_sync && r.node != self_ && !r.parked)
+    if (r.in_sync && r.node != self_ && !r.is_waiting())
       at(std::max(r.caught_up_ms + lag_max_ms_ + 1, propose_after_ms_));
     if (proposal_forgotten_ || (!r.in_sync && may_join(r, now_ms_)))
       at(propose_after_ms_);
@@ -152,13 +152,13 @@ std::optional<std::int64_t> leader_core::next_tick_ms() const {
 }
 
 bool leader_core::is_lagging(const replica& r, std::int64_t now_ms) const {
-  return !r.parked && now_ms - r.caught_up_ms > lag_max_ms_;
+  return !r.is_waiting() && now_ms - r.caught_up_ms > lag_max_ms_;
 }
 
 bool leader_core::may_join(const replica& r, std::int64_t now_ms) const {
   return r.durable_end >= high_watermark_ && r.durable_end >= epoch_start_ && r.epoch != no_broker_epoch
          && r.durable_epoch == r.epoch && r.epoch == r.registered && !r.fenced && r.distrusted != r.epoch
-         && r.known_log_start >= log_start_ && (r.parked || now_ms - r.fetched_ms <= lag_max_ms_);
+         && r.known_log_start >= log_start_ && (r.is_waiting() || now_ms - r.fetched_ms <= lag_max_ms_);
 }
 
 bool leader_core::belongs(const replica& r, std::int64_t now_ms) const {

@@ -17,6 +17,8 @@ constexpr std::uint8_t repair_records_kind = 4;
 constexpr std::uint8_t late_append_kind = 5;
 constexpr std::uint8_t late_appended_kind = 6;
 constexpr std::uint8_t replicated_end_kind = 7;
+constexpr std::array<std::uint8_t, 3> fetch_kinds{fetch_kind, 8, 9}; ///< by fetch_mode
+constexpr std::uint8_t continued_records_kind = 10;
 constexpr std::size_t message_max_bytes = 128;
 
 constexpr std::array<std::string_view, static_cast<std::size_t>(replica_code::last_code) + 1> code_names{
@@ -94,8 +96,8 @@ result<replica_message> finish(const read_cursor& in, const common_part& common,
   return message;
 }
 
-result<replica_message> read_fetch(read_cursor& in, const common_part& common, std::size_t body_size) {
-  replica_fetch m{common.partition, common.epoch, common.round, {}, {}, {}, {}, {}, {}, {}};
+result<replica_message> read_fetch(read_cursor& in, const common_part& common, std::size_t body_size, fetch_mode mode) {
+  replica_fetch m{common.partition, common.epoch, common.round, {}, {}, {}, {}, {}, {}, {}, mode};
   m.follower = take<node_id>(in);
   m.broker_epoch = take<broker_epoch>(in);
   m.from = take<offset>(in);
@@ -151,8 +153,9 @@ result<replica_message> read_repair_records(read_cursor& in, const common_part& 
   return finish(in, common, m);
 }
 
-result<replica_message> read_records(read_cursor& in, const common_part& common, std::size_t body_size) {
-  replica_records m{common.partition, common.epoch, common.round, {}, {}, {}, {}, 0, 0};
+result<replica_message> read_records(read_cursor& in, const common_part& common, std::size_t body_size,
+                                     bool continues) {
+  replica_records m{common.partition, common.epoch, common.round, {}, {}, {}, {}, 0, 0, continues};
   auto code = in.number<std::uint8_t>();
   m.high_watermark = take<offset>(in);
   m.log_start = take<offset>(in);
@@ -209,13 +212,13 @@ result<replica_message> read_replicated_end(read_cursor& in, const common_part& 
 std::string_view name(replica_code code) noexcept { return code_names[static_cast<std::size_t>(code)]; }
 
 bytes encode(const replica_fetch& m) {
-  message_writer out{fetch_kind, m.partition, m.epoch, m.round};
+  message_writer out{fetch_kinds[static_cast<std::size_t>(m.mode)], m.partition, m.epoch, m.round};
   out.put(m.follower, m.broker_epoch, m.from, m.last_epoch, m.durable_end, m.high_watermark, m.log_start);
   return out.finish();
 }
 
 bytes encode(const replica_records& m) {
-  message_writer out{records_kind, m.partition, m.epoch, m.round};
+  message_writer out{m.continues ? continued_records_kind : records_kind, m.partition, m.epoch, m.round};
   out.number(static_cast<std::uint8_t>(m.code));
   out.put(m.high_watermark, m.log_start, m.diverging.epoch, m.diverging.end);
   out.number(m.batches);
@@ -267,10 +270,10 @@ result<replica_message> decode(std::string_view head, std::size_t body_size) {
   if (version != messages_version)
     return fail(errc::unsupported_version, "replication: version " + std::to_string(version));
   auto common = read_common(in);
-  if (kind == fetch_kind)
-    return read_fetch(in, common, body_size);
-  if (kind == records_kind)
-    return read_records(in, common, body_size);
+  if (const auto* found = std::ranges::find(fetch_kinds, kind); found != fetch_kinds.end())
+    return read_fetch(in, common, body_size, static_cast<fetch_mode>(found - fetch_kinds.begin()));
+  if (kind == records_kind || kind == continued_records_kind)
+    return read_records(in, common, body_size, kind == continued_records_kind);
   if (kind == repair_fetch_kind)
     return read_repair_fetch(in, common, body_size);
   if (kind == repair_records_kind)

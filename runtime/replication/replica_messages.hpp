@@ -20,6 +20,9 @@
 //                    end i64
 // clang-format on
 //
+// From metadata.version 11, kinds 8 and 9 are a replica_fetch with fetch_mode stream and acknowledgement, and kind 10
+// is a replica_records that `continues`.
+//
 // The batches themselves follow in the envelope's body: `batches` of them, `size` bytes in all, uncopied.
 // With offset_out_of_range, the body of a tiered partition is the storage::log_origin of the leader's log start.
 #pragma once
@@ -42,6 +45,12 @@ constexpr std::size_t records_max_bytes = 4 * limits::mib;
 /// The same for a replica that is behind. What it gets is often read for it alone.
 constexpr std::size_t catch_up_max_bytes = 1 * limits::mib;
 
+enum class fetch_mode : std::uint8_t {
+  single,          ///< asks for one response
+  stream,          ///< the leader may go on sending records in this round
+  acknowledgement, ///< only tells the progress within a round that streams
+};
+
 /// Follower to leader: I have this much, what comes next? The leader answers once there is something.
 struct replica_fetch {
   topic_partition partition;
@@ -54,6 +63,7 @@ struct replica_fetch {
   offset durable_end;                        ///< up to here its records are on disk
   offset high_watermark;                     ///< as far as it knows
   offset log_start;
+  fetch_mode mode = fetch_mode::single;
 
   friend bool operator==(const replica_fetch&, const replica_fetch&) = default;
 };
@@ -88,6 +98,7 @@ struct replica_records {
   epoch_end diverging; ///< with `diverged`: what the leader has up to the follower's last epoch
   std::uint32_t batches = 0;
   std::uint32_t size_bytes = 0;
+  bool continues = false; ///< the next records come in the same round, without another fetch
 
   friend bool operator==(const replica_records&, const replica_records&) = default;
 };

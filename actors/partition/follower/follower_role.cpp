@@ -109,8 +109,9 @@ void follower_role::on_answer(const replica_answered& message) {
     quota.pay(message.body.size(), context_.now_ns());
     core_.hold(std::max(quota.free_at_ms(), is_moved_here() ? context_.environment.quotas->moves.free_at_ms() : 0));
   }
+  auto end_before = core_.log_end();
   carry_out(core_.answered(answer, extents, own, context_.now_ms()), *batches);
-  if (!extents.empty() && core_.state() == replication::follower_state::storing && replica_.defers_syncs())
+  if (!extents.empty() && core_.log_end() > end_before && replica_.defers_syncs())
     on_durable(replica_.accepted_end());
 }
 
@@ -146,8 +147,7 @@ void follower_role::carry_out(replication::follower_effects effects, std::span<s
   for (auto& effect : effects)
     switch (effect.what) {
     case kind::fetch:
-      fetched_ms_ = context_.now_ms();
-      context_.send_to_replica(context_.role.state.leader, core_.fetch());
+      send_fetch();
       break;
     case kind::append:
       append_replicated(batches);
@@ -196,6 +196,16 @@ void follower_role::carry_out(replication::follower_effects effects, std::span<s
                                      core_.complaint()));
       break;
     }
+}
+
+void follower_role::send_fetch() {
+  core_.allow_streams(*context_.environment.allows_streams);
+  auto fetch = core_.fetch();
+  if (fetch.mode != replication::fetch_mode::acknowledgement)
+    fetched_ms_ = context_.now_ms();
+  peer_send message{context_.role.state.leader, peer_service::replication, replication::encode(fetch), {}};
+  message.overtakes = true;
+  context_.self->send(context_.environment.gate, std::move(message));
 }
 
 void follower_role::append_replicated(std::span<storage::tail_batch> batches) {

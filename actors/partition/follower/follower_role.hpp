@@ -1,5 +1,5 @@
-// Follows one leader in one epoch. What the leader sends is checked, appended unchanged, made durable and acknowledged
-// by the next fetch. Records that diverge from the leader's log are truncated.
+// Follows one leader in one epoch. What the leader sends is checked, appended unchanged, made durable and acknowledged.
+// Records that diverge from the leader's log are truncated.
 #pragma once
 
 #include "actors/partition/log/local_replica.hpp"
@@ -35,6 +35,7 @@ public:
 
 private:
   void carry_out(replication::follower_effects effects, std::span<storage::tail_batch> batches = {});
+  void send_fetch();
   void on_origin(const replica_answered& message);
   bool is_up_to_date(offset end, offset high_watermark) const;
   bool is_moved_here() const { return context_.throttles_move(context_.environment.self); }

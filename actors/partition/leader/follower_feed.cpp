@@ -6,6 +6,13 @@
 
 namespace troupe {
 
+namespace {
+
+/// Of each message besides its records, so that the window also bounds their number.
+constexpr std::size_t streamed_cost_bytes = 4 * limits::kib;
+
+} // namespace
+
 catch_up_window& follower_feed::way_to(node_id follower) const {
   auto is_slow =
       context_.throttles(context_.options.follower_throttled_replicas, follower) || context_.throttles_move(follower);
@@ -13,7 +20,7 @@ catch_up_window& follower_feed::way_to(node_id follower) const {
 }
 
 // What is in memory goes out uncopied; what is not comes from the reader, by way of an actor that sends it on.
-void follower_feed::send(const replication::follower_answer& answer) {
+bool follower_feed::send(const replication::follower_answer& answer) {
   replication::replica_records message;
   message.partition = context_.name;
   message.epoch = answer.epoch;
@@ -47,12 +54,16 @@ void follower_feed::send(const replication::follower_answer& answer) {
     } else if (plan->segment) {
       context_.self->spawn(charged_replica_read, context_.environment, std::move(*plan->segment), answer.to, message,
                            pays, partition_internal{context_.self}, context_.label(), charge);
-      return;
+      return false;
     } else {
       if (charge) {
         charge->spent_bytes = static_cast<std::int64_t>(plan->size_bytes);
         *charge->allowance -= charge->spent_bytes;
       }
+      auto& window = *context_.environment.streaming;
+      message.continues = answer.may_continue && !charge && !plan->is_cut && !window.is_full(answer.to);
+      if (message.continues)
+        streamed_[answer.to].emplace_back(answer.until, window.take(answer.to, plan->size_bytes + streamed_cost_bytes));
       records = std::move(plan->batches);
       message.batches = static_cast<std::uint32_t>(records.size());
       message.size_bytes = static_cast<std::uint32_t>(plan->size_bytes);
@@ -63,6 +74,11 @@ void follower_feed::send(const replication::follower_answer& answer) {
   context_.self->send(context_.environment.gate,
                       peer_send{answer.to, peer_service::replication, replication::encode(message), std::move(records),
                                 context_.name, answer.code == replication::replica_code::marks});
+  return message.continues;
+}
+
+void follower_feed::acknowledge(node_id follower, offset end) {
+  std::erase_if(streamed_[follower], [end](const auto& one) { return one.first <= end; });
 }
 
 } // namespace troupe

@@ -13,9 +13,14 @@ public:
   follower_feed(const partition_context& context, const local_replica& replica, const replication::leader_core& core)
       : context_(context), replica_(replica), core_(core) {}
 
-  void send(const replication::follower_answer& answer);
+  /// Returns whether the stream continues.
+  bool send(const replication::follower_answer& answer);
   /// The last response is no longer in flight: the follower has fetched again, or its connection has changed.
-  void release(node_id follower) { on_their_way_.erase(follower); }
+  void release(node_id follower) {
+    on_their_way_.erase(follower);
+    streamed_.erase(follower);
+  }
+  void acknowledge(node_id follower, offset end);
   bool has_room(node_id follower) const { return !way_to(follower).is_full(follower); }
 
 private:
@@ -26,6 +31,7 @@ private:
   const local_replica& replica_;
   const replication::leader_core& core_;
   std::map<node_id, catch_up_window::share> on_their_way_; ///< to replicas that are behind, until they ask again
+  std::map<node_id, std::vector<std::pair<offset, catch_up_window::share>>> streamed_; ///< with their end offsets
 };
 
 } // namespace troupe

@@ -212,7 +212,10 @@ void leader_role::give_up_deletions(errc why) {
 
 void leader_role::on_fetch(const replication::replica_fetch& fetch) {
   replica_.touch();
-  feed_.release(fetch.follower);
+  if (fetch.mode == replication::fetch_mode::acknowledgement)
+    feed_.acknowledge(fetch.follower, fetch.durable_end);
+  else
+    feed_.release(fetch.follower);
   if (context_.throttles_leader())
     core_.hold(fetch.follower, context_.environment.quotas->leader.free_at_ms());
   look_for_room(fetch.follower);
@@ -233,7 +236,8 @@ void leader_role::look_for_room(node_id follower) {
 void leader_role::answer_replica(const replication::follower_answer& answer) {
   if (answer.until > answer.from)
     timer_.set(core_.next_tick_ms()); // it may never ask again
-  feed_.send(answer);
+  if (feed_.send(answer))
+    core_.continue_stream(answer);
 }
 
 /// Who waits for an answer of this leadership from before, or has been refused because it had not begun, asks anew.

@@ -10,8 +10,9 @@ namespace {
 std::string number(std::int64_t value) { return std::to_string(value); }
 
 std::string words(const replication::replica_fetch& m) {
-  return "fetch " + m.partition.to_string() + " epoch " + number(m.epoch.value()) + " round " + std::to_string(m.round)
-         + " life " + number(m.broker_epoch.value()) + " from " + number(m.from.value()) + " last epoch "
+  return (m.mode == replication::fetch_mode::acknowledgement ? "acknowledgement " : "fetch ") + m.partition.to_string()
+         + " epoch " + number(m.epoch.value()) + " round " + std::to_string(m.round) + " life "
+         + number(m.broker_epoch.value()) + " from " + number(m.from.value()) + " last epoch "
          + number(m.last_epoch.value()) + " durable " + number(m.durable_end.value()) + " high watermark "
          + number(m.high_watermark.value());
 }
