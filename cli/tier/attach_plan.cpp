@@ -176,6 +176,14 @@ offset_range partition_choice::on_disks() const {
               : offset_range{own.is_tiered() ? own.start : log->start, std::max(own.end, log->end)};
 }
 
+std::vector<offset_range> partition_choice::lost_on_disks() const {
+  auto lost = repair ? repair->lost : std::vector<offset_range>{};
+  // A replica may have evicted records after an upload that the recovered metadata does not know.
+  if (keeps != kept_history::store && live.state.is_tiered() && live.local_start > live.state.end)
+    lost.push_back({live.state.end, live.local_start});
+  return lost;
+}
+
 result<std::vector<partition_choice>> plan_partition_choices(const upkeep& run, const live_store& cluster) {
   std::vector<partition_choice> all;
   admin_client::partitions_by_topic existing;

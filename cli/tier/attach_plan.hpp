@@ -26,6 +26,8 @@ struct partition_choice {
 
   /// What the cluster serves today.
   offset_range on_disks() const;
+  /// What neither their objects nor their logs have. Empty if the store's history is kept.
+  std::vector<offset_range> lost_on_disks() const;
 };
 
 /// The partitions that differ from the store.

@@ -28,7 +28,7 @@ std::string effect_text(const partition_choice& one) {
     if (other.kind == metadata::tier_kind::backup)
       effects.emplace_back("the store's values and tombstones replace older ones");
   }
-  for (const auto& [base, end] : one.repair ? one.repair->lost : std::vector<offset_range>{})
+  for (const auto& [base, end] : one.lost_on_disks())
     effects.push_back("the disks have LOST " + offsets_text(base, end));
   if (!one.remark.empty())
     effects.push_back(one.remark);
@@ -69,7 +69,7 @@ json choice_json(const partition_choice& one) {
           {"store", one.other ? range_json({one.other->state.start, one.other->state.end}) : json{}},
           {"writer", one.other ? json(one.other->state.history.writer().value()) : json{}},
           {"shared_until", one.shared_end.value()},
-          {"lost", one.repair ? json_array(one.repair->lost, range_json) : json::array()},
+          {"lost", json_array(one.lost_on_disks(), range_json)},
           {"blocked", !one.blocker.empty()}};
 }
 

@@ -1,6 +1,7 @@
 #define CAF_SUITE tier_repair
 #include "caf/test/unit_test.hpp"
 
+#include "cli/tier/attach_plan.hpp"
 #include "cli/tier/repair.hpp"
 #include "runtime/object_store/blocking_store.hpp"
 #include "tests/unit/runtime/tier/tier_rig.hpp"
@@ -127,3 +128,11 @@ CAF_TEST(what the leader still has is uploaded again and only the rest is lost) 
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
+
+CAF_TEST(keeping the disks loses what lies between the known objects and the log) {
+  command::partition_choice one{"t", {}, {{.kind = metadata::tier_kind::tiered, .end = offset{5}}, offset{7}}};
+  auto lost = one.lost_on_disks();
+  CAF_CHECK(lost.size() == 1 && lost[0].base == offset{5} && lost[0].end == offset{7});
+  one.keeps = command::kept_history::store;
+  CAF_CHECK(one.lost_on_disks().empty());
+}
