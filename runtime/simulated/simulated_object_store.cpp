@@ -104,6 +104,8 @@ void simulated_object_store::put(std::string key, std::vector<bytes> content, co
   ++bucket_.counters_.puts;
   auto when = draw_timing();
   auto admitted = admit(check_key(key), "put " + key);
+  if (admitted && refuses_puts)
+    admitted = fail(errc::io_error, "put " + key + ": simulated failure");
   auto store = [&bucket = bucket_, key, object = concatenated(content)] { bucket.store(key, object); };
   result<void> outcome;
   if (admitted && bucket_.draw_fault(bucket_.faults.late_put_one_in)) {

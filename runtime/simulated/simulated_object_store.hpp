@@ -81,6 +81,7 @@ public:
 
   /// Like store_faults::is_down, for this handle only.
   bool is_disconnected = false;
+  bool refuses_puts = false;
 
   void put(std::string key, std::vector<bytes> content, completion<void> done) override;
   void get(std::string key, std::optional<byte_range> range, completion<bytes> done) override;

@@ -81,11 +81,17 @@ public:
   void give_up_other_histories(const std::string& cluster, const census& own);
   /// A command has said that the cluster does not serve them. Their copies must stay.
   void name_as_lost(const std::string& cluster, const selection& among);
+  /// A command has said that the cluster's log has a gap there. A mirror may still have the records.
+  void name_gap(const std::string& cluster, selection among) { gaps_.emplace_back(cluster, std::move(among)); }
+  bool is_gap(const std::string& cluster, const place& where, std::int64_t offset) const {
+    return std::ranges::any_of(gaps_,
+                               [&](const auto& one) { return one.first == cluster && one.second(where, offset); });
+  }
   /// A command has said that the cluster does not take them from the store.
   void leave_in_store(const std::string& cluster, const selection& among);
   /// Of those, the cluster serves only what is safe in `own`. A record whose commit marker is left there is not.
   void name_left_in_store(const std::string& cluster, const census& own);
-  /// `tier verify` lists them in another history. That names only those whose upload a disaster had left under way.
+  /// A command lists them in another history. That names only those whose upload a disaster had left under way.
   void name_late_uploads(const std::string& cluster, const selection& among);
   /// A recovery may join an open transaction with the commit of a later one.
   void forget_aborts() { aborted_.clear(); }
@@ -128,6 +134,7 @@ private:
   void wrong(const written_to& record, const std::string& why);
 
   history& report_;
+  std::vector<std::pair<std::string, selection>> gaps_;
   std::function<std::int64_t()> now_ms_;
   std::map<place, std::multimap<std::int64_t, tracked>> records_;
   std::vector<written_to> aborted_;

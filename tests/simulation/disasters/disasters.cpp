@@ -46,14 +46,15 @@ member* stopped_survivor(const site& victim, disaster kind) {
   return kind == disaster::lost_majority && seed % 2 == 0 && node.options().is_controller() ? &node : nullptr;
 }
 
-/// The offsets above a restored end that the restore lists in other histories.
-conservation::selection left_in_other_histories(const command::json& printed) {
+/// The offsets that the restore lists in other histories.
+conservation::selection left_in_other_histories(const command::json& printed, bool is_above_end) {
   std::map<place, std::pair<std::int64_t, std::int64_t>> named;
   for (const auto& topic : printed.at("topics"))
     for (const auto& one : topic.at("partitions"))
       for (const auto& other : one.at("other_histories")) {
         auto& range = named[{topic.at("topic").get<std::string>(), one.at("partition").get<std::int32_t>()}];
-        range = {one.at("end").get<std::int64_t>(), std::max(range.second, other.at("end").get<std::int64_t>())};
+        range = {is_above_end ? one.at("end").get<std::int64_t>() : 0,
+                 std::max(range.second, other.at("end").get<std::int64_t>())};
       }
   return [named](const place& where, std::int64_t offset) {
     auto found = named.find(where);
@@ -244,7 +245,8 @@ void disaster_course::restore(site& next) {
   name_unknown_topics([&](const metadata::topic& topic) {
     return std::ranges::any_of(topics, [&](const auto& one) { return one.at("topic") == topic.name; });
   });
-  driver_.world.records.name_as_lost(victim_.drawn.name, left_in_other_histories(printed));
+  driver_.world.records.name_as_lost(victim_.drawn.name, left_in_other_histories(printed, true));
+  driver_.world.records.name_late_uploads(victim_.drawn.name, left_in_other_histories(printed, false));
   for (const auto& one : topics) // so the snapshot has the link
     if (const auto* was = victim_.image().find_topic(one.at("topic").get<std::string>());
         was && was->is_mirror() && printed.dump().find(was->mirror->link) == std::string::npos)

@@ -118,8 +118,10 @@ void name_what_is_left(driver& runs, const site& at, const command::json& printe
     if (!one.at("store").is_null()) // that history includes the records that it has deleted
       runs.world.records.leave_in_store(at.drawn.name,
                                         printed_range(one, {{"from", 0}, {"until", one.at("store").at("until")}}));
-    for (const auto& lost : one.at("lost"))
+    for (const auto& lost : one.at("lost")) {
       runs.world.records.name_as_lost(at.drawn.name, printed_range(one, lost));
+      runs.world.records.name_gap(at.drawn.name, printed_range(one, lost));
+    }
   }
   for (const auto& one : printed.value("other_topics", command::json::array())) {
     const auto left = runs.copies.place_of({topic_id::parse(one.at("id").get<std::string>()).value(), {}});

@@ -67,6 +67,9 @@ private:
     copy_rules rules{configs.contains("cleanup.policy") && configs.at("cleanup.policy").starts_with("compact")};
     if (phase_ != link_phase::mirroring)
       rules.promoted_at = state.mirror->promoted_at.value();
+    rules.is_lost_at_source = [&](std::int64_t at) {
+      return driver_.world.records.is_gap(link_.source.drawn.name, where, at);
+    };
     ends_[where] = std::min(source->end, rules.promoted_at);
     if (auto wrong = check_promotion(where, *source, rules.promoted_at); !wrong.empty())
       return wrong;

@@ -163,24 +163,21 @@ public:
   void lose_records_at_source() {
     const place where{fragile_topic, 0};
     auto& source = link.source;
-    const auto committed_end = link.acknowledged_end[where];
-    auto is_copied = [&](std::int64_t offset) {
-      const auto& copy = *find_place(link.mirror, where);
-      return copy.leader != metadata::no_leader && link.mirror.disks.holds(copy.leader, where, offset);
-    };
-    driver_.await("the copy of what only the store has",
-                  [&] { return committed_end == 0 || is_copied(committed_end - 1) ? "" : "it is behind"; });
     auto state = [&] { return *find_place(source, where); };
     const auto before = state();
     const auto leader = place_of_node(source, before.leader);
     const auto heir = place_of_node(source, before.replicas.at(before.replicas[0] == before.leader ? 1 : 0));
+    const auto committed_end = link.acknowledged_end[where];
     source.faults.take_away(heir, true);
-    source.nodes.at(static_cast<std::size_t>(leader))->store().is_disconnected = true; // or the store would have them
+    source.nodes.at(static_cast<std::size_t>(leader))->store().refuses_puts = true; // or the store would have them
     driver_.await("a single in-sync replica", [&] { return state().isr.size() == 1 ? "" : "there are two"; });
     workload_.start_writer();
     driver_.await("records to lose", [&, end = link.acknowledged_end[where]] {
+      const auto& copy = *find_place(link.mirror, where);
       auto last = link.acknowledged_end[where] - 1;
-      return last >= end && is_copied(last) ? "" : "they are not copied yet";
+      auto is_copied =
+          last >= end && copy.leader != metadata::no_leader && link.mirror.disks.holds(copy.leader, where, last);
+      return is_copied ? "" : "they are not copied yet";
     });
     workload_.stop_source();
     link.acknowledged_end.erase(where);
@@ -192,7 +189,7 @@ public:
     if (state().tier->is_tiered())
       operator_.pause();
     source.faults.take_away(leader, true);
-    source.nodes.at(static_cast<std::size_t>(leader))->store().is_disconnected = false;
+    source.nodes.at(static_cast<std::size_t>(leader))->store().refuses_puts = false;
     source.faults.bring_in(heir);
     elect_uncleanly(where, source.nodes.at(static_cast<std::size_t>(heir))->id());
     source.faults.bring_in(leader);

@@ -70,6 +70,8 @@ std::string find_foreign_record(const log_copy& source, const log_copy& seen, co
       const auto& [at, entry] = *one;
       auto original = source.uncommitted.find(at);
       auto is_gone = original == source.uncommitted.end();
+      if (is_gone && rules.is_lost_at_source(at))
+        continue;
       if (is_gone ? !rules.is_compacted : !has_same_content(entry, original->second))
         return fmt::format("has {} at {}, where the source has {}", entry.to_string(), at,
                            is_gone ? "nothing" : original->second.to_string());

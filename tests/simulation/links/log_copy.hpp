@@ -3,6 +3,7 @@
 
 #include "runtime/wire/fetch.hpp"
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -42,6 +43,7 @@ struct log_copy {
 struct copy_rules {
   bool is_compacted = false;
   std::int64_t promoted_at = INT64_MAX; ///< the two logs are independent from here on
+  std::function<bool(std::int64_t)> is_lost_at_source = [](std::int64_t) { return false; };
 };
 
 /// Each returns the first violation, or an empty string. `source` was read completely, read_committed first.
