@@ -144,7 +144,8 @@ void leader_core::answer_followers() {
     return;
   for (auto& r : replicas_)
     if (r.parked && !is_held(r)) {
-      if (std::max(handed_end_, log_start_) > r.log_end)
+      // While records are in flight, this node's syncs pace the stream, so that messages grow with the load.
+      if (std::max(r.is_waiting() ? handed_end_ : durable_end_, log_start_) > r.log_end)
         send_more(r);
       else if (high_watermark_ > r.told_high_watermark || log_start_ > r.told_log_start)
         tell_marks(r);

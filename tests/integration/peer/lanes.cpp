@@ -236,3 +236,17 @@ CAF_TEST(more credit than was owed opens the window no further) {
   out.give_back(lane::bulk, UINT64_MAX);
   CAF_CHECK_EQUAL(out.outstanding_bytes(), 0u);
 }
+
+CAF_TEST(acknowledgements overtake records that have not begun and keep their own order) {
+  outbound_lanes out;
+  CAF_REQUIRE(out.push(message(peer_service::replication, piece_max_bytes + 20'000)));
+  CAF_REQUIRE(out.next());
+  for (const std::size_t size : {20'001u, 20'002u, 20'003u}) {
+    auto one = message(peer_service::replication, size);
+    one.overtakes = size > 20'001;
+    CAF_REQUIRE(out.push(std::move(one)));
+  }
+  CAF_CHECK(!out.next(true));
+  for (const std::size_t size : {20'000u, 20'002u, 20'003u, 20'001u})
+    CAF_CHECK_EQUAL(out.next().value().content.size(), size);
+}

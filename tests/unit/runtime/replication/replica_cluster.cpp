@@ -28,6 +28,8 @@ offset known_of(const leader_core& leader, node_id follower) {
   return known;
 }
 
+bool streams_in(leader_epoch epoch) { return epoch.value() % 2 == 0; }
+
 } // namespace
 
 epoch_end model_log::end_of(leader_epoch asked, leader_epoch newest) const {
@@ -317,6 +319,7 @@ void replica_cluster::follow(replica_node& n, const model_state& state) {
   start.connected = connected(n.id, state.leader);
   start.repeat_ms = repeats_ ? 300 : 0;
   n.follower.emplace(start);
+  n.follower->allow_streams(streams_in(start.epoch));
   carry_out(n, n.follower->begin(now_ms_), nullptr);
 }
 
@@ -385,7 +388,9 @@ void replica_cluster::carry_out(replica_node& n, follower_effects list, const pa
       complain(text(n.id) + " cuts off what is committed, down to " + text(e.at));
       break;
     case kind::refused_answer:
-      complain(text(n.id) + " refuses " + n.follower->complaint());
+      // This network also loses, repeats and reorders the messages of one stream.
+      if (!streams_in(n.follower->epoch()) || !with || with->records.empty() || with->first == n.follower->log_end())
+        complain(text(n.id) + " refuses " + n.follower->complaint());
       break;
     case kind::ask_again_at:
       break;
@@ -408,6 +413,9 @@ void replica_cluster::answer_follower(replica_node& n, const follower_answer& an
       out.records.push_back(n.log.at(o));
   message.batches = static_cast<std::uint32_t>(out.records.size());
   message.size_bytes = static_cast<std::uint32_t>(out.records.size() * limits::batch_header_size_bytes);
+  message.continues = answer.may_continue && answer.from + std::ssize(out.records) == answer.until;
+  if (message.continues)
+    n.leader->continue_stream(answer);
   out.head = encode(message);
   send(n.id, answer.to, std::move(out));
 }
