@@ -115,8 +115,8 @@ private:
     settings_.health->set_clock_error(std::move(own_error));
     if (verdict.jump_ms != 0)
       warn("clock", clock_error_text(verdict.jump_ms)
-                        + " after a jump, so expiry uses the earlier time: correct the clock, or restart the node if "
-                          "it is right");
+                        + " after a jump, so expiry uses the earlier time; a restart accepts the new time and deletes "
+                          "what has expired by it, so correct a wrong clock first");
   }
 
   void warn(const std::string& subject, const std::string& text) const {

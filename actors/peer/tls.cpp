@@ -55,10 +55,10 @@ result<std::int64_t> validate_node_certificate(SSL_CTX* context, const tls_files
                     + " as a subject alternative name (`troupe cert node` adds it)");
   auto expiry_s = verify_own_chain(context);
   if (!expiry_s)
-    return fail(errc::invalid_argument, "other nodes would reject the certificate " + files.certificate
-                                            + " with the CA in " + files.ca + ": " + expiry_s.error().detail
-                                            + " (`troupe cert node DIRECTORY --node " + std::to_string(self.value())
-                                            + " --force` makes a new one where the CA has its key)");
+    return fail(errc::invalid_argument,
+                "other nodes would reject the certificate " + files.certificate + " with the CA in " + files.ca + ": "
+                    + expiry_s.error().detail + " (`troupe cert node DIRECTORY --node " + std::to_string(self.value())
+                    + " --force` makes a new one where the CA has its key; also check this machine's clock)");
   return expiry_s;
 }
 

@@ -21,6 +21,12 @@ constexpr std::size_t unhelpful_max = 25;
 /// cluster may have been set back.
 constexpr std::size_t behind_max = 25;
 
+bool lacks_leaders(const wire::metadata_response& response) {
+  return std::ranges::any_of(response.topics, [](const auto& topic) {
+    return std::ranges::any_of(topic.partitions, [](const auto& one) { return one.leader_id < 0; });
+  });
+}
+
 } // namespace
 
 std::vector<server_address> gateway_state::candidates() const {
@@ -135,7 +141,9 @@ void gateway_state::on_metadata(metadata_arrived& message) {
       on_trouble("the broker supports no version of Metadata that this client supports");
     return;
   }
-  control_attempt_ = 0;
+  // An isolated broker names no leaders and then disconnects. Reconnecting to it must back off.
+  if (!lacks_leaders(*message.answer))
+    control_attempt_ = 0;
   control_misses_ = 0;
   if (is_behind(*message.answer, *picture_.image) && ++behind_ <= behind_max) {
     if (behind_ == behind_max && candidates().size() > 1)

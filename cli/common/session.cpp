@@ -1,4 +1,7 @@
 #include "cli/common/session.hpp"
+#include "runtime/wire/describe_cluster.hpp"
+
+#include <troupe/kafka_request.hpp>
 
 #include <algorithm>
 #include <sstream>
@@ -51,6 +54,16 @@ result<remote::remote_options> to_remote_options(const connection_arguments& arg
   return check(options).map([&] { return std::move(options); });
 }
 
+/// Whether the first server that responds is cut off from its cluster, and would answer from stale metadata.
+bool is_isolated(const cluster_access& cluster, const connection_arguments& arguments) {
+  auto response = client::call<wire::describe_cluster_response>(
+      cluster, client::destination::any_broker(),
+      wire::describe_cluster_request{.include_fenced_brokers = true, .include_sickness = true},
+      {arguments.timeout_ms / 4});
+  return response
+         && std::ranges::any_of(response->brokers, [](const auto& one) { return one.sickness_cause == "isolated"; });
+}
+
 } // namespace
 
 result<std::vector<std::string>> parse_servers(std::string list) {
@@ -82,8 +95,14 @@ result<std::unique_ptr<session>> session::open(const connection_arguments& argum
   if (!options)
     return fail(std::move(options));
   admin_client_options waiting{.timeout_ms = arguments.timeout_ms, .bootstrap_wait_ms = arguments.wait_ms};
-  return std::unique_ptr<session>{
-      new session{std::make_unique<parts>(std::move(*options), waiting), arguments.command_config}};
+  auto opened = std::make_unique<parts>(*options, waiting);
+  auto& servers = options->servers;
+  for (auto left = servers.size(); servers.size() > 1 && left > 0 && is_isolated(opened->cluster.access(), arguments);
+       --left) {
+    std::ranges::rotate(servers, servers.begin() + 1);
+    opened = std::make_unique<parts>(*options, waiting);
+  }
+  return std::unique_ptr<session>{new session{std::move(opened), arguments.command_config}};
 }
 
 session::session(std::unique_ptr<parts> opened, std::string properties_file)

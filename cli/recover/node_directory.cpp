@@ -38,7 +38,7 @@ result<void> check_directory_owner(const std::string& directory) {
 
 std::optional<active_quorum> find_active_quorum(const config::topology& file, const std::string& path) {
   auto connection = connection_to(file.nodes, path);
-  connection.timeout_ms = 2'000;
+  connection.timeout_ms = std::max<std::int64_t>(2'000, file.nodes.front().broker_session_timeout_ms);
   const auto opinions = survey_servers(connection);
   auto newest = std::ranges::max_element(opinions, {}, &server_opinion::controller_epoch);
   if (newest == opinions.end() || newest->controller < 0)

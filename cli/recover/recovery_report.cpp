@@ -188,6 +188,10 @@ std::string risks_text(const recovery::recovery_plan& plan) {
         "  - Records that were written after this node lost contact with the cluster, or after its copy was made,\n"
         "    unless the object store has them. `troupe tier verify` then names those that are not served again.\n"
       + lost_metadata_text(*plan.image);
+  if (plan.members.voters.size() > 1)
+    text +=
+        "  - Everything newer on the other controllers, if they are running and this host merely cannot reach them.\n"
+        "    The recovery would stop them. Check with `troupe status` from another host first.\n";
   auto at_risk = recovery::partitions_at_risk(*plan.image, survivor);
   if (at_risk.empty())
     return text + "Every partition had a complete replica on this node at that time.\n";

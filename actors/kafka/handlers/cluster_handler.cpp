@@ -34,6 +34,11 @@ void add_features(const metadata::metadata_image& image, wire::api_version versi
 /// The detail names a directory, so it needs the same permission as DescribeLogDirs.
 void add_sickness(const operation_context& context, const metadata::broker& broker,
                   wire::describe_cluster_response::describe_cluster_broker& to) {
+  if (context.view.isolated && broker.node == context.environment.options->self) {
+    to.sickness_cause = "isolated";
+    to.sickness = "it is isolated from the controllers, so its metadata may be stale";
+    return;
+  }
   auto sickness = context.environment.health->sickness_of(broker, context.environment.options->self);
   if (!sickness)
     return;

@@ -28,7 +28,8 @@ public:
     });
   }
 
-  void on_reply(const operation_context&, any_reply) override {
+  void on_reply(const operation_context& context, any_reply) override {
+    is_isolated_ = context.view.isolated != nullptr;
     const std::lock_guard lock{slot_->mutex};
     if (!response_)
       response_ = std::move(slot_->response);
@@ -38,6 +39,9 @@ public:
       response_ = worker::refuse_read(wire::error_code::not_leader_or_follower, "the instance's node does not respond");
   }
   bool done() const override { return response_.has_value(); }
+  std::string close_reason() const override {
+    return std::string{is_isolated_ && response_->error_code != 0 ? isolated_close_reason : ""};
+  }
   void write(const wire::request_header& request, std::vector<char>& out) override {
     response_->instances = instances_;
     write_response(request, *response_, out);
@@ -51,6 +55,7 @@ private:
 
   std::int32_t instances_;
   std::int64_t deadline_ns_;
+  bool is_isolated_ = false;
   std::shared_ptr<shared_response> slot_ = std::make_shared<shared_response>();
   std::optional<wire::read_actor_response> response_;
 };
