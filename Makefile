@@ -139,8 +139,11 @@ faults: build ## test kill -9, power failures, corruption and full disks
 	@$(call programs,tests/system/faults/all)
 	@tests/system/faults/run.sh $(CASES)
 
+hosts: needs_java = $(findstring java,$(or $(CASES),java))
 hosts: build ## test the manual's cluster on three hosts in namespaces, with names, TLS and a bad network; needs root
-	@$(install) hosts
+	@$(install) hosts $(if $(needs_java),compare)
+	@$(if $(needs_java),PYTHONPATH=tests/support python3 -Bc 'import node; node.Kafka.fetch()')
+	@$(if $(needs_java),$(call programs,example-transfers))
 	@TROUPE_BIN=$(CURDIR)/build/release/troupe PYTHONPATH=tests/support python3 -B tests/support/sandbox.py python3 -B tests/system/hosts/hosts_test.py $(CASES)
 
 failover: build ## test a cluster under crashes, pauses, power failures and network partitions; FAILOVERS=200, CUTS=50 set the rounds, CASES the cases

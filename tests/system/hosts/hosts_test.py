@@ -1,8 +1,13 @@
 """`make hosts`: the manual's cluster on three hosts, with names, TLS and logins, on a bad network."""
 
+import json
+import pathlib
 import re
+import subprocess
+import time
 
 import machines
+import node
 import process
 from machines import Network
 from report import Cases, check, check_contains, check_equal, main
@@ -121,10 +126,25 @@ def status_and_recover_do_not_believe_an_isolated_node():
         text = network.await_status(lambda _, text: all(part in text for part in wanted), "the isolated node")
         check("recover" not in text, text)
         check_contains(network.troupe("status", "--server", "n1.example.com:9092")[1], *wanted)
+        succeeded(network.troupe("topic", "create", "refunds", "-r", 2))
+        succeeded(network.troupe("produce", "refunds", stdin=b"refunded\n"))
+        check_contains(network.troupe("consume", "refunds", "--from", "beginning", "--until-end")[1], "refunded")
+        check_contains(succeeded(network.troupe("topic", "list")), "refunds")
         first.kill()
         code, text = first.troupe("recover", "/etc/troupe/troupe.toml", "--yes")
         check_equal(code, 1, text)
         check_contains(text, "the cluster has a quorum")
+
+
+@cases.case
+def status_explains_the_loss_of_two_hosts():
+    with Network() as network:
+        network.start()
+        check_round_trip(network)
+        first, *others = network.hosts
+        await_more(first, "is isolated", lambda: [host.discard("meta l4proto tcp") for host in others])
+        check_contains(network.await_status(lambda _, text: "recover" in text, "advice"), "isolated")
+        check_contains(succeeded(network.troupe("topic", "list")), "orders")
 
 
 @cases.case
@@ -165,6 +185,150 @@ def status_warns_of_certificates_until_they_are_renewed():
             succeeded(network.troupe(*renew))
             machines.shell(f"cp {network.files}/certs/node-{host.number}.* {host.root}/etc/troupe/certs")
         network.await_status(lambda code, text: code == 0 and "certificate" not in text, "the end of the warning")
+
+
+def create_led_by_first(network, topic):
+    succeeded(network.troupe("topic", "create", topic, "-p", 3, "-r", 3))
+    listed = json.loads(process.run(["kcat", "-F", network.files / "kcat.conf", "-LJ", "-t", topic], 60).stdout)
+    return next(one["partition"] for one in listed["topics"][0]["partitions"] if one["leader"] == 1)
+
+
+def check_clients_move(network, partition, writers, reader):
+    """Each client has default settings, and knows only the first host when it is isolated."""
+    read, first = network.folder / "read", network.hosts[0]
+    inputs = [network.launch(one, network.folder / "writers", stdin=subprocess.PIPE).stdin for one in writers]
+    network.launch(reader, read)
+
+    def all_arrive(word):
+        for number, pipe in enumerate(inputs):
+            pipe.write(f"{word}{number} {'.' * 4096}\n".encode())  # kcat reads whole blocks
+            pipe.flush()
+        return all(f"{word}{number}" in read.read_text() for number in range(len(inputs)))
+
+    process.wait_until(lambda: all_arrive("before"), 90, f"records of partition {partition}", 0.1)
+    first.discard(*PEER_TRAFFIC)
+    began = time.monotonic()
+    process.wait_until(lambda: all_arrive("after"), 25, "records through the new leader", 0.1)
+    print(f"the clients moved in {time.monotonic() - began:.1f} s")
+    check_equal(first.readiness(), 503, "the isolated node")
+    await_more(first, "no longer isolated", first.discard)
+    network.await_health()
+
+
+@cases.case
+def librdkafka_leaves_an_isolated_node():
+    with Network() as network:
+        network.start()
+        partition = create_led_by_first(network, "orders")
+        kcat = [
+            "kcat",
+            "-F",
+            network.files / "kcat.conf",
+            "-b",
+            "n1.example.com:9092",
+            "-E",
+            "-t",
+            "orders",
+            "-p",
+            partition,
+        ]
+        writers = [[*kcat, "-P", "-X", setting] for setting in ("acks=1", "enable.idempotence=true")]
+        check_clients_move(network, partition, writers, [*kcat, "-C", "-u"])
+
+
+def java(network, *arguments):
+    source = pathlib.Path(__file__).with_name("HostsClient.java")
+    return ["java", "-cp", f"{node.Kafka.home}/libs/*", source, network.files / "client.properties", *arguments]
+
+
+@cases.case
+def java_clients_leave_a_cut_off_leader():
+    with Network() as network:
+        network.start()
+        partition = create_led_by_first(network, "orders")
+        writers = [java(network, "write", partition, acks) for acks in ("1", "all")]
+        check_clients_move(network, partition, writers, java(network, "read"))
+
+
+@cases.case
+def a_broker_that_misses_only_the_active_controller_ends_up_current_or_not_ready():
+    with Network() as network:
+        network.start()
+        check_round_trip(network)
+        first, second, _ = network.hosts
+        first.discard(*(f"ip saddr {second.address} {match}" for match in PEER_TRAFFIC))
+        network.await_status(lambda code, _: code != 0, "the broken link")
+        succeeded(network.troupe("topic", "create", "refunds", "-r", 1))
+        for host in network.hosts:
+            ask = ["kcat", "-F", network.files / "kcat.conf", "-b", f"{host.name}:9092", "-L"]
+            process.wait_until(
+                lambda host=host, ask=ask: host.readiness() == 503 or b"refunds" in process.run(ask).stdout,
+                30,
+                host.name,
+                0.5,
+            )
+
+
+@cases.case
+def one_wrong_clock_deletes_nothing():
+    checks = 'log_retention_check_interval_ms = "200ms"\noffsets_retention_check_interval_ms = "200ms"\n'
+    with Network(edit=lambda text: checks + text) as network:
+        network.start(days_ahead=0)
+        check_round_trip(network)
+        consume = ("consume", "orders", "--from", "beginning", "--until-end")
+        groups = [f"group{number}" for number in range(4)]
+        for group in groups:
+            succeeded(network.troupe(*consume, "--group", group))
+        first = network.hosts[0]
+        first.set_clock(40)
+        network.await_status(lambda _, text: "the clock is wrong: 40 days ahead" in text, "the jump")
+        first.kill()
+        first.start(50)
+        network.await_status(lambda _, text: "the clock is wrong: 50 days ahead" in text, "the start")
+        succeeded(network.troupe("produce", "orders", stdin=b"3\n"))  # needs all three replicas
+        check_equal(sorted(re.findall(r"(?m)^\d$", succeeded(network.troupe(*consume)))), list("0123"), "records")
+        check_contains(network.troupe("group", "list")[1], *groups)
+        first.set_clock(0)
+        network.await_health()
+
+
+@cases.case
+def java_transactions_and_a_saga_stay_exact():
+    actors = (node.ROOT / "examples/transfers.toml").read_text().split("\n\n", 1)[1]
+    program = pathlib.Path(machines.TROUPE).with_name("examples") / "transfers"
+    with Network(edit=lambda text: f'native_principal = "User:admin"\n{text}\n{actors}', program=program) as network:
+
+        def ask(actor, key, kind, **fields):
+            words = ("actor", "ask", actor, key, "--type", kind, "--idempotency-key", key, json.dumps(fields))
+            return process.wait_until(lambda: (done := network.troupe(*words))[0] == 0 and done[1], 150, key, 0.5)
+
+        network.start(days_ahead=0)
+        succeeded(network.troupe("topic", "create", "orders", "-p", 3, "-r", 3))
+        for account in ("alice", "bob"):
+            ask("accounts", account, "deposit", amount=100)
+        log = network.folder / "transactions"
+        transactor = network.launch(java(network, "transact"), log, stdin=subprocess.PIPE)
+        lossy = [f"{match} numgen inc mod 20 == 0" for match in PEER_TRAFFIC]
+        faults = [(host, PEER_TRAFFIC, 0) for host in network.hosts]
+        faults += zip(network.hosts, ([NAME_RESPONSES], lossy, []), (0, 0, 40), strict=True)
+        for number, (host, dropped, days_ahead) in enumerate(faults):
+            host.discard(*dropped)
+            host.set_clock(days_ahead)
+            goal = log.read_text().count("committed") + 20
+            check(
+                "timed out" not in ask("transfers", f"t{number}", "start", to="bob", amount=1, **{"from": "alice"}),
+                "saga",
+            )
+            process.wait_until(lambda goal=goal: log.read_text().count("committed") >= goal, 120, "commits", 0.1)
+            host.discard()
+            host.set_clock(0)
+            network.await_status(lambda _, text: ", 0 under-replicated" in text and "sick" not in text, "recovery")
+        transactor.communicate(b"stop", 120)
+        check_equal(transactor.returncode, 0, log.read_text()[-2000:])
+        read = process.run(["kcat", "-F", network.files / "kcat.conf", "-Ce", "-t", "orders"], 90).stdout.decode()
+        check_equal(sorted(read.split()), sorted(3 * re.findall(r"committed (\d+)", log.read_text())), "transactions")
+        for account, balance in (("alice", 100 - len(faults)), ("bob", 100 + len(faults))):
+            check_contains(network.troupe("actor", "get", "accounts", account)[1], f'"balance":{balance}')
 
 
 if __name__ == "__main__":

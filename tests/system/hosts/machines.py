@@ -6,11 +6,13 @@ The test's own namespace is the switch, the name server and the clients' machine
 import contextlib
 import fcntl
 import glob
+import http.client
 import os
 import pathlib
 import queue
 import re
 import signal
+import ssl
 import struct
 import sys
 import threading
@@ -125,14 +127,26 @@ class Host:
             f"nft 'flush ruleset; table inet wall {{ chain in {{ type filter hook input priority 0; {rules}}}; }}'"
         )
 
-    def start(self, days_ahead=0):
+    def set_clock(self, days_ahead):
+        (self.root / "clock.new").write_text(f"{days_ahead:+}d\n")
+        (self.root / "clock.new").rename(self.root / "clock")
+
+    def start(self, days_ahead=None):
+        """With `days_ahead`, set_clock() takes effect within a second."""
         clock = []
-        if days_ahead:
+        if days_ahead is not None:
+            self.set_clock(days_ahead)
             [library] = glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")
-            clock = [f"LD_PRELOAD={library}", f"FAKETIME=+{days_ahead}d", "FAKETIME_DONT_FAKE_MONOTONIC=1"]
-        self.node = self.network.launch(
-            [*self.prefix, "env", *clock, TROUPE, "node", "/etc/troupe/troupe.toml"], self.log
-        )
+            clock = [f"LD_PRELOAD={library}", f"FAKETIME_TIMESTAMP_FILE={self.root}/clock"]
+            clock += ["FAKETIME_CACHE_DURATION=1", "FAKETIME_DONT_FAKE_MONOTONIC=1"]
+        command = [self.network.program, "node", "/etc/troupe/troupe.toml"]
+        self.node = self.network.launch([*self.prefix, "env", *clock, *command], self.log)
+
+    def readiness(self):
+        trust = ssl.create_default_context(cafile=self.network.files / "certs/ca.pem")
+        with contextlib.closing(http.client.HTTPSConnection(self.name, 9644, timeout=30, context=trust)) as admin:
+            admin.request("GET", "/health/ready")
+            return admin.getresponse().status
 
     def kill(self):
         self.node.kill()
@@ -149,7 +163,8 @@ def outcome(done):
 class Network:
     """Hosts with the files of "First start" in docs/operating.md. `edit` changes the text of the topology."""
 
-    def __init__(self, ipv6=False, delay_s=0, edit=lambda text: text):
+    def __init__(self, ipv6=False, delay_s=0, edit=lambda text: text, program=TROUPE):
+        self.program = program
         self.folder, self.ipv6, self.names = pathlib.Path(process.workdir("hosts")), ipv6, {}
         self.files = self.folder / "cluster"
         with contextlib.ExitStack() as self.cleanup:
@@ -175,8 +190,8 @@ class Network:
     def assignment(self, last):
         return f"ip address add {self.address(last)}/" + ("64 nodad" if self.ipv6 else "24")
 
-    def launch(self, argv, log):
-        child = process.launch(argv, log)
+    def launch(self, argv, log, **options):
+        child = process.launch(argv, log, **options)
         self.cleanup.callback(child.wait)
         self.cleanup.callback(child.kill)
         return child

@@ -1,1 +1,1 @@
-troupe_test(testing ROOMS actors/testing runtime/simulated runtime/base)
+troupe_test(testing ROOMS actors/testing runtime/simulated runtime/base runtime/record runtime/wire)

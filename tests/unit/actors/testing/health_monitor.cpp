@@ -131,6 +131,19 @@ CAF_TEST(a node whose disk hangs steps aside and returns) {
   CAF_CHECK_EQUAL(reports, 0);
 }
 
+CAF_TEST(a wrong clock moves the leaderships and leaves the replicas in sync) {
+  start(11);
+  commit(core.decide(metadata::create_topics{{{"t", 3, 3, {}, {}}}, false}).records);
+  health->set_clock_error("8 days ahead");
+  pass(1'000);
+  CAF_CHECK(recorded() == sickness_cause::clock && health->sickness().detail == "8 days ahead");
+  for (const auto& one : core.image()->find_topic("t")->partitions)
+    CAF_CHECK(one.leader != node_id{1} && one.isr.size() == 3);
+  health->set_clock_error({});
+  pass(6'000);
+  CAF_CHECK(recorded() == sickness_cause::none);
+}
+
 CAF_TEST(a node that has reported a sickness has no lease until it knows the outcome) {
   lease->extend(INT64_MAX);
   start(9);

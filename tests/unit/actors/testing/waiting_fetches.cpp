@@ -1,0 +1,166 @@
+// No wake-up is lost: after every event, consumers whose fetches would wait for minutes have all there is to read.
+#define CAF_SUITE waiting_fetches
+#include "runtime/base/list_offset.hpp"
+#include "runtime/base/random.hpp"
+#include "runtime/wire/fetch.hpp"
+
+#include <troupe/kafka_request.hpp>
+#include <troupe/test_cluster.hpp>
+#include <troupe/transactional_producer.hpp>
+
+#include "caf/test/unit_test.hpp"
+
+using namespace troupe;
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr std::int32_t partitions = 6;
+
+/// Reads one broker's partitions of "t" on one connection, and looks at the metadata only after an error.
+struct waiting_reader {
+  std::int32_t broker = 0;
+  bool uses_session = false;
+  bool reads_committed = false;
+  std::uint64_t channel = 0;
+  std::map<std::int32_t, std::int64_t> positions{};
+  std::map<std::int32_t, std::int64_t> unsent{};
+  std::int32_t session_id = 0;
+  std::int32_t epoch = 0;
+  bool is_waiting = false;
+
+  void start(const cluster_access& cluster, const admin_client::topic_info& topic) {
+    positions.clear();
+    for (const auto& one : topic.partitions)
+      if (one.leader == broker)
+        positions[one.partition.value()] = 0;
+    session_id = epoch = 0;
+    if (!positions.empty())
+      fetch(cluster);
+  }
+
+  void fetch(const cluster_access& cluster) {
+    wire::fetch_request request;
+    request.max_wait_ms = 290'000;
+    request.min_bytes = 1;
+    request.isolation_level = reads_committed ? 1 : 0;
+    request.session_id = session_id;
+    request.session_epoch = uses_session ? epoch++ : -1;
+    for (auto [partition, from] : session_id != 0 ? unsent : positions)
+      request.topics.push_back({"t", {}, {{partition, -1, from, -1, -1, 1'000'000, {}}}});
+    unsent.clear();
+    is_waiting = true;
+    client::send_request<wire::fetch_response>(cluster, client::destination::broker(node_id{broker}), request,
+                                               {300'000, 12, false, channel}, [this, &cluster](auto response) {
+                                                 is_waiting = false;
+                                                 if (response && take(*response))
+                                                   fetch(cluster);
+                                               });
+  }
+
+  bool take(const wire::fetch_response& response) {
+    session_id = response.session_id;
+    auto is_good = response.error_code == 0;
+    for (const auto& topic : response.responses)
+      for (const auto& one : topic.partitions) {
+        is_good &= one.error_code == 0;
+        if (one.records && !one.records->slices.empty() && !one.records->slices.front().empty())
+          unsent[one.partition_index] = positions[one.partition_index] =
+              reads_committed ? one.last_stable_offset : one.high_watermark;
+      }
+    return is_good;
+  }
+};
+
+struct waiting_run {
+  explicit waiting_run(std::uint64_t seed) : random(seed), nodes({.topology = "[[node]]\ncount = 3", .seed = seed}) {
+    for (auto broker : {1, 2, 3})
+      for (int kind = 0; kind < 4; ++kind)
+        readers.push_back({broker, kind % 2 == 1, kind >= 2, 1'000'000 + readers.size()});
+    CAF_REQUIRE(admin.create_topic({"t", partitions, 3}));
+  }
+
+  /// Ends the last one, by a commit or an abort, and leaves another open.
+  void next_transaction() {
+    if (!transactor)
+      transactor =
+          caf::actor_cast<caf::actor>(client::spawn_transactional_producer(access().views->home_system(), access(),
+                                                                           {.topic = "t"}, {.transactional_id = "x"})
+                                          .value());
+    else if (random.one_in(2))
+      caf::anon_send(transactor, client::commit_transaction{});
+    else
+      caf::anon_send(transactor, client::abort_transaction{});
+    nodes.advance(500ms);
+    client::send_records records;
+    records.records.emplace_back().key = bytes::copy_of(std::to_string(random.next()));
+    caf::anon_send(transactor, records);
+  }
+
+  void end_transactions() { caf::anon_send_exit(std::exchange(transactor, nullptr), caf::exit_reason::kill); }
+
+  void cause_event() {
+    auto kind = random.below(20);
+    if (kind == 0) {
+      end_transactions();
+      CAF_REQUIRE(admin.delete_topic("t"));
+      nodes.advance(500ms);
+      CAF_REQUIRE(std::ranges::none_of(readers, &waiting_reader::is_waiting));
+      CAF_REQUIRE(admin.create_topic({"t", partitions, 3}));
+    } else if (kind <= 2) {
+      auto name = nodes.nodes().at(random.below(3));
+      kind == 1 ? nodes.kill(name) : nodes.stop(name);
+      nodes.start(name);
+      nodes.advance(3s);
+    } else if (kind <= 4) {
+      static_cast<void>(
+          admin.elect_leaders({{"t", {partition_id{static_cast<std::int32_t>(random.below(partitions))}}}}));
+    } else if (kind <= 9) {
+      next_transaction();
+    } else {
+      nodes.write("t", {{std::to_string(random.next()), "a"}, {std::to_string(random.next()), "b"}});
+    }
+  }
+
+  bool are_readers_current() {
+    auto topic = admin.describe_topic("t");
+    const timestamp_ms latest{list_offset::latest};
+    const std::array ends{admin.list_offsets("t", latest, false), admin.list_offsets("t", latest, true)};
+    if (!topic || !ends[0] || !ends[1])
+      return false;
+    saw_open_transaction |= *ends[0] != *ends[1];
+    auto are_current = true;
+    for (auto& reader : readers) {
+      if (!reader.is_waiting)
+        reader.start(access(), *topic);
+      for (auto [partition, position] : reader.positions)
+        are_current &= ends[reader.reads_committed ? 1 : 0]->at(partition_id{partition}) == offset{position}
+                       && topic->partitions.at(static_cast<std::size_t>(partition)).leader == reader.broker;
+    }
+    return are_current;
+  }
+
+  const cluster_access& access() const { return nodes.client().access(); }
+
+  random_source random;
+  std::deque<waiting_reader> readers;
+  testing::test_cluster nodes;
+  admin_client admin{nodes.client()};
+  caf::actor transactor;
+  bool saw_open_transaction = false;
+};
+
+} // namespace
+
+CAF_TEST(waiting fetches learn of records and commits and new leaders and deleted topics) {
+  for (std::uint64_t seed = 1; seed <= 4; ++seed) {
+    waiting_run run{seed};
+    for (int event = 0; event < 60; ++event) {
+      run.cause_event();
+      run.nodes.advance(100ms);
+      CAF_CHECK(run.nodes.run_until([&] { return run.are_readers_current(); }, 1s));
+    }
+    CAF_CHECK(run.saw_open_transaction);
+    run.end_transactions();
+  }
+}
