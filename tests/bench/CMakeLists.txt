@@ -21,3 +21,5 @@ target_link_libraries(compare-actor-load PRIVATE troupe_flags troupe_rooms)
 add_executable(compare-lean-load lean_load.cpp)
 target_link_libraries(compare-lean-load
   PRIVATE troupe_flags troupe_runtime_net troupe_runtime_record troupe_runtime_wire PkgConfig::RDKAFKA)
+add_executable(compare-delay delay.cpp)
+target_link_libraries(compare-delay PRIVATE troupe_flags Threads::Threads)

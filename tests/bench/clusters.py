@@ -1,11 +1,13 @@
 """Three nodes of Troupe or of Apache Kafka as one broker: what `make compare` needs to put the same load on both."""
 import cluster
+import loads
 import node
 import process
 
 NODES = 3
+SETTINGS = {"log_retention_check_interval_ms": 5000}
 # The files of a deleted topic go at once instead of during a later run.
-KAFKA_SETTINGS = {"log_segment_delete_delay_ms": 100, "log_initial_task_delay_ms": 100}
+KAFKA_SETTINGS = SETTINGS | {"log_segment_delete_delay_ms": 100, "log_initial_task_delay_ms": 100}
 
 
 class Several:
@@ -89,11 +91,29 @@ class KafkaMember(node.Kafka):
                 "default.replication.factor": NODES, "min.insync.replicas": 2, "offsets.topic.replication.factor": NODES}
 
 
+def delay_replication(several, round_trip_ms):
+    """Before the start. Returns the process through which the brokers reach each other; clients reach them directly."""
+    routes = []
+    for member in several.members:
+        delayed = process.free_port()
+        if isinstance(member, KafkaMember):
+            member.peer_port, plain = process.free_port(), member.properties()
+            member.settings = member.settings | {
+                "listeners": f"{plain['listeners']},PEER://127.0.0.1:{member.peer_port}", "inter_broker_listener_name": "PEER",
+                "advertised_listeners": f"{plain['advertised.listeners']},PEER://127.0.0.1:{delayed}",
+                "listener_security_protocol_map": plain["listener.security.protocol.map"] + ",PEER:PLAINTEXT"}
+        else:
+            member.lines.append(f'advertised_peer_listener = "127.0.0.1:{delayed}"')
+            member.cluster.write()
+        routes.append(f"{delayed}:{member.peer_port}")
+    return process.launch([loads.PROGRAMS / "compare-delay", round_trip_ms // 2, *routes], several.folder / "delay.log")
+
+
 def make(system, folder, nodes=NODES):
     if nodes == 1:
-        return node.Kafka(folder, settings=KAFKA_SETTINGS) if system == "kafka" else node.Node(folder)
+        return node.Kafka(folder, settings=KAFKA_SETTINGS) if system == "kafka" else node.Node(folder, settings=SETTINGS)
     if system == "troupe":
-        return Several(folder, cluster.Cluster(folder, nodes=NODES).members)
+        return Several(folder, cluster.Cluster(folder, NODES, SETTINGS).members)
     ports = set()
     while len(ports) < NODES:
         port = process.free_port()

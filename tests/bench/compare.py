@@ -23,6 +23,7 @@ import loads  # noqa: E402
 import node  # noqa: E402
 import process  # noqa: E402
 import rows  # noqa: E402
+import steady_loads  # noqa: E402
 import table  # noqa: E402
 from variants import VARIANTS, Configured  # noqa: E402
 
@@ -48,6 +49,7 @@ class NullBroker(node.Broker):
 def running(system, row, options):
     folder = pathlib.Path(process.workdir(f"compare-{system}"))
     broker = NullBroker(folder) if system == "null" else clusters.make(system, folder, row.nodes)
+    relay = clusters.delay_replication(broker, row.round_trip_ms) if row.round_trip_ms is not None else None
     try:
         if row.cloud:
             broker.env |= cloud_volume.environment()
@@ -56,8 +58,12 @@ def running(system, row, options):
         warm_up_loads = itertools.cycle([rows.SHORT_QUEUE, rows.LEAN.once])
         while system == "kafka" and not row.cold and time.monotonic() < warm_at:
             run_once(Configured(broker, VARIANTS[system]), next(warm_up_loads), options)
+        if system == "kafka" and not row.cold:
+            steady_loads.warm_up(broker)
         yield broker
     finally:
+        if relay:
+            relay.kill()
         broker.kill()
         shutil.rmtree(folder, ignore_errors=True)
 
@@ -109,8 +115,9 @@ def start_variants(sharing: list[rows.Row], options: argparse.Namespace, stack: 
 
 def measure_all(selected, options):
     folder = pathlib.Path(process.workdir("compare-disk"))
-    results = {"machine": table.machine(), "runs": options.runs, "seconds": options.seconds, "disk": [], "rows": {}}
-    for _, group in itertools.groupby(selected, lambda row: row.name if row.cold else (row.nodes, row.cloud)):
+    results = {"machine": table.machine(), "runs": options.runs, "seconds": options.seconds, "steady_seconds": options.steady_seconds,
+               "disk": [], "rows": {}}
+    for _, group in itertools.groupby(selected, lambda row: row.name if row.cold else (row.nodes, row.cloud, row.round_trip_ms)):
         sharing = list(group)
         disk.wait_until_quiet(folder)
         results["disk"].append(disk.limits(folder))
@@ -135,6 +142,7 @@ def arguments():
                         help=f"of {', '.join(VARIANTS)}")
     parser.add_argument("--runs", type=int, default=int(os.environ.get("RUNS") or 5))
     parser.add_argument("--seconds", type=int, default=int(os.environ.get("RUN_SECONDS") or 8), help="of load in each run")
+    parser.add_argument("--steady-seconds", type=int, default=60, help="of each run at a fixed rate with a consumer group")
     parser.add_argument("--warm-up", type=int, default=20, help="seconds of load per Kafka node before the first row")
     parser.add_argument("--fetch-mb", type=int, default=800)
     parser.add_argument("--table-only", action="store_true", help="only write the table again")
@@ -149,8 +157,9 @@ def main():
     selected = rows.select(filter(None, options.rows.split(",")))
     results = json.loads(RESULTS.read_text()) if options.table_only else measure_all(selected, options)
     print(table.text(selected, results))
-    if all(set(results["rows"].get(row.name, ())) == set(row.variants) for row in rows.ROWS):
-        table.write(node.ROOT / "docs/performance.md", rows.ROWS, results)
+    for wanted, write in ((rows.ROWS, table.write), (rows.SUMMARY, table.write_summary)):
+        if all(set(results["rows"].get(row.name, ())) == set(row.variants) for row in wanted):
+            write(node.ROOT / "docs/performance.md", wanted, results)
     failed = sum(row.name not in results["rows"] for row in selected)
     print(f"{len(selected) - failed} passed, {failed} failed, 0 skipped")
     return 1 if failed else 0

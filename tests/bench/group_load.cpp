@@ -91,6 +91,7 @@ void end_to_end(const options& given) {
   next_record(consumer); // The member has joined and is fetching.
 
   const auto rate = given.number("rate", 1000), seconds = given.number("seconds", 10), start_us = now_us();
+  const auto broker_before = cpu_seconds(given.text("pid", ""));
   const std::jthread sender{[&] {
     for (int64_t sent = 0; sent < rate * seconds; ++sent)
       send(start_us + sent * 1'000'000 / rate);
@@ -101,7 +102,8 @@ void end_to_end(const options& given) {
     std::memcpy(&due_us, next_record(consumer)->payload, sizeof due_us);
     latency_us.push_back(static_cast<uint32_t>(now_us() - due_us));
   }
-  print({"end-to-end", latency_us.size(), latency_us.size() * payload.size(), static_cast<double>(seconds)},
+  print({"end-to-end", latency_us.size(), latency_us.size() * payload.size(), static_cast<double>(seconds),
+         cpu_seconds(given.text("pid", "")) - broker_before},
         &latency_us, {});
 }
 

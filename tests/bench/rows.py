@@ -4,10 +4,12 @@ import dataclasses
 from collections.abc import Callable
 
 import loads
+import steady_loads
 from loads import SMALL_BATCHES, SMALL_BATCHES_SHORT_QUEUE, flood, lean, native, paced
 from variants import DEFAULTS, PAIRS
 
 RATE, DELAY = ("mb_s", "broker_cpu_s_per_gb"), ("p50_ms", "p99_ms")
+END_TO_END = ("cpu_percent", *DELAY, "p999_ms")
 OWN, PAIRS_AND_NULL, DEFAULTS_AND_NULL = ("troupe",), (*PAIRS, "null"), (*DEFAULTS, "null")
 
 
@@ -23,6 +25,7 @@ class Row:
     cloud: bool = False  # Runs on the simulated cloud volume.
     warm_up: bool = True  # Starts with an uncounted run on each system.
     runs: int | None = None  # Replaces --runs, for a figure that hardly varies.
+    round_trip_ms: int | None = None  # The brokers reach each other through a relay that adds this.
 
 
 LEAN = Row("lean", "Lean client, 16 KB batches, 16 connections", RATE, lean(12))
@@ -101,6 +104,34 @@ ROWS = [
     ),
     Row("start", "Startup, empty", ("start_ms", "rss_mb"), loads.start_empty, DEFAULTS, cold=True),
 ]
+
+
+def steady(name: str, title: str, once: loads.Load, shown: tuple[str, ...] = END_TO_END, **more: int) -> Row:
+    return Row(name, title, shown, once, DEFAULTS, warm_up=False, **more)
+
+
+def across_zones(round_trip_ms: int) -> list[Row]:
+    name, title = f"zones-{round_trip_ms}", f"Three replicas, {round_trip_ms} ms apart"
+    where = {"nodes": 3, "round_trip_ms": round_trip_ms}
+    return [
+        steady(f"{name}-steady", f"{title}: 200 records/s", steady_loads.java(200, 3), **where),
+        Row(f"{name}-lean", f"{title}: lean client, one leader", RATE, lean(1, connections=64), DEFAULTS, **where),
+    ]
+
+
+# These give the summary in the manual and the README.
+SUMMARY = [
+    steady("steady-1", "5,000 records/s, 1 partition", steady_loads.java(5000, 1)),
+    steady("steady-100", "5,000 records/s, 100 partitions", steady_loads.java(5000, 100)),
+    steady("waiting-12", "200 records/s, 12 partitions", steady_loads.java(200, 12)),
+    steady(
+        "backlog", "A backlog beside 10,000 records/s", steady_loads.java(10000, 12, 0.5), ("drain_s", "ack_p99_ms")
+    ),
+    steady("waiting-2000", "200 records/s, 2,000 partitions", steady_loads.java(200, 2000)),
+    steady("waiting-4000", "20 records/s, librdkafka on 4,000 partitions", steady_loads.librdkafka(20, 4000)),
+    *across_zones(0),
+    *across_zones(30),
+]
 # These run only when --rows names them.
 MORE_ROWS = [
     Row("lean-large-batches", "Lean client, 1 MB batches, 16 connections", RATE, lean(12, records=1000)),
@@ -153,12 +184,13 @@ MORE_ROWS = [
 
 
 def select(words):
-    """A word is a row's name or else a part of names."""
-    known = ROWS + MORE_ROWS
+    """A word is a row's name, `summary`, `short`, or else a part of names."""
+    known = SUMMARY + ROWS + MORE_ROWS
     names = set()
     for word in words:
-        matches = [row.name for row in known if word in row.name]
+        group = {"summary": SUMMARY, "short": ROWS}.get(word, [])
+        matches = [row.name for row in known if word in row.name or row in group]
         if not matches:
             raise SystemExit(f"compare: no row is named '{word}'; the rows are {', '.join(row.name for row in known)}")
         names.update([word] if word in matches else matches)
-    return [row for row in known if row.name in names] or ROWS
+    return [row for row in known if row.name in names] or SUMMARY + ROWS

@@ -17,21 +17,11 @@ BEGIN, END = "<!-- measured: written by `make compare` -->", "<!-- end of measur
 UNITS = {"mb_s": "MB/s", "broker_cpu_s_per_gb": "CPU s/GB", "p50_ms": "p50 ms", "p99_ms": "p99 ms",
          "bare_p50_ms": "bare 4 KiB write, ms", "alone_p99_ms": "alone, p99 ms", "times": "factor",
          "cold_p99_ms": "cold, p99 ms", "warm_p99_ms": "warm, p99 ms", "warm_mb_s": "warm replay, MB/s",
+         "p999_ms": "p99.9 ms", "drain_s": "s to drain", "ack_p99_ms": "producer, p99 ms",
          "start_ms": "ms", "restart_ms": "ms", "rss_mb": "MB", "cpu_percent": "% CPU"}
 GLANCE_BEGIN, GLANCE_END = "<!-- at a glance: written by `make compare` -->", "<!-- end of at a glance -->"
-# The summary: a title, a row and one of its figures.
-Summary = tuple[str, str, str]
-GLANCE = [("Produce, Java with all defaults", "java-defaults", "mb_s"),
-          ("Produce, librdkafka, 16 KB batches", "small-batches", "mb_s"),
-          ("Broker CPU, 16 KB batches", "small-batches", "broker_cpu_s_per_gb"),
-          ("Produce, 16 KB batches, simulated cloud volume", "cloud-small-batches", "mb_s"),
-          ("Produce, 1,000 partitions", "produce-1000-partitions", "mb_s"),
-          ("Produce latency at 1,000 records/s", "latency-1k", "p99_ms"),
-          ("Fetch recent data five times", "lean-fan-out", "mb_s"),
-          ("Replay from the page cache", "replay", "mb_s"),
-          ("Replay from the disk", "cold-replay", "mb_s"),
-          ("Peak resident memory", "memory", "rss_mb"),
-          ("Startup", "start", "start_ms")]
+STEADY_BEGIN, STEADY_END = "<!-- steady: written by `make compare` -->", "<!-- end of steady -->"
+HEADLINES = ("steady-1", "steady-100", "waiting-2000", "zones-30-steady")
 # A column is a variant, or the ratio of two.
 PAIR_COLUMNS = [("kafka-synced",), ("troupe",), ("troupe", "kafka-synced"), ("kafka",), ("troupe-cached",), ("troupe-cached", "kafka"),
                 ("troupe", "kafka"), ("null",)]
@@ -46,8 +36,14 @@ def short(value):
     return f"{value:,.0f}" if value >= 100 else f"{value:.3g}"
 
 
+def is_unsteady(values: list[float]) -> bool:
+    return max(values) - min(values) > statistics.median(values)
+
+
 def figure(values):
     """Median, and half the distance between the lowest and highest run."""
+    if is_unsteady(values):
+        return "varies"
     median = statistics.median(values)
     spread = round(50 * (max(values) - min(values)) / median) if median else 0
     return short(median) + (f" ±{spread}%" if spread else "")
@@ -84,6 +80,8 @@ def stacked(lines: list[str]) -> str:
 
 
 def ratio(ours, theirs):
+    if is_unsteady(ours) or is_unsteady(theirs):
+        return ""
     return f"**{statistics.median(ours) / statistics.median(theirs):.2f}**" if statistics.median(theirs) else ""
 
 
@@ -148,24 +146,11 @@ def bars(entries: Entries) -> list[chart.Bar]:
     return [chart.Bar(variant, rate, short(rate) + mark(entries, variant)) for variant, rate in rates.items()]
 
 
-def headlines(measured: dict[str, Entries]) -> list[Summary]:
-    """The summary's first row, its best and worst rate, and its best and worst cost, with each system's defaults."""
-    def ratio(summary: Summary) -> float:
-        _, row, key = summary
-        return statistics.median(measured[row]["troupe"][key]) / statistics.median(measured[row]["kafka"][key])
-
-    rates = [summary for summary in GLANCE if summary[2] == "mb_s"]
-    costs = [summary for summary in GLANCE if summary not in rates]
-    chosen = {GLANCE[0], *(extreme(kind, key=ratio) for kind in (rates, costs) for extreme in (min, max))}
-    return [summary for summary in GLANCE if summary in chosen]
-
-
-def glance(measured: dict[str, Entries], summaries: list[Summary]) -> str:
-    variants = ("troupe", "kafka-synced", "troupe-cached", "kafka")
-    lines = [["Load", "Unit", *(VARIANTS[name].title for name in variants)], ["---", "---", *["---:"] * len(variants)]]
-    for title, row, key in summaries:
-        entries = measured[row]
-        lines.append([title, UNITS[key], *(short(statistics.median(entries[name][key])) if name in entries else "" for name in variants)])
+def glance(rows: list[Row], measured: dict[str, Entries]) -> str:
+    keys = ("cpu_percent", "p50_ms", "p99_ms")
+    lines = [["Troupe / Kafka", "Brokers' CPU, % of a core", "End to end, p50 ms", "p99 ms"], ["---", *["---:"] * len(keys)]]
+    for row in (row for row in rows if row.name in HEADLINES):
+        lines.append([row.title, *(" / ".join(figure(measured[row.name][name][key]) for name in ("troupe", "kafka")) for key in keys)])
     return "\n".join("| " + " | ".join(line) + " |" for line in lines)
 
 
@@ -176,9 +161,17 @@ def replace_between(path: pathlib.Path, begin: str, end: str, content: str) -> N
 
 def write(path, rows, results):
     replace_between(path.parent / "design/benchmarks.md", BEGIN, END, text(rows, results))
-    for page, summaries in ((path, GLANCE), (node.ROOT / "README.md", headlines(results["rows"]))):
-        replace_between(page, GLANCE_BEGIN, GLANCE_END, glance(results["rows"], summaries))
     chart.write(path.with_suffix(".svg"),
                 {title: {row.title: bars(results["rows"][row.name]) for row in members if "mb_s" in row.shown and "kafka" in row.variants}
                  for title, members, _ in sections(rows)},
                 f"MB/s, each load scaled to its longest bar. {CLIENT_MARK} The client is the limit.")
+
+
+def write_summary(path: pathlib.Path, rows: list[Row], results: dict) -> None:
+    if results["steady_seconds"] < 60:
+        return
+    method = (f"Machine: {results['machine']}. Apache Kafka {node.Kafka.fetch()}.\n"
+              f"Runs for each figure: {results['runs']}, of {results['steady_seconds']} s, or {results['seconds']} s with the lean client.")
+    lines = section_lines("", rows, DEFAULT_COLUMNS, results["rows"])[2:]
+    replace_between(path, STEADY_BEGIN, STEADY_END, "\n".join([method, *lines]))
+    replace_between(node.ROOT / "README.md", GLANCE_BEGIN, GLANCE_END, glance(rows, results["rows"]))

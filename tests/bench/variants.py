@@ -32,5 +32,5 @@ class Configured:
     def __getattr__(self, name: str) -> Any:
         return getattr(self.broker, name)
 
-    def create_topic(self, name: str, partitions: int = 1) -> str:
-        return self.broker.create_topic(name, partitions, self.variant.topic_configs)
+    def create_topic(self, name: str, partitions: int = 1, configs: dict[str, str] | None = None) -> str:
+        return self.broker.create_topic(name, partitions, self.variant.topic_configs | (configs or {}))

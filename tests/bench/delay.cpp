@@ -1,0 +1,80 @@
+// compare-delay ONE_WAY_MS FROM:TO...: forwards loopback ports, and delays every byte in each direction. It buffers
+// without a limit, so that only the brokers' own flow control bounds the rate.
+#include <utility> // Boost 1.74 uses std::exchange without it
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/write.hpp>
+
+#include <condition_variable>
+#include <deque>
+#include <thread>
+
+namespace {
+
+using boost::asio::ip::tcp;
+using std::chrono::steady_clock;
+
+/// One direction of a connection. An empty chunk ends it.
+class delay_line {
+public:
+  void fill(tcp::socket& from, std::chrono::milliseconds delay) {
+    std::vector<char> buffer(std::size_t{256} << 10);
+    for (boost::system::error_code failure; !failure; filled_.notify_one()) {
+      std::string chunk{buffer.data(), from.read_some(boost::asio::buffer(buffer), failure)};
+      const std::lock_guard lock{mutex_};
+      chunks_.emplace_back(steady_clock::now() + delay, std::move(chunk));
+    }
+  }
+
+  void drain(tcp::socket& to) {
+    boost::system::error_code failure;
+    for (auto chunk = next(); !chunk.empty(); chunk = next())
+      boost::asio::write(to, boost::asio::buffer(chunk), failure);
+    to.shutdown(tcp::socket::shutdown_both, failure);
+  }
+
+private:
+  std::string next() {
+    std::unique_lock lock{mutex_};
+    filled_.wait(lock, [this] { return !chunks_.empty(); });
+    auto first = std::move(chunks_.front());
+    chunks_.pop_front();
+    lock.unlock();
+    std::this_thread::sleep_until(first.first);
+    return std::move(first.second);
+  }
+
+  std::mutex mutex_;
+  std::condition_variable filled_;
+  std::deque<std::pair<steady_clock::time_point, std::string>> chunks_;
+};
+
+void relay(tcp::socket near, const tcp::endpoint& target, std::chrono::milliseconds delay) {
+  tcp::socket far{near.get_executor()};
+  boost::system::error_code failure;
+  if (far.connect(target, failure))
+    return;
+  for (auto* one : {&near, &far})
+    one->set_option(tcp::no_delay{true}, failure);
+  delay_line out, back;
+  const std::array threads{std::jthread{[&] { out.fill(near, delay); }}, std::jthread{[&] { out.drain(far); }},
+                           std::jthread{[&] { back.fill(far, delay); }}};
+  back.drain(near);
+}
+
+tcp::endpoint loopback(const std::string& port) {
+  return {boost::asio::ip::address_v4::loopback(), static_cast<std::uint16_t>(std::stoi(port))};
+}
+
+} // namespace
+
+int main(int argc, char** argv) {
+  std::vector<std::jthread> listeners;
+  for (int i = 2; i < argc; ++i)
+    listeners.emplace_back([ports = std::string{argv[i]}, delay = std::chrono::milliseconds{std::stoi(argv[1])}] {
+      boost::asio::io_context context;
+      for (tcp::acceptor acceptor{context, loopback(ports)};;)
+        std::thread{relay, acceptor.accept(), loopback(ports.substr(ports.find(':') + 1)), delay}.detach();
+    });
+}
