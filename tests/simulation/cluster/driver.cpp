@@ -212,6 +212,7 @@ std::optional<log_copy> driver::read_log(site& at, const place& where, std::opti
     return give_up(start ? "it has no leader" : client_at(at).status());
   const blocking_client::destination to{where, replica_fetch_since, fetch_by_name_max, node, true};
   const auto is_tiered = state->tier->is_tiered();
+  auto is_cut_short = false;
   log_copy log;
   auto give_up_at_ms = world.clock.ms() + reading_max_ms;
   for (auto is_committed : {true, false})
@@ -234,9 +235,12 @@ std::optional<log_copy> driver::read_log(site& at, const place& where, std::opti
         return give_up(
             fmt::format("at offset {}: {}", from, wire::name(static_cast<wire::error_code>(data.error_code))));
       from = log.take(data, from, is_committed);
+      is_cut_short |= log.stable < log.end && from < log.stable;
       if (from >= log.end || log.stable < log.end)
         break;
     }
+  if (is_cut_short && log.stable >= log.end)
+    return give_up("a transaction was open when the read began");
   return log;
 }
 
