@@ -28,11 +28,17 @@ std::int64_t marked_schema_id(driver& runs, const site& of) {
   return highest;
 }
 
-/// The operator has disabled its tiering, and the head that says so may still be under way.
+/// The operator has disabled its tiering, and the head that says so may still be under way. If it is enabled again,
+/// an object beyond the committed end is one that was given up then.
 bool has_left_store(const site& owner, const holding& stored) {
   const auto* topic = stored.cluster == owner.drawn.name ? owner.image().find_topic(stored.where.topic) : nullptr;
   const auto* state = topic ? topic->find_partition(partition_id{stored.where.partition}) : nullptr;
-  return state && state->tier->sequence > 0 && state->tier->kind == metadata::tier_kind::none;
+  if (!state || state->tier->sequence == 0)
+    return false;
+  const auto& tier = *state->tier;
+  return tier.kind == metadata::tier_kind::none
+         || (tier.kind == metadata::tier_kind::tiered
+             && stored.records->lower_bound(tier.end.value()) != stored.records->end());
 }
 
 std::string name_of(disaster kind) { return disaster_names.at(static_cast<std::size_t>(kind)); }

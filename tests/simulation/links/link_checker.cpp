@@ -59,6 +59,8 @@ void link_checker::learn(const metadata::metadata_image& image) {
       if (const auto& failure = one.mirror->failure; failure && !has_cause(where, failure))
         wrong(fmt::format("{} reports fault {} from {} until {} without a cause", where.to_string(),
                           static_cast<int>(failure.fault), failure.from.value(), failure.until.value()));
+      else if (is_repairing && failure && failure.fault != metadata::mirror_fault::records_lost)
+        allow_discards();
       ++where.partition;
     }
   });

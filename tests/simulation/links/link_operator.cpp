@@ -41,7 +41,9 @@ command_result link_operator::run(const std::string& name, subcommand which) {
         last = std::max(last, one.records->at(at).marker_at);
     return last;
   };
+  link_.is_repairing = name == "repair";
   auto done = driver_.run_command(link_.mirror, "link " + name, std::bind_front(which, arguments));
+  link_.is_repairing = false;
   follow_advice(done.errors);
   if (!done.printed.contains("losses"))
     return done;
