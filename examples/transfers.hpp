@@ -19,6 +19,10 @@ struct credit : deposit {};
 struct debited {};
 struct credited {};
 struct refused {};
+TROUPE_JSON(start, from, to, amount)
+TROUPE_JSON(deposit, amount)
+TROUPE_JSON(debit, amount)
+TROUPE_JSON(credit, amount)
 
 /// Its first deposit opens it.
 struct account {
@@ -45,6 +49,9 @@ struct account {
     context.tell_sender(credited{});
   }
 };
+TROUPE_JSON(account, is_open, balance)
+
+constexpr troupe::entity_ref<account> accounts{"accounts"};
 
 /// Its key is the transfer's id. Every tell arrives once, so a step can be late but is never lost. That is why only the
 /// debit has a timeout: a credit that is on its way cannot be taken back.
@@ -59,7 +66,7 @@ struct transfer {
     if (stage != idle || message.amount <= 0)
       return context.reply(stage != idle ? "this id is in use" : "the amount must be positive");
     *this = {debiting, message, context.reply_later()};
-    context.tell("accounts", order.from, debit{order.amount});
+    context.tell(accounts[order.from], debit{order.amount});
     context.schedule_named("timeout", std::chrono::seconds{context.option<int>("timeout_s").value_or(30)});
   }
   void operator()(const debited& /*step*/, troupe::context& context) {
@@ -69,10 +76,10 @@ struct transfer {
       return refund(context, {});
     stage = crediting;
     context.unschedule_named("timeout");
-    context.tell("accounts", order.to, credit{order.amount});
+    context.tell(accounts[order.to], credit{order.amount});
   }
-  void operator()(const credited& /*step*/, troupe::context& context) { finish(context, "done"); }
-  void operator()(const refused& /*step*/, troupe::context& context) {
+  void operator()(const credited& /*step*/, troupe::context& context) const { finish(context, "done"); }
+  void operator()(const refused& /*step*/, troupe::context& context) const {
     if (stage == crediting)
       refund(context, "no such account");
     else
@@ -83,28 +90,15 @@ struct transfer {
     context.reply(std::exchange(caller, {}), "timed out");
   }
 
-  void refund(troupe::context& context, std::string_view outcome) {
-    context.tell("accounts", order.from, deposit{order.amount});
+  void refund(troupe::context& context, std::string_view outcome) const {
+    context.tell(accounts[order.from], deposit{order.amount});
     finish(context, outcome);
   }
-  void finish(troupe::context& context, std::string_view outcome) {
-    context.unschedule_named("timeout");
+  void finish(troupe::context& context, std::string_view outcome) const {
     context.reply(caller, outcome);
-    *this = {};
+    context.delete_entity();
   }
 };
-
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(start, from, to, amount)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(deposit, amount)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(account, is_open, balance)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(transfer, stage, order, caller)
-
-template <class T>
-concept has_json =
-    std::derived_from<T, deposit> || std::derived_from<T, account> || std::same_as<T, start> || std::same_as<T,
-                                                                                                             transfer>;
+TROUPE_JSON(transfer, stage, order, caller)
 
 } // namespace bank
-
-template <bank::has_json T>
-struct troupe::codec<T> : troupe::json_codec<T> {};

@@ -129,6 +129,22 @@ result<void> drop_repartitioned(admin_client& admin, const actor_reset& plan, cl
   return {};
 }
 
+std::vector<std::string> reset_warnings(admin_client& admin, const metadata::actor_definition& actor) {
+  std::vector<std::string> warnings;
+  for (const auto& input : actor.inputs)
+    if (std::ranges::any_of(
+            admin.list_offsets(input, admin_client::earliest).value_or(admin_client::partition_offsets{}),
+            [](const auto& first) { return first.second > offset{0}; }))
+      warnings.push_back("the oldest records of topic '" + input
+                         + "' are deleted, so the state cannot be rebuilt from it");
+  if (std::ranges::any_of(list_workers(admin).value_or(std::vector<worker::node_report>{}), [&](const auto& host) {
+        return host.has_tasks && std::ranges::count(host.types, actor.type) > 0;
+      }))
+    warnings.emplace_back(
+        "open calls are dropped, and records that are read again call their tasks again, with new ids");
+  return warnings;
+}
+
 } // namespace
 
 result<void> while_stopped(admin_client& admin, const std::string& name, const std::function<result<void>()>& change) {
@@ -243,6 +259,7 @@ result<actor_reset> plan_actor_reset(admin_client& admin, const std::string& nam
     if (target->is_placed)
       copy.partitions = instances;
     plan.changelog = std::move(copy);
+    plan.warnings = reset_warnings(admin, actor);
     return plan;
   });
 }

@@ -39,6 +39,7 @@ struct actor_reset {
   std::optional<admin_client::topic_offsets> offsets{}; ///< empty: keep the committed ones
   std::string dead_letter_topic{}; ///< if the originals of its letters are read again, so that none may be replayed
   bool may_reorder = false;        ///< a key's records may be in several partitions, which are read again in any order
+  std::vector<std::string> warnings{};
 };
 
 /// Changes nothing. Without `where`, the offsets stay.

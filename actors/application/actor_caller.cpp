@@ -25,8 +25,12 @@ constexpr std::size_t actor_calls_max = 100'000;
 constexpr std::int64_t actor_location_lifetime_ms = 5'000;
 constexpr std::chrono::milliseconds actor_read_retry_time{25};
 constexpr std::int32_t actor_query_wait_ms = 1'000;
-/// Later asks of an instance join its request when that returns, so one that is never answered delays them this long.
+/// An ask joins a request for replies only when one is sent, so recent asks have short requests of their own.
+constexpr std::int64_t recent_ask_ms = 500;
+constexpr std::int32_t recent_reply_wait_ms = 25;
 constexpr std::int32_t actor_reply_wait_ms = 250;
+/// In flight for one instance and age, besides those that are full.
+constexpr int reply_reads_max = 3;
 constexpr std::int64_t actor_request_margin_ms = 3'000;
 constexpr std::size_t actor_replies_per_read = 2'000;
 
@@ -89,7 +93,19 @@ public:
   }
 
 private:
-  using instance_key = std::pair<std::string, std::int32_t>;
+  struct lane_key {
+    std::string actor;
+    std::int32_t instance = 0;
+    bool is_recent = true;
+
+    auto operator<=>(const lane_key&) const = default;
+  };
+
+  struct reply_lane {
+    std::set<std::uint64_t> unrequested{};
+    int requests = 0; ///< in flight, and not full
+    bool is_scheduled = false;
+  };
 
   enum class call_stage : std::uint8_t { unsent, writing, written };
 
@@ -141,9 +157,6 @@ private:
       return std::nullopt;
     auto& call = found.mapped();
     deadlines_.erase({call.deadline_ms, id});
-    for (const auto instance : call.instances)
-      if (auto waiting = awaited_.find({call.actor, instance}); waiting != awaited_.end())
-        waiting->second.erase(id);
     return std::move(call);
   }
 
@@ -315,38 +328,61 @@ private:
     if (std::ranges::count(call.instances, instance) > 0)
       return;
     call.instances.push_back(instance);
-    auto [waiting, is_new] = awaited_.try_emplace({call.actor, instance});
-    waiting->second.insert(id);
-    if (is_new) // after the rest of this delivery report
-      supervision::run_after(self_, {}, [this, key = waiting->first] { await_replies(key); });
+    const lane_key key{call.actor, instance};
+    auto& lane = lanes_[key];
+    lane.unrequested.insert(id);
+    if (!std::exchange(lane.is_scheduled, true)) // after the rest of this delivery report
+      supervision::run_after(self_, {}, [this, key] { serve_lane(key); });
   }
 
-  void await_replies(const instance_key& key) {
-    const auto& waiting = awaited_.at(key);
-    if (waiting.empty())
-      return void(awaited_.erase(key));
-    wire::read_actor_request request{.actor = key.first,
-                                     .kind = wire::actor_read::replies,
-                                     .instance = key.second,
-                                     .max_wait_ms = actor_reply_wait_ms};
-    std::vector<std::uint64_t> ids;
-    for (auto id = waiting.begin(); id != waiting.end() && ids.size() < actor_replies_per_read; ++id) {
-      ids.push_back(*id);
-      request.keys.push_back(bytes::copy_of(ask_id(*id)));
+  void serve_lane(const lane_key& key) {
+    auto& lane = lanes_[key];
+    lane.is_scheduled = false;
+    auto& waiting = lane.unrequested;
+    while (!waiting.empty() && (lane.requests < reply_reads_max || waiting.size() >= actor_replies_per_read)) {
+      std::vector<std::uint64_t> ids;
+      while (!waiting.empty() && ids.size() < actor_replies_per_read)
+        ids.push_back(waiting.extract(waiting.begin()).value());
+      lane.requests += ids.size() < actor_replies_per_read ? 1 : 0;
+      await_replies(key, ids);
     }
-    send(std::move(request), [this, key, ids = std::move(ids)](read_result response) {
+  }
+
+  void await_replies(const lane_key& key, const std::vector<std::uint64_t>& ids) {
+    const auto wait_ms = ids.size() == actor_replies_per_read ? actor_query_wait_ms : actor_reply_wait_ms;
+    wire::read_actor_request request{.actor = key.actor,
+                                     .kind = wire::actor_read::replies,
+                                     .instance = key.instance,
+                                     .max_wait_ms = key.is_recent ? recent_reply_wait_ms : wait_ms};
+    for (const auto id : ids)
+      request.keys.push_back(bytes::copy_of(ask_id(id)));
+    send(std::move(request), [this, key, ids](read_result response) {
       if (!response) { // a paused instance may be resumed
         const auto& what = response.error();
         on_error(ids, what, is_retriable_actor_error(what) || what == errc::offset_not_available);
-        return supervision::run_after(self_, actor_read_retry_time, [this, key] { await_replies(key); });
+        return supervision::run_after(self_, actor_read_retry_time, [this, key, ids] { await_again(key, ids); });
       }
       take_replies(ids, response->rows);
       for (const auto id : ids) // the actor may have been rescaled
         await_at_home(id, response->instances);
       if (response->error_message)
         on_error(ids, {errc::busy, printable(*response->error_message)}, true);
-      await_replies(key);
+      await_again(key, ids);
     });
+  }
+
+  void await_again(const lane_key& key, const std::vector<std::uint64_t>& ids) {
+    const lane_key older{key.actor, key.instance, false};
+    auto& same_lane = lanes_[key];
+    auto& older_lane = lanes_[older];
+    same_lane.requests -= ids.size() < actor_replies_per_read ? 1 : 0;
+    const auto recent_from_ms = timer_.now_ms() - recent_ask_ms;
+    for (const auto id : ids)
+      if (const auto call = calls_.find(id); call != calls_.end())
+        (call->second.deadline_ms - call->second.timeout_ms > recent_from_ms ? same_lane : older_lane)
+            .unrequested.insert(id);
+    serve_lane(key);
+    serve_lane(older);
   }
 
   /// The rows are in the order of the ids.
@@ -373,7 +409,7 @@ private:
   std::map<std::uint64_t, open_call> calls_;
   std::set<std::pair<std::int64_t, std::uint64_t>> deadlines_;
   std::map<std::string, target> targets_;
-  std::map<instance_key, std::set<std::uint64_t>> awaited_; ///< each has a request in flight or scheduled
+  std::map<lane_key, reply_lane> lanes_;
 };
 
 } // namespace

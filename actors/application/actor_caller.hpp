@@ -1,7 +1,7 @@
 // The actor behind cluster::ask(), tell(), get() and scan().
 //
 // An ask is written to the actor's input by an idempotent producer, so it is there once, in order. Its reply is then
-// read from the instance, with one request for all asks that wait for the same one. That is the instance of its
+// read from the instance, with a few requests for all asks that wait for the same one. That is the instance of its
 // partition or, if the actor forwards the record, the home of its key, so both are asked.
 #pragma once
 

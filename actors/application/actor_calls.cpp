@@ -4,6 +4,7 @@
 #include "actors/application/entity_handle.hpp"
 #include "actors/application/guarded.hpp"
 #include "actors/application/registry_discovery.hpp"
+#include "actors/worker/call_state.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
@@ -74,6 +75,16 @@ struct actor_calls::shared_caller {
 };
 
 actor_calls::actor_calls(const cluster_access& access) { connect(std::make_shared<cluster_access>(access)); }
+
+actor_calls::actor_calls(const context& in) {
+  auto& state = *in.state_;
+  if (!state.settings.cluster)
+    detail::reject_use(in, "only a placed actor reaches the cluster through its context: use a troupe::cluster");
+  if (!state.caller)
+    state.caller = std::make_shared<shared_caller>(state.settings.cluster);
+  caller_ = std::static_pointer_cast<shared_caller>(state.caller);
+  schemas_ = state.settings.schemas.link;
+}
 
 void actor_calls::connect(std::shared_ptr<const cluster_access> access) {
   schemas_ = detail::registry_named_by(access);

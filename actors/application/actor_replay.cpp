@@ -13,6 +13,8 @@ namespace troupe::command {
 
 namespace {
 
+constexpr std::int64_t counted_letters_max = 1'000;
+
 bool is_of_letter(const message_header& header) {
   return header.key.starts_with("troupe.origin.") || header.key == "troupe.group" || header.key == "troupe.attempts"
          || header.key == "troupe.error" || header.key == worker::ask_header || header.key == worker::replay_header;
@@ -42,6 +44,10 @@ void add_replayed(const replay_target& to, const client::received_record& letter
     report.timers += topic.empty() ? 1 : 0;
     return;
   }
+  if (worker::ask_id_of(last[worker::ask_header], author)) {
+    ++report.asks;
+    return;
+  }
   std::erase_if(headers, is_of_letter);
   const auto target = worker::replay_header_value(actor.name, topic, to.now_ms);
   headers.push_back({worker::replay_header, target});
@@ -52,7 +58,8 @@ void add_replayed(const replay_target& to, const client::received_record& letter
   ++report.records[topic];
 }
 
-result<replay_report> replay_letters(admin_client& admin, const metadata::actor_definition& actor, bool only_checks) {
+result<replay_report> replay_letters(admin_client& admin, const metadata::actor_definition& actor, bool only_checks,
+                                     std::int64_t records_max = INT64_MAX) {
   if (actor.is_queue() || actor.dead_letter_topic.empty())
     return fail(errc::invalid_argument, actor.is_queue() ? "it is a queue" : "it has no dead_letter_topic");
   atomic_write write{actor.name + "-replay", {}, actor.name, {}};
@@ -61,16 +68,19 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
   });
   auto ends = commits.and_then(
       [&](const auto&) { return admin.list_offsets(actor.dead_letter_topic, admin_client::latest, true); });
-  if (!ends)
-    return fail(std::move(ends));
+  auto starts =
+      ends.and_then([&](const auto&) { return admin.list_offsets(actor.dead_letter_topic, admin_client::earliest); });
+  if (!starts)
+    return fail(std::move(starts));
   replay_report report;
   client::offset_map positions;
   for (const auto& [partition, end] : *ends) {
     const client::named_partition letters{actor.dead_letter_topic, partition};
     const replay_target to{actor, worker::parse_crash_mark((*commits)[letters].metadata).renamed, wall_ms_of(admin)};
     auto add = [&](const client::received_record& letter) { add_replayed(to, letter, write, report); };
-    if (auto read = read_committed_records(admin, letters, std::max((*commits)[letters].next, offset{0}), end, add);
-        !read)
+    const auto from = std::max({(*commits)[letters].next, (*starts)[partition], offset{0}});
+    const auto until = from + std::min(end.value() - from.value(), records_max);
+    if (auto read = read_committed_records(admin, letters, from, until, add); !read)
       return fail(std::move(read));
     write.expected_offsets[letters] = (*commits)[letters];
     positions[letters] = {end};
@@ -82,6 +92,15 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
 }
 
 } // namespace
+
+result<std::size_t> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor) {
+  return replay_letters(admin, actor, true, counted_letters_max).map([](const replay_report& report) {
+    std::size_t count = 0;
+    for (const auto& [topic, records] : report.records)
+      count += records;
+    return count;
+  });
+}
 
 result<replay_report> replay_dead_letters(admin_client& admin, const std::string& name, bool only_checks) {
   return find_actor(admin, name).and_then([&](const metadata::actor_definition& actor) {

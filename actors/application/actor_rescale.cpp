@@ -117,6 +117,10 @@ private:
   }
 
   result<void> plan(bool is_stopped) {
+    auto repartition = topic_if_any(admin_, repartition_);
+    if (!repartition)
+      return fail(std::move(repartition));
+    choices_.former_instances = partitions_of(*repartition);
     auto state = read_committed_state(admin_, name_, is_stopped);
     if (state && !state->changelog)
       return fail(errc::not_found, "its changelog was deleted");

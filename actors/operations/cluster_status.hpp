@@ -109,7 +109,7 @@ std::vector<std::string> problems_of(const cluster_status& status);
 std::string address_of(const node_status& node);
 
 struct status_options {
-  bool with_replicas = true; ///< for disk_status::record_bytes and moving_in, which no problem depends on
+  bool with_replicas = true; ///< for record_bytes, moving_in and dead letters, which no problem depends on
   /// Asked between requests. Once it is true, the result is incomplete.
   std::function<bool()> is_cancelled = [] { return false; };
 };

@@ -2,6 +2,7 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/link_admin.hpp"
 #include "actors/admin_client/placement_admin.hpp"
+#include "actors/application/actor_replay.hpp"
 #include "actors/operations/cluster_view.hpp"
 #include "actors/operations/tier_problems.hpp"
 #include "runtime/topology/actor_status.hpp"
@@ -85,6 +86,13 @@ void check_actors(admin_client& client, cluster_status& status) {
     }
 }
 
+void check_dead_letters(admin_client& client, cluster_status& status) {
+  for (const auto& [name, actor] : list_actors(client).value_or(actors_by_name{}))
+    if (count_waiting_letters(client, actor).value_or(0) > 0)
+      status.warnings.push_back("actor " + actor.name + " has dead letters in topic '" + actor.dead_letter_topic
+                                + "'; once their cause is fixed, run `troupe actor replay " + actor.name + "`");
+}
+
 void check_tiers(admin_client& client, cluster_status& status) {
   if (auto tiers = describe_tiers(client, std::nullopt); has_report(tiers, "the object store", status)) {
     status.tier_problems = tier_problems_of(*tiers);
@@ -125,6 +133,8 @@ result<cluster_status> read_cluster_status(admin_client& client, const status_op
   for (auto check : {check_tiers, check_links, check_balancer})
     if (!options.is_cancelled())
       check(impatient, status);
+  if (options.with_replicas && status.leaderless.count == 0 && status.controller >= 0)
+    check_dead_letters(impatient, status);
   if (view->is_restricted)
     status.warnings.emplace_back("the quorum, the disks and hidden topics were not checked: that needs Describe on the "
                                  "cluster and on all topics");

@@ -2,6 +2,7 @@
 
 #include "actors/worker/stored_calls.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/worker/call_rows.hpp"
 #include "runtime/worker/replies.hpp"
 
 namespace troupe::testing {
@@ -31,6 +32,7 @@ worker::call_settings test_call_settings(const handler_type& type, actor_definit
   directory->set(std::move(inputs));
   worker::call_settings settings{std::move(definition), 0, &clock, !type.is_stateless()};
   settings.actors = directory;
+  settings.is_entity = type.traits().is_entity;
   settings.idempotency_ms = worker::bounded_delay(type.traits().idempotency_retention).count();
   return settings;
 }
@@ -98,6 +100,24 @@ public:
   std::optional<std::string> find(std::string_view store, std::string_view key) const {
     const auto* value = state_->stores.table(store).find(key);
     return value != nullptr ? std::optional{*value} : std::nullopt;
+  }
+
+  std::vector<made_call> calls() const {
+    std::vector<made_call> all;
+    for (auto& rows = state_->stores.table(worker::call_table); const auto& row_key : rows.sorted_keys()) {
+      const auto [key, id] = worker::split_sized(row_key);
+      const auto call = worker::parse_call(*rows.find(row_key));
+      all.push_back({std::string{id}, std::string{key}, call.task, call.argument});
+    }
+    return all;
+  }
+
+  void complete(const worker::call_outcome& outcome) {
+    if (!find(worker::call_table, outcome.row_key))
+      throw std::invalid_argument{"the call has already ended"};
+    call([&] { store_outcome(state_->stores, outcome); });
+    fire({worker::handler_step::kind::timers});
+    call([this] { handler_->flush(context_); });
   }
 
   std::vector<message> take_sent(const std::string& output) {
@@ -169,6 +189,23 @@ std::optional<std::string> test_handler::send(std::string_view key, std::string_
   for (const auto& [name, text] : headers)
     record.headers.push_back({name, text});
   return parts_->send(std::move(record), wants_reply);
+}
+
+void test_handler::send_from(const std::string& actor, const std::string& key, outgoing_message record,
+                             std::string_view type) {
+  const auto address = actor + ' ' + key;
+  record.headers.push_back({worker::sender_header, address});
+  if (!type.empty())
+    record.headers.push_back({type_header, type});
+  parts_->send(std::move(record), false);
+}
+
+std::vector<made_call> test_handler::calls() const { return parts_->calls(); }
+
+void test_handler::complete_encoded(const made_call& call,
+                                    std::pair<std::string_view, std::string_view> type_and_value) {
+  parts_->complete(
+      {worker::sized(call.key, call.id), std::string{type_and_value.first}, std::string{type_and_value.second}});
 }
 
 std::optional<std::string> test_handler::find(std::string_view store, std::string_view key) const {

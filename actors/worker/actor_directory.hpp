@@ -1,4 +1,5 @@
-// The topics through which the cluster's actors are told things. Thread-safe.
+// The topics through which the cluster's actors are told things, and the messages that other nodes' types take.
+// Thread-safe.
 #pragma once
 
 #include <algorithm>
@@ -6,8 +7,12 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace troupe::worker {
+
+/// A node that is restarting still counts for this long, so that a rollout loses no message.
+constexpr std::int64_t message_memory_ms = 600'000;
 
 class actor_directory {
 public:
@@ -30,9 +35,33 @@ public:
     return std::ranges::any_of(inputs_, [topic](const auto& one) { return one.second == topic; });
   }
 
+  using messages_by_type = std::map<std::string, std::vector<std::string>>;
+
+  void set_messages(std::int32_t node, const messages_by_type& messages) {
+    const std::lock_guard lock{mutex_};
+    messages_[node] = {messages};
+  }
+  void note_lost(std::int32_t node, std::int64_t monotonic_ms) {
+    const std::lock_guard lock{mutex_};
+    messages_[node].until_ms = monotonic_ms + message_memory_ms;
+  }
+  bool is_known_elsewhere(const std::string& type, std::string_view message, std::int64_t monotonic_ms) const {
+    const std::lock_guard lock{mutex_};
+    return std::ranges::any_of(messages_, [&](const auto& node) {
+      const auto& [by_type, until_ms] = node.second;
+      return monotonic_ms < until_ms && by_type.contains(type) && std::ranges::count(by_type.at(type), message) > 0;
+    });
+  }
+
 private:
+  struct node_messages {
+    messages_by_type by_type;
+    std::int64_t until_ms = INT64_MAX;
+  };
+
   mutable std::mutex mutex_;
   inputs_by_actor inputs_;
+  std::map<std::int32_t, node_messages> messages_;
 };
 
 } // namespace troupe::worker

@@ -42,6 +42,8 @@ const clock_port& call_state::clock() const {
 }
 
 std::string call_state::record_name() const {
+  if (progress.timer != 0)
+    return "call " + std::string{record->header(call_header).value_or("")};
   return (has_come_back ? settings.definition.inputs.back() : std::string{record->topic()}) + "-"
          + std::to_string(record->partition()) + " offset " + std::to_string(record->offset());
 }
@@ -65,6 +67,7 @@ void call_state::end_call() {
   reply.clear();
   has_replied = false;
   is_migrating = false;
+  deletes_entity = false;
   progress.timer.store(0, std::memory_order_relaxed);
   progress.is_ask.store(false, std::memory_order_relaxed);
 }

@@ -6,6 +6,7 @@
 #include "actors/worker/output_buffer.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/base/random.hpp"
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/worker/batch_cursor.hpp"
 #include "runtime/worker/failure_tracker.hpp"
@@ -17,6 +18,11 @@
 #include <algorithm>
 #include <atomic>
 #include <set>
+
+namespace troupe {
+struct cluster_access;
+class handler_type;
+} // namespace troupe
 
 namespace troupe::worker {
 
@@ -35,9 +41,12 @@ template <class Exception>
   throw Exception{why};
 }
 
-/// Throws std::length_error if a change of the stores has met a limit.
+/// Throws std::length_error if a change of the stores has met a limit. An entry that is too large is the fault of
+/// its record, so that one key cannot block the others.
 template <class T>
 void require_stored(state_store& stores, const result<T>& stored) {
+  if (!stored && stored.error() == errc::too_large)
+    throw std::length_error{stored.error().detail};
   if (!stored)
     throw_instance_fault<std::length_error>(stores, stored.error().detail, stored.error() == errc::no_space);
 }
@@ -79,6 +88,7 @@ struct call_settings {
   bool is_entity = false;
   std::int32_t homes = 0; ///< the instances among which the keys are divided; 0: keys have no home
   std::int64_t idempotency_ms = 0;
+  std::shared_ptr<const cluster_access> cluster{}; ///< null in a consumer
 
   bool has_repartition_topic() const noexcept { return repartitions || forwards; }
 };
@@ -92,6 +102,7 @@ struct call_progress {
   std::atomic<int> thread{0};                       ///< the kernel's id of the handler's own thread
   std::atomic<std::int64_t> shared_watermark_ms{0}; ///< set by the instance
   std::atomic<bool> are_others_idle{false};         ///< likewise: no instance has a record left to forward
+  std::atomic<bool> has_turn{false};                ///< a source that is a CAF actor wants to be called
 };
 
 class call_state {
@@ -154,6 +165,20 @@ public:
   // Which members the handler has.
   bool takes_timers = false;
   bool takes_windows = false;
+  std::shared_ptr<const handler_type> type; ///< null in a test_handler, where no task runs
+
+  // What the current call refers to, because that of a CAF actor outlasts the function that begins it.
+  message held_record;
+  due_row held_row;
+  bool deletes_entity = false;
+  std::shared_ptr<void> caller; ///< behind actor_calls
+
+  random_source call_ids{0};
+  std::vector<call_outcome> new_outcomes; ///< belongs to the instance, also during a step
+  std::vector<call_outcome> outcomes;     ///< to store in this step
+  /// Stored timers fire only if they were due by then. The instance moves it on when `clear_timers` is called.
+  std::int64_t timers_cleared_ms = INT64_MAX;
+  std::function<std::int64_t()> clear_timers;
 
 private:
   void end_call();

@@ -17,8 +17,6 @@ namespace troupe {
 namespace {
 
 constexpr std::size_t quoted_data_max_bytes = 40;
-/// The teller's first input, a space and its key.
-constexpr std::string_view sender_header = "troupe.sender";
 constexpr std::string_view tracestate_header = "tracestate";
 
 /// Only in a catch block.
@@ -99,6 +97,7 @@ std::optional<std::string_view> message::header(std::string_view name) const {
 application& application::add(std::string name, handler_type type) {
   if (name.empty() || types_.contains(name))
     throw std::invalid_argument{"the actor type name '" + name + "' is empty or already added"};
+  type.tasks_.insert(tasks_.begin(), tasks_.end());
   types_.emplace(std::move(name), std::move(type));
   return *this;
 }
@@ -244,7 +243,7 @@ std::string context::input_of(std::string_view actor) const {
 }
 
 std::pair<std::string_view, std::string_view> context::sender() const {
-  const auto address = input().header(sender_header).value_or("");
+  const auto address = input().header(worker::sender_header).value_or("");
   const auto space = address.find(' ');
   if (space == std::string_view::npos)
     throw std::invalid_argument{"tell_sender(): no actor has told this record"};
@@ -262,7 +261,8 @@ void context::tell_encoded(std::string_view topic, std::string_view key, std::st
   const auto& inputs = state_->settings.definition.inputs;
   const auto address = state_->key && !inputs.empty() ? (inputs.front() + ' ').append(*state_->key) : "";
   const auto awaited = state_->awaited_until_ms > 0 ? std::to_string(state_->awaited_until_ms) : "";
-  outgoing_message told{key, value, {{type_header, type}, {sender_header, address}, {worker::awaited_header, awaited}}};
+  outgoing_message told{
+      key, value, {{type_header, type}, {worker::sender_header, address}, {worker::awaited_header, awaited}}};
   std::erase_if(told.headers, [](const auto& header) { return header.value->empty(); });
   send(topic, told);
   if (!is_exactly_once() && !std::exchange(state_->has_told, true))

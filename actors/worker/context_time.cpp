@@ -1,6 +1,7 @@
 // The out-of-line parts of stored timers, windows and joins.
 #include "actors/worker/call_state.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/worker/homes.hpp"
 #include "runtime/worker/join_table.hpp"
 #include "runtime/worker/window_table.hpp"
 
@@ -78,7 +79,9 @@ std::optional<std::int64_t> context::scheduled_encoded(std::string_view key) {
 
 std::int64_t context::watermark() {
   if (auto known = state_->times.watermark())
-    return *known;
+    return state_->shares_watermark && state_->key
+               ? std::max(*known, worker::watermark_floor_ms(state_->stores, *state_->key))
+               : *known;
   require_stores();
   const auto first_ms = state_->shares_watermark ? std::nullopt : state_->record_time_ms;
   worker::require_stored(state_->stores, state_->times.start_watermark(first_ms, now()));

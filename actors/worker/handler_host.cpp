@@ -2,14 +2,15 @@
 
 #include "actors/scheduler/actor_status.hpp"
 #include "actors/scheduler/blocking_pool.hpp"
-#include "actors/worker/registry_link.hpp"
+#include "actors/worker/caf_handler.hpp"
 #include "actors/worker/repartition.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "actors/worker/stored_calls.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/worker/replayed_letter.hpp"
 #include "runtime/worker/state_version.hpp"
 
-#include <troupe/actor_handler.hpp>
+#include <troupe/blocking.hpp>
 
 #include <spdlog/spdlog.h>
 #include <sys/prctl.h>
@@ -52,9 +53,9 @@ public:
   caf::behavior start() {
     if (is_detached_)
       ::prctl(PR_SET_NAME, name);
-    self_->set_down_handler([this](const caf::down_msg& down) { on_actor_error(down.reason); });
     return {[this](handler_step& step) {
       step_ = std::move(step);
+      state_.progress.is_ask = false;
       resume();
     }};
   }
@@ -70,20 +71,20 @@ private:
     auto guard = guard_thread();
     state_.progress.thread = guard ? ::gettid() : 0;
     try {
-      run_step();
+      run_or_refuse();
     } catch (const retry_later& thrown) {
       on_retry(thrown);
     } catch (const decode_error& thrown) {
-      on_failure({.error = thrown.what(), .is_undecodable = true});
+      on_undecodable(thrown);
     } catch (const std::exception& thrown) {
-      on_failure({.error = thrown.what(), .is_instance_fault = actor_error_ && schema_refusals() != refusals_before_});
+      on_failure({.error = thrown.what()});
     } catch (...) {
       on_failure({.error = "the handler threw an exception that is not a std::exception"});
     }
     state_.progress.thread = 0;
-    if (step_.handled > 0 && !awaits_actor_ && state_.times.is_used())
+    if (step_.handled > 0 && !awaits_actor() && state_.times.is_used())
       state_.times.note_activity(state_.monotonic_ms());
-    if (!awaits_actor_)
+    if (!awaits_actor())
       self_->send(settings_.processor, std::exchange(step_, {}));
   }
 
@@ -104,15 +105,31 @@ private:
           const client::named_partition from{std::string{input.topic()}, partition_id{input.partition()}};
           announce_crash(processor, {state.get(), from, input.offset(), report, true});
         },
-        [state = settings_.state](const message& input) { return as_handled(state->settings, input); }};
+        [state = settings_.state](const message& input) { return as_handled(*state, input); },
+        [state = settings_.state](const message& input) { return request_row_of(state->settings, input); }};
+  }
+
+  void run_or_refuse() {
+    try {
+      run_step();
+    } catch (const request_refused& thrown) {
+      state_.roll_back();
+      state_.warn_once(std::string{"an ask was refused: "} + thrown.what());
+      stored_.fail_record(step_.cursor->current(), thrown.what());
+      record_handled();
+    }
   }
 
   void run_step() {
     using enum handler_step::kind;
-    if (std::exchange(has_actor_response_, false))
-      record_handled();
-    if (actor_error_ && step_.what != stop)
-      throw std::runtime_error{*actor_error_};
+    if (const auto end = std::exchange(on_response_, nullptr)) {
+      actor_->finish_call(context_);
+      (this->*end)();
+      if (step_.what == start || should_yield())
+        return;
+    }
+    if (actor_ != nullptr && step_.what != stop)
+      actor_->check_alive();
     switch (step_.what) {
     case start:
       return call([this] { create_handler(); });
@@ -139,7 +156,18 @@ private:
   void call(const F& user_code) {
     stored_.expire();
     user_code();
-    accept_call();
+    end_call(&handler_host::accept_call);
+  }
+
+  bool awaits_actor() const { return actor_ != nullptr && actor_->is_awaited(); }
+
+  /// False if the call goes on in a CAF actor. The step then resumes with its response.
+  bool end_call(void (handler_host::*end)()) {
+    if (awaits_actor())
+      on_response_ = end;
+    else
+      (this->*end)();
+    return on_response_ == nullptr;
   }
 
   void accept_call() {
@@ -154,14 +182,14 @@ private:
 
   void create_handler() {
     handler_ = settings_.type.create();
+    if (const auto* spawning = dynamic_cast<troupe::detail::spawning_handler*>(handler_.get())) {
+      const auto adapter = std::make_shared<caf_handler>(
+          caf_handler::host{self_, settings_.processor, [this] { resume(); }}, state_, spawning->spawn);
+      actor_ = adapter.get();
+      handler_ = adapter;
+    }
     step_.has_flush = handler_->has_flush();
     stored_.adopt(*handler_);
-    if (auto* spawning = dynamic_cast<troupe::detail::spawning_handler*>(handler_.get())) {
-      actor_ = spawning->spawn(self_->system());
-      if (!actor_)
-        throw std::logic_error{"the handler's factory returned a null actor"};
-      self_->monitor(actor_);
-    }
     migrate();
     handler_->start(context_);
     if (settings_.prepared)
@@ -194,10 +222,9 @@ private:
       settings_.prepared->detach(handler_.get(),
                                  std::chrono::milliseconds{state_.settings.definition.handler_timeout_ms / 2});
     }
-    if (actor_)
-      caf::anon_send_exit(std::exchange(actor_, {}), caf::exit_reason::user_shutdown);
-    if (!awaits_actor_)
+    if (!awaits_actor())
       state_.timers = {}; // they may refer to the handler
+    actor_ = nullptr;
     handler_.reset();
   }
 
@@ -209,10 +236,28 @@ private:
     state_.roll_back();
   }
 
+  /// A message waits for a program that knows its type, if another node has one or has stored it as a result.
+  void on_undecodable(const decode_error& thrown) {
+    const auto& calls = state_.settings;
+    const auto type = state_.record != nullptr ? current_record().header(type_header) : std::nullopt;
+    step_.needs_newer_node =
+        type && !settings_.type.traits().takes(*type) && calls.actors
+        && (!step_.cursor
+            || calls.actors->is_known_elsewhere(calls.definition.type, *type, client::monotonic_ms(self_->system())));
+    if (step_.needs_newer_node)
+      on_retry(
+          retry_later{"this node's program does not know the message type '" + printable(type.value_or("")) + "'"});
+    else
+      on_failure({.error = thrown.what(), .is_undecodable = true});
+  }
+
+  const message& current_record() { return step_.cursor ? step_.cursor->current() : state_.held_record; }
+
   void on_failure(handler_failure failure) {
     failure.timer = state_.progress.timer;
-    if (step_.cursor && !step_.cursor->is_at_end() && !actor_ended_idle_ && failure.timer == 0) {
-      failure.is_ask = state_.progress.is_ask;
+    if (step_.cursor && !step_.cursor->is_at_end() && (actor_ == nullptr || !actor_->has_ended_idle())
+        && failure.timer == 0) {
+      failure.is_ask = is_or_was_ask(state_, as_input(state_.settings, current_record()));
       failure.input = step_.cursor->input();
       failure.record_offset = step_.cursor->position().next.value();
     }
@@ -248,14 +293,18 @@ private:
   }
 
   void fire_timers() {
+    // A failure of a type with flush() discards all that is uncommitted, which must not run a task again.
+    if (stored_.store_outcomes() && handler_->has_flush()) {
+      step_.needs_commit = true;
+      return;
+    }
     auto now_ms = state_.monotonic_ms();
     for (int fired = 0; fired == 0 || (fired < step_timers_max && !should_yield()); ++fired) {
       auto action = state_.timers.pop(now_ms);
       if (action)
         call([&] { (*action)(context_); });
-      if (stored_.fire_next(step_))
-        accept_call();
-      else if (!action)
+      const auto has_called = stored_.fire_next(step_) || (actor_ != nullptr && actor_->take_turn(context_));
+      if (has_called ? !end_call(&handler_host::accept_call) : !action)
         return;
     }
   }
@@ -280,24 +329,33 @@ private:
   /// Handles the record, or a timer that comes before it. False if the step must end or wait.
   bool take(const message& input) {
     const auto time_ms = stored_.observe(input);
-    if (stored_.fire_next(step_)) {
-      accept_call();
-      return !should_yield();
-    }
+    if (stored_.fire_next(step_))
+      return end_call(&handler_host::accept_call) && !should_yield();
+    if (actor_ != nullptr)
+      state_.held_record = input;
     state_.outputs.set_origin(offset{input.offset()});
-    const auto kind = stored_.begin_record(input, time_ms);
+    const auto kind = stored_.begin_record(actor_ != nullptr ? state_.held_record : input, time_ms);
     if (kind == request_kind::conflicting) {
       send_dead_letter(step_.cursor->current(), {1, conflict_error(input)});
       return false;
     }
-    if (kind == request_kind::fresh && actor_) {
-      ask_actor(input);
+    if (kind == request_kind::fresh && !await_prepared())
       return false;
-    }
     if (kind == request_kind::fresh)
       handle(input);
-    record_handled();
-    return true;
+    return end_call(&handler_host::record_handled);
+  }
+
+  /// False if the step yields instead, so that a slow prepare() holds up no commit, read or timer.
+  bool await_prepared() {
+    auto is_known = [this](const std::string& row) { return state_.stores.table(request_table).find(row) != nullptr; };
+    const auto* yields = step_.records_max == UINT64_MAX ? &state_.progress.should_yield : nullptr;
+    step_.awaits_prepare = settings_.prepared && !settings_.prepared->await(current_record(), is_known, yields);
+    if (step_.awaits_prepare) {
+      state_.roll_back();
+      state_.progress.is_ask = ask_id(state_, current_record()).has_value(); // for a timeout
+    }
+    return !step_.awaits_prepare;
   }
 
   /// As take(), unless the record belongs to another instance.
@@ -376,41 +434,6 @@ private:
     ++step_.dead_lettered;
   }
 
-  std::uint64_t schema_refusals() const {
-    const auto& link = state_.settings.schemas.link;
-    return link ? link->refusals.load() : 0;
-  }
-
-  /// Any response but an error counts, whatever its type.
-  void ask_actor(const message& input) {
-    awaits_actor_ = true;
-    refusals_before_ = schema_refusals();
-    self_->request(actor_, caf::infinite, input, context_)
-        .then([this] { on_actor_response(); },
-              [this](const caf::error& error) {
-                if (error == caf::sec::unexpected_response)
-                  on_actor_response();
-                else
-                  on_actor_error(error);
-              });
-  }
-
-  void on_actor_response() {
-    if (!std::exchange(awaits_actor_, false))
-      return;
-    has_actor_response_ = true;
-    resume();
-  }
-
-  void on_actor_error(const caf::error& error) {
-    if (actor_error_)
-      return;
-    actor_error_ = error ? self_->system().render(error) : "the handler actor exited";
-    actor_ended_idle_ = !awaits_actor_;
-    if (std::exchange(awaits_actor_, false))
-      resume();
-  }
-
   caf::event_based_actor* self_;
   handler_host_settings settings_;
   call_state& state_;
@@ -419,13 +442,9 @@ private:
   std::shared_ptr<troupe::detail::any_handler> handler_;
   handler_step step_;
   client::partition_set told_;
-  caf::actor actor_; ///< if the handler is a CAF actor
-  std::optional<std::string> actor_error_;
-  std::string migration_;             ///< while one runs
-  std::uint64_t refusals_before_ = 0; ///< schema_refusals() when the actor got its record
-  bool awaits_actor_ = false;
-  bool has_actor_response_ = false;
-  bool actor_ended_idle_ = false; ///< then no record is to blame
+  caf_handler* actor_ = nullptr; ///< `handler_`, if that is a CAF actor
+  void (handler_host::*on_response_)() = nullptr;
+  std::string migration_; ///< while one runs
   const bool is_detached_ = has_own_thread(self_);
 };
 

@@ -35,9 +35,16 @@ handler_slot::handler_slot(caf::event_based_actor* self, supervision::supervisor
 
 void handler_slot::create_state() {
   state_ = std::make_shared<call_state>(settings_.calls);
+  state_->type = std::make_shared<handler_type>(settings_.type);
   if (auto concurrency = settings_.type.traits().concurrency; concurrency > 0 && settings_.has_own_thread)
     prepared_ =
         std::make_shared<prepare_pool>(self_->system(), static_cast<std::size_t>(concurrency), settings_.calls.schemas);
+}
+
+void handler_slot::interrupt() {
+  state_->progress.should_yield = true;
+  if (prepared_)
+    prepared_->wake();
 }
 
 void handler_slot::release_state() {
@@ -65,15 +72,24 @@ void handler_slot::start() {
                        .backoff_ms = [this] { return settings_.history->restart_delay_ms; }});
 }
 
+bool handler_slot::has_cleared_timer() {
+  if (state_->times.timer_due_ms() > state_->timers_cleared_ms)
+    state_->timers_cleared_ms = state_->clear_timers();
+  return state_->times.timer_due_ms() <= state_->timers_cleared_ms;
+}
+
 handler_slot::due_timers handler_slot::check_timers() {
+  const auto has_message = !state_->new_outcomes.empty() || !state_->outcomes.empty() || state_->progress.has_turn;
   auto& times = state_->times;
   auto memory_ms = state_->timers.next_due_ms();
   if (!memory_ms && !times.is_used())
-    return {};
+    return {has_message};
   const auto now_ms = state_->monotonic_ms();
-  auto wall_ms = times.wall_due_ms(state_->wall_ms() - state_->clock().expiry_wall().value());
-  if (wall_ms) // the wall clock may be set meanwhile
-    wall_ms = now_ms + std::min(*wall_ms - state_->wall_ms(), wall_clock_check_ms);
+  const auto wall_ms = state_->wall_ms();
+  auto on_own_clock = [&](std::optional<std::int64_t> at_ms) { // the wall clock may be set meanwhile
+    return at_ms ? std::optional{now_ms + std::min(*at_ms - wall_ms, wall_clock_check_ms)} : std::nullopt;
+  };
+  const auto expiry_ms = on_own_clock(times.expiry_due_ms(wall_ms - state_->clock().expiry_wall().value()));
   auto idle_ms = !state_->shares_watermark || state_->progress.are_others_idle ? times.idle_due_ms() : std::nullopt;
   std::optional<std::int64_t> wake_ms;
   auto is_due = [&](std::optional<std::int64_t> at_ms) {
@@ -81,7 +97,8 @@ handler_slot::due_timers handler_slot::check_timers() {
       wake_ms = std::min(*at_ms, wake_ms.value_or(INT64_MAX));
     return at_ms && *at_ms <= now_ms;
   };
-  const due_timers due{is_due(memory_ms) || is_due(wall_ms) || times.has_due_event()
+  const due_timers due{(is_due(on_own_clock(times.timer_due_ms())) && has_cleared_timer()) || has_message
+                           || times.has_result() || is_due(memory_ms) || is_due(expiry_ms) || times.has_due_event()
                            || state_->trails_shared_watermark(),
                        is_due(idle_ms)};
   if (wake_ms)
@@ -99,6 +116,7 @@ void handler_slot::run(handler_step step) {
   ++steps_;
   state_->progress.should_yield = false;
   state_->verdict = step.verdict;
+  std::ranges::move(std::exchange(state_->new_outcomes, {}), std::back_inserter(state_->outcomes));
   input_.reset();
   if (step.cursor) {
     input_ = step.cursor->input();
@@ -110,23 +128,40 @@ void handler_slot::run(handler_step step) {
 }
 
 bool handler_slot::step_returned(handler_step& step) {
-  if (self_->current_sender() != host_ || !std::exchange(is_busy_, false))
+  if (self_->current_sender() != host_ || !is_busy_ || !note_wait(step))
     return false;
+  is_busy_ = false;
   step.verdict = state_->verdict;
   step.manual_commits = std::exchange(state_->manual_commits, {});
   step.has_outputs = state_->outputs.size_bytes() > 0;
   step.has_store_changes = state_->stores.has_changes();
   step.wants_stop = state_->wants_stop;
   step.store_bytes = state_->stores.size_bytes();
-  step.needs_commit = state_->stores.needs_commit();
+  step.needs_commit |= state_->stores.needs_commit();
   step.has_replies = std::exchange(state_->has_new_replies, false);
   step.stored_timers = state_->times.pending_count();
   step.late_records = std::exchange(state_->late_records, 0);
   step.watermark_ms = state_->times.watermark();
   step.warning = std::exchange(state_->warning, {});
-  show_slow_call(0);
   step.last_timer_ms = state_->timers.last_due_ms();
   return true;
+}
+
+bool handler_slot::note_wait(const handler_step& step) {
+  if (step.cursor ? step.handled > 0 || !step.awaits_prepare : step.what == handler_step::kind::assignment)
+    awaits_prepare_since_ms_.reset();
+  if (!step.awaits_prepare) {
+    if (!awaits_prepare_since_ms_)
+      show_slow_call(0);
+    return true;
+  }
+  awaits_prepare_since_ms_ = awaits_prepare_since_ms_.value_or(state_->monotonic_ms());
+  const auto waited_ms = state_->monotonic_ms() - *awaits_prepare_since_ms_;
+  const auto timeout_ms = settings_.calls.definition.handler_timeout_ms;
+  show_slow_call(waited_ms * checks_per_handler_timeout >= timeout_ms ? waited_ms : 0);
+  if (waited_ms >= timeout_ms)
+    time_out();
+  return waited_ms < timeout_ms;
 }
 
 void handler_slot::watch(std::uint64_t progress, int checks) {
@@ -135,7 +170,8 @@ void handler_slot::watch(std::uint64_t progress, int checks) {
     auto now = steps_ + state_->progress.calls;
     auto stalled = now == progress ? checks + 1 : 0;
     is_watched_ = is_busy_ && stalled < checks_per_handler_timeout;
-    show_slow_call(is_watched_ ? stalled * interval_ms : 0);
+    if (!awaits_prepare_since_ms_)
+      show_slow_call(is_watched_ ? stalled * interval_ms : 0);
     if (is_watched_)
       watch(now, stalled);
     else if (is_busy_)
@@ -155,10 +191,11 @@ void handler_slot::show_slow_call(std::int64_t running_ms) {
 }
 
 void handler_slot::time_out() {
-  if (auto thread = state_->progress.thread.load(); thread != 0) {
+  const auto thread = state_->progress.thread.load();
+  if (thread != 0)
     demote_thread(thread);
+  if (thread != 0 || awaits_prepare_since_ms_)
     settings_.history->stuck_calls.push_back(state_);
-  }
   if (prepared_)
     prepared_->close(true);
   const auto timer = state_->progress.timer.load();
@@ -171,6 +208,7 @@ void handler_slot::time_out() {
 }
 
 void handler_slot::drop(const effect::drop_handler& how) {
+  awaits_prepare_since_ms_.reset();
   is_busy_ = false;
   show_slow_call(0);
   auto host = std::exchange(host_, {});

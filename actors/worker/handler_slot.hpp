@@ -52,7 +52,7 @@ public:
     return (is_busy_ || crash.is_in_prepare) && crash.of == state_.get();
   }
   /// Ends the current step early.
-  void interrupt() { state_->progress.should_yield = true; }
+  void interrupt();
 
   void drop(const effect::drop_handler& how);
 
@@ -62,6 +62,9 @@ private:
   void watch(std::uint64_t progress, int checks);
   /// 0: there is none.
   void show_slow_call(std::int64_t running_ms);
+  /// False if the wait for prepare(), over all the steps that have yielded, has timed out.
+  bool note_wait(const handler_step& step);
+  bool has_cleared_timer();
   void time_out();
   void on_timer();
 
@@ -76,6 +79,7 @@ private:
   std::optional<client::named_partition> input_; ///< of the current step
   deadline_timer timer_{self_, [this] { on_timer(); }, [this] { return state_->monotonic_ms(); }};
   std::uint64_t steps_ = 0;
+  std::optional<std::int64_t> awaits_prepare_since_ms_;
   bool is_busy_ = false;
   bool is_watched_ = false;
   bool shows_slow_call_ = false;

@@ -1,11 +1,14 @@
 #include "actors/worker/instance.hpp"
 
 #include "actors/supervision/tree.hpp"
+#include "actors/worker/caf_handler.hpp"
 #include "actors/worker/instance_reads.hpp"
 #include "actors/worker/processor.hpp"
 #include "actors/worker/registry_link.hpp"
 #include "actors/worker/repartition.hpp"
 #include "actors/worker/state_actor.hpp"
+#include "actors/worker/task_runner.hpp"
+#include "actors/worker/timer_gate.hpp"
 #include "actors/worker/watermark_poll.hpp"
 #include "runtime/worker/changelog_mark.hpp"
 #include "runtime/worker/homes.hpp"
@@ -67,15 +70,17 @@ public:
         [this](client::handed_batch& batch) { on_batch(batch); },
         [this](const client::partition_notice& notice) { on_notice(notice); },
         [this](const client::delivery_report& report) { on_report(report); },
-        [this](handler_step& step) {
-          if (check_local_state())
-            processor_.on_step(step);
-        },
+        [this](handler_step& step) { on_step(step); },
+        [this](const task_end& end) { tasks_.ended(end); },
+        [this](turn_wanted) { processor_.advance(); },
         [this](const handler_crashed& crash) { processor_.on_crash(crash); },
         [this](const identity_changed& change) { settings_.identity = change.identity; },
         [this](state_read& asked) { on_read(std::move(asked.read)); },
         [this](const watermark_found& found) { on_watermark(found); },
-        [this](finish_work) { processor_.finish(); },
+        [this](finish_work) {
+          tasks_.stop();
+          processor_.finish();
+        },
     };
   }
 
@@ -227,7 +232,24 @@ private:
     }
     if (actor_.definition.store == metadata::actor_store::disk)
       keep_local_state_current();
+    restore_calls();
     start_processing();
+  }
+
+  void restore_calls() {
+    const auto& seed = actor_.cluster->seed;
+    const auto run = (static_cast<std::uint64_t>(actor_.wall_ms()) << 20) + self_->id();
+    processor_.state().call_ids = random_source{seed ? *seed ^ random_source{run}.next() : system_seed()};
+    tasks_.restore(processor_.stores());
+  }
+
+  void on_step(handler_step& step) {
+    if (!check_local_state())
+      return;
+    if (step.needs_newer_node && settings_.on_outdated)
+      settings_.on_outdated();
+    processor_.on_step(step);
+    tasks_.start();
   }
 
   void keep_local_state_current() {
@@ -276,7 +298,19 @@ private:
 
   bool is_changelog(const std::string& topic) const { return actor_.has_changelog() && topic == changelog_.topic; }
 
+  offset position_in(const client::named_partition& input) const {
+    for (const auto* known : {&processor_.positions(), &offsets_})
+      if (const auto found = known->find(input); found != known->end())
+        return found->second.next;
+    return offset{0};
+  }
+
   void start_processing() {
+    if (auto& state = processor_.state(); settings_.image && !actor_.definition.inputs.empty()) {
+      state.timers_cleared_ms = INT64_MIN;
+      state.clear_timers = [this] { return timers_.cleared_ms(processor_.state().shares_watermark); };
+    }
+    processor_.hold_for_commit(transactions_);
     if (actor_.forwards) // once, whatever the guarantee
       processor_.divert(actor_.definition.inputs.back(), transactions_);
     if (actor_.is_exactly_once())
@@ -305,6 +339,11 @@ private:
     std::vector<client::new_record> changes;
     processor_.stores().take_changes([&](std::string_view key, std::optional<std::string_view> value) {
       changes.push_back(to_record({.key = key, .value = value, .partition = settings_.number}));
+      const auto table = key.substr(0, key.find(state_name_separator));
+      if (table == call_table)
+        tasks_.note_change(key.substr(table.size() + 1), value);
+      else if (table == reply_table && value)
+        reads_.note_reply(key.substr(table.size() + 1));
     });
     awaits_changelog_ = !changes.empty();
     if (!awaits_changelog_)
@@ -368,6 +407,7 @@ private:
     pass_watermarks();
     must_persist_ = true;
     serve_reads();
+    tasks_.committed();
     processor_.committed();
   }
 
@@ -434,6 +474,7 @@ private:
   /// The parent learns from the status whether this is a failure, and whose.
   void quit(const std::string& why) {
     settings_.history->exit_reason = why;
+    tasks_.stop();
     processor_.abandon();
     children_.remove(transactions_id_); // an open transaction would hold up read_committed consumers
     self_->quit(caf::make_error(caf::sec::runtime_error, why));
@@ -447,6 +488,11 @@ private:
   output_writer writer_;
   processor processor_;
   instance_reads reads_{self_, *actor_.cluster, settings_.identity};
+  task_runner tasks_{self_, settings_, processor_.state(), [this] { processor_.advance(); }};
+  timer_gate timers_{
+      self_,
+      settings_,
+      {[this](const client::named_partition& input) { return position_in(input); }, [this] { processor_.advance(); }}};
   client::transactional_producer_actor transactions_;
   supervision::child_id transactions_id_ = 0;
   restorer restorer_{settings_.actor, settings_.number, settings_.changelog};
@@ -475,6 +521,7 @@ handler_settings handler_settings_of(const instance_settings& instance) {
   calls.actors = actor.actors;
   calls.schemas = schemas_for_handler(actor.schemas, actor.definition.handler_timeout_ms);
   calls.tables = instance.tables;
+  calls.cluster = actor.cluster;
   calls.repartitions = actor.repartitions();
   calls.forwards = actor.forwards;
   calls.is_entity = actor.type.traits().is_entity;

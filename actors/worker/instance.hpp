@@ -13,6 +13,10 @@
 
 #include <troupe/group_member.hpp>
 
+namespace troupe::metadata {
+class metadata_image;
+}
+
 namespace troupe::worker {
 
 struct instance_settings {
@@ -26,7 +30,9 @@ struct instance_settings {
   topic_id deleted_changelog{};        ///< one that this node saw before the current one; zero: none
   std::shared_ptr<restorer> standby{}; ///< what this node has restored as a standby
   shared_tables tables{};
-  std::int32_t homes = 0; ///< as in call_settings
+  std::int32_t homes = 0;                                                   ///< as in call_settings
+  std::function<std::shared_ptr<const metadata::metadata_image>()> image{}; ///< the current one
+  std::function<void()> on_outdated{};                                      ///< see handler_step::needs_newer_node
 };
 
 handler_settings handler_settings_of(const instance_settings& instance);

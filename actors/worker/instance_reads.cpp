@@ -35,15 +35,27 @@ void instance_reads::expire() {
   });
 }
 
+void instance_reads::note_reply(std::string_view id) {
+  for (auto& one : waiting_)
+    if (std::ranges::binary_search(one.unanswered, id))
+      one.unanswered.clear();
+}
+
 void instance_reads::serve(state_store& stores) {
   std::erase_if(waiting_, [&](waiting_read& one) {
+    if (!one.unanswered.empty())
+      return false;
     auto response = read_stores(stores, one.read->request);
     if (stores.backend() && stores.backend()->failure())
       return false;
+    if (one.read->request.kind == wire::actor_read::replies && response.rows.empty()) {
+      for (const auto& id : one.read->request.keys)
+        one.unanswered.push_back(id.view());
+      std::ranges::sort(one.unanswered);
+      return false;
+    }
     if (one.read->request.kind != wire::actor_read::replies)
       unconfirmed_.emplace_back(one.read, std::move(response));
-    else if (response.rows.empty())
-      return false;
     else
       one.read->answer(std::move(response));
     return true;

@@ -48,6 +48,8 @@ public:
 
   /// serve() must follow.
   void add(std::shared_ptr<pending_read> read);
+  /// A reply that is being committed.
+  void note_reply(std::string_view id);
   /// Call it whenever the stores hold only committed state.
   void serve(state_store& stores);
 
@@ -55,6 +57,7 @@ private:
   struct waiting_read {
     std::shared_ptr<pending_read> read;
     std::int64_t deadline_ms = 0;
+    std::vector<std::string_view> unanswered{}; ///< sorted ids that had no reply; empty: look them up
   };
   using answers = std::vector<std::pair<std::shared_ptr<pending_read>, wire::read_actor_response>>;
 

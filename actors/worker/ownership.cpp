@@ -17,6 +17,9 @@ std::vector<client::member_subscription> newest_members(std::vector<client::memb
   for (const auto& one : members)
     newest = std::max(newest, announced_version(one.user_data));
   std::erase_if(members, [newest](const auto& one) { return announced_version(one.user_data) < newest; });
+  auto is_outdated = [](const auto& one) { return announces_outdated(one.user_data); };
+  if (!std::ranges::all_of(members, is_outdated))
+    std::erase_if(members, is_outdated);
   return members;
 }
 
@@ -67,7 +70,8 @@ client::group_assignment assign_instances(const metadata::actor_definition& acto
   client::group_assignment assignment;
   auto placed = place_members(actor, members, std::move(places));
   for (const auto& one : all_members)
-    assignment[one.member_id].user_data = announce_version(announced_version(one.user_data));
+    assignment[one.member_id].user_data = announce_version(announced_version(one.user_data))
+                                              .append(announces_outdated(one.user_data) ? outdated_word : "");
   for (std::size_t instance = 0; instance < placed.size(); ++instance) {
     for (auto standby : placed[instance].standbys)
       assignment[members[standby].member_id].user_data +=

@@ -33,6 +33,23 @@ constexpr std::int64_t instance_backoff_max_ms = 2'000;
 constexpr std::chrono::milliseconds standby_announcement_delay{250};
 constexpr std::int64_t leave_timeout_ms = 1'000;
 
+/// For the instances, which run on other threads.
+class shared_image {
+public:
+  void set(const metadata::image_ptr& image) {
+    const std::lock_guard lock{mutex_};
+    image_ = image;
+  }
+  metadata::image_ptr get() {
+    const std::lock_guard lock{mutex_};
+    return image_;
+  }
+
+private:
+  std::mutex mutex_;
+  metadata::image_ptr image_ = metadata::metadata_image::empty();
+};
+
 struct placed_actor_arguments {
   placed_settings settings;
   std::function<void(const error&)> on_error;
@@ -59,6 +76,7 @@ public:
     return {
         [this](const view_update& update) {
           image_ = update.view->image;
+          shared_image_->set(image_);
           check_topics();
         },
         [this](const client::partitions_assigned& notice) { on_assigned(notice); },
@@ -78,6 +96,7 @@ public:
           if (found != instances_.end() && found->second.running && !actor_->definition.is_queue())
             self_->send(found->second.running, std::move(asked));
         },
+        [this](caf::update_atom) { on_outdated(); },
         [this](finish_work) { finish({}); },
     };
   }
@@ -231,9 +250,23 @@ private:
     set_identity(notice.identity);
     self_->send(member_, client::rebalance_done{notice.id});
     // A static member that restarts gets the assignment for its former version, and only a change makes it rebalance.
-    if (announced_version(notice.user_data) != actor_->version())
+    if (announced_version(notice.user_data) != actor_->version()
+        || (!is_outdated_ && announces_outdated(notice.user_data)))
       self_->send(member_, client::request_rebalance{std::to_string(actor_->version()) + " restarted"});
     reconcile();
+  }
+
+  /// The instances move to the other nodes. This one takes them again later, because the rollout may have been undone.
+  void on_outdated() {
+    if (std::exchange(is_outdated_, true))
+      return;
+    spdlog::warn("actor {}: only other nodes know the type of a message: moving the instances there",
+                 actor_->definition.name);
+    announce();
+    supervision::run_after(self_, std::chrono::milliseconds{message_memory_ms}, [this] {
+      is_outdated_ = false;
+      announce();
+    });
   }
 
   void on_revoked(const client::partitions_revoked& notice) {
@@ -288,17 +321,19 @@ private:
     std::erase_if(wanted, [this](auto number) { return instances_.contains(number); });
     if (actor_->has_changelog())
       standbys_.keep(wanted, changelog_id());
-    announce_standbys();
+    announce();
   }
 
-  void announce_standbys() {
+  void announce() {
     if (!member_ || std::exchange(is_announcing_, true))
       return;
     supervision::run_after(self_, standby_announcement_delay, [this] {
       is_announcing_ = false;
       auto list = actor_->has_changelog() ? standbys_.list() : standby_list{.warm = standby_for_};
       if (!is_finishing_)
-        self_->send(member_, client::request_rebalance{announce_version(actor_->version()) + to_words(list)});
+        self_->send(member_, client::request_rebalance{
+                                 announce_version(actor_->version()).append(is_outdated_ ? outdated_word : "")
+                                 + to_words(list)});
     });
   }
 
@@ -312,10 +347,12 @@ private:
     one.homes = homes();
     auto spawn = [this, number, &one, standby = standbys_.take(number)]() -> result<caf::actor> {
       auto* spawn_one = actor_->definition.is_queue() ? spawn_queue_worker : spawn_instance;
-      one.running =
-          spawn_one(self_->system(), {actor_, number, one.partitions, one.changelog, member_, identity_, one.history,
-                                      deleted_changelog_ == one.changelog ? topic_id{} : deleted_changelog_, standby,
-                                      one.tables, one.homes});
+      one.running = spawn_one(
+          self_->system(),
+          {actor_, number, one.partitions, one.changelog, member_, identity_, one.history,
+           deleted_changelog_ == one.changelog ? topic_id{} : deleted_changelog_, standby, one.tables, one.homes,
+           [image = shared_image_] { return image->get(); },
+           [parent = self_->address()] { caf::anon_send(caf::actor_cast<caf::actor>(parent), caf::update_atom_v); }});
       return one.running;
     };
     one.id = children_.add(supervision::tree::actor_instance,
@@ -412,6 +449,7 @@ private:
   std::function<void(const error&)> on_error_;
   supervision::supervisor children_;
   metadata::image_ptr image_ = metadata::metadata_image::empty();
+  std::shared_ptr<shared_image> shared_image_ = std::make_shared<shared_image>();
   status_entry obstacle_;
   client::group_member_actor member_;
   client::group_identity identity_;
@@ -420,7 +458,7 @@ private:
   std::map<std::int32_t, owned_instance> instances_;
   table_loaders tables_{self_, children_, actor_};
   std::set<std::int32_t> standby_for_;
-  standbys standbys_{self_, children_, actor_, [this] { announce_standbys(); }};
+  standbys standbys_{self_, children_, actor_, [this] { announce(); }};
   watermark_poll watermarks_{
       self_,
       actor_,
@@ -435,6 +473,7 @@ private:
   bool is_configuring_ = false;
   bool is_creating_ = false;
   bool is_announcing_ = false;
+  bool is_outdated_ = false;
   bool is_finishing_ = false;
 };
 

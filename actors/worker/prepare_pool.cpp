@@ -39,18 +39,48 @@ void prepare_pool::detach(const troupe::detail::any_handler* handler, std::chron
   changed_.wait_for(lock, patience, [this] { return running_.empty(); });
 }
 
-std::shared_ptr<void> prepare_pool::take(const message& input) {
+void prepare_pool::wake() {
+  const std::lock_guard lock{mutex_};
+  changed_.notify_all();
+}
+
+/// A repeat is prepared only at its turn, if the first one has failed.
+void prepare_pool::admit(const std::function<bool(const std::string&)>& is_known) {
+  for (auto next = window_.begin(); next != window_.end(); ++next)
+    if (auto& one = **next; one.now == call::stage::unchecked) {
+      auto is_same = [&](const auto& earlier) { return earlier->request_row == one.request_row; };
+      one.now = is_known(one.request_row) || std::any_of(window_.begin(), next, is_same) ? call::stage::repeated
+                                                                                         : call::stage::waiting;
+    }
+  start_calls();
+}
+
+bool prepare_pool::await(const message& input, const std::function<bool(const std::string&)>& is_known,
+                         const std::atomic<bool>* should_yield) {
   std::unique_lock lock{mutex_};
   move_to_front(input);
+  const auto first = window_.front();
+  if (first->now == call::stage::unchecked || first->now == call::stage::repeated)
+    first->now = call::stage::waiting;
   if (std::exchange(has_thrown_, false))
     for (auto& one : window_)
       if (std::exchange(one->error, {}))
         one->now = call::stage::waiting;
   start_calls();
-  auto first = window_.front();
-  changed_.wait(lock, [&] { return first->now == call::stage::done || is_closed_; });
+  changed_.wait(lock, [&] {
+    if (is_known)
+      admit(is_known);
+    return first->now == call::stage::done || is_closed_ || (should_yield != nullptr && *should_yield);
+  });
   if (is_closed_)
     throw std::runtime_error{"the instance has stopped"};
+  return first->now == call::stage::done;
+}
+
+std::shared_ptr<void> prepare_pool::take(const message& input) {
+  await(input, {}, nullptr);
+  const std::lock_guard lock{mutex_};
+  const auto first = window_.front();
   window_.pop_front();
   has_thrown_ = first->error != nullptr;
   if (has_thrown_)
@@ -78,7 +108,18 @@ void prepare_pool::move_to_front(const message& input) {
     for (auto& cursor = coming_.front().first; !cursor.is_at_end() && cursor.current().offset() <= input.offset();)
       cursor.advance();
   }
-  window_.push_front(std::make_shared<call>(call{input}));
+  window_.push_front(new_call(input));
+}
+
+std::shared_ptr<prepare_pool::call> prepare_pool::new_call(const message& input) {
+  auto made = std::make_shared<call>(call{input});
+  if (callee_ && callee_->request_row)
+    made->request_row = callee_->request_row(input);
+  if (!made->request_row.empty()) {
+    made->now = call::stage::unchecked;
+    changed_.notify_all();
+  }
+  return made;
 }
 
 void prepare_pool::open_next() {
@@ -86,7 +127,7 @@ void prepare_pool::open_next() {
   if (cursor.is_at_end() || cursor.current().offset() >= end_offset)
     return coming_.pop_front();
   if (!skipped.contains(cursor.current().offset()))
-    window_.push_back(std::make_shared<call>(call{cursor.current()}));
+    window_.push_back(new_call(cursor.current()));
   cursor.advance();
 }
 

@@ -8,6 +8,9 @@ client::producer_options processor_producer_options() {
 
 client::consumer_options processor_consumer_options(client::consumer_options options) {
   options.max_poll_interval_ms = std::chrono::milliseconds{std::chrono::weeks{1}}.count(); // the maximum
+  // Records that arrive singly are a batch each, and must still fill the window of prepare() and share commits.
+  if (options.max_unanswered_batches == client::consumer_options{}.max_unanswered_batches)
+    options.max_unanswered_batches = prepare_window_factor * handler_concurrency_max;
   return options;
 }
 

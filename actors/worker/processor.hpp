@@ -52,6 +52,11 @@ public:
   }
   void divert(std::string topic, client::producer_actor to) { driver_.divert(std::move(topic), std::move(to)); }
 
+  void hold_for_commit(client::producer_actor transactions) { driver_.hold_for_commit(std::move(transactions)); }
+  /// As stores(), except for the members that belong to the instance.
+  call_state& state() { return driver_.state(); }
+  const client::offset_map& positions() const noexcept { return machine_.positions(); }
+
   /// The owner loads it, and commits its marks with the offsets.
   crash_tracker& crashes() { return history_->crashes; }
 

@@ -58,8 +58,9 @@ message as_input(const call_settings& settings, const message& input) {
   return batch_cursor::with_topic(input, topic.value_or(input.topic()));
 }
 
-std::optional<message> as_handled(const call_settings& settings, const message& input) {
-  if (is_surplus_replay(input, settings.definition.name, 0) || forwarded_timer(settings, input)
+std::optional<message> as_handled(const call_state& state, const message& input) {
+  const auto& settings = state.settings;
+  if (is_surplus_replay(input, settings.definition.name, state.reset_at_ms) || forwarded_timer(settings, input)
       || (settings.has_repartition_topic() && input.has_key() && is_foreign(settings, input.key())))
     return std::nullopt;
   return as_input(settings, input);

@@ -22,7 +22,7 @@ void repartition(call_state& state, const message& input, std::string_view key);
 message as_input(const call_settings& settings, const message& input);
 
 /// Likewise for any record; nothing if this instance's handler does not get it.
-std::optional<message> as_handled(const call_settings& settings, const message& input);
+std::optional<message> as_handled(const call_state& state, const message& input);
 
 /// For a timer that an entity has set for a foreign key: it fires at that key's home.
 void forward_timer(call_state& state, std::string_view key, std::int64_t due_ms);

@@ -8,6 +8,8 @@
 #include "runtime/worker/replies.hpp"
 #include "runtime/worker/requests.hpp"
 
+#include <troupe/handler.hpp>
+
 namespace troupe::worker {
 
 namespace {
@@ -26,9 +28,11 @@ std::int64_t awaited_until_ms(const message& input) {
   return strings::to_number<std::int64_t>(input.header(awaited_header).value_or("")).value_or(0);
 }
 
-std::optional<std::string> idempotent_key_of(const call_state& state) {
-  const auto id = state.settings.has_stores ? state.record->header(idempotency_header) : std::nullopt;
-  return id && !id->empty() ? std::optional{idempotent_request_key(state.record->key(), *id)} : std::nullopt;
+void require_request_room(call_state& state) {
+  const auto limit_bytes = static_cast<std::size_t>(state.settings.definition.store_limit_bytes());
+  if (state.stores.table(request_table).size_bytes() / request_bytes_factor >= limit_bytes)
+    throw_overloaded(state, "the idempotency keys and deferred replies take " + std::to_string(request_bytes_factor)
+                                + " times store_max_bytes: raise it, or shorten idempotency_retention");
 }
 
 std::int64_t digest_of(const message& input) {
@@ -137,6 +141,26 @@ bool is_awaited(const call_state& state, const message& input) {
   return ask_id(state, input) || awaited_until_ms(input) > state.wall_ms();
 }
 
+bool is_or_was_ask(const call_state& state, const message& input) {
+  const auto& settings = state.settings;
+  const auto header = input.header(ask_header).value_or("");
+  return ask_id(state, input)
+         || (header.size() > ask_id_bytes && settings.has_stores && settings.actors
+             && input.topic() == settings.definition.inputs.front()
+             && !settings.actors->input_of(header.substr(ask_id_bytes + 1)));
+}
+
+std::string request_row_of(const call_settings& settings, const message& input) {
+  const auto id = settings.has_stores ? input.header(idempotency_header) : std::nullopt;
+  return id && !id->empty() ? idempotent_request_key(input.key(), *id) : "";
+}
+
+void throw_overloaded(const call_state& state, const std::string& why) {
+  if (state.progress.is_ask)
+    throw request_refused{why};
+  throw retry_later{why};
+}
+
 request_kind admit_request(call_state& state, context& in) {
   const auto& input = *state.record;
   if (input.headers().empty())
@@ -147,16 +171,19 @@ request_kind admit_request(call_state& state, context& in) {
   }
   if (state.settings.actors && !state.settings.has_stores && input.header(idempotency_header))
     state.warn_once("it has no stores, so it handles a record with a repeated idempotency key again");
-  auto key = idempotent_key_of(state);
-  auto earlier = key ? find_request(state.stores, *key) : std::nullopt;
+  auto key = request_row_of(state.settings, input);
+  if (key.empty())
+    return request_kind::fresh;
+  auto earlier = find_request(state.stores, key);
   if (!earlier) {
-    state.idempotent_key = std::move(key).value_or("");
+    require_request_room(state);
+    state.idempotent_key = std::move(key);
     return request_kind::fresh;
   }
   if (earlier->digest != digest_of(input))
     return request_kind::conflicting;
   if (earlier->is_pending)
-    defer(state, std::move(*key), std::move(*earlier));
+    defer(state, std::move(key), std::move(*earlier));
   else
     in.reply(earlier->reply);
   return request_kind::repeated;
@@ -194,6 +221,11 @@ bool detail::awaits_reply(const context& in) {
          || (topic ? std::ranges::count(in.outputs(), *topic) > 0 : !state.idempotent_key.empty());
 }
 
+void detail::reject_reply(const context& in) {
+  if (in.state_->progress.is_ask && !in.state_->has_replied)
+    throw worker::request_refused{"its operator() returns a type without a codec"};
+}
+
 void context::reply_encoded(std::string_view value) {
   state_->has_replied = true;
   worker::check_reply_size(value);
@@ -218,6 +250,7 @@ pending_reply context::reply_later() {
       return {};
     if (const auto id = worker::ask_id(*state_, record); key.empty())
       key = worker::single_request_key(record.key(), id ? std::string{*id} : state_->record_name());
+    worker::require_request_room(*state_);
     worker::defer(*state_, std::move(key), {.digest = worker::digest_of(record), .is_pending = true});
   }
   return {strings::hex(state_->deferred)};

@@ -4,6 +4,13 @@
 
 namespace troupe::worker {
 
+namespace {
+
+/// More than this is written at once, so that handling and writing overlap.
+constexpr std::size_t held_outputs_max_bytes = 256 * limits::kib;
+
+} // namespace
+
 step_settings step_settings_of(const handler_settings& handler) {
   const auto& definition = handler.calls.definition;
   return {.actor = definition.name,
@@ -45,6 +52,7 @@ void step_driver::advance() {
 
 step_surroundings step_driver::observe() {
   step_surroundings seen{now_ms(), handler_.is_running(), writer_.is_idle(), writer_.is_backed_up()};
+  seen.has_held_outputs = !held_.empty();
   if (machine_.is_handler_idle() && handler_.is_running()) {
     const auto timers = handler_.check_timers();
     seen.has_due_timer = timers.is_due;
@@ -64,6 +72,8 @@ void step_driver::apply(step_effect& next) {
     handler_.interrupt();
   else if (const auto* write = std::get_if<effect::write_outputs>(&next))
     write_outputs(write->source);
+  else if (std::holds_alternative<effect::release_outputs>(next))
+    release_outputs();
   else if (const auto* drop = std::get_if<effect::drop_handler>(&next))
     handler_.drop(*drop);
   else if (const auto* warning = std::get_if<effect::warn>(&next))
@@ -73,6 +83,7 @@ void step_driver::apply(step_effect& next) {
 }
 
 void step_driver::write_outputs(const output_source& source) {
+  held_bytes_ += state().outputs.size_bytes();
   for (auto& [topic, sent] : state().outputs.take()) {
     auto report = [this, source, origins = std::move(sent.origins)](const client::delivery& delivery,
                                                                     const result<void>& outcome) {
@@ -80,9 +91,23 @@ void step_driver::write_outputs(const output_source& source) {
         machine_.output_failed({source, origins.at(delivery.first_id), outcome.error().detail,
                                 is_fault_of_record(delivery), delivery.is_collateral});
     };
-    writer_.write(topic == diverted_.first ? diverted_.second : outputs_, topic, std::move(sent.records),
-                  std::move(report));
+    const auto& to = topic == diverted_.first ? diverted_.second : outputs_;
+    auto write = [this, to, name = topic, records = std::move(sent.records), report = std::move(report)]() mutable {
+      writer_.write(to, name, std::move(records), std::move(report));
+    };
+    if (to == transactions_)
+      held_.emplace_back(std::move(write));
+    else
+      write();
   }
+  if (held_.empty() || held_bytes_ > held_outputs_max_bytes)
+    release_outputs();
+}
+
+void step_driver::release_outputs() {
+  held_bytes_ = 0;
+  for (const auto& write : std::exchange(held_, {}))
+    write();
 }
 
 void step_driver::on_step(handler_step& step) {

@@ -19,6 +19,9 @@ public:
   void start(client::producer_actor outputs);
   /// The records for this topic go through another producer.
   void divert(std::string topic, client::producer_actor to) { diverted_ = {std::move(topic), std::move(to)}; }
+  /// The outputs for this producer wait for their commit, because an open transaction holds up the readers of its
+  /// topics for as long as the next call takes.
+  void hold_for_commit(client::producer_actor transactions) { transactions_ = std::move(transactions); }
   /// Call it after each event that is given to the machine, and after each delivery report. An effect may call it too.
   void advance();
   void on_step(handler_step& step);
@@ -35,6 +38,7 @@ private:
   step_surroundings observe();
   void apply(step_effect& next);
   void write_outputs(const output_source& source);
+  void release_outputs();
 
   output_writer& writer_;
   step_machine& machine_;
@@ -43,6 +47,9 @@ private:
   deadline_timer timer_;
   client::producer_actor outputs_;
   std::pair<std::string, client::producer_actor> diverted_;
+  client::producer_actor transactions_;
+  std::vector<std::function<void()>> held_;
+  std::size_t held_bytes_ = 0;
   std::optional<handler_crashed> crash_;
   bool is_advancing_ = false;
 };

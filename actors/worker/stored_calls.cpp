@@ -1,6 +1,7 @@
 #include "actors/worker/stored_calls.hpp"
 
 #include "actors/worker/repartition.hpp"
+#include "runtime/worker/call_rows.hpp"
 #include "runtime/worker/homes.hpp"
 #include "runtime/worker/window_table.hpp"
 
@@ -12,6 +13,19 @@ window::parts window_parts_of(const due_row& due) {
   auto row = parse_window({due.key, due.value});
   return {std::string_view{due.table->name()}.substr(window_table_prefix.size()), row.key, row.start_ms, row.end_ms,
           row.value};
+}
+
+outgoing_message result_record(const due_row& due) {
+  const auto [key, id] = split_sized(due.key);
+  const auto [type, value] = split_sized(std::string_view{due.value}.substr(std::min(time_bytes, due.value.size())));
+  outgoing_message record{key, value, {{call_header, id}}};
+  if (!type.empty())
+    record.headers.push_back({type_header, type});
+  return record;
+}
+
+std::string first_input_of(const metadata::actor_definition& actor) {
+  return actor.inputs.empty() ? "" : actor.inputs.front();
 }
 
 } // namespace
@@ -72,7 +86,8 @@ bool stored_calls::fire_next(handler_step& step) {
     state_.times.advance_idle(state_.monotonic_ms());
     state_.stores.accept();
   }
-  auto due = state_.times.take_due(is_timer_step ? std::optional{state_.wall_ms()} : std::nullopt);
+  auto due = state_.times.take_due(is_timer_step ? std::optional{std::min(state_.wall_ms(), state_.timers_cleared_ms)}
+                                                 : std::nullopt);
   if (!due)
     return false;
   if (due->is_join())
@@ -84,12 +99,37 @@ bool stored_calls::fire_next(handler_step& step) {
     send_dead_letter(*due, dead->second);
     ++step.timers_dead_lettered;
   } else {
-    call_handler(*due);
+    state_.held_row = std::move(*due);
+    call_handler(state_.held_row);
   }
   return true;
 }
 
+bool stored_calls::store_outcomes() {
+  const auto outcomes = std::exchange(state_.outcomes, {});
+  for (const auto& one : outcomes)
+    if (!store_outcome(state_.stores, one) && one.type == troupe::detail::message_name<call_failed>())
+      context_.warn("call " + std::string{split_sized(one.row_key).rest} + " of the deleted entity '"
+                    + std::string{split_sized(one.row_key).text}
+                    + "' has failed: " + codec<call_failed>::decode(one.value).error);
+  state_.stores.accept();
+  return !outcomes.empty();
+}
+
+void stored_calls::deliver_result(const due_row& due) {
+  auto record = result_record(due);
+  record.timestamp = state_.wall_ms();
+  const auto batch = client::make_batch(first_input_of(state_.settings.definition),
+                                        partition_id{state_.settings.instance}, offset{0}, {to_record(record)});
+  state_.held_record = batch_cursor{batch.value()}.current();
+  state_.record = &state_.held_record;
+  state_.key = state_.record->key();
+  handler_->handle(*state_.record, context_);
+}
+
 void stored_calls::call_handler(const due_row& due) {
+  if (due.is_result())
+    return deliver_result(due);
   if (!due.is_window()) {
     if (due.domain == time_domain::event)
       state_.record_time_ms = due.due_ms();
@@ -125,6 +165,10 @@ void stored_calls::send_dead_letter(const due_row& due, const failed_record& fai
     origin = {{"troupe.origin.window", std::string{parts.name}},
               {"troupe.origin.window.start", std::to_string(parts.start_ms)},
               {"troupe.origin.window.end", std::to_string(parts.end_ms)}};
+  }
+  if (due.is_result()) { // a replay sends it to the input
+    letter = result_record(due);
+    origin = {{"troupe.origin.topic", first_input_of(definition)}};
   }
   origin.insert(origin.end(), {{"troupe.group", definition.name},
                                {"troupe.attempts", std::to_string(failure.attempts)},

@@ -18,9 +18,12 @@ public:
   void expire();
   /// Moves the watermark to the record's time, and returns that time. What is then due comes before the record.
   std::int64_t observe(const message& input);
-  /// Calls the handler for the next timer or window that is due, or writes its dead letter. False if there is none.
-  /// The caller accepts the call or rolls it back.
+  /// Calls the handler for the next timer, window or result that is due, or writes its dead letter. False if there is
+  /// none. The caller accepts the call or rolls it back.
   bool fire_next(handler_step& step);
+
+  /// Stores what the tasks have done. False if there was nothing.
+  bool store_outcomes();
 
   /// Notes the time of a record that goes to another instance.
   void observe_forwarded(const message& input);
@@ -35,6 +38,7 @@ public:
 
 private:
   void call_handler(const due_row& due);
+  void deliver_result(const due_row& due);
   void send_dead_letter(const due_row& due, const failed_record& failure);
   void note_input_time(std::int64_t time_ms);
 

@@ -32,6 +32,9 @@ public:
       report_.types.push_back(type);
       if (code.traits().is_keyed())
         report_.keyed_types.push_back(type);
+      for (const auto message : code.traits().message_types)
+        report_.messages[type].emplace_back(message);
+      report_.has_tasks |= !code.tasks().empty();
     }
   }
 
@@ -236,6 +239,8 @@ private:
     node_report now{report_.node, report_.name, report_.types, statuses_->list()};
     now.trial = trials_->update({report_.node, claims_, nodes_down()}, client::monotonic_ms(self_->system()));
     now.keyed_types = report_.keyed_types;
+    now.messages = report_.messages;
+    now.has_tasks = report_.has_tasks;
     now.crashed = trials_->crashed();
     now.standbys = standby_statuses_->list();
     if (now != report_) {
@@ -278,6 +283,7 @@ private:
     } else if (is_lost) {
       settings_.board->erase(status.node.value());
       claims_.erase(status.node.value());
+      directory_->note_lost(status.node.value(), client::monotonic_ms(self_->system()));
       evict_disconnected();
     }
   }
@@ -297,6 +303,7 @@ private:
   void take_report(node_report theirs) {
     claims_[theirs.node] = theirs.trial;
     trials_->remember(theirs.crashed);
+    directory_->set_messages(theirs.node, theirs.messages);
     settings_.board->set(std::move(theirs));
   }
 

@@ -1,5 +1,7 @@
 // troupe actor list|describe|pause|resume|restart
 #include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/actor_recovery.hpp"
+#include "actors/application/actor_replay.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
@@ -97,6 +99,20 @@ std::string time_table(const json& instances) {
   return table.empty() ? "" : '\n' + table.str();
 }
 
+std::string open_call_table(const json& instances, std::int64_t now_ms) {
+  text_table table;
+  for (const auto& one : instances) {
+    if (one["open_calls"] == 0)
+      continue;
+    if (table.empty())
+      table.row({"INSTANCE", "OPEN-CALLS", "OLDEST", "ITS-ERROR"});
+    table.row({status_cell(one["instance"]), status_cell(one["open_calls"]),
+               std::to_string((now_ms - one["oldest_call_ms"].get<std::int64_t>()) / 1'000) + " s",
+               status_cell(one["call_error"])});
+  }
+  return table.empty() ? "" : '\n' + table.str();
+}
+
 std::string slow_calls(const json& instances) {
   std::string text;
   for (const auto& one : instances)
@@ -126,6 +142,8 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   if (!workers)
     return report(to, workers.error());
   auto status = actor_status(admin, *actor, *workers);
+  const auto letters = status["lag"].is_null() ? 0 : count_waiting_letters(admin, *actor).value_or(0);
+  status["letters_to_replay"] = letters;
   text_table configs;
   for (auto& [key, value] : to_configs(*actor))
     configs.row({key, value});
@@ -134,8 +152,11 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   else
     to.out << status_table(json::array({status})) << '\n'
            << configs.str() << '\n'
-           << status_table(status["instances"]) << time_table(status["instances"]) << slow_calls(status["instances"])
+           << status_table(status["instances"]) << time_table(status["instances"])
+           << open_call_table(status["instances"], wall_ms_of(admin)) << slow_calls(status["instances"])
            << (status["standbys"].empty() ? "" : "\n") << status_table(status["standbys"]);
+  if (letters > 0 && !arguments.is_json)
+    to.out << "\ndead letters that wait for `troupe actor replay " << actor->name << "`: at least " << letters << '\n';
   return exit_done;
 }
 

@@ -70,6 +70,8 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
   auto plan = plan_actor_reset(admin, arguments.name, arguments.keeps_offsets ? std::nullopt : std::optional{*where});
   if (!plan)
     return report(to, plan.error());
+  for (const auto& warning : plan->warnings)
+    to.err << "warning: " << warning << '\n';
   if (plan->may_reorder)
     to.err << "warning: after a rescale, or with clients that partition differently, a key has records in several "
               "partitions. They are not handled in their former order, so the reset may not rebuild the same state\n";

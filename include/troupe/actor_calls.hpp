@@ -9,6 +9,7 @@
 
 #include "runtime/base/error.hpp"
 
+#include <troupe/entity_ref.hpp>
 #include <troupe/messages.hpp>
 #include <troupe/store.hpp>
 
@@ -49,6 +50,15 @@ header_list headers_for(const ask_options& options, std::string_view type);
 /// Only in a catch block.
 error caught_codec_error();
 
+template <class T>
+result<T> decoded_reply(const std::string& data) {
+  try {
+    return codec_of<T>::decode(data);
+  } catch (const std::exception& thrown) {
+    return fail(errc::malformed, thrown.what());
+  }
+}
+
 template <class Key, class Value>
 result<std::pair<std::string, std::string>> encode_record(const schema_access& schemas, std::string_view topic,
                                                           const Key& key, const Value& value) {
@@ -72,6 +82,8 @@ class actor_calls {
 public:
   /// The access must outlive it. Calls that are in flight when its last copy is destroyed fail.
   explicit actor_calls(const cluster_access& access);
+  /// With the principal of the actor that is being called. Its messages are not part of that call's commit.
+  explicit actor_calls(const context& in);
 
   /// Writes a record to the actor's first input, and waits until its effects are committed. It takes effect once, also
   /// across failovers. Without context::reply(), the reply is empty. Errors: not_found (the actor);
@@ -83,7 +95,7 @@ public:
         .and_then([&](const encoded_row& row) {
           return send_and_wait(actor, row, detail::message_name<Value>(), true, options);
         })
-        .and_then(decoded<Reply>);
+        .and_then(detail::decoded_reply<Reply>);
   }
   /// Returns at once. `done(result<Reply>)` is called once, on another thread, and must not block. 100,000 asks may be
   /// in flight. With a codec that uses the schema registry, a call may wait for lookups, and their failure calls `done`
@@ -95,7 +107,9 @@ public:
     if (!row)
       return void(done(result<Reply>{fail(std::move(row))}));
     send(actor, *row, detail::message_name<Value>(), true, options,
-         [done = std::move(done)](const result<std::string>& reply) mutable { done(reply.and_then(decoded<Reply>)); });
+         [done = std::move(done)](const result<std::string>& reply) mutable {
+           done(reply.and_then(detail::decoded_reply<Reply>));
+         });
   }
 
   /// Waits only until the record is written.
@@ -114,8 +128,29 @@ public:
     return get_encoded(actor, encoded(key), options).and_then([](const auto& found) -> result<std::optional<Value>> {
       if (!found)
         return std::optional<Value>{};
-      return decoded<Value>(*found).map([](Value value) { return std::optional{std::move(value)}; });
+      return detail::decoded_reply<Value>(*found).map([](Value value) { return std::optional{std::move(value)}; });
     });
+  }
+
+  // The same for typed addresses: see <troupe/entity_ref.hpp>.
+  template <class Reply = void, class T, class Value>
+  auto ask(const entity_address<T>& to, const Value& value, const ask_options& options = {}) const {
+    detail::require_message<T, Value>();
+    return ask<detail::reply_of<Reply, T, Value>>(to.actor, to.key, value, options);
+  }
+  template <class Reply = void, class T, class Value, std::invocable<result<detail::reply_of<Reply, T, Value>>> Done>
+  void ask(const entity_address<T>& to, const Value& value, Done done, const ask_options& options = {}) const {
+    detail::require_message<T, Value>();
+    ask<detail::reply_of<Reply, T, Value>>(to.actor, to.key, value, std::move(done), options);
+  }
+  template <class T, class Value>
+  result<void> tell(const entity_address<T>& to, const Value& value, const ask_options& options = {}) const {
+    detail::require_message<T, Value>();
+    return tell(to.actor, to.key, value, options);
+  }
+  template <class T>
+  result<std::optional<T>> get(const entity_address<T>& of, const read_options& options = {}) const {
+    return get<T>(of.actor, of.key, options);
   }
 
   /// The entries from `from` up to, but without, `to`, ordered as by key_value_store::scan(). It is not a
@@ -130,8 +165,8 @@ public:
       return fail(std::move(rows));
     std::vector<std::pair<Key, Value>> entries;
     for (const auto& [raw_key, raw_value] : *rows) {
-      auto key = decoded<Key>(raw_key);
-      auto value = key.and_then([&raw = raw_value](const auto&) { return decoded<Value>(raw); });
+      auto key = detail::decoded_reply<Key>(raw_key);
+      auto value = key.and_then([&raw = raw_value](const auto&) { return detail::decoded_reply<Value>(raw); });
       if (!value)
         return fail(std::move(value));
       entries.emplace_back(std::move(*key), std::move(*value));
@@ -168,15 +203,6 @@ private:
       return encoded_row{encoded(key), encoded(value)};
   }
   result<std::string> input_of(std::string_view actor, const ask_options& options) const;
-
-  template <class T>
-  static result<T> decoded(const std::string& data) {
-    try {
-      return detail::codec_of<T>::decode(data);
-    } catch (const std::exception& thrown) {
-      return fail(errc::malformed, thrown.what());
-    }
-  }
 
   /// Error: not_found, if the actor has stores, and none of its instances knows the one that `options` name.
   result<void> check_store(std::string_view actor, const read_options& options) const;

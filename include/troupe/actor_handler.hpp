@@ -5,9 +5,15 @@
 //     }
 //     application.add("shout", troupe::actor_handler(shout));
 //
-// The actor gets one request (message, context) at a time. It may use the context until it responds, which it can defer
-// with a response promise or delegate to another actor. An error response, an exception or its exit fails the record.
-// It runs on the actor system's scheduler, so it must not block.
+// The actor gets one request at a time:
+//
+//     (const troupe::message&, troupe::context&)    a record, or the result of a durable call
+//     (const troupe::timer&, troupe::context&)      a stored timer; likewise a troupe::window
+//     (const troupe::started&, troupe::context&)    first, if it is a source: an [[actor]] without inputs
+//
+// It may use the context until it responds, which it can defer with a response promise or delegate to another actor. A
+// response that is text or a number is the reply to an ask; for other types, respond with troupe::encoded(value). An
+// error response, an exception or its exit fails the call. It runs on the scheduler, so it must not block.
 #pragma once
 
 #include <troupe/handler.hpp>
@@ -16,7 +22,23 @@
 
 namespace troupe {
 
+struct started {
+  /// Each message to it comes back as a request, with a context as its last argument. A request() to it is answered
+  /// after that call, and before its commit.
+  caf::actor turns;
+};
+
+/// As a response, it has the effect of retry_later. Throwing that works too, but ends the actor, which is spawned
+/// again.
+caf::error retry_error(const std::string& why, std::chrono::milliseconds delay = {});
+
+/// Lets retry_later and decode_error keep their meaning when `self` throws them. actor_handler() does this itself.
+void pass_exceptions(caf::scheduled_actor* self);
+
 namespace detail {
+
+/// Prepares an actor that was spawned with caf::lazy_init, and lets it initialize.
+caf::actor wake_handler(caf::actor lazy);
 
 struct spawning_handler final : any_handler {
   std::function<caf::actor(caf::actor_system&)> spawn;
@@ -38,10 +60,15 @@ handler_type actor_handler_from(Spawn spawn) {
 /// Each handler is system.spawn(behavior, arguments...).
 template <class Behavior, class... Arguments>
 handler_type actor_handler(Behavior behavior, Arguments... arguments) {
-  return actor_handler_from([=](caf::actor_system& system) { return system.spawn(behavior, arguments...); });
+  return actor_handler_from([=](caf::actor_system& system) {
+    return detail::wake_handler(caf::actor_cast<caf::actor>(system.spawn<caf::lazy_init>(behavior, arguments...)));
+  });
 }
 
 } // namespace troupe
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::message)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::context)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::timer)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::window)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::started)

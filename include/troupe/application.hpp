@@ -37,6 +37,15 @@ public:
     return *this;
   }
 
+  /// For context::call() in every type: see <troupe/task.hpp>. Throws std::invalid_argument for a bad name or option.
+  template <class Code>
+  application& add_task(std::string name, Code code, const task_options& options = {}) {
+    static_assert(detail::task_code<Code>, "a task is a function `Result(const Argument&, const troupe::attempt&)`");
+    if constexpr (detail::task_code<Code>)
+      add_defined_task(std::move(name), detail::define_task(std::function{std::move(code)}, options));
+    return *this;
+  }
+
   const std::map<std::string, handler_type, std::less<>>& types() const noexcept { return types_; }
 
   /// Runs the `troupe` command line and returns its exit status. Nodes started by `node` and `up` have these types
@@ -44,6 +53,9 @@ public:
   int run(int argc, char** argv) const;
 
 private:
+  application& add_defined_task(std::string name, detail::task_definition task);
+
+  detail::task_table tasks_;
   std::map<std::string, handler_type, std::less<>> types_;
 };
 

@@ -2,7 +2,7 @@
 //
 // Strings are stored as they are, numbers as decimal text. For a type of your own, specialize troupe::codec:
 //
-//     template <> struct troupe::codec<order> : troupe::json_codec<order> {};    // <troupe/json_codec.hpp>
+//     TROUPE_JSON(order, customer, amount)                                       // <troupe/json_codec.hpp>
 //     template <> struct troupe::codec<order> : troupe::boost_codec<order> {};   // <troupe/boost_codec.hpp>
 //     template <> struct troupe::codec<order> {
 //       static std::string encode(const order& value);
@@ -77,8 +77,8 @@ concept has_codec = requires {
 /// Only a declaration: the assertion stops the build before a program could call it.
 template <class T>
 struct missing_codec {
-  static_assert(has_codec<T>, "this type has no codec: include <troupe/json_codec.hpp> and add `template <> struct "
-                              "troupe::codec<T> : troupe::json_codec<T> {};`, or see <troupe/codec.hpp> for others");
+  static_assert(has_codec<T>, "this type has no codec: include <troupe/json_codec.hpp> and add `TROUPE_JSON(T, "
+                              "fields...)`, or see <troupe/codec.hpp> for others");
   static std::string encode(const T& value);
   static T decode(std::string_view data);
 };

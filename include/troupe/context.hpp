@@ -5,9 +5,11 @@
 // option that cannot be decoded, is not the fault of the record, so it never makes a dead letter.
 #pragma once
 
+#include <troupe/entity_ref.hpp>
 #include <troupe/message.hpp>
 #include <troupe/store.hpp>
 #include <troupe/table.hpp>
+#include <troupe/task.hpp>
 #include <troupe/timer.hpp>
 
 #include <chrono>
@@ -30,6 +32,9 @@ namespace detail {
 
 /// Whether the sender of the current record waits for a reply that the handler has not given.
 bool awaits_reply(const context& in);
+
+/// Fails the call if its record is an ask without a reply.
+void reject_reply(const context& in);
 
 class byte_join;
 class byte_windows;
@@ -62,6 +67,11 @@ public:
     tell_encoded(topic, detail::encoded_for(key, [&] { return site(topic, true); }),
                  detail::encoded_for(value, [&] { return site(topic, false); }), detail::message_name<Value>());
   }
+  template <class T, class Value>
+  void tell(const entity_address<T>& to, const Value& value) {
+    detail::require_message<T, Value>();
+    tell(to.actor, to.key, value);
+  }
   /// Tells the key that has told the current record. That actor's first input must be listed in `outputs`. Throws
   /// std::invalid_argument if it is not, or if no actor has told the record.
   template <class Value>
@@ -86,6 +96,16 @@ public:
   bool reply(const pending_reply& to, const Value& value) {
     return reply_encoded(to, encoded(value));
   }
+
+  /// Runs a task once this call is committed, and later gives the current key() its result or a call_failed: see
+  /// <troupe/task.hpp>. Returns the id of the call. It needs stores.
+  template <class Argument>
+  std::string call(std::string_view task, const Argument& argument, const call_options& options = {}) {
+    return call_encoded(task, encoded(argument), detail::message_name<Argument>(), options);
+  }
+
+  /// Removes the current entity's timers, and the entity itself when this call returns.
+  void delete_entity();
 
   /// The key of the current record, timer or window. Throws std::logic_error if there is none.
   std::string_view key() const;
@@ -179,6 +199,9 @@ private:
 
   friend bool detail::awaits_reply(const context& in);
 
+  friend void detail::reject_reply(const context& in);
+
+  friend class actor_calls;
   friend class detail::byte_join;
   friend class detail::byte_windows;
   friend class detail::entity_rows;
@@ -188,6 +211,8 @@ private:
   /// A topic and a key.
   std::pair<std::string_view, std::string_view> sender() const;
   void tell_encoded(std::string_view topic, std::string_view key, std::string_view value, std::string_view type);
+  std::string call_encoded(std::string_view task, std::string_view argument, std::string_view type,
+                           const call_options& options);
   void reply_encoded(std::string_view value);
   bool reply_encoded(const pending_reply& to, std::string_view value);
   void schedule_encoded(std::string_view key, const timer_time& when, std::string_view name = {});

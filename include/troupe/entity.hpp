@@ -30,6 +30,8 @@ concept entity_code = std::default_initializable<T> &&(takes_records<T> || has_m
 class entity_rows {
 public:
   static byte_store of(context& in);
+  static bool is_deleted(const context& in);
+  static void erase(context& in, std::string_view key);
 };
 
 template <class T>
@@ -43,9 +45,10 @@ struct entity_concurrency<T> {
 template <entity_code T>
 class entity_handler : public entity_concurrency<T> {
 public:
-  static constexpr int version = traits_of<T>().version;
-  static constexpr bool own_thread = traits_of<T>().needs_own_thread;
-  static constexpr auto idempotency_retention = traits_of<T>().idempotency_retention;
+  static constexpr handler_traits entity_traits = traits_of<T>();
+  static constexpr int version = entity_traits.version;
+  static constexpr bool own_thread = entity_traits.needs_own_thread;
+  static constexpr auto idempotency_retention = entity_traits.idempotency_retention;
 
   void migrate([[maybe_unused]] int from, [[maybe_unused]] context& in) const {
     if constexpr (migrates<T>)
@@ -131,8 +134,8 @@ private:
     call(entity);
     auto rows = entity_rows::of(in);
     const auto* stored = rows.find(key);
-    if (const auto data = rows.encode(entity, stored); data == initial_)
-      rows.set(key, std::nullopt);
+    if (const auto data = rows.encode(entity, stored); data == initial_ || entity_rows::is_deleted(in))
+      entity_rows::erase(in, key);
     else if (!stored || *stored != data)
       rows.set(key, rows.readable<T>(key, data));
   }

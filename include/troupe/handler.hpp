@@ -35,14 +35,16 @@
 
 #include <troupe/context.hpp>
 
+#include <algorithm>
 #include <concepts>
+#include <span>
 #include <stdexcept>
 
 namespace troupe {
 
 /// Throw it from operator() or prepare() when the record is fine but cannot be handled now. The call is discarded and
-/// repeated after a back-off, without using an attempt or replacing the handler. Later records wait; timers and commits
-/// go on.
+/// repeated after a back-off, without using an attempt or replacing the handler. Later records wait, and so do
+/// stored timers for up to a minute. Commits and timers in memory go on.
 class retry_later : public std::runtime_error {
 public:
   /// Waits at least `delay`, up to an hour.
@@ -84,7 +86,12 @@ struct handler_traits {
   int version = 1;
   bool is_entity = false;
   std::chrono::milliseconds idempotency_retention = std::chrono::hours{24};
+  std::span<const std::string_view> message_types{};
+  bool takes_any_record = true;
 
+  constexpr bool takes(std::string_view type) const {
+    return takes_any_record || std::ranges::count(message_types, type) > 0;
+  }
   /// Each key has one instance as its home.
   constexpr bool is_keyed() const noexcept { return is_entity || (repartitions && !is_stateless); }
 };
@@ -157,6 +164,12 @@ inline std::int64_t to_ms(std::integral auto ms) { return static_cast<std::int64
 inline std::string key_bytes(new_key key) { return std::move(key.bytes); }
 inline std::string key_bytes(std::string_view key) { return std::string{key}; }
 
+template <class Returned>
+[[deprecated("operator() returns a type without a codec, so an ask fails: give it one, or return void")]] void
+reply_without_codec(const context& in) {
+  reject_reply(in);
+}
+
 /// Calls code(arguments..., in), or without `in`, and replies with the result unless the call has replied itself.
 template <class T, class... Arguments>
 void call_and_reply(T& code, context& in, Arguments&&... arguments) {
@@ -169,11 +182,13 @@ void call_and_reply(T& code, context& in, Arguments&&... arguments) {
   using returned = std::remove_cvref_t<decltype(call())>;
   if constexpr (std::is_void_v<returned>) {
     call();
-  } else if constexpr (std::convertible_to<returned, std::string_view> || has_codec<returned>) {
+  } else if constexpr (std::convertible_to<returned,
+                                           std::string_view> || has_codec<returned> || std::is_empty_v<returned>) {
     if (const auto& reply = call(); awaits_reply(in))
       in.reply(reply);
   } else {
     static_cast<void>(call());
+    reply_without_codec<returned>(in);
   }
 }
 
@@ -363,6 +378,13 @@ constexpr handler_traits traits_of() {
   static_assert(!has_key_of<T> || !prepares<T>, "a handler cannot have both key_of() and prepare(): use two actors");
   traits.repartitions = has_key_of<T>;
   traits.is_entity = is_entity_handler<T>;
+  traits.takes_any_record = takes_records<T>;
+  if constexpr (is_entity_handler<T>) {
+    traits.takes_any_record = T::entity_traits.takes_any_record;
+    traits.message_types = T::entity_traits.message_types;
+  } else if constexpr (has_messages<T>) {
+    traits.message_types = message_names<typename T::messages>;
+  }
   if constexpr (requires { T::idempotency_retention; })
     traits.idempotency_retention = T::idempotency_retention;
   traits.keeps_time = takes_timers<T> || takes_windows<T>;
@@ -408,10 +430,15 @@ public:
   std::unique_ptr<detail::any_handler> create() const { return make_(); }
   bool is_stateless() const noexcept { return traits_.is_stateless; }
   const handler_traits& traits() const noexcept { return traits_; }
+  /// Of the application that it belongs to.
+  const detail::task_table& tasks() const noexcept { return tasks_; }
 
 private:
+  friend class application;
+
   factory make_;
   handler_traits traits_;
+  detail::task_table tasks_;
 };
 
 } // namespace troupe

@@ -1,4 +1,8 @@
-// JSON for every type that nlohmann::json converts, for example through NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE.
+// JSON for a struct, in one line in its namespace:
+//
+//     TROUPE_JSON(order, customer, amount)
+//
+// json_codec<T> works for every type that nlohmann::json converts.
 #pragma once
 
 #include <troupe/codec.hpp>
@@ -30,6 +34,10 @@ void copy_unknown_fields(Json& next, const Json& stored, const Json& known) {
         element = *originals.extract(first).mapped();
   }
 }
+
+/// A derived struct does not inherit it, or its own fields would be lost.
+template <class T>
+concept declares_json = std::is_same_v<decltype(troupe_json_type(static_cast<const T*>(nullptr))), const T*>;
 
 } // namespace detail
 
@@ -67,4 +75,17 @@ struct json_codec {
 template <>
 struct codec<nlohmann::json> : json_codec<nlohmann::json> {};
 
+template <detail::declares_json T>
+struct codec<T> : json_codec<T> {};
+
 } // namespace troupe
+
+/// A missing field is an error.
+#define TROUPE_JSON(Type, ...)                                                                                         \
+  NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Type, __VA_ARGS__)                                                                \
+  [[maybe_unused]] inline const Type* troupe_json_type(const Type* value) { return value; }
+
+/// A missing field keeps its default, so a stored type can gain fields.
+#define TROUPE_JSON_WITH_DEFAULTS(Type, ...)                                                                           \
+  NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Type, __VA_ARGS__)                                                   \
+  [[maybe_unused]] inline const Type* troupe_json_type(const Type* value) { return value; }

@@ -12,6 +12,8 @@
 
 #include <troupe/codec.hpp>
 
+#include <array>
+
 namespace troupe {
 
 template <class... Types>
@@ -52,6 +54,8 @@ constexpr std::string_view traceparent_header = "traceparent";
 
 namespace detail {
 
+constexpr std::string_view ask_header = "troupe.ask";
+
 /// Empty for text and numbers.
 template <class T>
 constexpr std::string_view message_name() {
@@ -74,6 +78,13 @@ constexpr bool has_distinct_names(messages<Types...> /*types*/) {
   auto uses = [](std::string_view name) { return (0 + ... + (name == message_name<Types>() ? 1 : 0)); };
   return ((!message_name<Types>().empty() && uses(message_name<Types>()) == 1) && ...);
 }
+
+template <class Messages>
+constexpr std::array<std::string_view, 0> message_names{};
+
+template <class... Types>
+inline constexpr std::array<std::string_view, sizeof...(Types)> message_names<messages<Types...>>{
+    message_name<Types>()...};
 
 template <class T>
 concept has_messages = requires {

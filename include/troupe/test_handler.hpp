@@ -13,6 +13,19 @@
 
 namespace troupe::testing {
 
+/// A durable call that the handler has made. Its task does not run.
+struct made_call {
+  std::string id;
+  std::string key;
+  std::string task;
+  std::string data;
+
+  template <class T = std::string>
+  T argument() const {
+    return detail::codec_of<T>::decode(data);
+  }
+};
+
 class test_handler {
 public:
   /// Calls start(). Without `name` and `inputs`, both are "tested".
@@ -33,6 +46,11 @@ public:
   void tell(const Key& key, const Value& value, const ask_options& options = {}) {
     send(encoded(key), encoded(value), detail::message_name<Value>(), options, false);
   }
+  /// As from an entity, which tell_sender() answers. Its actor must be in `outputs`.
+  template <class T, class Key, class Value>
+  void tell_from(const entity_address<T>& sender, const Key& key, const Value& value) {
+    send_from(sender.actor, sender.key, {.key = encoded(key), .value = encoded(value)}, detail::message_name<Value>());
+  }
   /// Nothing if the handler has deferred its reply.
   template <class Reply = std::string, class Key, class Value>
   std::optional<Reply> ask(const Key& key, const Value& value, const ask_options& options = {}) {
@@ -42,6 +60,14 @@ public:
   std::vector<std::string> replies();
   /// Takes what was sent to a topic, or told to an actor, since the last call.
   std::vector<message> sent(const std::string& output);
+
+  /// The open ones, by key.
+  std::vector<made_call> calls() const;
+  /// Ends a call with its result, or with a call_failed.
+  template <class Result>
+  void complete(const made_call& call, const Result& result) {
+    complete_encoded(call, {detail::message_name<Result>(), encoded(result)});
+  }
 
   template <class Value = std::string, class Key>
   std::optional<Value> get(const Key& key, std::string_view store = "state") const {
@@ -61,6 +87,8 @@ private:
 
   std::optional<std::string> send(std::string_view key, std::string_view value, std::string_view type,
                                   const ask_options& options, bool wants_reply);
+  void send_from(const std::string& actor, const std::string& key, outgoing_message record, std::string_view type);
+  void complete_encoded(const made_call& call, std::pair<std::string_view, std::string_view> type_and_value);
   std::optional<std::string> find(std::string_view store, std::string_view key) const;
 
   std::unique_ptr<parts> parts_;

@@ -18,7 +18,7 @@ void actor_metrics::define(const metadata::actor_table& actors) {
 void actor_metrics::update(const std::vector<worker::instance_status>& instances) {
   std::lock_guard lock{mutex_};
   for (auto& [name, sum] : actors_) {
-    sum.store_bytes = sum.timers = sum.state_lost = sum.waiting = 0;
+    sum.store_bytes = sum.timers = sum.state_lost = sum.open_calls = sum.failing_calls = sum.waiting = 0;
     sum.states = {{worker::instance_state::running, 0}};
   }
   auto previous = std::exchange(counted_, {});
@@ -37,6 +37,8 @@ void actor_metrics::update(const std::vector<worker::instance_status>& instances
     sum.input_gaps += now.input_gaps - before.input_gaps;
     sum.late_records += now.late_records - before.late_records;
     sum.timers += now.timers;
+    sum.open_calls += now.open_calls;
+    sum.failing_calls += now.call_error.empty() ? 0 : 1;
     sum.store_bytes += now.store_bytes;
     sum.state_lost += now.is_state_lost;
     sum.waiting += now.needs_operator;
@@ -73,6 +75,10 @@ void actor_metrics::collect(metrics::sink& to) const {
   by_actor("troupe_placed_actor_warm_standbys", kind::gauge, "Standbys on this node that have caught up.",
            &totals::warm_standbys);
   by_actor("troupe_placed_actor_timers", kind::gauge, "Stored timers and open windows on this node.", &totals::timers);
+  by_actor("troupe_placed_actor_open_calls", kind::gauge, "Durable calls on this node that have not ended.",
+           &totals::open_calls);
+  by_actor("troupe_placed_actor_calls_failing", kind::gauge,
+           "Instances on this node whose oldest open call has an error.", &totals::failing_calls);
   by_actor("troupe_placed_actor_late_records_total", kind::counter, "Records whose windows had all closed.",
            &totals::late_records);
   by_actor("troupe_placed_actor_input_gaps_total", kind::counter, "Times that input was deleted before it was read.",

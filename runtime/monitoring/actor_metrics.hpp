@@ -27,6 +27,8 @@ private:
     std::uint64_t timers = 0;
     std::uint64_t warm_standbys = 0;
     std::uint64_t late_records = 0;
+    std::uint64_t open_calls = 0;
+    std::uint64_t failing_calls = 0;
     std::uint64_t input_gaps = 0;
     std::uint64_t state_lost = 0;
     std::uint64_t waiting = 0;

@@ -49,6 +49,8 @@ struct handler_step {
   std::optional<std::int64_t> watermark_ms{};
   std::optional<std::int64_t> last_timer_ms{}; ///< start: by then, each timer that it has set is due
   std::string warning{};                       ///< for the log and the status
+  bool awaits_prepare = false;                 ///< it has yielded while prepare() runs for the record at the cursor
+  bool needs_newer_node = false;               ///< only another node's program knows the type of the message
 };
 
 } // namespace troupe::worker

@@ -3,10 +3,12 @@
 //
 //     table __troupe.homes     key "count"       the number of instances among which the keys are divided
 //                              key "forwarded"   empty; records have passed through the repartition topic
+//                              key "floors"      for each rescale: sized(the watermark of each instance before it)
 #pragma once
 
 #include "runtime/base/strings.hpp"
 #include "runtime/record/partitioner.hpp"
+#include "runtime/worker/sized_text.hpp"
 #include "runtime/worker/state_store.hpp"
 
 namespace troupe::worker {
@@ -14,6 +16,7 @@ namespace troupe::worker {
 constexpr std::string_view homes_table = "__troupe.homes";
 constexpr std::string_view homes_count_key = "count";
 constexpr std::string_view homes_forwarded_key = "forwarded";
+constexpr std::string_view homes_floors_key = "floors";
 
 inline std::int32_t home_of(std::string_view key, std::int32_t homes) {
   return record::partition_of_key(key, homes).value();
@@ -27,6 +30,16 @@ inline std::optional<std::int32_t> stored_homes(state_store& stores) {
 
 inline bool has_forwarded(state_store& stores) {
   return stores.table(homes_table).find(homes_forwarded_key) != nullptr;
+}
+
+/// The highest watermark that the key has had in an earlier home. Its windows up to there have closed.
+inline std::int64_t watermark_floor_ms(state_store& stores, std::string_view key) {
+  const auto* row = stores.table(homes_table).find(homes_floors_key);
+  std::int64_t floor_ms = 0;
+  for (const auto times : split_all_sized(row != nullptr ? std::string_view{*row} : ""))
+    if (const auto homes = static_cast<std::int32_t>(times.size() / time_bytes); homes > 0)
+      floor_ms = std::max(floor_ms, read_time(times, static_cast<std::size_t>(home_of(key, homes)) * time_bytes));
+  return floor_ms;
 }
 
 /// Errors as state_table::set().

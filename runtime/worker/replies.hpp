@@ -6,11 +6,15 @@
 
 #include "runtime/worker/stored_time.hpp"
 
+#include <troupe/messages.hpp>
+
 namespace troupe::worker {
 
-constexpr std::string_view ask_header = "troupe.ask";
+using troupe::detail::ask_header;
 /// Of a tell that follows a deferred reply: until this wall-clock time, its instance commits at once.
 constexpr std::string_view awaited_header = "troupe.awaited";
+/// Of a tell: the teller's first input, a space and its key.
+constexpr std::string_view sender_header = "troupe.sender";
 constexpr std::size_t ask_id_bytes = 24;
 constexpr std::size_t reply_max_bytes = 900'000;
 /// A caller that waits gets a reply at once, so this only has to cover a failover.

@@ -51,6 +51,10 @@ void to_json(nlohmann::json& out, const instance_status& status) {
     out["version"] = status.version;
   if (!status.slow_call.empty())
     out["slow_call"] = status.slow_call;
+  if (status.open_calls > 0)
+    out.update({{"open_calls", status.open_calls},
+                {"oldest_call_ms", status.oldest_call_ms},
+                {"call_error", status.call_error}});
   if (status.blocked_at)
     out["blocked_at"] = *status.blocked_at;
 }
@@ -72,6 +76,9 @@ void from_json(const nlohmann::json& in, instance_status& status) {
   status.watermark_ms = in.value("watermark_ms", std::int64_t{-1});
   status.version = in.value("version", 1);
   status.slow_call = in.value("slow_call", "");
+  status.open_calls = in.value("open_calls", std::uint64_t{0});
+  status.oldest_call_ms = in.value("oldest_call_ms", std::int64_t{-1});
+  status.call_error = in.value("call_error", "");
   if (in.contains("blocked_at"))
     status.blocked_at = in.at("blocked_at").get<record_id>();
 }
@@ -83,6 +90,10 @@ void to_json(nlohmann::json& out, const node_report& report) {
     out["standbys"] = report.standbys;
   if (!report.keyed_types.empty())
     out["keyed_types"] = report.keyed_types;
+  if (!report.messages.empty())
+    out["messages"] = report.messages;
+  if (report.has_tasks)
+    out["has_tasks"] = true;
 }
 
 void from_json(const nlohmann::json& in, node_report& report) {
@@ -93,6 +104,8 @@ void from_json(const nlohmann::json& in, node_report& report) {
   report.trial = in.value("trial", trial_claim::none);
   report.standbys = in.value("standbys", std::vector<instance_status>{});
   report.keyed_types = in.value("keyed_types", std::vector<std::string>{});
+  report.messages = in.value("messages", decltype(report.messages){});
+  report.has_tasks = in.value("has_tasks", false);
   report.crashed = in.value("crashed", std::vector<crashed_record>{});
 }
 

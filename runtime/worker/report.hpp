@@ -55,6 +55,9 @@ struct instance_status {
   std::int64_t watermark_ms = -1;        ///< -1: it does not use event time
   std::int32_t version = 1;              ///< of the type, to which the instance migrates its state before it runs
   std::string slow_call{};               ///< what the handler has been working on for a while, and for how long
+  std::uint64_t open_calls = 0;
+  std::int64_t oldest_call_ms = -1; ///< when it was made
+  std::string call_error{};         ///< the last one of the oldest call
 
   friend bool operator==(const instance_status&, const instance_status&) = default;
 };
@@ -80,6 +83,8 @@ struct node_report {
   std::vector<crashed_record> crashed{};
   std::vector<instance_status> standbys{}; ///< restoring until they have caught up, then running
   std::vector<std::string> keyed_types{}; ///< those of `types` whose keys have homes: entities, and those with key_of()
+  std::map<std::string, std::vector<std::string>> messages{}; ///< by type
+  bool has_tasks = false;
 
   friend bool operator==(const node_report&, const node_report&) = default;
 };

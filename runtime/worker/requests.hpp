@@ -13,6 +13,9 @@ constexpr std::size_t idempotency_key_max_bytes = 255;
 /// Of one request. A further one replaces the oldest, whose caller has most likely given up.
 constexpr std::size_t waiting_callers_max = 100;
 
+/// An instance's requests may take this many times store_max_bytes: by default, 200 a second for a day.
+constexpr std::size_t request_bytes_factor = 16;
+
 struct stored_request {
   std::int64_t digest = 0;
   bool is_pending = false;

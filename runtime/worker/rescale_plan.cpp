@@ -50,8 +50,8 @@ private:
   std::optional<std::string_view> owner_of(std::string_view table, std::string_view key) {
     if (table == timer_table || table == event_timer_table)
       return key;
-    if (table == named_timer_table || table == named_event_timer_table || table == request_table
-        || table.starts_with(window_table_prefix) || table.starts_with(join_table_prefix))
+    if (table == named_timer_table || table == named_event_timer_table || table == request_table || table == call_table
+        || table == result_table || table.starts_with(window_table_prefix) || table.starts_with(join_table_prefix))
       return split_sized(key).text;
     if (table.starts_with(expiry_table_prefix))
       table.remove_prefix(expiry_table_prefix.size());
@@ -70,9 +70,9 @@ private:
   void place(std::int32_t instance, const changelog_rows::value_type& row) {
     const std::string_view row_key = row.first;
     const auto table = row_key.substr(0, row_key.find(state_name_separator));
-    if (table == watermark_table || table == idle_table || table == homes_table) {
+    if (table == idle_table || table == homes_table) {
       auto& common = common_rows_[row.first];
-      common = std::max(common, row.second); // the latest watermark, so that no closed window opens again
+      common = std::max(common, row.second);
     }
     const auto owner = owner_of(table, row_key.substr(std::min(row_key.size(), table.size() + 1)));
     if (owner && home_of(*owner, choices_.instances) != instance) {
@@ -126,7 +126,33 @@ private:
     return text;
   }
 
-  /// Every instance gets the version of the rows that it receives, and their watermark.
+  std::int32_t former_instances() const {
+    if (const auto stored = common_rows_.find(changelog_key(homes_table, homes_count_key));
+        stored != common_rows_.end())
+      return std::clamp(strings::to_number<std::int32_t>(stored->second).value_or(1), 1, choices_.instances);
+    return choices_.former_instances > 1 ? choices_.former_instances : static_cast<std::int32_t>(state_.size());
+  }
+
+  /// All instances continue at the lowest watermark and share it, so no window closes on unread input. The floors keep
+  /// the closed windows of the other keys from opening again.
+  void share_watermarks() {
+    const auto row = changelog_key(watermark_table, {});
+    if (std::ranges::none_of(state_, [&](const auto& rows) { return rows.contains(row); }))
+      return;
+    std::set<std::int64_t> distinct;
+    std::string floors;
+    for (std::int32_t instance = 0; instance < former_instances(); ++instance) {
+      const auto time_ms = rows_of(instance).contains(row) ? read_time(rows_of(instance).at(row)) : 0;
+      distinct.insert(time_ms);
+      append_time(floors, time_ms);
+    }
+    append_time(common_rows_[row], *distinct.begin());
+    common_rows_[changelog_key(homes_table, homes_forwarded_key)] = "";
+    if (distinct.size() > 1)
+      common_rows_[changelog_key(homes_table, homes_floors_key)] += sized(floors);
+  }
+
+  /// Every instance gets the version of the rows that it receives.
   result<void> spread_common_rows() {
     const auto version_row = changelog_key(version_table, version_key);
     std::set<std::string> versions;
@@ -139,6 +165,7 @@ private:
                                               + ": let all of them migrate first");
     if (!versions.empty() && *versions.begin() != "1")
       common_rows_[version_row] = *versions.begin();
+    share_watermarks();
     common_rows_[changelog_key(homes_table, homes_count_key)] = std::to_string(choices_.instances);
     for (std::int32_t instance = 0; instance < choices_.instances; ++instance)
       for (const auto& [key, value] : common_rows_)

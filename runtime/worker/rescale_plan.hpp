@@ -20,6 +20,8 @@ struct rescale_choices {
   std::set<std::string> moved_stores{};       ///< besides "state", those whose keys are the keys of the records
   std::set<std::string> left_stores{};        ///< those that stay with their instance
   std::map<std::string, std::int32_t> kept{}; ///< for a key with several states, the instance whose state it keeps
+  std::int32_t former_instances =
+      0; ///< the partitions of the repartition topic, which an interrupted rescale has not changed
 };
 
 struct changelog_write {

@@ -79,7 +79,7 @@ result<void> state_table::set(std::string_view key, std::optional<std::string_vi
   if (auto size = name_.size() + key.size() + value.value_or("").size(); size > state_entry_max_bytes)
     return fail(errc::too_large, "store '" + name_ + "': an entry of " + std::to_string(size)
                                      + " bytes exceeds the limit of " + std::to_string(state_entry_max_bytes));
-  if (auto after = entry_bytes(key, value); after > before && store_->size_bytes_ - before + after > store_->max_bytes_)
+  if (auto after = entry_bytes(key, value); after > before && !store_->has_room(*this, after - before))
     return fail(errc::no_space, "store '" + name_ + "' is full: raise store_max_bytes (now "
                                     + std::to_string(store_->max_bytes_) + ") or erase keys");
   if (!found)
@@ -213,6 +213,18 @@ void state_store::adopt(state_store& other) {
   reserved_.swap(other.reserved_);
   for (auto& [name, one] : tables_)
     one.store_ = this;
+}
+
+bool state_store::has_room(const state_table& in, std::size_t more_bytes) const {
+  auto has_own_limit = [](const state_table& one) {
+    return one.name() == request_table || one.name() == call_table || one.name() == result_table;
+  };
+  auto counted_bytes = size_bytes_ + more_bytes;
+  if (counted_bytes <= max_bytes_ || has_own_limit(in))
+    return true;
+  for (const auto* one : reserved_)
+    counted_bytes -= has_own_limit(*one) ? one->size_bytes() : 0;
+  return counted_bytes <= max_bytes_;
 }
 
 void state_store::drop_cache() {

@@ -32,6 +32,11 @@ constexpr std::string_view reserved_table_prefix = "__troupe.";
 /// Precedes a table's name in the name of the table that holds the expiry times of its keys.
 constexpr std::string_view expiry_table_prefix = "__troupe.expiry.";
 
+// These tables have limits of their own, and do not count against that of the store.
+constexpr std::string_view request_table = "__troupe.request";
+constexpr std::string_view call_table = "__troupe.call";
+constexpr std::string_view result_table = "__troupe.result";
+
 /// An exception during a call of the handler that is not the fault of its record.
 struct instance_fault {
   std::string error;
@@ -66,6 +71,7 @@ public:
   /// Of a table whose values start with a time: the row with the lowest one, and of those the lowest key.
   std::optional<state_row> earliest();
   std::size_t size() const noexcept { return totals_.entries; }
+  std::size_t size_bytes() const noexcept { return totals_.size_bytes; }
   const std::string& name() const noexcept { return name_; }
   state_store& store() const noexcept { return *store_; }
 
@@ -188,6 +194,7 @@ private:
     state_table::entry* entry;
   };
 
+  bool has_room(const state_table& in, std::size_t more_bytes) const;
   void undo_to(std::size_t size);
   void drop_cache();
 

@@ -35,6 +35,8 @@ struct interrupt_step {};
 struct write_outputs {
   output_source source;
 };
+/// A commit is due: hand the outputs that were held back for it to the producer.
+struct release_outputs {};
 struct drop_handler {
   std::string why;
   bool is_replaced = false;    ///< after instance_history::restart_delay_ms
@@ -76,9 +78,10 @@ struct drain_queue {};
 
 } // namespace effect
 
-using step_effect = std::variant<effect::run_step, effect::prepare, effect::interrupt_step, effect::write_outputs,
-                                 effect::drop_handler, effect::commit, effect::record_crash, effect::warn, effect::end,
-                                 effect::release_batch, effect::regulate_input, effect::confirm_assignment,
-                                 effect::serve_reads, effect::acknowledge, effect::drain_queue>;
+using step_effect =
+    std::variant<effect::run_step, effect::prepare, effect::interrupt_step, effect::write_outputs, effect::drop_handler,
+                 effect::commit, effect::record_crash, effect::warn, effect::end, effect::release_batch,
+                 effect::regulate_input, effect::confirm_assignment, effect::serve_reads, effect::acknowledge,
+                 effect::drain_queue, effect::release_outputs>;
 
 } // namespace troupe::worker

@@ -34,6 +34,8 @@ void step_machine::decide() {
   }
   if (is_committing_)
     return;
+  if (checkpoint_since_ms_ && !has_uncommitted())
+    last_commit_ms_ = seen_.now_ms - std::exchange(checkpoint_since_ms_, {}).value_or(0);
   if (crash_) {
     on_crash(*crash_);
     abandon();
@@ -48,7 +50,7 @@ void step_machine::decide() {
   const auto has_callers = has_readers_ || has_replies_;
   const auto goes_on = has_callers && phase_ == phase::running && !is_commit_due_ && has_uncommitted() && has_records();
   if (goes_on)
-    commit_by(seen_.now_ms + read_patience_ms);
+    commit_by(seen_.now_ms + caller_patience_ms());
   if ((is_commit_due_ || needs_commit() || (has_callers && !goes_on) || phase_ == phase::finishing) && checkpoint())
     return;
   if (!goes_on && std::exchange(has_readers_, false))
@@ -155,6 +157,11 @@ bool step_machine::checkpoint() {
   }
   if (needs_flush_) {
     run({handler_step::kind::flush});
+    return true;
+  }
+  checkpoint_since_ms_ = checkpoint_since_ms_.value_or(seen_.now_ms);
+  if (seen_.has_held_outputs) {
+    emit(effect::release_outputs{});
   } else if (seen_.is_writer_idle) {
     is_committing_ = true;
     commit();
@@ -162,10 +169,13 @@ bool step_machine::checkpoint() {
   return true;
 }
 
+/// The slower the commits are, the more of a backlog each one takes.
+std::int64_t step_machine::caller_patience_ms() const { return std::max(read_patience_ms, last_commit_ms_); }
+
 void step_machine::request_read(std::int64_t now_ms) {
   has_readers_ = true;
   if (is_busy_)
-    commit_by(now_ms + read_patience_ms);
+    commit_by(now_ms + caller_patience_ms());
 }
 
 void step_machine::commit_by(std::int64_t at_ms) { commit_at_ms_ = std::min(commit_at_ms_.value_or(INT64_MAX), at_ms); }

@@ -38,6 +38,7 @@ struct step_surroundings {
   std::optional<std::int64_t> next_timer_ms{}; ///< on the clock of handler_step::last_timer_ms
   std::size_t store_bytes = 0;
   bool has_idle_timer = false; ///< one that is due once all input is handled
+  bool has_held_outputs = false;
 };
 
 struct output_failure {
@@ -161,6 +162,7 @@ private:
   void decide();
   void run_next();
   bool run_timers();
+  std::int64_t caller_patience_ms() const;
   void back_off(const handler_step& step);
   void fail_handler(const handler_failure& failure, failure_cause cause, bool lost_work);
   void stop();
@@ -186,6 +188,8 @@ private:
   std::optional<handler_crash> crash_;
 
   std::optional<std::int64_t> commit_at_ms_;
+  std::optional<std::int64_t> checkpoint_since_ms_;
+  std::int64_t last_commit_ms_ = 0; ///< how long it took
   bool is_commit_due_ = false;
   bool is_committing_ = false;
   bool has_readers_ = false;

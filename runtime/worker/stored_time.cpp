@@ -62,6 +62,18 @@ due_row take_earliest(state_table& table, time_domain domain) {
 
 } // namespace
 
+std::vector<std::string> rows_of_key(state_store& stores, std::string_view table, std::string_view key) {
+  std::vector<std::string> found;
+  if (!stores.has_table(table) || stores.table(table).size() == 0)
+    return found;
+  const auto prefix = sized(key);
+  auto& rows = stores.table(table);
+  for (auto row = rows.first_from(key_order::bytes, prefix); row && row->key.starts_with(prefix);
+       row = rows.first_after(key_order::bytes, found.back()))
+    found.emplace_back(row->key);
+  return found;
+}
+
 std::uint64_t due_row::id() const {
   return (std::uint64_t{crc32c(table->name() + value.substr(0, time_bytes))} | 1u) << 32 | crc32c(key);
 }
@@ -86,6 +98,8 @@ void stored_time::refresh() {
       watermark_ = table;
     else if (name == idle_table)
       idle_ = table;
+    else if (name == result_table)
+      results_ = table;
     else if (name == reply_table || name == request_table)
       expiring_.push_back({table, table});
     else if (name.starts_with(expiry_table_prefix))
@@ -115,6 +129,13 @@ void stored_time::unschedule(std::string_view key, std::string_view name) {
   refresh();
   for (const auto& tables : {timers_, event_timers_})
     erase_key(tables[name.empty() ? 0 : 1], timer_row_key(key, name));
+}
+
+void stored_time::unschedule_all(std::string_view key) {
+  unschedule(key);
+  for (const auto table : {named_timer_table, named_event_timer_table})
+    for (const auto& row_key : rows_of_key(stores_, table, key))
+      stores_.table(table).erase(row_key);
 }
 
 std::optional<std::int64_t> stored_time::scheduled(std::string_view key) {
@@ -198,10 +219,24 @@ void stored_time::expire(std::int64_t wall_ms) {
 }
 
 std::optional<std::int64_t> stored_time::wall_due_ms(std::int64_t expiry_delay_ms) {
-  auto due_ms = earliest_time(earliest_timer_table());
+  const auto timer_ms = timer_due_ms();
+  const auto expiry_ms = expiry_due_ms(expiry_delay_ms);
+  return timer_ms && expiry_ms ? std::min(timer_ms, expiry_ms) : std::max(timer_ms, expiry_ms);
+}
+
+std::optional<std::int64_t> stored_time::timer_due_ms() { return earliest_time(earliest_timer_table()); }
+
+bool stored_time::has_result() {
+  refresh();
+  return results_ != nullptr && results_->earliest();
+}
+
+std::optional<std::int64_t> stored_time::expiry_due_ms(std::int64_t delay_ms) {
+  refresh();
+  std::optional<std::int64_t> due_ms;
   for (auto [times, entries] : expiring_)
     if (auto one = earliest_time(times))
-      due_ms = std::min(*one + expiry_delay_ms, due_ms.value_or(INT64_MAX));
+      due_ms = std::min(*one + delay_ms, due_ms.value_or(INT64_MAX));
   return due_ms;
 }
 
@@ -223,6 +258,8 @@ bool stored_time::has_due_event() {
 std::optional<due_row> stored_time::take_due(std::optional<std::int64_t> wall_ms) {
   if (has_due_event())
     return take_earliest(*earliest_event_table(), time_domain::event);
+  if (wall_ms && has_result())
+    return take_earliest(*results_, time_domain::wall);
   if (auto* timers = wall_ms ? earliest_timer_table() : nullptr; timers && earliest_time(timers) <= wall_ms)
     return take_earliest(*timers, time_domain::wall);
   return std::nullopt;

@@ -9,6 +9,7 @@
 //     __troupe.window.NAME    see window_table.hpp
 //     __troupe.join.NAME      see join_table.hpp
 //     __troupe.request        see requests.hpp
+//     __troupe.result         see call_rows.hpp
 //     __troupe.expiry.NAME    a key of NAME       when it expires, by the wall clock
 //     __troupe.reply          see replies.hpp
 //     __troupe.watermark      empty               the watermark
@@ -25,7 +26,6 @@ namespace troupe::worker {
 constexpr std::string_view window_table_prefix = "__troupe.window.";
 constexpr std::string_view join_table_prefix = "__troupe.join.";
 constexpr std::string_view reply_table = "__troupe.reply";
-constexpr std::string_view request_table = "__troupe.request";
 constexpr std::string_view timer_table = "__troupe.timer";
 constexpr std::string_view event_timer_table = "__troupe.event-timer";
 constexpr std::string_view named_timer_table = "__troupe.named-timer";
@@ -43,7 +43,18 @@ struct timer_key {
   std::string_view name{};
 };
 
-/// A timer that is due, a window that closes, or a record that leaves a join.
+/// What an attempt of a durable call has led to.
+struct call_outcome {
+  std::string row_key;
+  std::string type{};                        ///< of the message for the caller
+  std::string value{};                       ///< of that message, or the error before a retry
+  std::optional<std::int64_t> retry_at_ms{}; ///< empty: the call has ended
+};
+
+/// The row keys that start with sized(key).
+std::vector<std::string> rows_of_key(state_store& stores, std::string_view table, std::string_view key);
+
+/// A timer that is due, a window that closes, a record that leaves a join, or the result of a call.
 struct due_row {
   state_table* table = nullptr;
   std::string key{};
@@ -53,6 +64,7 @@ struct due_row {
   std::int64_t due_ms() const { return read_time(value); }
   bool is_window() const { return table->name().starts_with(window_table_prefix); }
   bool is_join() const { return table->name().starts_with(join_table_prefix); }
+  bool is_result() const { return table->name() == result_table; }
   /// Of a timer. It refers to this row.
   timer_key timer() const;
   /// The same in each attempt, and never 0.
@@ -67,12 +79,13 @@ public:
   bool is_used() {
     if (known_tables_ != stores_.reserved_tables().size())
       refresh();
-    return timers_[0] || timers_[1] || watermark_ || !expiring_.empty();
+    return timers_[0] || timers_[1] || watermark_ || results_ || !expiring_.empty();
   }
 
   /// Replaces the key's timer. Errors as state_table::set().
   result<void> schedule(std::string_view key, time_domain domain, std::int64_t due_ms, std::string_view name = {});
   void unschedule(std::string_view key, std::string_view name = {});
+  void unschedule_all(std::string_view key);
   /// When the key's timer is due.
   std::optional<std::int64_t> scheduled(std::string_view key);
   /// Timers and open windows.
@@ -100,6 +113,9 @@ public:
   void expire(std::int64_t wall_ms);
   /// The next timer or expiry, by the wall clock.
   std::optional<std::int64_t> wall_due_ms(std::int64_t expiry_delay_ms = 0);
+  std::optional<std::int64_t> timer_due_ms();
+  std::optional<std::int64_t> expiry_due_ms(std::int64_t delay_ms);
+  bool has_result();
   bool has_due_event();
   /// Erases and returns the earliest row that is due. Without `wall_ms`, only those of event time count.
   std::optional<due_row> take_due(std::optional<std::int64_t> wall_ms);
@@ -121,6 +137,7 @@ private:
   std::array<state_table*, 2> event_timers_{};
   state_table* watermark_ = nullptr;
   state_table* idle_ = nullptr;
+  state_table* results_ = nullptr;
   std::vector<state_table*> event_tables_; ///< by name
   std::vector<expiring_table> expiring_;
   std::int64_t active_at_ms_ = 0;

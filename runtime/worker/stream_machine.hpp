@@ -28,6 +28,8 @@ public:
   /// Error: the partition cannot be read any further. With `is_unread`, offset 0 only stands for its beginning.
   result<void> add_notice(const client::partition_notice& notice, bool is_unread);
   void output_failed(const output_failure& failure) override;
+  /// Of the inputs that have moved since the start, including what is not committed yet.
+  const client::offset_map& positions() const noexcept { return inputs_.positions(); }
 
 private:
   void review() override;

@@ -1,4 +1,4 @@
-// The actor types of actors.py and keyed_count.py, and a client:  compare-actor-load calls|sagas SERVERS SECONDS
+// The actor types of actors.py and keyed_count.py, and a client:  compare-actor-load MEASUREMENT SERVERS SECONDS
 #include "examples/transfers.hpp"
 
 #include <algorithm>
@@ -83,6 +83,21 @@ struct store_load {
   void expired(const troupe::timer& /*due*/) const {}
 };
 
+/// An empty value is answered at once, "later" never, and "call" after a task of one second.
+struct awaiting {
+  troupe::pending_reply caller;
+
+  void operator()(const troupe::message& input, troupe::context& context) {
+    if (input.header(troupe::call_header))
+      context.reply(std::exchange(caller, {}), "");
+    else if (!input.value().empty())
+      caller = context.reply_later();
+    if (input.value() == "call")
+      context.call("sleep", 1);
+  }
+};
+TROUPE_JSON(awaiting, caller)
+
 using bench_clock = std::chrono::steady_clock;
 
 template <class Call>
@@ -138,17 +153,84 @@ void measure_sagas(const troupe::cluster& cluster, std::chrono::seconds time) {
   }) << '\n';
 }
 
+/// Prints the median time of an ask in milliseconds: alone, and beside 10,000 that wait.
+void measure_waiting(const troupe::cluster& cluster, std::chrono::seconds time) {
+  auto ask = [&](const auto& key) { return cluster.ask("a", key, ""); };
+  std::cout << median_ms(time, ask) << ' ';
+  for (int i = 0; i < 10'000; ++i)
+    cluster.ask("a", i, "later", [](const troupe::result<std::string>&) {}, {.timeout = std::chrono::hours{1}});
+  std::this_thread::sleep_for(std::chrono::seconds{2});
+  std::cout << median_ms(time, ask) << '\n';
+}
+
+struct load_outcome {
+  double per_second = 0; ///< replies in the second half of the load
+  double drain_s = 0;
+};
+
+/// Asks at a fixed rate, with at most `in_flight` asks open.
+template <class Value>
+load_outcome ask_at_rate(const troupe::cluster& cluster, const char* actor, const Value& value,
+                         std::chrono::seconds time, double rate, std::int64_t in_flight = 99'000) {
+  std::atomic<std::int64_t> replies{0};
+  std::atomic<bool> has_failed{false};
+  std::int64_t sent = 0;
+  std::int64_t at_half = 0;
+  const auto began = bench_clock::now();
+  const auto seconds = static_cast<double>(time.count());
+  auto elapsed_s = [&] { return std::chrono::duration<double>(bench_clock::now() - began).count(); };
+  for (; elapsed_s() < seconds; std::this_thread::sleep_for(std::chrono::milliseconds{1})) {
+    for (; static_cast<double>(sent) < rate * elapsed_s() && sent - replies < in_flight; ++sent)
+      cluster.ask(actor, sent, value,
+                  [&](const troupe::result<std::string>& reply) {
+                    has_failed = has_failed || !reply;
+                    ++replies;
+                  },
+                  {.timeout = std::chrono::minutes{1}});
+    at_half = elapsed_s() < seconds / 2 ? replies.load() : at_half;
+  }
+  const auto per_second = static_cast<double>(replies - at_half) * 2 / seconds;
+  while (replies < sent)
+    std::this_thread::sleep_for(std::chrono::milliseconds{10});
+  if (has_failed)
+    throw std::runtime_error{"asks have failed"};
+  return {per_second, elapsed_s() - seconds};
+}
+
+void measure_tasks(const troupe::cluster& cluster, std::chrono::seconds time) {
+  const auto [per_second, drain_s] = ask_at_rate(cluster, "a", "call", time, 1'000);
+  std::cout << per_second << ' ' << drain_s << '\n';
+}
+
+/// Prints the sagas per second with 2,000 in flight and under twice that load, and how long its backlog takes.
+void measure_overload(const troupe::cluster& cluster, std::chrono::seconds time) {
+  for (const auto* account : {"ada", "bob"})
+    cluster.ask(bank::accounts[account], bank::deposit{1'000'000'000}).value();
+  const bank::start order{"ada", "bob", 1};
+  const auto peak = ask_at_rate(cluster, "transfers", order, time, 1e9, 2'000).per_second;
+  const auto [per_second, drain_s] = ask_at_rate(cluster, "transfers", order, time, 2 * peak);
+  std::cout << peak << ' ' << per_second << ' ' << drain_s << '\n';
+}
+
 } // namespace
 
 int main(int argc, char** argv) {
-  if (const std::string_view command = argc == 4 ? argv[1] : ""; command == "calls" || command == "sagas") {
-    (command == "calls" ? measure_calls : measure_sagas)(troupe::cluster{argv[2]},
-                                                         std::chrono::seconds{troupe::codec<int>::decode(argv[3])});
+  const std::map<std::string_view, decltype(&measure_calls)> measurements{{"calls", measure_calls},
+                                                                          {"sagas", measure_sagas},
+                                                                          {"waiting", measure_waiting},
+                                                                          {"tasks", measure_tasks},
+                                                                          {"overload", measure_overload}};
+  if (argc == 4 && measurements.contains(argv[1])) {
+    measurements.at(argv[1])(troupe::cluster{argv[2]}, std::chrono::seconds{troupe::codec<int>::decode(argv[3])});
     return 0;
   }
   return troupe::application{}
       .add_entity<bank::account>("account")
       .add_entity<bank::transfer>("transfer")
+      .add_entity<awaiting>("awaiting")
+      .add_task("sleep",
+                [](int seconds, const troupe::attempt&) { std::this_thread::sleep_for(std::chrono::seconds{seconds}); },
+                {.concurrency = 512})
       .add<store_load>("store_load")
       .add("counter", count_key)
       .add<slow_counter>("slow_counter")

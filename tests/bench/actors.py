@@ -92,7 +92,24 @@ def sagas(app, options):
     app.apply((ROOT / "examples/transfers.toml").read_text())
     app.await_spread("accounts")
     app.await_actor("transfers", "the start")
-    return [("A saga of five hops, p50", f"{client(app, 'sagas', options)[0]:.0f} ms")]
+    (median_ms,) = client(app, "sagas", options)
+    peak, overloaded, drain_s = client(app, "overload", options)
+    return [
+        ("A saga of five hops, p50", f"{median_ms:.0f} ms"),
+        ("Sagas, 2,000 in flight", f"{peak:,.0f} a second"),
+        ("The same under twice that load", f"{overloaded / peak:.0%}; drained {drain_s:.1f} s after its end"),
+    ]
+
+
+def tasks(app, options):
+    app.apply(topics(3) + actor("awaiting"))
+    app.await_spread("a")
+    rate, drain_s = client(app, "tasks", options)
+    alone_ms, beside_ms = client(app, "waiting", options)
+    return [
+        ("1,000 durable calls of 1 s each per second", f"{rate:,.0f} a second; the last takes {drain_s:.2f} s"),
+        ("ask beside 10,000 awaited sagas, p50", f"{beside_ms / alone_ms:.0%} of an ask alone"),
+    ]
 
 
 def rescale(app, options):
@@ -168,7 +185,9 @@ def large_state(app, options):
     ]
 
 
-LOADS = {load.__name__: load for load in (many_instances, slow_calls, calls, sagas, rescale, stores, large_state)}
+LOADS = {
+    load.__name__: load for load in (many_instances, slow_calls, calls, sagas, tasks, rescale, stores, large_state)
+}
 
 
 def main():

@@ -1,8 +1,10 @@
 // Commit metadata and worker reports: whatever is read can be written and read again unchanged. Any rows of
 // timers and windows can be restored.
 #include "runtime/base/check.hpp"
+#include "runtime/worker/call_schedule.hpp"
 #include "runtime/worker/changelog_mark.hpp"
 #include "runtime/worker/crash_mark.hpp"
+#include "runtime/worker/homes.hpp"
 #include "runtime/worker/placement.hpp"
 #include "runtime/worker/report.hpp"
 #include "runtime/worker/requests.hpp"
@@ -27,11 +29,12 @@ void restore_and_drain(std::string_view text) {
   for (const auto& key : store.table(request_table).sorted_keys())
     if (const auto request = find_request(store, key))
       CHECK(request->is_pending ? request->reply.empty() : request->callers.empty());
+  CHECK(watermark_floor_ms(store, "key") >= 0);
   stored_time times{store};
   times.expire(0);
   times.note_activity(0);
   times.advance_idle(INT64_MAX);
-  for (auto left = times.pending_count(); auto due = times.take_due(0);) {
+  for (auto left = times.pending_count() + store.table(result_table).size(); auto due = times.take_due(0);) {
     CHECK(left-- > 0);
     CHECK(due->timer().key.size() + due->timer().name.size() <= due->key.size());
     CHECK(parse_window({due->key, due->value}).closes_at_ms == due->due_ms());
@@ -60,6 +63,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto standbys = worker::parse_standby_list(text);
   CHECK(worker::parse_standby_list(to_words(standbys)) == standbys);
   restore_and_drain(text);
+  CHECK(worker::parse_call(encode_call(worker::parse_call(text))) == worker::parse_call(text));
+  CHECK(text.ends_with(codec<call_failed>::decode(text).error));
   CHECK(worker::split_sized(worker::sized(text, "rest")).text == text);
   if (const auto plan = worker::plan_rescale({{{"__troupe." + text, text}}}, {.instances = 3}))
     CHECK(plan->moved_rows <= 1 && plan->discarded_rows == 0);

@@ -92,6 +92,7 @@ interface Transaction { id: string; state: string; producer_id: number; coordina
 interface Instance {
   instance: number | null; node: string; state: string; lag: number | null; handled: number; dead_letters: number;
   store_bytes: number; version: number | null; restarts: number; last_error: string; timers: number; late_records: number; watermark_ms: number | null;
+  open_calls: number; oldest_call_ms: number | null; call_error: string;
 }
 interface Actor {
   name: string; type: string; state: string; nodes: string[]; lag: number | null; restarts: number; last_error: string; paused: boolean;

@@ -31,6 +31,7 @@ struct migrated_account : bank::account {
     });
   }
 };
+TROUPE_JSON(migrated_account, is_open, balance)
 
 struct killed_command {};
 

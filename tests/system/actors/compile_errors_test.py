@@ -8,8 +8,15 @@ from commands import BINARY, ROOT, run
 from report import check_contains, check_equal
 
 SOURCE = pathlib.Path(__file__).with_name("mistakes.cpp.in")
-ERRORS = ["this type has no codec", "a handler needs a public", "an entity needs a default constructor"]
+ERRORS = [
+    "this type has no codec",
+    "a handler needs a public",
+    "an entity needs a default constructor",
+    "does not take this message",
+    "a task is a function",
+]
 WARNINGS = [
+    "returns a type without a codec",
     "key_of() repartitions this actor",
     "time_of() is taken as milliseconds",
     "migrate() is never called",

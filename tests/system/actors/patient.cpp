@@ -22,7 +22,9 @@ struct caller {
   static constexpr int concurrency = 8;
 
   std::string prepare(const troupe::message& input) const {
-    static std::atomic<int> running{0}, met{0}, refusals{0};
+    static std::atomic<int> running{0}, met{0}, refusals{0}, charges{0};
+    if (input.value() == "charge")
+      return "charge-" + std::to_string(++charges);
     const auto is_within_limit = ++running <= concurrency;
     if (input.value() == "meet")
       meet(met, concurrency);
@@ -51,6 +53,15 @@ struct caller {
   }
 };
 
+struct crowd {
+  static constexpr int concurrency = 12;
+
+  static void prepare(const troupe::message& /*input*/) {
+    static std::atomic<int> met{0};
+    meet(met, concurrency);
+  }
+};
+
 /// Each instance blocks until all of them do.
 struct gatherer {
   static constexpr bool stateless = true;
@@ -66,5 +77,5 @@ struct gatherer {
 } // namespace
 
 int main(int argc, char** argv) {
-  return troupe::application{}.add<caller>("caller").add<gatherer>("gatherer").run(argc, argv);
+  return troupe::application{}.add<caller>("caller").add<crowd>("crowd").add<gatherer>("gatherer").run(argc, argv);
 }

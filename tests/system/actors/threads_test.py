@@ -42,7 +42,29 @@ def a_slow_call_is_shown():
         app.produce("in", [("x", ""), ("x", "hang")])
         shown = "instance 0 is still handling in-0 offset 1, for at least"
         process.wait_until(lambda: shown in app.run("actor", "describe", "a").out, 60, "the slow call", 0.2)
+        check_equal(app.records("out"), [("0", "1")], "what is committed meanwhile")
         app.members[0].kill()
+
+
+@cases.case
+def a_repeat_is_not_prepared():
+    with Application(process.workdir("repeat"), PATIENT, 1, peers=False) as app:
+        app.apply(CALLER)
+        for key in "aab":
+            app.command("produce", "in", "--key", "x", "-H", f"troupe.idempotency-key={key}", lines=["charge"] * 20)
+            app.await_actor("a", "all input")
+        process.wait_until(lambda: len(app.records("out")) == 2, 30, "the outputs", 0.2)
+        check_equal(app.records("out"), [("charge-1", "1"), ("charge-2", "2")], "the charges")
+
+
+@cases.case
+def records_that_arrive_singly_overlap():
+    with Application(process.workdir("singly"), PATIENT, 1, peers=False) as app:
+        app.apply(topology("crowd"))
+        app.await_actor("a", "the start")
+        for _ in range(12):
+            app.produce("in", [("x", "")])
+        check_equal(app.await_actor("a", "all input")["restarts"], 0, "the timeouts")
 
 
 @cases.case

@@ -40,6 +40,13 @@ const timeCard = instances => instances.some(one => one.timers > 0 || one.waterm
   { title: "Watermark", sort: "watermark_ms", cell: one => (one.watermark_ms ? timestamp(one.watermark_ms) : "–") },
 ]));
 
+/** @param {Instance[]} instances */
+const callCard = instances => instances.some(one => one.open_calls > 0) && card("Calls", table("Calls", instances, [
+  { title: "Instance", width: 6, sort: "instance", cell: one => plain(one.instance) }, numberColumn("Open calls", "open_calls", count, 9),
+  { title: "Oldest", width: 14, sort: "oldest_call_ms", cell: one => (one.oldest_call_ms ? timestamp(one.oldest_call_ms) : "–") },
+  { title: "Its last error", cell: one => one.call_error },
+]));
+
 /** @param {{name: string}} props */
 export function ActorPage(props) {
   const poll = usePoll("actor", props, sampleActor);
@@ -70,6 +77,7 @@ export function ActorPage(props) {
       { title: "Last error", cell: one => one.last_error },
     ])),
     timeCard(actor.instances),
+    callCard(actor.instances),
     h(StateCard, { key: "State", name: actor.name }),
   ]));
 }

@@ -33,10 +33,10 @@ CAF_TEST(every row of a key moves with it) {
   changelog_rows owned;
   for (const std::string table : {"state", "carts", "__troupe.expiry.carts", "__troupe.timer", "__troupe.event-timer"})
     owned[(table + "/").append(key)] = table;
-  for (const std::string table : {"named-timer", "named-event-timer", "request", "window.w", "join.j"})
+  for (const std::string table :
+       {"named-timer", "named-event-timer", "request", "call", "result", "window.w", "join.j"})
     owned[("__troupe." + table + "/").append(sized(key, "more"))] = table;
-  const changelog_rows common{
-      {"__troupe.version/state", "2"}, {"__troupe.watermark/", "w"}, {"__troupe.homes/count", "5"}};
+  const changelog_rows common{{"__troupe.version/state", "2"}, {"__troupe.idle/", "w"}, {"__troupe.homes/count", "5"}};
   const changelog_rows staying{{"totals/ada", "1"}, {"__troupe.expiry.totals/ada", "t"}, {"__troupe.reply/ada", "r"}};
   std::vector<changelog_rows> before{owned};
   before[0].insert(common.begin(), common.end());
@@ -48,6 +48,23 @@ CAF_TEST(every row of a key moves with it) {
   CAF_CHECK(rescaled(before, choices) == expected);
   CAF_CHECK(plan_rescale(expected, choices).value().writes.empty());
   CHECK_CONTAINS(plan_rescale(before, {5}).error().detail, "keys of the records: carts, totals");
+}
+
+CAF_TEST(no window closes on unread input and none opens again) {
+  std::vector<changelog_rows> state(2);
+  append_time(state[0]["__troupe.watermark/"], 900);
+  append_time(state[1]["__troupe.watermark/"], 100);
+  state.resize(5); // an interrupted rescale has grown the changelog
+  state = rescaled(state, {.instances = 5, .former_instances = 2});
+  CAF_CHECK(plan_rescale(state, {.instances = 5, .former_instances = 2}).value().writes.empty());
+  for (const auto& rows : rescaled(state, {7})) {
+    state_store stores{0};
+    for (const auto& [key, value] : rows)
+      CAF_REQUIRE(stores.restore(key, value));
+    CAF_CHECK(has_forwarded(stores) && read_time(rows.at("__troupe.watermark/")) == 100);
+    for (const auto* key : {"a", "b", "c", "d", "e", "f"})
+      CAF_CHECK_EQUAL(watermark_floor_ms(stores, key), home_of(key, 2) == 0 ? 900 : 100);
+  }
 }
 
 CAF_TEST(equal states of a key are still two) {

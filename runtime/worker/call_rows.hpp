@@ -1,0 +1,45 @@
+// The rows of durable calls. Pure. Numbers are encoded as the times of state_order.hpp.
+//
+// clang-format off
+//     key               sized(the calling key) | id
+//     __troupe.call     made at | next attempt at | deadline | failed attempts | 'W' (the result is wanted) or 'D'
+//                       | sized(task) | sized(last error) | argument
+//     __troupe.result   made at | sized(the type of message) | value
+// clang-format on
+#pragma once
+
+#include "runtime/worker/sized_text.hpp"
+#include "runtime/worker/stored_time.hpp"
+
+namespace troupe::worker {
+
+/// Of one instance.
+constexpr std::size_t open_calls_max = 100'000;
+constexpr std::size_t open_calls_max_bytes = 64 << 20;
+/// Of an argument or a result, together with the key.
+constexpr std::size_t call_value_max_bytes = 900'000;
+
+struct open_call {
+  std::int64_t made_ms = 0;
+  std::int64_t next_attempt_ms = 0;
+  std::int64_t deadline_ms = 0;
+  std::int64_t failed_attempts = 0;
+  bool is_wanted = true; ///< false once its entity is deleted
+  std::string task{};
+  std::string error{};
+  std::string argument{};
+
+  friend bool operator==(const open_call&, const open_call&) = default;
+};
+
+std::string encode_call(const open_call& call);
+/// Accepts any bytes.
+open_call parse_call(std::string_view row);
+
+/// Stores the outcome, unless its call has ended. False if a result is dropped because its entity is deleted.
+bool store_outcome(state_store& stores, const call_outcome& outcome);
+
+/// The key's calls still run, but it gets none of their results.
+void abandon_results(state_store& stores, std::string_view key);
+
+} // namespace troupe::worker
