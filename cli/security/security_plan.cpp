@@ -1,5 +1,7 @@
 #include "cli/security/security_plan.hpp"
 
+#include "runtime/metadata/deleted_names.hpp"
+
 #include <troupe/security_admin.hpp>
 
 namespace troupe::command {
@@ -31,6 +33,7 @@ step quota_step(security_admin cluster, const security::quota_entity& entity,
                 const security_admin::quota_table::mapped_type& to) {
   auto action = from.empty() ? change_action::create : to.empty() ? change_action::remove : change_action::update;
   topology::change shown{action, "quota", security::to_text(entity)};
+  shown.deletion_name = metadata::deletion_name(entity);
   std::vector<security::quota_record> changes;
   for (auto key : security::quota_names) {
     auto type = *security::parse_quota_type(key);
@@ -90,7 +93,7 @@ result<std::vector<step>> plan_acls(admin_client& admin, const config::topology&
   for (auto permission : {security::acl_permission::deny, security::acl_permission::allow})
     for (const auto& acl : file.acls)
       if (acl.permission == permission && !existing.contains(acl))
-        steps.push_back({{change_action::create, "acl", security::to_text(acl)},
+        steps.push_back({{.kind = "acl", .name = security::to_text(acl), .deletion_name = metadata::deletion_name(acl)},
                          [cluster, acl] { return cluster.create_acls({acl}); }});
   for (auto permission : {security::acl_permission::allow, security::acl_permission::deny})
     for (const auto& acl : existing)

@@ -3,6 +3,7 @@
 #include "cli/common/moment.hpp"
 #include "cli/common/session.hpp"
 #include "cli/topology/file_arguments.hpp"
+#include "runtime/metadata/deleted_names.hpp"
 
 #include <thread>
 
@@ -22,6 +23,17 @@ bool is_final_refusal(errc code) {
   return code == invalid_topic || code == invalid_partitions || code == invalid_config || code == invalid_request
          || code == invalid_argument || code == policy_violation || code == unsupported_version
          || code == topic_authorization_failed || code == permission_denied || code == malformed;
+}
+
+/// Empty if the broker is of an older release, or the client lacks DescribeConfigs on the cluster.
+result<std::set<std::string>> names_deleted(admin_client& admin, const std::string& kind) {
+  auto entries = admin.describe_configs({admin_client::resource_type{metadata::deletions_resource}, kind});
+  if (!entries && !is_final_refusal(entries.error().code))
+    return fail(std::move(entries));
+  std::set<std::string> names;
+  for (const auto& one : entries.value_or(std::vector<admin_client::config_entry>{}))
+    names.insert(one.name);
+  return names;
 }
 
 } // namespace
@@ -67,6 +79,29 @@ bool startup_apply::waits_for_source(const topology::change& what, const error& 
   return waits;
 }
 
+result<void> startup_apply::skip_deleted(admin_client& admin, std::vector<step>& steps) {
+  std::map<std::string, std::set<std::string>> deleted;
+  for (const auto& one : steps)
+    if (one.change.action == topology::change_action::create && !deleted.contains(one.change.kind)) {
+      auto names = names_deleted(admin, one.change.kind);
+      if (!names)
+        return fail(std::move(names));
+      deleted[one.change.kind] = std::move(*names);
+    }
+  std::erase_if(steps, [&](const step& one) {
+    const auto& what = one.change;
+    if (what.action != topology::change_action::create
+        || !deleted[what.kind].contains(what.deletion_name.empty() ? what.name : what.deletion_name))
+      return false;
+    print_once(what.kind + ' ' + what.name
+               + ": not created, because it was deleted or renamed; remove it from the file, or run `troupe apply`");
+    if (what.kind == "topic")
+      topics_left_.erase(what.name);
+    return true;
+  });
+  return {};
+}
+
 bool startup_apply::run(const step& one) {
   auto& what = one.change;
   auto subject = what.kind + ' ' + what.name;
@@ -91,8 +126,8 @@ bool startup_apply::run(const step& one) {
 
 void startup_apply::attempt(admin_client& admin) {
   auto planned = reconcile(admin, file_, options_);
-  if (!planned) {
-    is_done_ = give_up("cannot apply the file", planned.error());
+  if (auto checked = planned.and_then([&](auto& found) { return skip_deleted(admin, found.steps); }); !checked) {
+    is_done_ = give_up("cannot apply the file", checked.error());
     return;
   }
   for (auto& name : planned->existing_topics)

@@ -1,5 +1,5 @@
 // What `troupe up` and `troupe node` apply of their file while the cluster starts. They never delete anything, discard
-// data or move replicas.
+// data, move replicas, or create again what was deleted.
 #pragma once
 
 #include "cli/topology/reconcile.hpp"
@@ -26,6 +26,7 @@ public:
 
 private:
   bool waits_for_source(const topology::change& what, const error& why);
+  result<void> skip_deleted(admin_client& admin, std::vector<step>& steps);
   bool awaits_brokers(admin_client& admin);
   /// False: try again later.
   bool run(const step& one);

@@ -94,6 +94,8 @@ bool operator==(const metadata_image& a, const metadata_image& b) {
     return false;
   auto same =
       a.actors() == b.actors() && a.security().snapshot() == b.security().snapshot()
+      && std::ranges::equal(a.deleted_names_, b.deleted_names_,
+                            [](const auto& x, const auto& y) { return x.first == y.first && *x.second == *y.second; })
       && std::ranges::equal(a.links_, b.links_, [](const auto& x, const auto& y) { return *x.second == *y.second; });
   a.for_each_topic([&](const topic& t) {
     auto* by_id = b.find_topic(t.id);

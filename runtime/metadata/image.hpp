@@ -119,6 +119,9 @@ using actor_table = std::map<std::string, config_overrides, std::less<>>;
 
 using link_table = std::map<std::string, std::shared_ptr<const cluster_link>, std::less<>>;
 
+/// By kind, the oldest first. See deleted_names.hpp.
+using deleted_name_table = std::map<std::string, std::shared_ptr<const std::vector<std::string>>, std::less<>>;
+
 class metadata_image;
 using image_ptr = std::shared_ptr<const metadata_image>;
 
@@ -167,6 +170,8 @@ public:
   bool owns_store() const {
     return level() < metadata_level::release_0_5 || store_ownership_.status == store_status::owner;
   }
+  /// They may have been created again since.
+  const deleted_name_table& deleted_names() const { return deleted_names_; }
   const link_table& links() const { return links_; }
   /// Null if there is none.
   const cluster_link* find_link(std::string_view name) const;
@@ -223,6 +228,7 @@ private:
   writer_token store_writer_{0};
   metadata::store_ownership store_ownership_;
   link_table links_;
+  deleted_name_table deleted_names_;
 };
 
 /// A topic that was created or whose partitions or configuration changed.

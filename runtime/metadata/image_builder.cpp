@@ -2,6 +2,7 @@
 #include "runtime/base/check.hpp"
 #include "runtime/base/cluster_lineage.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
+#include "runtime/metadata/deleted_names.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/records.hpp"
@@ -228,6 +229,8 @@ public:
     image_->links_.erase(r.link.name);
     if (r.present)
       image_->links_.emplace(r.link.name, std::make_shared<const cluster_link>(r.link));
+    else
+      note_deleted("link", r.link.name);
     delta_.cluster = true;
     return {};
   }
@@ -266,6 +269,7 @@ public:
     auto gone = image_->share_topic(r.topic);
     if (!gone)
       return contradiction("removal of unknown topic", r.topic.to_string());
+    note_deleted("topic", gone->name);
     topics_.erase(gone->id);
     by_name_.erase(gone->name);
     lookalikes_.erase(lookalike_key(gone->name));
@@ -337,11 +341,16 @@ public:
   result<void> on(const actor_record& r) {
     if (!actors_)
       image_->actors_ = actors_ = std::make_shared<actor_table>(image_->actors());
-    if (r.configs.empty())
-      actors_->erase(r.name);
-    else
+    if (!r.configs.empty())
       (*actors_)[r.name] = config_overrides(r.configs.begin(), r.configs.end());
+    else if (actors_->erase(r.name) > 0)
+      note_deleted("actor", r.name);
     delta_.actors = true;
+    return {};
+  }
+
+  result<void> on(const deleted_name_record& r) {
+    edit_deleted(r.kind).push_back(r.name);
     return {};
   }
 
@@ -350,6 +359,7 @@ public:
   result<void> on(const Record& r) {
     auto next = std::make_shared<security_image>(image_->security());
     next->replay(r);
+    note_removal(r);
     image_->security_ = std::move(next);
     delta_.security = true;
     return {};
@@ -370,6 +380,35 @@ private:
     bool configs = false;
     std::set<partition_id> partitions;
   };
+
+  std::vector<std::string>& edit_deleted(const std::string& kind) {
+    auto& draft = deleted_drafts_[kind];
+    if (auto& shared = image_->deleted_names_[kind]; !draft)
+      shared = draft = std::make_shared<std::vector<std::string>>(shared ? *shared : std::vector<std::string>{});
+    return *draft;
+  }
+
+  void note_deleted(const std::string& kind, const std::string& name) {
+    if (image_->level() < metadata_level::release_0_5)
+      return;
+    auto& names = edit_deleted(kind);
+    if (std::erase(names, name) == 0 && names.size() >= deleted_names_max)
+      names.erase(names.begin());
+    names.push_back(name);
+  }
+
+  void note_removal(const acl_record& r) {
+    if (!r.present)
+      note_deleted("acl", deletion_name(r.binding));
+  }
+  void note_removal(const credential_record& r) {
+    if (!r.credential && image_->security().find_credential(r.user, r.hash))
+      note_deleted("user", r.user);
+  }
+  void note_removal(const quota_record& r) {
+    if (!r.value && image_->security().quotas().find(r.entity))
+      note_deleted("quota", deletion_name(r.entity));
+  }
 
   void adopt(const std::shared_ptr<topic>& t) {
     drafts_[t->id] = t;
@@ -418,6 +457,7 @@ private:
   persistent_map<topic_id, topic_ptr>::editor topics_;
   persistent_map<std::string, topic_ptr>::editor by_name_;
   persistent_map<std::string, topic_id>::editor lookalikes_;
+  std::map<std::string, std::shared_ptr<std::vector<std::string>>> deleted_drafts_;
   std::shared_ptr<actor_table> actors_;
   metadata_delta delta_;
   std::map<topic_id, std::shared_ptr<topic>> drafts_;

@@ -332,18 +332,25 @@ struct unclean_election_record {
   friend bool operator==(const unclean_election_record&, const unclean_election_record&) = default;
 };
 
+/// Adds to metadata_image::deleted_names(), and occurs only in snapshots. Since metadata.version 11.
+struct deleted_name_record {
+  std::string kind;
+  std::string name;
+  friend bool operator==(const deleted_name_record&, const deleted_name_record&) = default;
+};
+
 /// The position in this list is the tag on disk: new ones go to the end, none is ever taken out.
-struct record
-    : compiled_variant<std::variant<
-          cluster_record, feature_level_record, register_broker_record, fence_broker_record, unfence_broker_record,
-          topic_record, partition_record, partition_change_record, remove_topic_record, topic_config_record,
-          producer_ids_record, broker_config_record, shut_down_broker_record, unregister_broker_record,
-          broker_epoch_record, broker_room_record, actor_record, group_config_record, acl_record, credential_record,
-          quota_record, client_metrics_record, excluded_brokers_record, broker_sickness_record, offline_replicas_record,
-          broker_drain_record, broker_absence_record, partition_placement_record, move_settings_record,
-          unsynced_replicas_record, tier_record, retired_topic_record, link_record, topic_mirror_record,
-          mirror_progress_record, store_writer_record, directory_sickness_record, sick_replicas_record,
-          broker_cordon_record, move_size_record, store_ownership_record, unclean_election_record>> {
+struct record : compiled_variant<std::variant<
+                    cluster_record, feature_level_record, register_broker_record, fence_broker_record,
+                    unfence_broker_record, topic_record, partition_record, partition_change_record, remove_topic_record,
+                    topic_config_record, producer_ids_record, broker_config_record, shut_down_broker_record,
+                    unregister_broker_record, broker_epoch_record, broker_room_record, actor_record,
+                    group_config_record, acl_record, credential_record, quota_record, client_metrics_record,
+                    excluded_brokers_record, broker_sickness_record, offline_replicas_record, broker_drain_record,
+                    broker_absence_record, partition_placement_record, move_settings_record, unsynced_replicas_record,
+                    tier_record, retired_topic_record, link_record, topic_mirror_record, mirror_progress_record,
+                    store_writer_record, directory_sickness_record, sick_replicas_record, broker_cordon_record,
+                    move_size_record, store_ownership_record, unclean_election_record, deleted_name_record>> {
   using compiled_variant::compiled_variant;
 };
 

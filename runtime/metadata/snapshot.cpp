@@ -100,6 +100,9 @@ std::vector<record> records_of(const metadata_image& image) {
     records.push_back(move_settings_record{image.move_settings()});
   for (auto& r : image.security().snapshot())
     records.push_back(std::move(r));
+  for (const auto& [kind, names] : image.deleted_names())
+    for (const auto& name : *names)
+      records.push_back(deleted_name_record{kind, name});
   return records;
 }
 

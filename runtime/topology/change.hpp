@@ -17,6 +17,7 @@ struct change {
   std::vector<std::string> details = {}; ///< one line each; never a secret
   bool discards_data = false;
   std::int64_t bytes_to_move = 0;
+  std::string deletion_name = {}; ///< as in runtime/metadata/deleted_names.hpp; empty: `name`
 
   bool is_manual() const { return action == change_action::start || action == change_action::restart; }
 };

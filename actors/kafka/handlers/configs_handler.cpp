@@ -8,6 +8,7 @@
 #include "runtime/directories/directory_paths.hpp"
 #include "runtime/metadata/configs/client_metrics_config.hpp"
 #include "runtime/metadata/configs/group_config.hpp"
+#include "runtime/metadata/deleted_names.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/describe_configs.hpp"
@@ -117,12 +118,23 @@ void describe_workers(const worker::worker_board& board, Result& into) {
       config.value = encode_report(part);
       config.read_only = true;
     };
-    add({.node = report.node, .name = report.name, .types = report.types, .keyed_types = report.keyed_types});
+    add({.node = report.node,
+         .name = report.name,
+         .types = report.types,
+         .keyed_types = report.keyed_types,
+         .has_tasks = report.has_tasks});
     for (const auto& instance : report.instances)
       add({.node = report.node, .instances = {instance}});
     for (const auto& standby : report.standbys)
       add({.node = report.node, .standbys = {standby}});
   }
+}
+
+template <class Result>
+void describe_deletions(const metadata::metadata_image& image, Result& into) {
+  if (const auto found = image.deleted_names().find(into.resource_name); found != image.deleted_names().end())
+    for (const auto& name : *found->second)
+      into.configs.emplace_back().name = name;
 }
 
 /// An actor that does not exist has no configs.
@@ -245,6 +257,10 @@ result<operation_ptr> handle_describe_configs(const operation_context& context, 
     auto& answer = response.results.emplace_back();
     answer.resource_type = resource.resource_type;
     answer.resource_name = resource.resource_name;
+    if (resource.resource_type == metadata::deletions_resource) {
+      describe_deletions(*context.view.image, answer);
+      continue;
+    }
     auto configs = describe_resource(context, resource.resource_type, resource.resource_name);
     if (!configs) {
       answer.error_code = wire::number(wire::to_error_code(configs.error().code));

@@ -135,6 +135,8 @@ public:
           {7, {writer_token{8}}, flip(), store_status::displaced, timestamp_ms{number()}, text()}};
     case 41:
       return unclean_election_record{id(), partition_id{number()}, leader_epoch{number()}};
+    case 42:
+      return deleted_name_record{text(), text()};
     }
     CHECK(false, "a kind that there is not");
   }
