@@ -1,5 +1,5 @@
 # Each example is built, run and checked; check.py says what must come out.
-set(examples client_actors count_orders embedded_node event_sourcing log_aggregation message_queue microservices realtime_analytics shop test_your_actor transfers typed_records)
+set(examples client_actors count_orders embedded_node event_sourcing log_aggregation message_queue microservices realtime_analytics sensors shop test_your_actor tickets tickets_test transfers typed_records)
 foreach(example hello_producer hello_consumer ${examples})
   add_executable(example-${example} ${example}.cpp)
   set_target_properties(example-${example} PROPERTIES OUTPUT_NAME ${example})

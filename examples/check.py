@@ -5,6 +5,7 @@
 """
 
 import contextlib
+import http.server
 import json
 import os
 import pathlib
@@ -13,6 +14,7 @@ import re
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 
 import node
@@ -239,6 +241,56 @@ def realtime_analytics(folder):
         must(sum(counts.values()) == 5000, "each view is in one window")
         home, pay = (sum(n for (_, page), n in counts.items() if page == name) for name in ("/home", "/pay"))
         must(home > pay, "few pay")
+
+
+def sensors(folder):
+    with Application(folder, PROGRAMS / "sensors", 1, peers=False) as app:
+        app.apply(topology())
+        for name in "wall", "desk":
+            app.await_actor(name, "the start")
+            latest = lambda: {row["key"]: row["value"] for row in app.run("actor", "get", name, "--json").rows}
+            process.wait_until(lambda: latest() == {"kitchen": "21", "cellar": "12"}, 30, "both readings", 0.2)
+        process.wait_until(lambda: app.records("readings").count(("cellar", "12")) > 1, 30, "a second reading", 0.2)
+        must(app.members[0].stop() == 0, "the node ends in order")
+
+
+def tickets(folder):
+    ids, rng = {}, random.Random(1)
+
+    class Payments(http.server.BaseHTTPRequestHandler):
+        """The first attempt for a card is slow, fails or hangs."""
+
+        def do_POST(self):
+            card = self.rfile.read(int(self.headers["Content-Length"])).decode()
+            ids.setdefault(card, []).append(self.headers["Idempotency-Key"])
+            pause_s, status = (0, 402) if card == "bad" else (0, 200) if len(ids[card]) > 1 else rng.choice([(0.5, 200), (0, 503), (6, 200)])
+            time.sleep(pause_s)
+            with contextlib.suppress(OSError):
+                self.wfile.write(f"HTTP/1.0 {status} X\r\n\r\n{ids[card][0]}".encode())
+
+    http.server.ThreadingHTTPServer.request_queue_size = 256
+    service = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Payments)
+    threading.Thread(target=service.serve_forever, daemon=True).start()
+    os.environ.update(PAYMENT_URL=f"http://127.0.0.1:{service.server_port}", no_proxy="*")
+    with Application(folder, PROGRAMS / "tickets") as app:
+        app.apply(topology())
+        reply = app.command("actor", "ask", "--timeout", "50s", "sales", "bad", '{"seat": "x", "card": "bad"}', "--type", "buy")[0]
+        must(reply.startswith("not paid"), "a refusal is final")
+        for number, victim in enumerate(app.members):
+            lines = [f"{n}=" + json.dumps({"seat": str(n), "card": str(n)}) for n in range(number * 100, number * 100 + 100)]
+            app.command("produce", "sales", "-k", "=", "-H", "troupe.type=buy", lines=lines)
+            process.wait_until(lambda: len(ids) > number * 130, 60, "open calls", 0.01)
+            victim.kill()
+            victim.start()
+        app.command("actor", "rescale", "sales", "--partitions", 5)
+        process.wait_until(lambda: len(app.records("outcomes")) > 300, 90, "all sales", 0.5)
+        must(all(len(set(seen)) == 1 for card, seen in ids.items() if card), "each call has one id")
+        expected = [("bad", reply), *((str(n), f"paid: {ids[str(n)][0]}") for n in range(300))]
+        must(sorted(app.records("outcomes")) == sorted(expected), "each result takes effect once")
+
+
+def tickets_test(_):
+    must(run("tickets_test") == "passed\n", "the saga passes its test")
 
 
 def test_your_actor(_):

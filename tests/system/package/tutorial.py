@@ -46,13 +46,15 @@ def follow(folder, options):
             up = terminal.start(command)
             up.await_output("actor counter: created" if is_first else "all nodes are ready")
         elif words[0] == "kill":
-            terminal.run(manual.Command(command.line.replace("PID", up.await_output(r"n1: started, process (\d+)")[1])))
-            up.await_output("n1: killed by SIGKILL")
+            terminal.run(
+                manual.Command(command.line.replace("PID", up.await_output(r"w101: started, process (\d+)")[1]))
+            )
+            up.await_output("w101: killed by SIGKILL")
         elif words[1] == "apply":
             terminal.run(command)
             describe = manual.Command("build/orders actor describe counter")
             process.wait_until(
-                lambda describe=describe: "with-leader" in terminal.run(describe), 60, "the new placement", step_s=0.2
+                lambda describe=describe: "STANDBY-OF" in terminal.run(describe), 60, "the standbys", step_s=0.2
             )
         else:
             terminal.run(command)
