@@ -16,6 +16,8 @@ namespace {
 constexpr std::int64_t stop_gather_ms = 5'000;
 /// An intent lapses if the hook stops asking, or the node is not stopped after all.
 constexpr std::int64_t stop_intent_ms = 30'000;
+/// How long all running nodes wait for one that is down, before they stop without it.
+constexpr std::int64_t stop_without_absent_ms = 30'000;
 constexpr admin_client_options stop_check_options{.timeout_ms = 3'000, .retry_backoff_ms = 3'000};
 
 std::int64_t monotonic_ms_of(const admin_environment& environment) {
@@ -85,7 +87,7 @@ http_response stop_turn::ask(const admin_environment& environment) {
     return stop_response(false, {});
   auto now_ms = monotonic_ms_of(environment);
   if (environment.stop->waits_until_ms.exchange(now_ms + stop_intent_ms) <= now_ms) {
-    waits_since_ms_ = now_ms;
+    waits_since_ms_ = none_stays_since_ms_ = now_ms;
     all_wait_since_ms_.reset();
   }
   environment.stop->claims_until_ms = now_ms + stop_intent_ms;
@@ -110,7 +112,15 @@ std::string stop_turn::find_obstacle(const admin_environment& environment, std::
     auto found = intents.find(node_id{member});
     return found != intents.end() && !found->second.value_or("").empty();
   };
-  if (!verdict.members.empty() && std::ranges::all_of(verdict.members, waits) && waits(environment.self.value())) {
+  auto stays = [&](const auto& page) {
+    const auto& [node, intent] = page;
+    return (verdict.members.empty() || std::ranges::count(verdict.members, node.value()) > 0)
+           && (intent ? intent->empty() : intent.error() == errc::unsupported_version);
+  };
+  if (!waits(environment.self.value()) || std::ranges::any_of(intents, stays))
+    none_stays_since_ms_ = now_ms;
+  if ((!verdict.members.empty() && std::ranges::all_of(verdict.members, waits) && waits(environment.self.value()))
+      || now_ms - none_stays_since_ms_ >= stop_without_absent_ms) {
     all_wait_since_ms_ = monotonic_ms_of(environment);
     return "the whole cluster is stopping";
   }

@@ -21,7 +21,7 @@ http_response ok_to_stop_page(const admin_environment& environment, const http_r
 std::string stop_intent_page(const admin_environment& environment);
 
 /// Gives one node at a time its turn to stop. A node announces its claim before it reads the others', so two cannot
-/// both miss each other. If every node waits, the whole cluster is being shut down, and all may stop.
+/// both miss each other. If every running node waits, the whole cluster is being shut down, and all may stop.
 class stop_turn {
 public:
   /// 200 once it is this node's turn. Blocks; safe from any thread.
@@ -34,6 +34,7 @@ private:
   std::mutex mutex_;
   std::int64_t waits_since_ms_ = 0;
   std::optional<std::int64_t> all_wait_since_ms_;
+  std::int64_t none_stays_since_ms_ = 0;
   std::string logged_;
 };
 

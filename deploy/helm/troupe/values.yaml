@@ -1,4 +1,6 @@
-# See docs/containers.md. Objects are named after the release.
+# See docs/containers.md.
+
+fullnameOverride: "" # the name of the objects, by default that of the release; fixed at installation
 
 # Build it from the Containerfile, and push it to your registry.
 image: localhost/troupe:latest
@@ -19,6 +21,14 @@ resources: # the memory limit sets a node's memory budget
 
 nodeSelector: {}
 tolerations: []
+affinity: {} # without podAntiAffinity, pods prefer different hosts
+podAnnotations: {}
+serviceAnnotations: {} # of the bootstrap address
+extraEnv: [] # these three as in a pod
+extraVolumes: []
+extraVolumeMounts: []
+ipv6: false # listens on IPv6 too
+terminationGracePeriodSeconds: 604800 # how long a deleted pod may wait until it is safe to stop
 serviceAccountName: "" # an existing one, such as for web identity
 
 # Spreads the pods over zones, and makes each one's zone its rack. Needs Kubernetes 1.35, which tells a pod its zone.
@@ -55,6 +65,7 @@ objectStore:
   url: "" # s3://BUCKET/PREFIX
   endpoint: ""
   region: ""
+  deletionDelay: "" # how long deleted objects stay, such as 7d
   secretName: "" # with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
 
 schemaRegistry:

@@ -1,6 +1,7 @@
 """What the chart renders and refuses. containers.py runs its pods, and rollout.py installs it."""
 
 import pathlib
+import shutil
 
 import helm
 import process
@@ -18,6 +19,13 @@ CLOUD = {
     "nodeSelector": {"disk": "nvme"},
     "tolerations": [{"key": "kafka", "operator": "Exists"}],
     "serviceAccountName": "archive",
+    "affinity": {"nodeAffinity": {}},
+    "podAnnotations": {"mesh": "off"},
+    "serviceAnnotations": {"owner": "shop"},
+    "extraEnv": [{"name": "HTTPS_PROXY", "value": "proxy:3128"}],
+    "extraVolumes": [{"name": "links", "secret": {"secretName": "sources"}}],
+    "extraVolumeMounts": [{"name": "links", "mountPath": "/etc/links"}],
+    "ipv6": True,
     "tls": {"secretName": "server", "requireClientCertificate": True},
     "external": {"host": "{name}.example.test", "annotations": {"dns": "{name}"}, "sourceRanges": ["10.0.0.0/8"]},
     "objectStore": {"url": "s3://bucket/a", "endpoint": "https://127.0.0.1:9", "region": "here", "secretName": "keys"},
@@ -42,6 +50,10 @@ def all_values_give_valid_objects():
     check_equal(objects.pop("PodMonitor/events")["metadata"]["labels"], {"release": "prometheus"}, "labels")
     check_equal(objects["Service/events-3-external"]["metadata"]["annotations"], {"dns": "events-3"}, "annotations")
     check_contains(str(objects["StatefulSet/events"]), "1Ti", "fast", "8Gi", "nvme", "Exists", "archive", "keys")
+    check_contains(
+        str(objects["StatefulSet/events"]), "nodeAff", "podAntiAff", "mesh", "proxy", "sources", "/etc/links"
+    )
+    check_contains(str(objects["Service/events"]), "shop", "PreferDualStack")
     check_contains(str(objects["StatefulSet/events-worker"]), "localhost/shop:1", "5Gi", "events-certificates")
     file = pathlib.Path(process.workdir("chart")) / "objects.yaml"
     file.write_text(yaml.safe_dump_all(objects.values()))
@@ -58,10 +70,23 @@ def nodes_accept_each_kind_of_listener():
         {"replicas": 1, "controllers": 1, "external": {"host": "{name}.test", "insecure": True}, **registry},
         {"tls": {"secretName": "server"}, **registry},
         {"tls": CLOUD["tls"], **registry},
+        {"ipv6": True, "objectStore": {"url": "s3://bucket", "deletionDelay": "7d"}, **registry},
         {"sasl": {"secretName": "admin", "acls": False}},
     ):
         file.write_text(helm.objects_of(helm.render(values))["ConfigMap/troupe"]["data"]["troupe.toml"])
         troupe("config", "check", file, env={"POD_NAMESPACE": "shop", "POD_ZONE": "a"})
+
+
+@cases.case
+def it_works_as_a_subchart():
+    parent = pathlib.Path(process.workdir("parent"))
+    shutil.copytree(helm.CHART, parent / "charts/troupe")
+    dependency = {"name": "troupe", "version": "*", "alias": "kafka", "condition": "kafka.enabled"}
+    chart = {"apiVersion": "v2", "name": "shop", "version": "1.0.0", "dependencies": [dependency]}
+    (parent / "Chart.yaml").write_text(yaml.safe_dump(chart))
+    values = {"kafka": {**CLOUD, "enabled": True, "fullnameOverride": "events"}}
+    rendered = helm.run("template", "shop", parent, values=values).out
+    check_equal(helm.objects_of(rendered), helm.objects_of(helm.render(CLOUD, "events")), "the objects")
 
 
 @cases.case

@@ -1,3 +1,7 @@
+{{- define "troupe.name" -}}
+{{- .Values.fullnameOverride | default .Release.Name }}
+{{- end }}
+
 {{/* Not empty if clients need both TLS and a login or a certificate. */}}
 {{- define "troupe.isSecure" -}}
 {{- if and .Values.tls.secretName (or .Values.sasl.secretName .Values.tls.requireClientCertificate) }}true{{ end }}
@@ -30,6 +34,7 @@
 {{- with $v.objectStore.url }}{{ $_ := set $all "object_store" . }}{{ end }}
 {{- with $v.objectStore.endpoint }}{{ $_ := set $all "object_store_endpoint" . }}{{ end }}
 {{- with $v.objectStore.region }}{{ $_ := set $all "object_store_region" . }}{{ end }}
+{{- with $v.objectStore.deletionDelay }}{{ $_ := set $all "remote_deletion_delay_ms" . }}{{ end }}
 {{- range $given, $value := $v.options }}
   {{- $name := replace "." "_" $given }}
   {{- if or (hasKey $all $name) (regexMatch "^(log_dirs?|listen|.*listeners?)$" $name) }}
@@ -46,6 +51,8 @@
 {{- define "troupe.nodes" -}}
 {{- $v := .root.Values }}
 {{- $domain := print .set "-nodes.${POD_NAMESPACE}.svc" }}
+{{- $any := ternary "::" "0.0.0.0" (eq (toString $v.ipv6) "true") }}
+{{- $anyPort := ternary "[::]:" "0.0.0.0:" (eq $any "::") }}
 {{- $insecure := empty (include "troupe.isSecure" .root) }}
 
 [[node]]
@@ -59,24 +66,24 @@ host = "{name}"
 {{- $pod := print .set "-" .id }}
 {{- $port := eq $v.external.type "NodePort" | ternary (add $v.external.firstNodePort .id) 9094 }}
 listeners = [
-  { host = "0.0.0.0", port = 9092, insecure = {{ $insecure }}, advertised_host = "{{ $pod }}.{{ $domain }}" },
-  { name = "EXTERNAL", host = "0.0.0.0", port = 9094, insecure = {{ $insecure }}, advertised_host = "{{ replace "{name}" $pod $v.external.host }}", advertised_port = {{ $port }} },
+  { host = "{{ $any }}", port = 9092, insecure = {{ $insecure }}, advertised_host = "{{ $pod }}.{{ $domain }}" },
+  { name = "EXTERNAL", host = "{{ $any }}", port = 9094, insecure = {{ $insecure }}, advertised_host = "{{ replace "{name}" $pod $v.external.host }}", advertised_port = {{ $port }} },
 ]
 {{- else }}
-listen = "0.0.0.0:9092{{ if $insecure }},insecure{{ end }},advertised={name}.{{ $domain }}:9092"
+listen = "{{ $anyPort }}9092{{ if $insecure }},insecure{{ end }},advertised={name}.{{ $domain }}:9092"
 {{- end }}
 {{- if $v.schemaRegistry.enabled }}
-schema_registry_listener = "0.0.0.0:8081{{ if $v.tls.secretName }},tls{{ end }}{{ if $insecure }},insecure{{ end }}"
+schema_registry_listener = "{{ $anyPort }}8081{{ if $v.tls.secretName }},tls{{ end }}{{ if $insecure }},insecure{{ end }}"
 {{- end }}
 {{- end }}
-peer_listener = "0.0.0.0:9192"
+peer_listener = "{{ $anyPort }}9192"
 advertised_peer_listener = "{name}.{{ $domain }}:9192"
-admin_listener = "0.0.0.0:9644,insecure"
+admin_listener = "{{ $anyPort }}9644,insecure"
 {{- end }}
 
 {{/* The entries of the brokers from `id` on. With external access, each has its own. */}}
 {{- define "troupe.brokers" -}}
-{{- $entry := set (omit . "set") "set" .root.Release.Name }}
+{{- $entry := set (omit . "set") "set" (include "troupe.name" .root) }}
 {{- if .root.Values.external.host }}
   {{- range until (int .count) }}
     {{- include "troupe.nodes" (set (set $entry "count" 1) "id" (add $.id .)) }}

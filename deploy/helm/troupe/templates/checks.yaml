@@ -1,7 +1,7 @@
 {{- /* What the schema cannot express. */}}
 {{- $v := .Values }}
-{{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" .Release.Name) }}
-  {{- fail "the release's name becomes part of host names: start it with a letter, and use up to 40 letters, digits and dashes" }}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" (include "troupe.name" $)) }}
+  {{- fail "the release's name, or fullnameOverride, becomes part of host names: start it with a letter, and use up to 40 letters, digits and dashes" }}
 {{- end }}
 {{- if lt (int $v.replicas) (int $v.controllers) }}
   {{- fail (printf "replicas is %v, but controllers is %v: each controller is one of the replicas" $v.replicas $v.controllers) }}
@@ -12,7 +12,7 @@
 {{- if and $v.schemaRegistry.enabled $v.sasl.secretName (not $v.tls.secretName) }}
   {{- fail "the schema registry accepts passwords only over TLS: set tls.secretName" }}
 {{- end }}
-{{- if and (not $v.objectStore.url) (or $v.objectStore.endpoint $v.objectStore.region $v.objectStore.secretName) }}
+{{- if and (not $v.objectStore.url) (or $v.objectStore.endpoint $v.objectStore.region $v.objectStore.secretName $v.objectStore.deletionDelay) }}
   {{- fail "the values in objectStore need objectStore.url" }}
 {{- end }}
 {{- if $v.external.host }}
@@ -28,7 +28,7 @@
 {{- else if or (eq $v.external.type "NodePort") $v.external.annotations $v.external.sourceRanges $v.external.insecure }}
   {{- fail "the values in external need external.host" }}
 {{- end }}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "troupe.name" $) }}
   {{- $controllers := dig "metadata" "annotations" "troupe/controllers" "3" . }}
   {{- if ne (int $controllers) (int $v.controllers) }}
     {{- fail (printf "controllers cannot change from %s: use `troupe cluster add-controller` and `remove-controller`" $controllers) }}

@@ -1,4 +1,4 @@
-{{- $name := .Release.Name }}
+{{- $name := (include "troupe.name" $) }}
 {{- with .Values.monitoring }}
 {{- if .podMonitor }}
 ---

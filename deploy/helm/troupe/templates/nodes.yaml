@@ -1,12 +1,12 @@
 {{- /* The same objects for the brokers and for the workers. */}}
 {{- $v := .Values }}
-{{- $pools := dict .Release.Name $v }}
-{{- if int $v.workers.replicas }}{{ $_ := set $pools (print .Release.Name "-worker") $v.workers }}{{ end }}
-{{- $secrets := dict "certificates" ($v.peerCertificates.secretName | default (print .Release.Name "-certificates")) }}
+{{- $pools := dict (include "troupe.name" $) $v }}
+{{- if int $v.workers.replicas }}{{ $_ := set $pools (print (include "troupe.name" $) "-worker") $v.workers }}{{ end }}
+{{- $secrets := dict "certificates" ($v.peerCertificates.secretName | default (print (include "troupe.name" $) "-certificates")) }}
 {{- with $v.tls.secretName }}{{ $_ := set $secrets "tls" . }}{{ end }}
 {{- with $v.sasl.secretName }}{{ $_ := set $secrets "sasl" . }}{{ end }}
 {{- range $name, $pool := $pools }}
-{{- $isBroker := eq $name $.Release.Name }}
+{{- $isBroker := eq $name (include "troupe.name" $) }}
 ---
 apiVersion: v1
 kind: Service
@@ -14,6 +14,9 @@ metadata:
   name: {{ $name }}-nodes
 spec:
   clusterIP: None
+  {{- if $.Values.ipv6 }}
+  ipFamilyPolicy: PreferDualStack
+  {{- end }}
   publishNotReadyAddresses: true # nodes become ready only after they have found each other
   selector:
     app.kubernetes.io/name: {{ $name }}
@@ -42,8 +45,7 @@ spec:
       labels:
         app.kubernetes.io/name: {{ $name }}
       annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/port: "9644"
+        {{- merge dict ($v.podAnnotations | default dict) (dict "prometheus.io/scrape" "true" "prometheus.io/port" "9644") | toYaml | nindent 8 }}
         troupe/config: {{ include "troupe.sharedConfig" $ | sha256sum | trunc 16 | quote }} # a change restarts the pods
     spec:
       {{- range $key, $value := pick $v "serviceAccountName" "nodeSelector" "tolerations" }}
@@ -59,7 +61,7 @@ spec:
       {{- end }}
       automountServiceAccountToken: false
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 604800 # the longest that the preStop hook holds a pod: a week
+      terminationGracePeriodSeconds: {{ $v.terminationGracePeriodSeconds | default 604800 | int }} # the longest that the preStop hook holds a pod
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -68,6 +70,10 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       affinity:
+        {{- with $v.affinity }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+        {{- if not (hasKey ($v.affinity | default dict) "podAntiAffinity") }}
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
@@ -76,6 +82,7 @@ spec:
                 labelSelector:
                   matchLabels:
                     app.kubernetes.io/name: {{ $name }}
+        {{- end }}
       {{- if $v.racks.enabled }}
       topologySpreadConstraints:
         - maxSkew: 1
@@ -105,6 +112,9 @@ spec:
             - name: POD_ZONE
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
+            {{- end }}
+            {{- with $v.extraEnv }}
+            {{- toYaml . | nindent 12 }}
             {{- end }}
           {{- with $v.objectStore.secretName }}
           envFrom:
@@ -158,12 +168,18 @@ spec:
             {{- range $volume, $_ := $secrets }}
             - {name: {{ $volume }}, mountPath: /etc/troupe/{{ replace "certificates" "certs" $volume }}, readOnly: true}
             {{- end }}
+            {{- with $v.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - name: config
-          configMap: {name: {{ $.Release.Name }}}
+          configMap: {name: {{ include "troupe.name" $ }}}
         {{- range $volume, $secret := $secrets }}
         - name: {{ $volume }}
           secret: {secretName: {{ quote $secret }}, defaultMode: 0440}
+        {{- end }}
+        {{- with $v.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:

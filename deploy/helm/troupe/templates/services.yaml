@@ -1,10 +1,16 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }} # the bootstrap address
+  name: {{ include "troupe.name" $ }} # the bootstrap address
+  {{- with .Values.serviceAnnotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 spec:
+  {{- if $.Values.ipv6 }}
+  ipFamilyPolicy: PreferDualStack
+  {{- end }}
   selector:
-    app.kubernetes.io/name: {{ .Release.Name }}
+    app.kubernetes.io/name: {{ include "troupe.name" $ }}
   ports:
     - {name: kafka, port: 9092}
     {{- if .Values.schemaRegistry.enabled }}
@@ -13,7 +19,7 @@ spec:
 {{- $external := .Values.external }}
 {{- if $external.host }}
 {{- range $id := until (int .Values.replicas) }}
-{{- $pod := print $.Release.Name "-" $id }}
+{{- $pod := print (include "troupe.name" $) "-" $id }}
 ---
 apiVersion: v1
 kind: Service
@@ -22,6 +28,9 @@ metadata:
   annotations: {{ toJson $external.annotations | replace "{name}" $pod }}
 spec:
   type: {{ $external.type }}
+  {{- if $.Values.ipv6 }}
+  ipFamilyPolicy: PreferDualStack
+  {{- end }}
   publishNotReadyAddresses: true # a pod leads partitions while it catches up, and while it waits to stop
   {{- with $external.sourceRanges }}
   loadBalancerSourceRanges: {{ toJson . }}
