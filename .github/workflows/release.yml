@@ -16,7 +16,9 @@ defaults:
 
 jobs:
   build:
+    continue-on-error: ${{ matrix.machine == 'aarch64' }}
     strategy:
+      fail-fast: false
       matrix:
         include:
           - {machine: x86_64, runner: ubuntu-24.04}
@@ -53,7 +55,7 @@ jobs:
           test "$(docker exec node troupe consume smoke --from beginning --until-end)" = hello
           docker tag localhost/troupe "localhost/troupe:$VERSION"
           docker save localhost/troupe | gzip > "dist/troupe-$VERSION-linux-$(uname -m).image.tar.gz"
-          (cd dist && sha256sum troupe-* > SHA256SUMS)
+          (cd dist && sha256sum troupe[-_]* > SHA256SUMS)
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.machine }}
@@ -68,13 +70,18 @@ jobs:
       contents: write
     steps:
       - uses: actions/download-artifact@v5
+        with: {name: x86_64, path: x86_64}
+      - uses: actions/download-artifact@v5
+        with: {name: aarch64, path: aarch64}
+        continue-on-error: true
       - name: Create the draft
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: |
-          for machine in x86_64 aarch64; do
-            (cd $machine && sha256sum --check SHA256SUMS && mv troupe-* ..)
+          [ -d aarch64 ] || echo "::warning::the release has no files for arm64"
+          for machine in *64; do
+            (cd "$machine" && sha256sum --check SHA256SUMS && mv troupe[-_]* ..)
           done
-          sha256sum troupe-* > SHA256SUMS
-          gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See CHANGELOG.md." troupe-* SHA256SUMS
+          sha256sum troupe[-_]* > SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See CHANGELOG.md." troupe[-_]* SHA256SUMS

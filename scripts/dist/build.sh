@@ -35,5 +35,5 @@ python3 -B scripts/dist/build_wheel.py "$folder" "$version" "$level"
 archive deploy/helm/troupe > "$out/troupe-$version.tgz"
 cp "$folder/share/packages.tsv" "$out/$name.packages.tsv"
 rm -r "$folder"
-(cd $out && sha256sum troupe-* > SHA256SUMS)
+(cd $out && sha256sum troupe[-_]* > SHA256SUMS)
 du -h $out/*

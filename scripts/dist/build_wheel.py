@@ -13,7 +13,7 @@ ROOT = Path(__file__).resolve().parents[2]
 PLATFORMS = [f"{family}_{platform.machine()}" for family in ("manylinux2014", "manylinux_2_17", "musllinux_1_1")]
 METADATA = """\
 Metadata-Version: 2.1
-Name: troupe
+Name: troupe-broker
 Version: {version}
 Summary: A Kafka-compatible broker, with pytest fixtures
 License: Apache-2.0; for the bundled libraries, see troupe/bundle/share/licenses
@@ -32,12 +32,13 @@ troupe = troupe.pytest_plugin
 
 
 def build(folder: Path, version: str, compression: int) -> None:
-    info = f"troupe-{version}.dist-info"
+    stem = f"troupe_broker-{version}"  # an unrelated project has the name troupe on PyPI
+    info = f"{stem}.dist-info"
     files = {f"troupe/{path.name}": path for path in (ROOT / "deploy/python/troupe").glob("*.py")}
     files |= {f"troupe/bundle/{path.relative_to(folder)}": path for path in folder.rglob("*") if path.is_file()}
     tags = "".join(f"Tag: py3-none-{one}\n" for one in PLATFORMS)
     record = [f"{info}/RECORD,,\n"]
-    with zipfile.ZipFile(folder.with_name(f"troupe-{version}-py3-none-{'.'.join(PLATFORMS)}.whl"), "w") as wheel:
+    with zipfile.ZipFile(folder.with_name(f"{stem}-py3-none-{'.'.join(PLATFORMS)}.whl"), "w") as wheel:
 
         def add(name: str, content: bytes, is_program: bool = False) -> None:
             entry = zipfile.ZipInfo(name)
