@@ -5,6 +5,7 @@
 #include "cli/help/conventions.hpp"
 #include "cli/help/help_format.hpp"
 #include "cli/help/kafka_spellings.hpp"
+#include "cli/kafka_tools/kafka_tools.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -82,6 +83,8 @@ const std::string_view first_steps =
 )";
 
 int run_command_line(std::vector<std::string> arguments, const streams& to) {
+  if (!arguments.empty() && arguments.front() == kafka_tool_word)
+    return run_kafka_tool({arguments.begin() + 1, arguments.end()}, to);
   CLI::App app{"Troupe: an event-streaming platform for Kafka clients and for actors.", "troupe"};
   app.footer("First steps:\n" + std::string{first_steps} + std::string{about_help} + std::string{exit_status_words});
   app.set_version_flag("--version", "troupe " TROUPE_VERSION);

@@ -309,6 +309,14 @@ struct node_options {
   std::int32_t group_streams_max_standby_replicas = 2;
   std::string group_streams_rack_aware_assignment_tags{}; ///< separated by commas
 
+  // --- containers: docs/containers.md ---
+  bool allow_insecure_peers = false;
+  bool allow_insecure_console = false;
+  /// sasl_enabled_mechanisms was set, so an insecure listener offers all of them, even PLAIN.
+  bool names_sasl_mechanisms = false;
+  /// Names and passwords from JAAS or an image's variables. They are created as bootstrap_user is.
+  std::vector<std::pair<std::string, std::string>> bootstrap_users{};
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }
@@ -318,6 +326,7 @@ struct node_options {
   }
   bool has_schema_registry() const { return schema_registry_listener != "off"; }
   bool has_tls() const { return !tls_ca_file.empty(); }
+  bool allows_remote_peers() const { return has_tls() || allow_insecure_peers; }
 
   bool operator==(const node_options&) const = default;
 };

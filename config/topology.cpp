@@ -274,6 +274,7 @@ void check_top_of_cluster(topology_reading& state) {
 }
 
 void take_environment(node_reading& node, const environment_settings& environment) {
+  std::ranges::copy(environment.users, std::back_inserter(node.options.bootstrap_users));
   node.take(environment.kafka, unknown_keys::warn);
   node.take(environment.troupe, unknown_keys::warn_of_typos);
 }
@@ -483,6 +484,7 @@ checked<topology> parse_topology(std::string_view text, const std::string& sourc
     read_cluster(state, request, made);
   state.add(std::move(state.top.found));
   append(made.warnings, std::move(state.top.warnings));
+  append(made.warnings, std::move(state.environment.warnings));
   append(made.ignored, std::move(state.top.ignored));
   put_in_order(made.warnings);
   put_in_order(made.ignored);

@@ -143,7 +143,12 @@ std::optional<std::string> read_only_reason(const admin_environment& environment
   if (has_credentials(request)
       || (!access.listener.insecure && !access.requires_login && is_addressed_locally(request)))
     return std::nullopt;
-  return "changes need a login, or a direct connection to an admin listener on loopback that is not marked insecure";
+  const auto is_open = access.is_known && !access.requires_login && !access.enforces_acls();
+  if (is_open && access.allows_anonymous_changes)
+    return std::nullopt;
+  return std::string{"changes need a login, or a direct connection to an admin listener on loopback that is not marked "
+                     "insecure"}
+         + (is_open ? "; for development only, set TROUPE_ALLOW_INSECURE_CONSOLE=true" : "");
 }
 
 void report_failed_login(const admin_environment& environment, const std::string& host, const std::string& user,

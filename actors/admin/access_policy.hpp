@@ -17,12 +17,19 @@ struct access_policy {
   bool follows_brokers = false;
   bool is_known = true;                            ///< false until it has
   std::vector<security::authorizer> broker_acls{}; ///< each must allow a request, besides the node's own
+  bool allows_anonymous_changes = false;
 
   static access_policy of(const config::admin_address& listener, const config::node_options& options) {
     auto own = config::client_rules_of(options);
     auto follows_brokers = !options.is_broker() || options.listeners.empty();
-    return {listener,        own, options.admin_read_only, config::admin_requires_login(listener, own), follows_brokers,
-            !follows_brokers};
+    return {listener,
+            own,
+            options.admin_read_only,
+            config::admin_requires_login(listener, own),
+            follows_brokers,
+            !follows_brokers,
+            {},
+            options.allow_insecure_console};
   }
 
   bool enforces_acls() const { return own.enforces_acls || !broker_acls.empty(); }

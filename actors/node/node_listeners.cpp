@@ -38,7 +38,8 @@ kafka::listener_settings listener_settings_of(const config::listener_options& li
   settings.tls = tls_settings_of(listener);
   if (config::has_sasl(listener))
     settings.sasl = {options.connections_max_reauth_ms, options.connection_failed_authentication_delay_ms,
-                     static_cast<std::size_t>(options.sasl_server_max_receive_size)};
+                     static_cast<std::size_t>(options.sasl_server_max_receive_size),
+                     listener.insecure && options.names_sasl_mechanisms};
   settings.login_timeout_ms = options.connection_authentication_timeout_ms;
   return settings;
 }

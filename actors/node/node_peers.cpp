@@ -56,6 +56,7 @@ peer::peer_settings peer_settings_of(const config::node_options& options, peer_i
   auto bound = config::parse_address(options.peer_listener).value_or(config::address{});
   settings.host = bound.host.empty() ? "0.0.0.0" : host_to_bind(bound, options);
   settings.port = bound.port;
+  settings.allows_plaintext = options.allow_insecure_peers;
   settings.tls = {options.tls_certificate_file, options.tls_key_file, options.tls_ca_file};
   return settings;
 }

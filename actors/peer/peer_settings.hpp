@@ -40,6 +40,7 @@ struct peer_settings {
   supervision_log_ptr supervision{};     ///< records the restarts of links; may be null
   peer_versions versions = peer_versions::of_this_release();
   std::shared_ptr<metrics::warning_board> warnings{}; ///< of bad links and failing lookups; may be null
+  bool allows_plaintext = false;                      ///< also beyond loopback
 };
 
 /// INTERNAL to whoever starts the gate: this node has learnt which cluster it belongs to. Those of others are cut off.

@@ -30,7 +30,7 @@ result<socket_address> listening_address(const peer_settings& settings) {
   auto addresses = resolve(settings.host, settings.port, true);
   if (!addresses)
     return fail(std::move(addresses));
-  if (!settings.tls.any()
+  if (!settings.tls.any() && !settings.allows_plaintext
       && !std::all_of(addresses->begin(), addresses->end(), [](auto& one) { return one.is_loopback(); }))
     return fail(
         errc::invalid_argument,
@@ -101,7 +101,7 @@ result<started_peers> start_peers(caf::actor_system& system, peer_settings setti
   environment->welcome = settings.welcome;
   environment->supervision = settings.supervision;
   environment->warnings = settings.warnings;
-  environment->loopback_only = !*tls;
+  environment->loopback_only = !*tls && !settings.allows_plaintext;
   door_settings entrance;
   entrance.self = environment->self;
   entrance.where = *where;

@@ -10,6 +10,8 @@
 #include "runtime/security/quota_tracker.hpp"
 #include "runtime/security/text.hpp"
 
+#include <spdlog/spdlog.h>
+
 namespace troupe::security {
 
 using metadata::security_image;
@@ -47,6 +49,12 @@ struct node_security::state {
   }
 
   result<void> load_bootstrap_user(const config::node_options& options) {
+    if (!options.bootstrap_users.empty())
+      spdlog::info("node: a controller creates the users of its configuration only in a cluster that never had any; "
+                   "change them with `troupe user`");
+    for (const auto& [user, password] : options.bootstrap_users)
+      for (auto hash : {scram_hash::sha_256, scram_hash::sha_512})
+        bootstrap.push_back({user, hash, make_credential(hash, password)});
     if (options.bootstrap_user.empty() || !options.is_controller())
       return {};
     auto password = read_secret_file(options.bootstrap_password_file);

@@ -1,6 +1,7 @@
 #include "cli/config/cluster_file.hpp"
 
 #include "actors/builtin/builtin_actors.hpp"
+#include "cli/config/container.hpp"
 #include "cli/program.hpp"
 #include "cli/schema/declared_schemas.hpp"
 #include "cli/topology/states.hpp"
@@ -40,6 +41,8 @@ config::checked<config::topology> load_cluster_file(const std::string& path, con
   auto for_running_cluster = request.for_running_cluster;
   auto is_for_one_node = request.selects_node; // which starts even if its machine lacks the schemas' files
   auto file = config::load_topology(path, config::with_topic_checks(std::move(request)));
+  if (file)
+    fit_to_volumes(*file);
   if (file && file->declares_resources)
     if (auto found = check_resources(*file, for_running_cluster); !found.empty())
       return tl::unexpected(std::move(found));

@@ -4,10 +4,12 @@
 #include "cli/commands.hpp"
 #include "cli/common/json.hpp"
 #include "cli/config/cluster_file.hpp"
+#include "cli/config/container.hpp"
 #include "cli/program.hpp"
 #include "cli/recover/recovery_choice.hpp"
 #include "cli/topology/file_arguments.hpp"
 #include "cli/topology/startup_apply.hpp"
+#include "config/node/host_checks.hpp"
 
 #include <ostream>
 #include <utility>
@@ -41,6 +43,10 @@ int run_node_command(const node_arguments& arguments, const streams& to) {
     to.out << (arguments.is_json ? to_line({{"ok", true}}) : "The configuration is good.\n");
     return exit_done;
   }
+  if (const auto denied = config::check_data_permission(*options))
+    return report(to, denied->message());
+  if (const auto warning = volume_warning(*options); !warning.empty())
+    report(to, "warning: " + warning);
   to.out.flush();
   // Not again when the node begins a new life: somebody may have deleted one of them.
   auto when_ready = [&, is_first = true]() mutable {

@@ -1,6 +1,7 @@
 #include "cli/topology/file_arguments.hpp"
 
 #include "cli/config/cluster_file.hpp"
+#include "cli/config/container.hpp"
 #include "config/node/listener.hpp"
 
 #include <filesystem>
@@ -19,6 +20,7 @@ void add_overlay_option(CLI::App& app, config::topology_request& request) {
 }
 
 void add_node_options(CLI::App& app, std::string& file, config::topology_request& request) {
+  file = image_config_file();
   app.add_option("FILE,--config", file, "A TOML configuration file, or Kafka's server.properties");
   app.add_option("--name", request.name,
                  "The node to run, if the file defines several; by default the one named like this host")

@@ -49,7 +49,9 @@ constexpr kafka_key_rule key_rules[] = {
     {"*.scram-sha-*.sasl.jaas.config sasl.mechanism.inter.broker.protocol sasl.mechanism.controller.protocol "
      "security.inter.broker.protocol *ssl.endpoint.identification.algorithm ssl.protocol sasl.login.*",
      "*", "nodes use their peer listeners, with mutual TLS beyond loopback"},
-    {"*sasl.jaas.config", "", "create users with bootstrap_user and `troupe user create`"},
+    {"*sasl.jaas.config", "",
+     "only user_NAME entries of PlainLoginModule are read; create other users with bootstrap_user and `troupe user "
+     "create`"},
     {"sasl.kerberos.* delegation.token.* zookeeper.* config.providers.* password.encoder.*", "*",
      "it tunes a feature that Troupe does not have"},
     {"ssl.*manager.algorithm ssl.secure.random.implementation ssl.allow.*.changes sasl.oauthbearer.assertion.* "

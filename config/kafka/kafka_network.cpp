@@ -221,6 +221,11 @@ private:
            + ".key to /etc/troupe/certs here, and add tls.directory=/etc/troupe/certs";
   }
 
+  void reject_remote_peers() {
+    reject(quorum_key(), "names other machines, but TLS between nodes is not configured",
+           tls_remedy() + "; or, for development only, set TROUPE_ALLOW_INSECURE_PEERS=true");
+  }
+
   static std::string voters_remedy(const std::vector<address>& servers) {
     std::string voters;
     for (const auto& server : servers)
@@ -273,9 +278,9 @@ private:
                     "correct node.id, or set process.roles=broker");
     const auto& own = voters_.at(options_.node_id);
     auto is_local = std::ranges::all_of(voters_, [](auto& one) { return is_loopback(one.second.host); });
-    if (!is_local && !options_.has_tls()) {
+    if (!is_local && !options_.allows_remote_peers()) {
       if (voters_.size() > 1 || !options_.is_broker())
-        return reject(quorum_key(), "names other machines, but TLS between nodes is not configured", tls_remedy());
+        return reject_remote_peers();
       return node_.warnings.push_back(
           {at(quorum_key()), "the node runs standalone, without its controller listener",
            "to let other nodes join, create certificates with `troupe cert` and set tls_directory"});
@@ -295,9 +300,9 @@ private:
     for (const auto& [id, where] : voters_)
       seeds += (seeds.empty() ? "" : ",") + where.to_string();
     auto is_remote = [](const address& seed) { return !is_loopback(seed.host); };
-    if (!options_.has_tls() && !node_.has("join")
+    if (!options_.allows_remote_peers() && !node_.has("join")
         && std::ranges::any_of(parse_addresses(seeds).value_or(std::vector<address>{}), is_remote))
-      return reject(quorum_key(), "names other machines, but TLS between nodes is not configured", tls_remedy());
+      return reject_remote_peers();
     if (!seeds.empty() && node_.set_at.emplace("join", at(quorum_key())).second)
       options_.join = seeds;
     auto listeners = effective_listeners(options_);

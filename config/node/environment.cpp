@@ -1,5 +1,6 @@
 #include "config/node/environment.hpp"
 
+#include "config/kafka/image_variables.hpp"
 #include "config/text/text.hpp"
 
 #include <array>
@@ -50,6 +51,11 @@ checked<environment_settings> read_environment(const std::map<std::string, std::
            value,
            {name}});
   }
+  if (reads_kafka)
+    if (auto found = translate_image_variables(
+            settings, variables.contains("KAFKA_OPTS") ? unquoted(variables.at("KAFKA_OPTS")) : "");
+        !found.empty())
+      return tl::unexpected(std::move(found));
   return settings;
 }
 

@@ -10,6 +10,8 @@ namespace troupe::config {
 struct environment_settings {
   setting_list kafka; ///< empty unless TROUPE_KAFKA_VARIABLES is true
   setting_list troupe;
+  std::map<std::string, std::string> users{}; ///< with their passwords
+  mistakes warnings{};
 };
 
 /// Leaves out empty variables, those that Kubernetes derives from services, and those of Kafka's start scripts.

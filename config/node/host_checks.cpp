@@ -29,7 +29,7 @@ std::optional<mistake> check_foreign_data_in(const std::string& directory) {
       return mistake{{},
                      "the data directory " + directory + " holds Apache Kafka's data (" + name + ")",
                      "Troupe cannot read it; choose another directory with --data or log.dirs, and copy the topics "
-                     "with MirrorMaker 2"};
+                     "with a cluster link or MirrorMaker 2: see docs/migrating.md"};
   return std::nullopt;
 }
 
@@ -83,6 +83,16 @@ std::optional<mistake> check_unused_data(const node_options& node) {
   return mistake{{},
                  members.begin()->string() + " holds the data of a cluster's node, but this node starts without it",
                  "the data is left untouched; to keep using its topics, start the nodes from the cluster's file"};
+}
+
+std::optional<mistake> check_data_permission(const node_options& node) {
+  if (is_writable(node.data_directory) || errno != EACCES)
+    return std::nullopt;
+  const auto owner = std::to_string(::geteuid()) + ':' + std::to_string(::getegid());
+  return mistake{{},
+                 "user " + owner + " cannot write to the data directory " + node.data_directory + ": permission denied",
+                 "run `chown -R " + owner
+                     + "` on it or its volume, or run the node as its owner; mount a tmpfs with mode=1777"};
 }
 
 mistakes check_local_files(const node_options& node) {

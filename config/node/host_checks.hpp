@@ -10,6 +10,8 @@ namespace troupe::config {
 
 /// An error if the data directory belongs to Apache Kafka.
 std::optional<mistake> check_foreign_data(const node_options& node);
+/// Of the first data directory, without which a node cannot start.
+std::optional<mistake> check_data_permission(const node_options& node);
 
 /// A warning if the node starts without data, while the directory above its own or one below it holds a node's data.
 /// That happens on a switch between a single node and a cluster, whose nodes each have a subdirectory.

@@ -114,11 +114,11 @@ void node_reading::check_peer_address(const std::string& option, const std::stri
   else if (is_unspecified(peer->host) && !may_be_wildcard)
     found.push_back(
         {where(option), subject + "is " + text, "use an address at which the other nodes can reach this node"});
-  else if (!is_loopback(peer->host) && !options.has_tls())
+  else if (!is_loopback(peer->host) && !options.allows_remote_peers())
     found.push_back({where(option),
                      subject + text + " of node '" + options.name + "' is reachable from other machines without TLS",
                      "create certificates with `troupe cert` and set tls_directory at the top of the file, or listen "
-                     "on 127.0.0.1"});
+                     "on 127.0.0.1; for development only, set allow_insecure_peers"});
 }
 
 void node_reading::derive_from_join() {
@@ -145,9 +145,10 @@ void node_reading::check_join() {
     auto written = written_address(seed.host, seed.port);
     if (seed.port == 0 || is_unspecified(seed.host))
       say("join", "'join' names " + written, "use the address of another node's peer listener");
-    else if (!is_loopback(seed.host) && !options.has_tls())
+    else if (!is_loopback(seed.host) && !options.allows_remote_peers())
       say("join", "'join' names " + written + " on another machine, but TLS is not configured",
-          "create certificates with `troupe cert` and set tls_directory or the three tls_*_file options");
+          "create certificates with `troupe cert` and set tls_directory or the three tls_*_file options; for "
+          "development only, set allow_insecure_peers");
   }
   if (options.peer_listener.empty())
     say("join", "a node with 'join' has no 'peer_listener'", "write HOST:PORT where the other nodes reach it");
@@ -161,6 +162,7 @@ void node_reading::check() {
                           || kafka_network.contains("controller.quorum.bootstrap.servers");
   options.default_replication_factor_grows =
       !options.peer_listener.empty() && !said("default_replication_factor") && !has_kafka_quorum;
+  options.names_sasl_mechanisms = said("sasl_enabled_mechanisms");
   options.offsets_topic_replication_factor_is_set = said("offsets_topic_replication_factor");
   options.transaction_state_log_replication_factor_is_set = said("transaction_state_log_replication_factor");
   if (options.data_directory.empty())

@@ -9,6 +9,7 @@
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
 #include "runtime/metadata/configs/broker_config.hpp"
+#include "runtime/security/properties.hpp"
 
 #include <array>
 #include <charconv>
@@ -295,6 +296,11 @@ bool node_reading::take_kafka_key(const setting& given) {
     superseded.erase(key);
     return true;
   }
+  if (matches_any("sasl.jaas.config listener.name.*.plain.sasl.jaas.config", key))
+    if (const auto users = security::parse_jaas_users("KafkaServer {" + given.value); !users.empty()) {
+      std::ranges::copy(users, std::back_inserter(options.bootstrap_users));
+      return true;
+    }
   auto* rule = find_kafka_key_rule(key);
   if (!rule)
     return false;

@@ -1,5 +1,6 @@
 #include "config/node/security_checks.hpp"
 
+#include "config/node/listener_security.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/security/authorizer.hpp"
 #include "runtime/security/http_client.hpp"
@@ -29,11 +30,25 @@ void check_sasl_options(const node_options& options, std::vector<option_problem>
     found.push_back({"sasl_oauthbearer_jwks_endpoint_url", "it requires sasl_oauthbearer_expected_issuer"});
 }
 
+void check_development_options(const node_options& options, std::vector<option_problem>& found) {
+  const auto is_secured = options.authorizer_enable || !options.bootstrap_user.empty()
+                          || !options.bootstrap_users.empty()
+                          || std::ranges::any_of(effective_listeners(options), authenticates_clients);
+  if (is_secured && options.allow_insecure_peers)
+    found.push_back(
+        {"allow_insecure_peers",
+         "it would bypass the logins and ACLs: create certificates with `troupe cert`, and set tls_directory"});
+  if (is_secured && options.allow_insecure_console)
+    found.push_back(
+        {"allow_insecure_console", "it would bypass the logins and ACLs: give admin_listener TLS, and log in"});
+}
+
 } // namespace
 
 std::vector<option_problem> check_security_options(const node_options& options) {
   std::vector<option_problem> found;
   check_sasl_options(options, found);
+  check_development_options(options, found);
   if (auto users = security::parse_super_users(options.super_users); !users)
     found.push_back({"super_users", users.error().detail});
   if (auto mapper = security::principal_mapper::parse(options.ssl_principal_mapping_rules); !mapper)

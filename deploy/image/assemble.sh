@@ -15,7 +15,10 @@ mkdir "$root"
 mkdir -p "$root"/{dev,opt,proc,sys,etc/{troupe,ssl/certs,confluent/docker},usr/{bin,sbin,lib/ssl,lib64},var/lib/dpkg/status.d}
 ln -s usr/{bin,lib,lib64} "$root"
 install -d -m 1777 "$root/tmp"
-install -d -m 750 -o $user -g $user "$root"/{var/lib/troupe,etc/troupe/certs}
+install -d -m 750 -o $user -g $user "$root/etc/troupe/certs"
+# A new volume takes the owner of its directory. OpenShift runs any user, with group 0.
+install -d -m 770 -o $user -g 0 "$root"/{var/lib/troupe,var/lib/kafka/data,bitnami/kafka{,/data},tmp/{kraft-combined,kafka}-logs}
+echo 'Commands use /etc/troupe/troupe.toml by default.' > "$root/etc/troupe-image"
 "$here/../../scripts/dist/pack.sh" "$program" "$root$folder" troupe
 ln -s $folder/bin/troupe "$root/usr/bin"
 install "$here/entrypoint.sh" "$root/usr/bin/troupe-entrypoint"
@@ -33,7 +36,15 @@ ln -s $folder/lib "$root/usr/lib/$(c++ -print-multiarch)"
 ln -s $folder/lib/locale "$root/usr/lib"
 install /bin/busybox "$root/usr/bin"
 for applet in $(/bin/busybox --list); do
-  [ "$applet" = busybox ] || ln -s busybox "$root/usr/bin/$applet"
+  [ "$applet" = busybox ] || [ "$applet" = nc ] || ln -s busybox "$root/usr/bin/$applet"
+done
+
+# What health checks and init steps call.
+install "$here/nc.sh" "$root/usr/bin/nc"
+install -D "$here/kafka-tool.sh" "$root/usr/lib/kafka-tool"
+mkdir -p "$root"/opt/{kafka,bitnami/kafka}/bin
+for tool in $("$program" kafka-tool); do
+  for path in "usr/bin/$tool"{,.sh} opt/{kafka,bitnami/kafka}/bin/"$tool.sh"; do ln -s /usr/lib/kafka-tool "$root/$path"; done
 done
 
 # What the Kafka modules of Testcontainers call. Their scripts name bash, but need no more than sh.

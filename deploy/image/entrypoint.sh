@@ -1,6 +1,8 @@
 #!/bin/sh
-# The arguments are troupe's, unless they name a shell or a path: images of Kafka have no entry point.
+# The arguments are troupe's, unless they name a program: images of Kafka have no entry point.
 case ${1:-} in
-  sh | bash | /*) exec "$@" ;;
+  kafka-tool) exec troupe "$@" ;;
+  sh | bash | troupe | kafka-* | cub | nc | sleep | tail | /*) exec "$@" ;;
+  --set* | --override* | --data* | --listen* | --name* | --overlay*) exec troupe node "$@" ;;
   *) exec troupe "$@" ;;
 esac

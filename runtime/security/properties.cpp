@@ -4,6 +4,8 @@
 
 #include "runtime/base/strings.hpp"
 #include "runtime/security/json_fields.hpp"
+#include <utility>
+
 #include <re2/re2.h>
 
 namespace troupe::security {
@@ -69,6 +71,33 @@ result<std::map<std::string, std::string>> parse_jaas_options(std::string_view t
   if (!has_head || !RE2::FullMatch(rest, end))
     return fail(errc::invalid_config, R"(expected LOGIN_MODULE required username="..." password="...";)");
   return options;
+}
+
+std::map<std::string, std::string> parse_jaas_users(std::string_view text) {
+  static const RE2 token{
+      R"re((?s)(?:\s|//[^\n]*|/\*.*?(?:\*/|$))*(?:"((?:[^"\\]|\\.)*)"?|'((?:[^'\\]|\\.)*)'?|([^\s;={}"'/]+)|(.)|$))re",
+      RE2::Latin1};
+  re2::StringPiece rest{text.data(), text.size()};
+  std::map<std::string, std::string> users;
+  std::string section;
+  std::string login_module;
+  std::string word;
+  auto is_value = false;
+  for (std::string doubled, single, bare, sign;
+       !rest.empty() && RE2::Consume(&rest, token, &doubled, &single, &bare, &sign);) {
+    if (sign.empty()) {
+      const auto before = std::exchange(word, unescape_java(doubled + single) + bare);
+      login_module = login_module.empty() ? word : login_module;
+      if (is_value && before.starts_with("user_") && before.size() > 5 && !word.empty()
+          && section.ends_with("KafkaServer") && login_module.ends_with("PlainLoginModule"))
+        users[before.substr(5)] = word;
+    } else if (sign != "=") {
+      section = sign == "{" ? word : sign == "}" ? "" : section;
+      login_module.clear();
+    }
+    is_value = sign == "=";
+  }
+  return users;
 }
 
 } // namespace troupe::security

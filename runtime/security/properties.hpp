@@ -28,4 +28,7 @@ result<client_properties> to_client_properties(const std::string& path, property
 /// The options of `LoginModule required key="value" ...;`. The error does not quote the text.
 result<std::map<std::string, std::string>> parse_jaas_options(std::string_view text);
 
+/// The names and passwords of PlainLoginModule's user_NAME options, in the KafkaServer sections of a JAAS file.
+std::map<std::string, std::string> parse_jaas_users(std::string_view text);
+
 } // namespace troupe::security

@@ -34,6 +34,7 @@ void read_configuration(std::string_view text) {
   for (const auto& [key, entry] : parse_properties(text))
     CHECK(entry.value.size() <= entry.verbatim.size());
   static_cast<void>(parse_jaas_options(text));
+  static_cast<void>(parse_jaas_users(text));
   static_cast<void>(parse_super_users(std::string{text}));
   static_cast<void>(token_validator::parse(text, {}));
   if (auto mapper = principal_mapper::parse(text))

@@ -16,6 +16,7 @@ struct sasl_settings {
   std::int64_t reauthenticate_ms = 0; ///< 0: only when a token expires
   std::int64_t failure_delay_ms = 100;
   std::size_t frame_max_bytes = 512 * limits::kib; ///< until the client has authenticated
+  bool offers_plain_anywhere = false;              ///< also to other machines without TLS
 };
 
 class authenticator {

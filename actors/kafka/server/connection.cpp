@@ -35,7 +35,8 @@ public:
         login_deadline_ns_(last_moved_ns_ + (setup_.login_timeout_ms + setup_.delay_ms) * ns_per_ms) {
     stream_.limit_unsent(kernel_unsent_max_bytes);
     if (setup_.sasl)
-      session_.require_sasl(*setup_.sasl, setup_.tls || setup_.client.from.is_loopback());
+      session_.require_sasl(*setup_.sasl,
+                            setup_.sasl->offers_plain_anywhere || setup_.tls || setup_.client.from.is_loopback());
     node().metrics->connections_accepted.add();
     entry_ = metrics::connection_table::add(node().metrics->connections, setup_.client.from.to_string(),
                                             node().clock->wall());

@@ -16,6 +16,7 @@ fi
 isolated=(unshare --net --pid --mount-proc --kill-child)
 if "${isolated[@]}" ip link add left type veth peer name right; then
   "${isolated[@]}" "$python" tests/system/deploy/containers.py
+  "${isolated[@]}" "$python" tests/system/deploy/kafka_setups.py
 else
   echo "SKIPPED  containers: creating namespaces needs root"
 fi

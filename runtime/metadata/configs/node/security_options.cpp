@@ -22,7 +22,8 @@ constexpr node_row security_rows[] = {
              "Rules that map a client certificate's subject to a user name: RULE:pattern/replacement/, or DEFAULT for "
              "the whole subject."},
     node_row{"sasl_enabled_mechanisms", option_kind::list, &node_options::sasl_enabled_mechanisms, 0, 0, "",
-             "Any of SCRAM-SHA-256, SCRAM-SHA-512, PLAIN and OAUTHBEARER. PLAIN is offered only over TLS or loopback."},
+             "Any of SCRAM-SHA-256, SCRAM-SHA-512, PLAIN and OAUTHBEARER. Without TLS, other machines get PLAIN only "
+             "if this option is set."},
     node_row{"sasl_oauthbearer_jwks_endpoint_url", text, &node_options::sasl_oauthbearer_jwks_endpoint_url, 0, 0, "",
              "Path, file: URL or https: URL of the keys that sign OAuth tokens."},
     node_row{"sasl_oauthbearer_jwks_ca_file", text, &node_options::sasl_oauthbearer_jwks_ca_file, 0, 0, "",
@@ -79,6 +80,10 @@ constexpr node_row security_rows[] = {
     node_row{"allow_insecure_listeners", boolean, &node_options::allow_insecure_listeners, 0, 0, "",
              "Mark every Kafka listener insecure: allow non-loopback addresses without TLS and client "
              "authentication."},
+    node_row{"allow_insecure_peers", boolean, &node_options::allow_insecure_peers, 0, 0, "",
+             "For development: connect nodes without TLS. Whoever reaches a peer listener controls the cluster."},
+    node_row{"allow_insecure_console", boolean, &node_options::allow_insecure_console, 0, 0, "",
+             "For development: let the console change the cluster without a login, from any address."},
 };
 
 } // namespace

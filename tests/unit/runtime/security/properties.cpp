@@ -19,6 +19,14 @@ CAF_TEST(properties follow the Java format) {
   CAF_CHECK_EQUAL(read["d"].line, 6u);
 }
 
+CAF_TEST(a JAAS file gives only the users of the server) {
+  const auto users = parse_jaas_users(
+      "\xef\xbb\xbf// user_a=\"1\"\r\nKafkaServer {\r\n x.PlainLoginModule required /* user_b=\"2\" */\r\n"
+      " username=\"c\" user_d = \"p;}//\" user_e=bare; Other required user_f=\"4\"; };"
+      "Server { x.PlainLoginModule required user_g=\"5\"; };");
+  CAF_CHECK(users == (std::map<std::string, std::string>{{"d", "p;}//"}, {"e", "bare"}}));
+}
+
 CAF_TEST(JAAS values may be quoted in either way) {
   auto options = parse_jaas_options(R"(a.Module required username = 'a b' password="x\";=" n=1;)").value();
   CAF_CHECK(options == (std::map<std::string, std::string>{{"username", "a b"}, {"password", "x\";="}, {"n", "1"}}));

@@ -1,0 +1,165 @@
+#include "config/kafka/image_variables.hpp"
+
+#include "config/text/quantity.hpp"
+#include "config/text/text.hpp"
+#include "runtime/base/input_file.hpp"
+#include "runtime/security/properties.hpp"
+
+#include <algorithm>
+
+#include <unistd.h>
+
+namespace troupe::config {
+
+namespace {
+
+constexpr std::string_view image_secrets = "/etc/kafka/secrets/";
+constexpr std::string_view jaas_file_flag = "-Djava.security.auth.login.config=";
+
+class image_translator {
+public:
+  explicit image_translator(environment_settings& settings) : settings_(settings) {}
+
+  mistakes run(std::string_view kafka_opts) {
+    take_key_stores();
+    take_bitnami_key_stores();
+    take_bitnami_users("client.users", "client.passwords");
+    take_bitnami_users("inter.broker.user", "inter.broker.password");
+    take_jaas_file(kafka_opts);
+    take_zookeeper();
+    std::erase_if(settings_.kafka, [](const setting& one) {
+      return matches_any("enable.kraft kraft.cluster.id client.sasl.mechanism* client.listener.name controller.user "
+                         "controller.password tls.type",
+                         one.name);
+    });
+    return std::move(found_);
+  }
+
+private:
+  std::optional<setting> find(const std::string& name) const {
+    const auto one = std::ranges::find(settings_.kafka, name, &setting::name);
+    return one == settings_.kafka.end() ? std::nullopt : std::optional{*one};
+  }
+
+  std::optional<setting> take(const std::string& name) {
+    auto one = find(name);
+    std::erase_if(settings_.kafka, [&](const setting& other) { return other.name == name; });
+    return one;
+  }
+
+  void set_default(setting derived) {
+    if (!find(derived.name))
+      settings_.kafka.push_back(std::move(derived));
+  }
+
+  void take_key_stores() {
+    for (const std::string store : {"ssl.keystore", "ssl.truststore"})
+      if (const auto file = take(store + ".filename"))
+        set_default({store + ".location", std::string{image_secrets} + file->value, file->at});
+    for (const std::string secret : {"ssl.keystore", "ssl.key", "ssl.truststore"})
+      if (const auto file = take(secret + ".credentials")) {
+        const auto path = std::string{image_secrets} + file->value;
+        if (const auto text = read_input_file(path))
+          set_default({secret + ".password", text->substr(0, text->find_first_of("\r\n")), file->at});
+        else
+          found_.push_back({file->at, "cannot read " + path, text.error().detail});
+      }
+  }
+
+  /// They have fixed names, and clients need a certificate by default.
+  void take_bitnami_key_stores() {
+    const auto password = take("certificate.password");
+    auto client_auth = take("tls.client.auth");
+    for (const std::string folder : {"/opt/bitnami/kafka/config/certs/", "/bitnami/kafka/config/certs/"})
+      for (const auto& [key, file] : {std::pair{"ssl.keystore.location", "kafka.keystore.jks"},
+                                      {"ssl.keystore.location", "kafka.keystore.pem"},
+                                      {"ssl.key.file", "kafka.keystore.key"},
+                                      {"ssl.truststore.location", "kafka.truststore.jks"},
+                                      {"ssl.truststore.location", "kafka.truststore.pem"}})
+        if (const auto path = folder + file; ::access(path.c_str(), F_OK) == 0) {
+          set_default({key, path, {path}});
+          client_auth = client_auth.value_or(setting{{}, "required", {path}});
+        }
+    if (client_auth)
+      set_default({"ssl.client.auth", client_auth->value, client_auth->at});
+    for (const auto* key : {"ssl.keystore.password", "ssl.key.password", "ssl.truststore.password"})
+      if (password)
+        set_default({key, password->value, password->at});
+  }
+
+  void take_bitnami_users(const std::string& names_key, const std::string& passwords_key) {
+    auto names = take(names_key).value_or(setting{});
+    auto passwords = take(passwords_key).value_or(setting{});
+    if (names.value.empty() && passwords.value.empty())
+      return;
+    auto words = [is_list = names_key.ends_with('s')](std::string& text) {
+      if (!is_list)
+        return std::vector<std::string_view>{text};
+      std::ranges::replace_if(
+          text, [](char c) { return c == ';' || c == ' '; }, ',');
+      auto all = split_trimmed(text, ',');
+      std::erase(all, std::string_view{});
+      return all;
+    };
+    names.value = names.value.empty() ? "user" : names.value;
+    const auto users = words(names.value);
+    const auto secrets = words(passwords.value);
+    if (users.size() != secrets.size() || passwords.value.empty())
+      return settings_.warnings.push_back({passwords.value.empty() ? names.at : passwords.at, "no user is created",
+                                           "give one password for each user; there is no default password"});
+    for (std::size_t i = 0; i < users.size(); ++i)
+      settings_.users.emplace(users[i], secrets[i]);
+  }
+
+  /// Bitnami's image writes that file itself, from its variables for users.
+  void take_jaas_file(std::string_view kafka_opts) {
+    const auto flag = kafka_opts.rfind(jaas_file_flag);
+    if (flag == std::string_view::npos)
+      return;
+    const auto rest = kafka_opts.substr(flag + jaas_file_flag.size());
+    const std::string path{unquoted(rest.substr(0, rest.find_first_of(" \t\r\n")))};
+    const auto text = read_input_file(path);
+    settings_.users.merge(security::parse_jaas_users(text.value_or("")));
+    if (settings_.users.empty())
+      settings_.warnings.push_back(
+          {{"KAFKA_OPTS"},
+           path + " gives no users: " + (text ? "KafkaServer has no user_NAME=\"PASSWORD\"" : text.error().detail),
+           "correct that, or create users with bootstrap_user and `troupe user create`"});
+  }
+
+  void take_zookeeper() {
+    const auto connect = take("zookeeper.connect");
+    if (!connect || find("controller.quorum.voters"))
+      return;
+    const std::string remedy = "several brokers need KAFKA_CONTROLLER_QUORUM_VOTERS to form one cluster";
+    for (const auto& one : settings_.kafka)
+      if (matches_any("broker.id node.id *.replication.factor", one.name) && parse_integer(one.value).value_or(0) > 1)
+        return found_.push_back({connect->at,
+                                 "there is no ZooKeeper mode, and " + one.at.source + " suggests several brokers",
+                                 remedy + "; for a single broker, remove this variable"});
+    settings_.warnings.push_back(
+        {connect->at, "Troupe needs no ZooKeeper: this broker is a cluster of its own", remedy});
+    // Confluent's image listens on the ports that it advertises.
+    if (const auto advertised = find("advertised.listeners");
+        advertised && !advertised->at.source.starts_with("KAFKA_CFG_")) {
+      std::string listeners;
+      for (const auto entry : split_trimmed(advertised->value, ','))
+        listeners.append(entry.substr(0, entry.find(':')))
+            .append("://:")
+            .append(entry.substr(entry.rfind(':') + 1))
+            .append(",");
+      set_default({"listeners", listeners, advertised->at});
+    }
+  }
+
+  environment_settings& settings_;
+  mistakes found_;
+};
+
+} // namespace
+
+mistakes translate_image_variables(environment_settings& settings, std::string_view kafka_opts) {
+  return image_translator{settings}.run(kafka_opts);
+}
+
+} // namespace troupe::config
