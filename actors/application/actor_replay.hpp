@@ -10,7 +10,7 @@ namespace troupe::command {
 struct replay_report {
   std::map<std::string, std::size_t> records{}; ///< by topic
   std::size_t timers = 0;                       ///< letters of timers and windows, which have no record to send
-  std::size_t asks = 0;                         ///< whose callers were told that nothing took effect
+  std::size_t asks = 0;                         ///< whose callers may have repeated them
 };
 
 /// Each letter is sent once: the actor's group commits its position in the dead-letter topic in the same transaction.

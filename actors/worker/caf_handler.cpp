@@ -2,6 +2,8 @@
 
 #include "actors/worker/registry_link.hpp"
 
+#include <caf/detail/dynamic_message_data.hpp>
+
 namespace troupe::worker {
 
 /// In the context of a caf::error, after its text.
@@ -51,6 +53,16 @@ namespace {
 
 constexpr std::size_t waiting_turns_max = 100'000;
 
+/// A message element whose address outlives the message, so that a continuation can capture it by reference.
+class lasting_context final : public caf::detail::type_erased_value_impl<std::reference_wrapper<context>> {
+public:
+  explicit lasting_context(std::shared_ptr<context> owner) : type_erased_value_impl(*owner), owner_(std::move(owner)) {}
+  caf::type_erased_value_ptr copy() const override { return std::make_unique<lasting_context>(owner_); }
+
+private:
+  std::shared_ptr<context> owner_;
+};
+
 template <class... Types>
 void reply_with_any(const caf::message& response, context& in) {
   ((response.match_elements<Types>() ? in.reply(response.get_as<Types>(0)) : void()), ...);
@@ -75,6 +87,7 @@ void caf_handler::spawn() {
   if (!actor_)
     throw std::logic_error{"the handler's factory returned a null actor"};
   host_.self->monitor(actor_);
+  actor_->attach_functor([kept = context_] {});
 }
 
 void caf_handler::start(context& in) {
@@ -131,7 +144,11 @@ void caf_handler::ask(const caf::message& arguments, context& in) {
     if (!pending.expired())
       on_response(outcome);
   };
-  auto request = caf::message::concat(arguments, caf::make_message(in));
+  auto elements = caf::make_counted<caf::detail::dynamic_message_data>();
+  for (std::size_t i = 0; i < arguments.size(); ++i)
+    elements->append(arguments.content().copy(i));
+  elements->append(std::make_unique<lasting_context>(std::shared_ptr<context>{context_, &context_->emplace(in)}));
+  caf::message request{caf::detail::message_data::cow_ptr{elements.release(), false}};
   host_.self->request(actor_, caf::infinite, std::move(request)).then([respond] { respond({}); }, respond);
 }
 

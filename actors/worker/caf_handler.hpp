@@ -60,6 +60,7 @@ private:
   call_state& state_;
   std::function<caf::actor(caf::actor_system&)> spawn_;
   caf::actor actor_;
+  std::shared_ptr<std::optional<context>> context_ = std::make_shared<std::optional<context>>();
   std::shared_ptr<bool> pending_; ///< a response counts only while this lives
   caf::error outcome_;
   std::optional<std::string> idle_error_;

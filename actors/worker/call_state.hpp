@@ -174,6 +174,8 @@ public:
   std::shared_ptr<void> caller; ///< behind actor_calls
 
   random_source call_ids{0};
+  /// The value of progress.calls when a handler last found no open durable call.
+  std::optional<std::uint64_t> first_caller;
   std::vector<call_outcome> new_outcomes; ///< belongs to the instance, also during a step
   std::vector<call_outcome> outcomes;     ///< to store in this step
   /// Stored timers fire only if they were due by then. The instance moves it on when `clear_timers` is called.

@@ -63,9 +63,15 @@ std::string context::call_encoded(std::string_view task, std::string_view argume
   if (argument.size() + key().size() > worker::call_value_max_bytes)
     throw std::length_error{"a call's argument of " + std::to_string(argument.size()) + " bytes exceeds the limit of "
                             + std::to_string(worker::call_value_max_bytes)};
-  if (calls.size() >= worker::open_calls_max || calls.size_bytes() >= worker::open_calls_max_bytes)
-    worker::throw_overloaded(*state_, "the instance has too many open calls: the limit is "
-                                          + std::to_string(worker::open_calls_max) + " calls or 64 MiB");
+  if (calls.size() == 0)
+    state_->first_caller = state_->progress.calls;
+  if (calls.size() >= worker::open_calls_max || calls.size_bytes() >= worker::open_calls_max_bytes) {
+    const auto limit =
+        "too many open calls: the limit is " + std::to_string(worker::open_calls_max) + " calls or 64 MiB";
+    if (state_->first_caller == state_->progress.calls.load()) // waiting would not help
+      throw std::length_error{"this record alone makes " + limit};
+    worker::throw_overloaded(*state_, "the instance has " + limit);
+  }
   auto id = new_call_id(state_->call_ids);
   const worker::open_call made{.made_ms = now(),
                                .deadline_ms = now() + worker::bounded_delay(options.deadline).count(),

@@ -161,7 +161,7 @@ private:
     settings_.history->status->set_state(instance_state::restoring);
     auto from = restorer_.open(settings_.standby.get());
     if (!from)
-      return quit(from.error().detail);
+      return fail_in_state(from.error());
     restore_reader_ = read({*from});
     watch_restore();
   }
@@ -246,8 +246,8 @@ private:
   void on_step(handler_step& step) {
     if (!check_local_state())
       return;
-    if (step.needs_newer_node && settings_.on_outdated)
-      settings_.on_outdated();
+    if (step.needs_newer_node && settings_.step_aside)
+      settings_.step_aside("only other nodes know the type of a message");
     processor_.on_step(step);
     tasks_.start();
   }
@@ -260,11 +260,17 @@ private:
     });
   }
 
+  void fail_in_state(const error& why) {
+    if (why == errc::no_space && actor_.definition.store == metadata::actor_store::disk && settings_.step_aside)
+      settings_.step_aside(why.detail);
+    quit(why.detail);
+  }
+
   /// Terminates the instance if its backend has failed, because a read may then have missed an entry.
   bool check_local_state() {
     auto problem = copy_ ? copy_->failure() : std::nullopt;
     if (problem)
-      quit(problem->detail);
+      fail_in_state(*problem);
     return !problem;
   }
 
@@ -274,7 +280,7 @@ private:
     if (restore_reader_ == 0)
       return;
     if (auto applied = restorer_.on_batch(batch.records); !applied)
-      return quit(applied.error().detail);
+      return fail_in_state(applied.error());
     is_state_ahead_ |= actor_.is_exactly_once() && changelog_end_ > offset{0}
                        && batch.records.next_offset() > changelog_end_
                        && std::any_of(batch.records.begin(), batch.records.end(),

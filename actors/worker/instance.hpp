@@ -32,7 +32,7 @@ struct instance_settings {
   shared_tables tables{};
   std::int32_t homes = 0;                                                   ///< as in call_settings
   std::function<std::shared_ptr<const metadata::metadata_image>()> image{}; ///< the current one
-  std::function<void()> on_outdated{};                                      ///< see handler_step::needs_newer_node
+  std::function<void(const std::string& why)> step_aside{};                 ///< lets other nodes take over
 };
 
 handler_settings handler_settings_of(const instance_settings& instance);

@@ -96,7 +96,7 @@ public:
           if (found != instances_.end() && found->second.running && !actor_->definition.is_queue())
             self_->send(found->second.running, std::move(asked));
         },
-        [this](caf::update_atom) { on_outdated(); },
+        [this](caf::update_atom, const std::string& why) { step_aside(why); },
         [this](finish_work) { finish({}); },
     };
   }
@@ -256,12 +256,11 @@ private:
     reconcile();
   }
 
-  /// The instances move to the other nodes. This one takes them again later, because the rollout may have been undone.
-  void on_outdated() {
+  /// The instances move to the other nodes. This one takes them again later, because the cause may have ended.
+  void step_aside(const std::string& why) {
     if (std::exchange(is_outdated_, true))
       return;
-    spdlog::warn("actor {}: only other nodes know the type of a message: moving the instances there",
-                 actor_->definition.name);
+    spdlog::warn("actor {}: {}: moving the instances to any other nodes", actor_->definition.name, why);
     announce();
     supervision::run_after(self_, std::chrono::milliseconds{message_memory_ms}, [this] {
       is_outdated_ = false;
@@ -347,12 +346,13 @@ private:
     one.homes = homes();
     auto spawn = [this, number, &one, standby = standbys_.take(number)]() -> result<caf::actor> {
       auto* spawn_one = actor_->definition.is_queue() ? spawn_queue_worker : spawn_instance;
-      one.running = spawn_one(
-          self_->system(),
-          {actor_, number, one.partitions, one.changelog, member_, identity_, one.history,
-           deleted_changelog_ == one.changelog ? topic_id{} : deleted_changelog_, standby, one.tables, one.homes,
-           [image = shared_image_] { return image->get(); },
-           [parent = self_->address()] { caf::anon_send(caf::actor_cast<caf::actor>(parent), caf::update_atom_v); }});
+      one.running =
+          spawn_one(self_->system(), {actor_, number, one.partitions, one.changelog, member_, identity_, one.history,
+                                      deleted_changelog_ == one.changelog ? topic_id{} : deleted_changelog_, standby,
+                                      one.tables, one.homes, [image = shared_image_] { return image->get(); },
+                                      [parent = self_->address()](const std::string& why) {
+                                        caf::anon_send(caf::actor_cast<caf::actor>(parent), caf::update_atom_v, why);
+                                      }});
       return one.running;
     };
     one.id = children_.add(supervision::tree::actor_instance,

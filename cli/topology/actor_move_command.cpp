@@ -101,8 +101,7 @@ int replay_actor_letters(const actor_move_arguments& arguments, const streams& t
   if (done->records.empty())
     to.err << "actor " << arguments.name << " has no new dead letters to send back\n";
   if (done->asks > 0)
-    to.err << "failed asks are not sent back, because their callers were told that nothing took effect: " << done->asks
-           << '\n';
+    to.err << "failed asks are not sent back, because their callers may have repeated them: " << done->asks << '\n';
   if (done->timers > 0)
     to.err << "letters of timers and windows are not sent back: " << done->timers << '\n';
   return exit_done;

@@ -298,7 +298,8 @@ private:
         return plan_.problems.push_back(
             {"actor", wanted.name, is_singleton(wanted) ? "placement" : "inputs",
              "actor '" + wanted.name + "' cannot have fewer instances",
-             changelog + " holds the state of " + std::to_string(stored) + "; give the actor a new name"});
+             changelog + " holds the state of " + std::to_string(stored)
+                 + "; after a rescale or a rename, update the file. A new name would handle all input again"});
       what.discards_data = instances != stored && !(instances && rescales(wanted));
     }
     if (what.discards_data)

@@ -16,7 +16,7 @@ result<void> set_state_version(state_store& stores, int version);
 
 /// As a member of the actor's group announces it. Version 1 is empty, as in release 0.2.0.
 std::string announce_version(int version);
-/// Follows the version of a member that has met a type of message which only other nodes know.
+/// Follows the version of a member that has met a type of message which only other nodes know, or a full disk.
 constexpr std::string_view outdated_word = " outdated";
 inline bool announces_outdated(std::string_view text) { return text.find(outdated_word) != std::string_view::npos; }
 /// 1 for whatever is not a version. Other words may follow.

@@ -86,7 +86,15 @@ caf::behavior asking_source(caf::event_based_actor* self) {
               self->request(start.turns, caf::infinite, calls).then([self, start] { self->send(start.turns, 99); });
             });
           },
-          [](int number, context& in) { in.send("out", "source", number); }};
+          [self](int number, context& in) {
+            auto promise = self->make_response_promise();
+            self->request(caf::actor{self}, caf::infinite, caf::ok_atom_v).then([&in, number, promise]() mutable {
+              in.send("out", "source", number);
+              promise.deliver(caf::unit);
+            });
+            return promise;
+          },
+          [](caf::ok_atom) {}};
 }
 
 } // namespace
@@ -145,11 +153,12 @@ CAF_TEST(with too many open calls an ask is refused and a record waits) {
   auto wait = [](const std::string&, const attempt&) { throw retry_later{"503", 1h}; };
   shop cluster{{application{}.add_task("wait", wait).add("fill", fill).types().at("fill")}};
   cluster.place();
+  CHECK_CONTAINS(cluster.client().ask("a", "alone", 85).error().detail, "this record alone");
   CAF_REQUIRE(cluster.client().ask("a", "first", 84));
   CHECK_CONTAINS(cluster.client().ask("a", "asked", 1).error().detail, "too many open calls");
   cluster.write("in", {{"told", "1"}});
   CAF_REQUIRE(cluster.reports("retrying later: the instance has too many open calls"));
-  CAF_REQUIRE(cluster.commits(3));
+  CAF_REQUIRE(cluster.commits(4));
   CAF_CHECK_EQUAL(cluster.contents("out"), (lines{"first=called", "told=called"}));
 }
 

@@ -132,27 +132,39 @@ def damaged_files_are_restored_and_http_reaches_the_actor():
             app.run("actor", "resume", "a")
 
 
-@cases.case
-def a_full_disk_under_the_state_stops_only_the_instance():
+def give_small_state_disk(member):
     unshare = ["unshare", *(["--map-root-user"] if os.geteuid() else []), "--mount"]
     if process.run([*unshare, "true"]).returncode != 0:
         raise report.Skip("a mount namespace cannot be created")
+    argv, script = member.argv(), 'mkdir "$0" && mount -t tmpfs -o size=4m test "$0" && exec "$@"'
+    member.stop()
+    member.argv = lambda: [*unshare, "sh", "-c", script, member.data / "actors", *argv]
+    member.start()
+
+
+def fill_state_disk(member):
+    foreign = pathlib.Path(f"/proc/{member.pid}/root{member.data}/actors/foreign")
+    process.run(["dd", "if=/dev/zero", f"of={foreign}", "bs=4k"])
+    return foreign
+
+
+@cases.case
+def instances_leave_a_node_without_room_for_their_state():
+    with Application(process.workdir("leaving"), PROGRAM) as app:
+        give_small_state_disk(app.members[0])
+        fill_state_disk(app.members[0])
+        app.apply(TOPICS.replace('"in"', '"in"\npartitions = 3') + ACTOR)
+        process.wait_until(lambda: "moving the instances" in app.members[0].log_text(), 60, "the warning", 0.2)
+        check_equal({app.ask_actor("a", str(key), "add1") for key in range(9)}, {"1"}, "the replies")
+
+
+@cases.case
+def a_full_disk_under_the_state_stops_only_the_instance():
     with Application(process.workdir("full"), PROGRAM, 1, peers=False) as app:
-        only, argv = app.members[0], app.members[0].argv()
-        only.stop()
-        only.argv = lambda: [
-            *unshare,
-            "sh",
-            "-c",
-            'mkdir "$0" && mount -t tmpfs -o size=4m test "$0" && exec "$@"',
-            only.data / "actors",
-            *argv,
-        ]
-        only.start()
+        give_small_state_disk(app.members[0])
         start(app)
         check_equal(app.ask_actor("a", "k", "add1"), "1", "the reply")
-        foreign = pathlib.Path(f"/proc/{only.pid}/root{only.data}/actors/foreign")
-        process.run(["dd", "if=/dev/zero", f"of={foreign}", "bs=4k"])
+        foreign = fill_state_disk(app.members[0])
         app.produce("in", [("k", f"add{i:0>1000}") for i in range(50)])
         app.await_actor(
             "a", "the cause", lambda status: "No space left" in status["last_error"] and status["restarts"] >= 4
