@@ -1,5 +1,6 @@
 #include "config/kafka/image_variables.hpp"
 
+#include "config/kafka/kafka_names.hpp"
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
 #include "runtime/base/input_file.hpp"
@@ -27,6 +28,9 @@ public:
     take_bitnami_users("inter.broker.user", "inter.broker.password");
     take_jaas_file(kafka_opts);
     take_zookeeper();
+    if (const auto topics = take("create.topics"))
+      settings_.warnings.push_back({topics->at, "no topics are created, as in Kafka's own images",
+                                    "use an init step, or [[topic]] in the node's file"});
     std::erase_if(settings_.kafka, [](const setting& one) {
       return matches_any("enable.kraft kraft.cluster.id client.sasl.mechanism* client.listener.name controller.user "
                          "controller.password tls.type",
@@ -81,10 +85,25 @@ private:
           client_auth = client_auth.value_or(setting{{}, "required", {path}});
         }
     if (client_auth)
-      set_default({"ssl.client.auth", client_auth->value, client_auth->at});
+      take_bitnami_client_auth(*client_auth);
     for (const auto* key : {"ssl.keystore.password", "ssl.key.password", "ssl.truststore.password"})
       if (password)
         set_default({key, password->value, password->at});
+  }
+
+  /// As in Kafka, it does not apply to SASL_SSL.
+  void take_bitnami_client_auth(const setting& general) {
+    const auto listeners = lower_case(find("listeners").value_or(setting{}).value);
+    const auto protocols =
+        lower_case(find("listener.security.protocol.map").value_or(setting{{}, "sasl_ssl:sasl_ssl", {}}).value);
+    for (const auto entry : split_trimmed(listeners, ',')) {
+      const std::string name{entry.substr(0, entry.find(':'))};
+      const auto own = take("tls." + with_dots(name) + ".client.auth");
+      if (own
+          || (!find("ssl.client.auth") && std::ranges::count(split_trimmed(protocols, ','), name + ":sasl_ssl") > 0))
+        set_default({"listener.name." + with_dots(name) + ".ssl.client.auth", own ? own->value : "none", general.at});
+    }
+    set_default({"ssl.client.auth", general.value, general.at});
   }
 
   void take_bitnami_users(const std::string& names_key, const std::string& passwords_key) {
@@ -136,9 +155,11 @@ private:
       if (matches_any("broker.id node.id *.replication.factor", one.name) && parse_integer(one.value).value_or(0) > 1)
         return found_.push_back({connect->at,
                                  "there is no ZooKeeper mode, and " + one.at.source + " suggests several brokers",
-                                 remedy + "; for a single broker, remove this variable"});
+                                 remedy + "; for a single broker, remove " + connect->at.source});
     settings_.warnings.push_back(
         {connect->at, "Troupe needs no ZooKeeper: this broker is a cluster of its own", remedy});
+    if (connect->at.source.starts_with("KAFKA_CFG_")) // Bitnami's image advertises the container's host name
+      set_default({"listeners", "PLAINTEXT://:9092", connect->at});
     // Confluent's image listens on the ports that it advertises.
     if (const auto advertised = find("advertised.listeners");
         advertised && !advertised->at.source.starts_with("KAFKA_CFG_")) {

@@ -17,7 +17,7 @@ ln -s usr/{bin,lib,lib64} "$root"
 install -d -m 1777 "$root/tmp"
 install -d -m 750 -o $user -g $user "$root/etc/troupe/certs"
 # A new volume takes the owner of its directory. OpenShift runs any user, with group 0.
-install -d -m 770 -o $user -g 0 "$root"/{var/lib/troupe,var/lib/kafka/data,bitnami/kafka{,/data},tmp/{kraft-combined,kafka}-logs}
+install -d -m 770 -o $user -g 0 "$root"/{var/lib/troupe,var/lib/kafka{,/data},bitnami/kafka{,/data},tmp/{kraft-combined,kafka}-logs}
 echo 'Commands use /etc/troupe/troupe.toml by default.' > "$root/etc/troupe-image"
 "$here/../../scripts/dist/pack.sh" "$program" "$root$folder" troupe
 ln -s $folder/bin/troupe "$root/usr/bin"
@@ -40,6 +40,8 @@ for applet in $(/bin/busybox --list); do
 done
 
 # What health checks and init steps call.
+install /bin/bash "$root/usr/bin"
+install -m 644 "/usr/lib/$(c++ -print-multiarch)/libtinfo.so.6" "$root/usr/lib"
 install "$here/nc.sh" "$root/usr/bin/nc"
 install -D "$here/kafka-tool.sh" "$root/usr/lib/kafka-tool"
 mkdir -p "$root"/opt/{kafka,bitnami/kafka}/bin
@@ -47,14 +49,21 @@ for tool in $("$program" kafka-tool); do
   for path in "usr/bin/$tool"{,.sh} opt/{kafka,bitnami/kafka}/bin/"$tool.sh"; do ln -s /usr/lib/kafka-tool "$root/$path"; done
 done
 
-# What the Kafka modules of Testcontainers call. Their scripts name bash, but need no more than sh.
-printf '#!/bin/sh\nexec sh "$@"\n' | install /dev/stdin "$root/usr/bin/bash"
+# What start commands and the Kafka modules of Testcontainers call or edit.
 install -D "$here/kafka-run.sh" "$root/etc/kafka/docker/run"
 for script in run launch; do ln -s /etc/kafka/docker/run "$root/etc/confluent/docker/$script"; done
 for script in bash-config configure; do echo '#!/bin/sh' | install /dev/stdin "$root/etc/confluent/docker/$script"; done
+echo '#!/bin/sh' | install -m 770 -o $user -g 0 /dev/stdin "$root/etc/confluent/docker/ensure"
+install -d -m 770 -o $user -g 0 "$root/opt/bitnami/kafka/config"
+mkdir -p "$root/opt/bitnami/scripts/kafka"
+for scripts in "$root" "$root/opt/bitnami/scripts/kafka"; do
+  ln -s /usr/bin/troupe-entrypoint "$scripts/entrypoint.sh"
+  ln -s /etc/kafka/docker/run "$scripts/run.sh"
+done
+ln -s /etc/confluent/docker/configure "$root/opt/bitnami/scripts/kafka/setup.sh"
 
 # Licences, and the package list that vulnerability scanners read.
-for package in $(tail -n +2 "$root$folder/share/packages.tsv" | cut -f 1) busybox; do
+for package in $(tail -n +2 "$root$folder/share/packages.tsv" | cut -f 1) busybox bash libtinfo6; do
   dpkg-query -s "$package" > "$root/var/lib/dpkg/status.d/$package"
   install -D -m 644 "/usr/share/doc/$package/copyright" "$root/usr/share/doc/$package/copyright"
 done

@@ -57,6 +57,7 @@ def group_volume(folder, group, files, mode):
 def the_file_tree_is_complete_and_belongs_to_root(image, _):
     owned = {str(path.relative_to(image.root)) for path in image.root.rglob("*") if path.lstat().st_uid != 0}
     kafkas = {"var/lib/kafka/data", "bitnami/kafka", "bitnami/kafka/data", "tmp/kraft-combined-logs", "tmp/kafka-logs"}
+    kafkas |= {"var/lib/kafka", "etc/confluent/docker/ensure", "opt/bitnami/kafka/config"}
     check_equal(owned, {"var/lib/troupe", "etc/troupe/certs", *kafkas}, "paths of the user")
     check_equal(
         [path for path in image.root.rglob("*") if path.lstat().st_mode & 0o6000], [], "setuid and setgid files"

@@ -128,6 +128,23 @@ def the_tools_answer_as_kafkas_do(image, network):
 
 
 @cases.case
+def bitnamis_scripts_and_key_stores_serve_a_password(image, network):
+    trust = make_key_stores(image).splitlines()[1]
+    certs = image.volume("certs", SECRETS)
+    (certs / "kafka01.keystore.jks").rename(certs / "kafka.keystore.jks")
+    put(image, "/client", LOGIN.format("user").replace("PLAINTEXT", "SSL") + trust)
+    put(image, "/anonymous", f"security.protocol=SSL\n{trust}")
+    env = {**SMALL, "KAFKA_CLIENT_PASSWORDS": "secret", "KAFKA_CERTIFICATE_PASSWORD": "abcdefgh"}
+    env["KAFKA_CFG_LISTENERS"] = "SASL_SSL://localhost:9092,SSL://localhost:9094"
+    mounts, start = {"/opt/bitnami/kafka/config/certs": (certs, "ro")}, ["/entrypoint.sh", "/run.sh"]
+    with Container(image, "bitnami", network.holders[1], mounts, env, command=start) as broker:
+        broker.await_health()
+        tool(broker, "bash -c 'exec 3<>/dev/tcp/localhost/9092'")
+        tool(broker, "troupe topic list -b localhost:9092 --command-config /client")
+        check_contains(tool(broker, "troupe status -b localhost:9094 --config /anonymous", code=1), "certificate")
+
+
+@cases.case
 def existing_data_wins_and_kafkas_files_stay(image, network):
     kafkas = image.volume("kafkas", "/var/lib/kafka/data")
     (kafkas / "meta.properties").write_text("version=1\n")
