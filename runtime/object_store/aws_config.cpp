@@ -46,7 +46,8 @@ result<void> read_aws_file(aws_config& config, const char* variable, const std::
   if (std::error_code ignored; !std::filesystem::exists(path, ignored))
     return {};
   config.files += (config.files.empty() ? "" : " and ") + path;
-  return security::read_small_file(path).map([&](const std::string& text) { config.profiles.read(text); });
+  return security::read_small_file(path).map(
+      [&](const std::string& text) { config.profiles.read(text, name == "config"); });
 }
 
 aws_setting profile_setting(const aws_config& config, const std::string& key) {
@@ -75,7 +76,10 @@ std::string aws_profile::operator[](const std::string& key) const {
   return found == values.end() ? "" : found->second;
 }
 
-void aws_profiles::read(std::string_view text) {
+void aws_profiles::read(std::string_view text, bool is_config) {
+  std::map<std::string, aws_profile> found;
+  std::map<std::string, aws_profile> unprefixed; // AWS's SDKs ignore these in the config file
+  auto* into = &found;
   std::string section = "default";
   std::string parent;
   std::size_t parent_indent = 0;
@@ -84,6 +88,10 @@ void aws_profiles::read(std::string_view text) {
     auto equals = line.find('=');
     if (line.starts_with('[')) {
       section = section_name(line);
+      const auto is_bare = section != "default" && !section.starts_with("services ")
+                           && strings::trim(line.substr(1, line.find(']') - 1)) == section;
+      into = is_config && is_bare ? &unprefixed : &found;
+      into->try_emplace(section);
       parent.clear();
     } else if (equals != std::string_view::npos && !line.starts_with('#') && !line.starts_with(';')) {
       auto key = strings::lower(strings::trim(line.substr(0, equals)));
@@ -97,8 +105,19 @@ void aws_profiles::read(std::string_view text) {
         parent = value.empty() ? key : "";
         parent_indent = indent;
       }
-      sections[section].values[key] = value;
+      (*into)[section].values[key] = value;
     }
+  }
+  found.merge(unprefixed);
+  for (auto& [name, profile] : found) {
+    auto& earlier = sections[name].values;
+    if (!is_config && profile.values.contains("aws_access_key_id")) { // they rank above all of these
+      earlier.erase("aws_session_token");
+      earlier.erase("credential_process");
+      profile.values.erase("credential_process");
+    }
+    profile.values.merge(earlier);
+    earlier = std::move(profile.values);
   }
 }
 

@@ -25,7 +25,7 @@ struct aws_profiles {
   std::map<std::string, aws_profile> sections;
 
   /// Adds a file's text, whose keys replace earlier ones. Those before the first section belong to "default".
-  void read(std::string_view text);
+  void read(std::string_view text, bool is_config = false);
   /// An exact match is preferred. Empty if there is none.
   aws_profile operator[](const std::string& name) const;
 };

@@ -205,13 +205,13 @@ result<credentials> ask_instance(const lookup& sources) {
 /// What a profile has without assuming a role.
 result<credentials> own_credentials(const lookup& sources, const std::string& name) {
   auto profile = sources.aws.profiles[name];
-  if (auto keys = keys_in(profile))
-    return checked(*keys);
   if (auto command = profile["credential_process"]; !command.empty())
     return sources.run(command).and_then(parse_process_output).map([&](credentials keys) {
       keys.expires_at_ms = keys.expires_at_ms.value_or(sources.clock->wall().value() + process_keys_life_ms);
       return keys;
     });
+  if (auto keys = keys_in(profile))
+    return checked(*keys);
   for (const std::string key : {"sso_session", "sso_start_url", "login_session"})
     if (!profile[key].empty())
       return fail(errc::invalid_config, key
@@ -266,9 +266,15 @@ result<credentials> from_first_configured(const lookup& sources) {
   auto is_set = [&sources](const char* name) { return !sources.variable(name).empty(); };
   if (!sources.file.empty())
     return from_configured_file(sources);
+  const auto name = selected_profile(sources.aws.variable);
+  const auto profile = sources.aws.profiles[name];
+  if (name != "default" && profile.values.empty() && !sources.aws.profiles.sections.contains(name)
+      && !sources.aws.files.empty())
+    return from_profile(sources);
   if (is_set("AWS_ACCESS_KEY_ID") || is_set("AWS_SECRET_ACCESS_KEY"))
     return from_environment(sources);
-  if (is_set("AWS_WEB_IDENTITY_TOKEN_FILE"))
+  if (is_set("AWS_WEB_IDENTITY_TOKEN_FILE") && profile["source_profile"].empty()
+      && profile["credential_source"].empty())
     return from_web_identity(sources);
   if (!sources.aws.files.empty())
     return from_profile(sources);

@@ -84,6 +84,22 @@ CAF_TEST(auto_takes_the_first_configured_source_and_no_endpoint) {
                  "invalid_config: cannot get credentials from object_store_credentials_file");
 }
 
+CAF_TEST(sources_rank_as_in_botocore) {
+  const std::string keys = "aws_access_key_id=A\naws_secret_access_key=s\n";
+  const auto process = std::string{"credential_process="} + R"({"Version":1,)" + std::string{json_keys}.substr(1);
+  variables["AWS_PROFILE"] = "p";
+  CAF_CHECK_EQUAL(with_config("[profile p]\n" + keys + "[p]\naws_access_key_id=B"), "A s  0");
+  CHECK_CONTAINS(with_config("[profile p]\n" + keys + process), "JSON s");
+  variables["AWS_SHARED_CREDENTIALS_FILE"] = directory.write("credentials", "[p]\n" + keys);
+  CAF_CHECK_EQUAL(with_config("[profile p]\naws_session_token=old\n" + process), "A s  0");
+  use_web_identity();
+  responses = {{200, sts_keys}};
+  with_config("[profile p]\nrole_arn=other\nsource_profile=p");
+  CHECK_CONTAINS(std::string{calls.at(0).body.at(0).view()}, "Action=AssumeRole&RoleArn=other");
+  variables["AWS_ACCESS_KEY_ID"] = variables["AWS_SECRET_ACCESS_KEY"] = variables["AWS_PROFILE"] = "absent";
+  CHECK_CONTAINS(obtain("auto"), "check AWS_PROFILE");
+}
+
 CAF_TEST(a_credentials_file_may_come_from_any_editor) {
   auto file = directory.write("keys", "\xEF\xBB\xBF[Default]\r\nAWS_ACCESS_KEY_ID = A\r\n# aws_access_key_id = old\r\n"
                                       "aws_secret_access_key=\"a/+=\" # rotated\r\n\r\n[profile other]\r\n"
