@@ -15,6 +15,7 @@ namespace {
 /// Room in the cache also appears as time passes.
 constexpr std::int64_t room_poll_ms = 100;
 constexpr std::int64_t read_error_pause_ms = 10'000;
+constexpr std::int64_t read_problem_life_ms = 30'000;
 constexpr std::int64_t names_pause_ms = 1'000;
 
 class tier_reader final : public caf::event_based_actor {
@@ -26,6 +27,8 @@ public:
 
   caf::behavior make_behavior() override {
     last_error_ = resources_->board->current_problems().reading; // the board outlives this actor
+    if (!last_error_.empty())
+      review_.set(timer_.now_ms() + read_problem_life_ms);
     store_.emplace(*resources_->store, address(), [this] { retry_all(); });
     reader_.emplace(*store_, clock_, resources_->options.cache_bytes, [this](const auto& loaded) {
       resources_->board->downloads.add();
@@ -151,10 +154,22 @@ private:
     if (what.counters)
       what.counters->fetched_bytes.add(found.size_bytes);
     auto is_repaired = what.partition == failed_in_.first && what.log.state->manifest != failed_in_.second;
-    if (!last_error_.empty() && (is_repaired || timer_.now_ms() >= failed_at_ms_ + read_error_pause_ms)) {
-      last_error_.clear();
-      resources_->board->set_problem(&tier::tier_board::problems::reading, {});
-    }
+    if (!last_error_.empty() && (is_repaired || timer_.now_ms() >= failed_at_ms_ + read_error_pause_ms))
+      clear_problem();
+  }
+
+  void clear_problem() {
+    last_error_.clear();
+    resources_->board->set_problem(&tier::tier_board::problems::reading, {});
+  }
+
+  /// Clients retry, so an outage has ended once no read fails. Damage lasts while this broker leads the partition.
+  void review_problem() {
+    const auto is_damaged = damaged_ && resources_->board->partitions().contains(*damaged_);
+    if (!is_damaged && timer_.now_ms() >= failed_at_ms_ + read_problem_life_ms)
+      clear_problem();
+    if (!last_error_.empty())
+      review_.set(timer_.now_ms() + read_error_pause_ms);
   }
 
   bool finish(remote_search_order& what) {
@@ -194,8 +209,10 @@ private:
   errc refuse(const error& why, const topic_partition& partition = {}) {
     auto& board = *resources_->board;
     board.read_failures.add();
-    if (why == errc::corrupt || why == errc::not_found)
+    damaged_ = why == errc::corrupt || why == errc::not_found ? std::optional{partition} : std::nullopt;
+    if (damaged_)
       board.damaged_reads.add();
+    review_.set(timer_.now_ms() + read_error_pause_ms);
     failed_at_ms_ = timer_.now_ms();
     last_error_ = "cannot read from the object store: " + label_of(partition) + why.detail;
     board.set_problem(&tier::tier_board::problems::reading, last_error_);
@@ -220,6 +237,8 @@ private:
   std::int64_t names_at_ms_ = INT64_MIN;
   std::int64_t log_at_ms_ = INT64_MIN;
   deadline_timer timer_{this, [this] { retry_all(); }};
+  std::optional<topic_partition> damaged_;
+  deadline_timer review_{this, [this] { review_problem(); }};
 };
 
 } // namespace

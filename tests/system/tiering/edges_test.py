@@ -64,5 +64,22 @@ def a_timestamp_in_the_future_does_not_keep_a_segment():
             await_tier(one, "orders", start=0, local_start=end)
 
 
+@cases.background
+def a_failed_read_leaves_the_status_after_the_outage():
+    with tiered_node() as one:
+        one.create_topic("orders", configs={**TIERED, "local.retention.ms": "200"})
+        one.produce("orders", ["x"])
+        await_tier(one, "orders", local_start=1)
+        away = (one.folder / "mount").rename(one.folder / "away")
+
+        def is_reported():
+            return "cannot read" in one.run("status", code=None).err
+
+        with one.connect() as connection:
+            process.wait_until(lambda: connection.fetch("orders", 0, 0) and is_reported(), 30, "the problem", 0.2)
+        away.rename(one.folder / "mount")
+        process.wait_until(lambda: not is_reported(), 90, "the end of the problem", step_s=1)
+
+
 if __name__ == "__main__":
     main(cases)
