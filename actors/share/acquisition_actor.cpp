@@ -159,7 +159,8 @@ private:
     // A broker default of compact would refuse letters without a key, and remove those that share one.
     wanted.configs = {{std::string{metadata::dead_letter_enable_config}, "true"},
                       {"message.timestamp.type", "CreateTime"},
-                      {"cleanup.policy", "delete"}};
+                      {"cleanup.policy", "delete"},
+                      {"max.message.bytes", std::to_string(limits::large_batch_max_bytes)}};
     caf::anon_send(settings_.node->controller, controller_request{{},
                                                                   metadata::create_topics{{std::move(wanted)}, false},
                                                                   caf::actor_cast<controller_client>(self_)});

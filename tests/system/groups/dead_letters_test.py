@@ -127,6 +127,7 @@ def a_prefix_in_the_file_restricts_every_group(_: node.Broker) -> None:
             check_refused(own, fail(job(own, f"to-{topic}", topic)), topic, "its name")
         fail(job(own, "allowed", "_new"))
         check_letter(own, "_new", "allowed", whole=False)
+        own.produce("_new", ["x" * 2_000_000])  # fails unless the created topic takes large letters
         check_equal({"absent", "__reserved"} & set(own.connect().metadata()[1]), set(), "created topics")
 
 
