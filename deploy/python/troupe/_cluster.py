@@ -5,13 +5,13 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import socket
 import tempfile
 import time
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from troupe import _process
 from troupe._node import HOST, Node, await_ready
 from troupe._process import PROGRAM, TroupeError
 
@@ -35,7 +35,21 @@ def _flag(name: str, value: object) -> str:
         raise ValueError(f"the option {name} cannot be set: a Cluster chooses its ids, ports and data directories")
     if isinstance(value, bool):
         value = str(value).lower()
+    if isinstance(value, (list, tuple)):
+        value = ",".join(map(str, value))
     return f"--set={name}={value}"
+
+
+def _write_login(options: Mapping[str, object], file: Path) -> None:
+    """Commands log in as the bootstrap user."""
+    given = {name.lower().replace(".", "_"): str(value) for name, value in options.items()}
+    if given.get("security_protocol", "").upper() == "SASL_PLAINTEXT" and "bootstrap_password_file" in given:
+        password = Path(given["bootstrap_password_file"]).read_text("utf-8-sig").rstrip("\r\n")
+        mechanism = re.findall(r"[\w-]+", given.get("sasl_enabled_mechanisms") or "SCRAM-SHA-256")[0]
+        file.write_text(
+            f"security.protocol=SASL_PLAINTEXT\nsasl.mechanism={mechanism}\n"
+            f"sasl.username={given.get('bootstrap_user')}\nsasl.password={password}\n"
+        )
 
 
 class Cluster:
@@ -52,7 +66,7 @@ class Cluster:
         self,
         size: int = 1,
         *,
-        options: Mapping[str, str | int | float | bool] | None = None,
+        options: Mapping[str, str | int | float | bool | Sequence[str]] | None = None,
         schema_registry: bool = False,
         directory: str | os.PathLike[str] | None = None,
         program: str | os.PathLike[str] = PROGRAM,
@@ -81,6 +95,7 @@ class Cluster:
             text += "".join(f'{listener} = "{HOST}:{port}"\n' for listener, port in ports.items())
             self.nodes.append(Node(id, argv, ports, self.directory / f"n{id}.log", timeout))
         file.write_text(text)
+        _write_login(options or {}, self.directory / "client.properties")
         self.bootstrap_servers = ",".join(node.bootstrap_servers for node in self.nodes)
 
     def __enter__(self) -> Cluster:
@@ -97,7 +112,7 @@ class Cluster:
     @property
     def schema_registry_url(self) -> str:
         """That of the first running node."""
-        return next((node for node in self.nodes if node.pid), self.nodes[0]).schema_registry_url
+        return self._running_node().schema_registry_url
 
     def start(self) -> None:
         """Starts the nodes that are not running, and waits until all are in sync."""
@@ -119,7 +134,7 @@ class Cluster:
 
     def run(self, *arguments: object, input: str = "") -> str:
         """Runs a `troupe` command against the cluster, and returns its output."""
-        return _process.run([self._program, *map(str, arguments)], self.bootstrap_servers, input, self._timeout)
+        return self._running_node()._run_at(self.bootstrap_servers, arguments, input)
 
     def leader(self, topic: str, partition: int = 0) -> Node:
         """Waits until a running node leads the partition, and returns that node."""
@@ -134,6 +149,9 @@ class Cluster:
                     return node
             time.sleep(0.05)
         raise TroupeError(f"{topic}-{partition} had no running leader within {self._timeout} s")
+
+    def _running_node(self) -> Node:
+        return next((node for node in self.nodes if node.pid), self.nodes[0])
 
     def _reserve_port(self) -> int:
         """The node can listen on a port that is bound this way, but the kernel assigns it to no other socket."""

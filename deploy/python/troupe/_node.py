@@ -79,7 +79,11 @@ class Node:
 
     def run(self, *arguments: object, input: str = "") -> str:
         """Runs a `troupe` command against this node, and returns its output."""
-        return _process.run([self._argv[0], *map(str, arguments)], self.bootstrap_servers, input, self._timeout)
+        return self._run_at(self.bootstrap_servers, arguments, input)
+
+    def _run_at(self, servers: str, arguments: Sequence[object], input: str) -> str:
+        admin, login = self.admin_url.removeprefix("http://"), self.log_file.with_name("client.properties")
+        return _process.run([self._argv[0], *map(str, arguments)], servers, admin, login, input, self._timeout)
 
     def _is_ready(self) -> bool:
         if self._child and self._child.poll() is not None:

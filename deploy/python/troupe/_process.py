@@ -12,6 +12,7 @@ PROGRAM = Path(__file__).parent / "bundle/bin/troupe"
 # A subshell waits for the end of a pipe that only this process writes to, and then kills the child's process group.
 # A parent-death signal would also fire when the thread that started the child ends.
 _GUARDED = 'exec 3<&0 </dev/null; (read -r _ <&3; kill -KILL 0) & exec "$@" 3<&-'
+_OFFLINE = {"node", "up", "config", "topology", "doctor", "profile", "recover", "bootstrap"}
 _children: set[subprocess.Popen[bytes]] = set()
 
 
@@ -46,8 +47,18 @@ def kill(child: subprocess.Popen[bytes]) -> None:
         _disown(child)
 
 
-def run(argv: Sequence[str], servers: str, input: str, timeout: float) -> str:
+def run(argv: Sequence[str], servers: str, admin: str, login: Path, input: str, timeout: float) -> str:
     env = {**_environment(), "TROUPE_SERVER": servers}
+    if login.exists():
+        env["TROUPE_COMMAND_CONFIG"] = str(login)
+    words = {word.partition("=")[0] for word in argv}
+    command = next((word for word in argv[1:] if word.isalpha()), "")
+    if not words & {"-b", "--server", "--bootstrap", "--bootstrap-server", "--brokers", "--profile"}:
+        # A file's nodes take precedence over the variable.
+        if command in {"plan", "apply"} or ("--config" in words and command not in _OFFLINE):
+            argv = [argv[0], f"--server={servers}", *argv[1:]]
+        if command == "status" and "--admin" not in words:
+            argv = [*argv, f"--admin={admin}"]
     try:
         done = subprocess.run(
             argv, input=input, capture_output=True, encoding="utf-8", errors="surrogateescape", env=env, timeout=timeout

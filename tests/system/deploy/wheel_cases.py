@@ -121,3 +121,15 @@ def test_nodes_end_with_a_killed_process_that_has_forked():
         assert not select.select([node], [], [], 0)[0]
         owner.send_signal(signal.SIGKILL)
         assert select.select([node], [], [], 60)[0]
+
+
+def test_commands_log_in_and_stay_in_their_cluster(troupe_node, tmp_path):
+    file, password = tmp_path / "shop.toml", tmp_path / "password"
+    file.write_text(f'[[node]]\nlisten = "{troupe_node.bootstrap_servers}"\n[[topic]]\nname = "orders"\n')
+    password.write_text("secret\n")
+    options = {"security_protocol": "SASL_PLAINTEXT", "bootstrap_user": "a", "bootstrap_password_file": password}
+    with troupe.Cluster(options={**options, "authorizer_enable": True, "super_users": ["User:a", "User:b"]}) as own:
+        own.run("apply", file, "--prune", "--yes")
+        assert own.run("topic", "list", "--config", file) == "orders\n"
+    assert troupe_node.run("topic", "list") == ""
+    assert troupe_node.admin_url.removeprefix("http://") in troupe_node.run("status", "--json")
