@@ -1,6 +1,7 @@
 #include "cli/command_line.hpp"
 
 #include "cli/commands.hpp"
+#include "cli/common/json.hpp"
 #include "cli/help/completion.hpp"
 #include "cli/help/conventions.hpp"
 #include "cli/help/help_format.hpp"
@@ -35,6 +36,23 @@ std::string usage_problem(const CLI::App& command, const CLI::ParseError& wrong)
     return "write " + unused.front() + " after the command";
   auto is_unknown = !unused.empty() && (is_option(unused.front()) || command.get_require_subcommand_min() > 0);
   return is_unknown ? unknown_word(command, unused.front()) : wrong.what();
+}
+
+bool is_json_dry_run(const CLI::App& command) {
+  return std::ranges::all_of(std::array{"--dry-run", "--json"}, [&](const char* name) {
+    const auto* flag = command.get_option_no_throw(name);
+    return flag != nullptr && flag->count() > 0 && flag->as<bool>();
+  });
+}
+
+/// No command's dry run can then be mistaken for its real run.
+int run_marked_as_dry(const invocation& chosen, const streams& to) {
+  std::stringstream printed;
+  const auto code = chosen({printed, to.err});
+  for (std::string line; std::getline(printed, line); to.out << line << '\n')
+    if (auto object = json::parse(line, nullptr, false); object.is_object() && object.emplace("dry_run", true).second)
+      line = dump(std::move(object));
+  return code;
 }
 
 } // namespace
@@ -79,7 +97,7 @@ const std::string_view first_steps =
   echo hello | troupe produce greetings
   troupe consume greetings --from beginning --until-end
   troupe status                                 show the node's topics, disks and health
-  troupe up config/topologies/three-nodes.toml  run a three-node cluster with a live status table
+  troupe up cluster.toml                        run the nodes of a file, with a live status table
 )";
 
 int run_command_line(std::vector<std::string> arguments, const streams& to) {
@@ -108,7 +126,7 @@ int run_command_line(std::vector<std::string> arguments, const streams& to) {
            << " --help`." << std::endl;
     return exit_usage;
   }
-  auto code = chosen(to);
+  auto code = is_json_dry_run(*named_command(app)) ? run_marked_as_dry(chosen, to) : chosen(to);
   to.out.flush();
   return code == exit_done && !to.out ? exit_failed : code;
 }

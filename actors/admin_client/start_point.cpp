@@ -30,19 +30,36 @@ result<offsets_by_partition> resolve_start(admin_client& client, const admin_cli
   return found;
 }
 
+result<admin_client::group_info> check_without_members(admin_client& admin, const std::string& group) {
+  auto found = admin.describe_group(group);
+  if (found && !found->members.empty())
+    return fail(errc::group_not_empty, "group '" + group + "' has " + std::to_string(found->members.size())
+                                           + (found->members.size() == 1 ? " member: stop it" : " members: stop them")
+                                           + " first, or pause the group's actor");
+  return found;
+}
+
 result<offsets_by_partition> new_offsets(admin_client& client, const admin_client::topic_info& topic,
                                          const start_point& where) {
   auto wanted = resolve_start(client, topic, where);
   if (!wanted || where.where != start_point::kind::at_offset)
     return wanted;
+  return within_logs(client, topic, std::move(*wanted));
+}
+
+result<offsets_by_partition> within_logs(admin_client& client, const admin_client::topic_info& topic,
+                                         offsets_by_partition wanted) {
   auto first = client.list_offsets(topic, admin_client::earliest);
   if (!first)
     return first;
   auto end = client.list_offsets(topic, admin_client::latest);
   if (!end)
     return end;
-  for (auto& [partition, at] : *wanted)
+  for (auto& [partition, at] : wanted) {
+    if (!first->contains(partition))
+      return fail(errc::not_found, "topic '" + topic.name + "' has no partition " + std::to_string(partition.value()));
     at = std::clamp(at, first->at(partition), end->at(partition));
+  }
   return wanted;
 }
 

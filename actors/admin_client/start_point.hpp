@@ -21,8 +21,15 @@ struct start_point {
 result<offsets_by_partition> resolve_start(admin_client& client, const admin_client::topic_info& topic,
                                            const start_point& start, bool read_committed = false);
 
+/// Errors: not_found; group_not_empty.
+result<admin_client::group_info> check_without_members(admin_client& admin, const std::string& group);
+
 /// For resetting a group. An offset is clamped to the log, because outside it auto.offset.reset would apply.
 result<offsets_by_partition> new_offsets(admin_client& client, const admin_client::topic_info& topic,
                                          const start_point& where);
+
+/// Clamps each offset to its log. Error not_found: the topic has no such partition.
+result<offsets_by_partition> within_logs(admin_client& client, const admin_client::topic_info& topic,
+                                         offsets_by_partition wanted);
 
 } // namespace troupe::command

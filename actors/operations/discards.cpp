@@ -149,6 +149,15 @@ discard_list config_discards(const admin_client& admin, const admin_client::reso
   return warnings;
 }
 
+discard_list valid_config_discards(admin_client& admin, const admin_client::resource& of,
+                                   const admin_client::config_changes& changes) {
+  auto warnings = changes.empty() ? discard_list{} : config_discards(admin, of, changes);
+  if (warnings.empty())
+    return warnings;
+  auto valid = admin.alter_configs(of, changes, true).and_then(&admin_client::outcome::to_result);
+  return valid || is_unavailable(valid.error()) ? warnings : discard_list{};
+}
+
 discard_list topic_discards(const admin_client& admin, const std::string& topic) {
   auto client = counting_client(admin);
   return discards_before(client, topic, {start_point::kind::at_offset, no_offset.value()});

@@ -17,6 +17,9 @@ discard_list new_topic_warnings(const admin_client::config_changes& configs);
 /// For a topic or a broker. A topic's messages also count the records that are affected now.
 discard_list config_discards(const admin_client& admin, const admin_client::resource& of,
                              const admin_client::config_changes& changes);
+/// None for changes that the cluster would refuse.
+discard_list valid_config_discards(admin_client& admin, const admin_client::resource& of,
+                                   const admin_client::config_changes& changes);
 discard_list topic_discards(const admin_client& admin, const std::string& topic);
 /// Of DeleteRecords. As there, no_offset is the end of the log.
 discard_list record_discards(const admin_client& admin, const admin_client::topic_info& topic,

@@ -1,8 +1,12 @@
 #include "actors/remote/broker_routes.hpp"
 
+#include "runtime/base/text.hpp"
+
 #include <algorithm>
 #include <limits>
 #include <utility>
+
+#include <spdlog/spdlog.h>
 
 namespace troupe::remote {
 
@@ -44,6 +48,8 @@ void broker_routes::take_brokers(const std::map<std::int32_t, server_address>& b
     auto& peer = peers_[node];
     auto has_moved = peer.where != where;
     peer.where = where;
+    if (has_moved)
+      spdlog::debug("remote: broker {} advertises {}", node, printable(where.to_string()));
     if (!peer.actor)
       connect({node, peer.attempt});
     else if (has_moved)

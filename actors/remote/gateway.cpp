@@ -1,5 +1,7 @@
 #include "actors/remote/gateway.hpp"
 
+#include "runtime/base/text.hpp"
+
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -78,7 +80,7 @@ void gateway_state::on_refresh(refresh_due message) {
 }
 
 void gateway_state::on_trouble(const std::string& why) {
-  spdlog::debug("remote: {}", why);
+  spdlog::debug("remote: {}", printable(why));
   settings_.report->set_trouble(why);
 }
 

@@ -2,11 +2,13 @@
 
 #include "actors/remote/link_threads.hpp"
 #include "actors/scheduler/migrating_actor.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/net/name_cache.hpp"
 #include "runtime/net/stream.hpp"
 
 #include <chrono>
 #include <cstring>
+#include <spdlog/spdlog.h>
 
 namespace troupe::remote {
 
@@ -86,7 +88,12 @@ private:
 
   // --- connecting ---
 
+  void log_step(std::string_view step) const {
+    spdlog::debug("remote: {}: {}", printable(settings_.server.to_string()), printable(step));
+  }
+
   void look_up_server() {
+    log_step("connecting");
     if (auto addresses = resolve(settings_.server, false))
       return connect(addresses);
     auto has_tls = settings_.options.security && uses_tls(settings_.options.security->settings.protocol);
@@ -195,6 +202,7 @@ private:
     if (!std::exchange(is_connected_, true)) {
       if (auto problem = net::connect_error(stream_->descriptor()); problem != 0)
         return cannot_connect(std::strerror(problem));
+      log_step("connected");
       watch_->wait(net::socket_event::readable);
     }
     pump();
@@ -268,6 +276,7 @@ private:
 
   /// The actor handles no message afterwards.
   void lose(const std::string& why, errc code = errc::io_error) {
+    log_step(why);
     watch_.reset();
     stream_.reset();
     pipeline_.reset(); // fails the calls in flight

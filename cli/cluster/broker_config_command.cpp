@@ -67,8 +67,10 @@ int alter_broker_configs(const broker_config_arguments& arguments, const streams
                           + ": changing the configs of brokers needs the ACL AlterConfigs on the cluster");
   if (!altered)
     return report(to, altered.error());
+  json line{{"ok", true}, {"changed", !arguments.is_dry_run}};
+  line.update(prompt.preview(client, [&] { return config_discards(client, arguments.target(), *changes); }));
   if (arguments.is_json)
-    to.out << to_line({{"ok", true}, {"changed", !arguments.is_dry_run}});
+    to.out << to_line(line);
   else
     to.out << (arguments.is_dry_run ? "would alter " : "altered ")
            << (arguments.broker ? "broker " + arguments.target().name : "the defaults of all brokers") << '\n';

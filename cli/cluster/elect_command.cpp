@@ -78,7 +78,8 @@ int elect(const elect_arguments& arguments, const streams& to, admin_client& cli
       std::ranges::transform(*previews, std::back_inserter(losses), election_text);
     return losses;
   };
-  if (arguments.is_unclean && !discard_prompt{arguments.is_confirmed, false, arguments.is_json}.allows(to, find_losses))
+  if (arguments.is_unclean
+      && !discard_prompt{arguments.is_confirmed, false, arguments.is_json}.allows(to, find_losses, &client))
     return exit_failed;
   auto elected = client.elect_leaders(chosen, arguments.is_unclean);
   if (elected)

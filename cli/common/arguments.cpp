@@ -5,6 +5,7 @@
 #include "config/text/quantity.hpp"
 #include "config/text/variables.hpp"
 
+#include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
 #include <unistd.h>
@@ -100,6 +101,7 @@ void connection_arguments::add_to(CLI::App& app) {
       ->type_name("FILE")
       ->group("Connection");
   add_profile_option(app, *this);
+  app.add_flag("--verbose", is_verbose, "Log each connection, and why it ends, to standard error")->group("Connection");
   add_duration(app, "--timeout", timeout_ms, "Timeout for each request")->group("Connection");
   add_duration(app, "--wait", wait_ms, "Wait for a reachable broker; without a duration, for up to 1h")
       ->type_name("[DURATION]")
@@ -123,7 +125,9 @@ CLI::Option* add_partition_filter(CLI::App& app, std::vector<std::int32_t>& part
 }
 
 int with_session(const streams& to, const connection_arguments& arguments, const std::function<int(session&)>& body) {
-  spdlog::set_level(spdlog::level::off); // the library would log to the command's output
+  if (arguments.is_verbose)
+    spdlog::set_default_logger(std::make_shared<spdlog::logger>("", std::make_shared<spdlog::sinks::stderr_sink_mt>()));
+  spdlog::set_level(arguments.is_verbose ? spdlog::level::debug : spdlog::level::off);
   auto opened = check_profile_variable(arguments)
                     .and_then([&] { return with_current_profile(arguments); })
                     .and_then(session::open);

@@ -1,21 +1,25 @@
-// Asks before a command discards data.
+// Questions on the terminal.
 #pragma once
 
 #include "cli/common/outcome.hpp"
+#include "config/topology.hpp"
 
-#include <iostream>
-
-#include <unistd.h>
+#include <troupe/admin.hpp>
 
 namespace troupe::command {
 
 /// Whether the user has typed yes. False without a terminal.
-inline bool ask_for_yes(const streams& to, const std::string& prompt) {
-  if (::isatty(STDIN_FILENO) != 1)
-    return false;
-  to.err << prompt << std::flush;
-  std::string typed;
-  return std::getline(std::cin, typed) && typed == "yes";
-}
+bool ask_for_yes(const streams& to, const std::string& prompt);
+/// Names the cluster first.
+bool ask_for_yes(const streams& to, admin_client& admin, const std::string& prompt);
+
+/// "cluster ID at HOST:PORT"
+std::string cluster_label(admin_client& admin);
+
+/// False in a script, and if a stream is redirected.
+bool is_typed_on_terminal();
+
+/// From its file or variable. Without either, a terminal asks twice, and shows no input.
+result<security::secret> password_of(const config::user_entry& user);
 
 } // namespace troupe::command

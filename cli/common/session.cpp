@@ -1,9 +1,11 @@
 #include "cli/common/session.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/wire/describe_cluster.hpp"
 
 #include <troupe/kafka_request.hpp>
 
 #include <algorithm>
+#include <spdlog/spdlog.h>
 #include <sstream>
 #include <troupe/remote_cluster.hpp>
 
@@ -94,6 +96,8 @@ result<std::unique_ptr<session>> session::open(const connection_arguments& argum
   auto options = to_remote_options(arguments);
   if (!options)
     return fail(std::move(options));
+  spdlog::debug("servers {}; {}; user '{}'; settings from '{}'", strings::join(options->servers, ","),
+                security::name(options->security.protocol), options->security.username, arguments.command_config);
   admin_client_options waiting{.timeout_ms = arguments.timeout_ms, .bootstrap_wait_ms = arguments.wait_ms};
   auto opened = std::make_unique<parts>(*options, waiting);
   auto& servers = options->servers;

@@ -25,6 +25,7 @@ struct connection_arguments {
   std::int64_t wait_ms = 0;
   std::string command_config{};   ///< the path of a client.properties file
   bool is_profile_chosen = false; ///< by --profile, so the current one does not apply
+  bool is_verbose = false;
 
   void add_to(CLI::App& app);
 };

@@ -1,4 +1,5 @@
 // troupe consume: prints the records of a topic.
+#include "actors/operations/byte_format.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/interruption.hpp"
@@ -31,6 +32,8 @@ struct consume_arguments {
   bool is_queue = false;
   client::acknowledge_type verdict = client::acknowledge_type::accept;
   selection_arguments selecting;
+  byte_format key_format = byte_format::text;
+  byte_format value_format = byte_format::text;
 };
 
 result<read_options> to_read_options(const consume_arguments& arguments) {
@@ -84,6 +87,25 @@ struct record_printer {
     return with_commas(printed) + " records, " + bytes_for_people(static_cast<double>(size_bytes));
   }
 
+  /// `shown` owns the text.
+  bool convert(byte_format as, const shown_record& record, std::optional<std::string_view>& part, decoded_part& decoded,
+               std::string& shown) {
+    if (as == byte_format::text || !part)
+      return true;
+    auto converted = format_bytes(as, *part);
+    if (!converted) {
+      status = fail(errc::wrong_format, "offset " + std::to_string(record.offset.value()) + " of "
+                                            + std::string{record.topic} + '-' + std::to_string(record.partition.value())
+                                            + ": " + counted(part->size(), "byte")
+                                            + " are not an integer of that size; try hex");
+      return false;
+    }
+    decoded = {arguments.is_json ? "" : *converted};
+    if (arguments.is_json)
+      part = shown = std::move(*converted);
+    return true;
+  }
+
   /// False: the record has not been handled, and `status` says why.
   bool print(const client::record_batch& batch, const client::received_record& record) {
     shown_record shown{batch.topic(), batch.partition(), record.offset,   record.timestamp,
@@ -94,6 +116,10 @@ struct record_printer {
       status = tl::unexpected{is_selected.error()};
     if (!is_selected.value_or(false))
       return is_selected.has_value();
+    std::array<std::string, 2> converted;
+    if (!convert(arguments.key_format, shown, shown.key, shown.decoded_key, converted[0])
+        || !convert(arguments.value_format, shown, shown.value, shown.decoded_value, converted[1]))
+      return false;
     if (arguments.is_json)
       append_json(shown, text);
     else
@@ -243,6 +269,10 @@ void add_consume_command(CLI::App& app, invocation& chosen) {
                    "size, %h headers, "
                    "%% a percent sign; \\n \\t \\r \\0 \\\\ \\xHH ['%s\\n']")
       ->type_name("TEXT");
+  for (auto [noun, format] : {std::pair{"key", &arguments->key_format}, {"value", &arguments->value_format}})
+    add_choice(*consume.app, "--" + std::string{noun} + "-format", *format, byte_formats_by_name(),
+               "Print it as text, hex, base64, int16, int32 or int64 [text]")
+        ->type_name("FORMAT");
   add_json_flag(*consume.app, arguments->is_json, "Print each record as one JSON object per line");
   add_duration(*consume.app, "--give-up", arguments->consuming.give_up_ms,
                "Fail if no broker responds within this time");

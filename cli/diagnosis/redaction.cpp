@@ -46,9 +46,11 @@ std::string redacted_line(std::string_view line) {
 std::string redacted(std::string_view lines) { return strings::join(strings::split(lines, '\n'), "\n", redacted_line); }
 
 std::string redacted_log(std::string_view lines) {
-  // journalctl and container runtimes put their own fields in front.
+  // journalctl and container runtimes put their own fields in front. A node that ends may write past its log.
   static const RE2 entry{R"((\{"time":"[^"]+","level":"\w+","node":.*|\d{4}-\d\d-\d\dT[\d:]{8}\.\d{3}Z )"
-                         R"((?:trace|debug|info|warning|error|critical) .*))",
+                         R"((?:trace|debug|info|warning|error|critical) .*)"
+                         R"(|\btroupe(?: node)?: [^{\d].*|\S+:\d+: CHECK\(.*|terminate called .*)"
+                         R"(|Main process exited, .*|Failed with result .*|killed by the OOM killer))",
                          RE2::Latin1};
   std::string kept;
   for (auto line : strings::split(lines, '\n'))

@@ -1,7 +1,9 @@
 // What `troupe group` can do, one function for each of its subcommands. All give an exit code.
 #pragma once
 
+#include "actors/admin_client/start_point.hpp"
 #include "cli/common/arguments.hpp"
+#include "cli/topic/discard_prompt.hpp"
 
 #include <string>
 #include <vector>
@@ -21,13 +23,19 @@ struct group_arguments {
   bool is_queue = false;
   std::vector<std::string> settings; // --config
   std::vector<std::string> resets;
+  std::optional<std::int64_t> shift;
+  std::string model_group; // --to-group
+  std::string file;        // --to-file
+  bool is_confirmed = false;
+
+  discard_prompt prompt() const { return {is_confirmed, only_shows, is_json}; }
 };
 
-/// Errors: not_found; group_not_empty.
-result<admin_client::group_info> check_without_members(admin_client& client, const std::string& group);
 /// One row for each group, with its members and total lag.
-int summarize_groups(const std::vector<admin_client::group_listing>& groups, const streams& to, admin_client& client);
+int summarize_groups(const std::vector<admin_client::group_listing>& groups, const streams& to, admin_client& client,
+                     bool is_json = false);
 
+int show_group_offsets(const group_arguments& arguments, const streams& to, admin_client& client);
 int show_groups(const group_arguments& arguments, const streams& to, admin_client& client);
 int describe_groups(const group_arguments& arguments, const streams& to, admin_client& client);
 int delete_groups(const group_arguments& arguments, const streams& to, admin_client& client);

@@ -1,4 +1,5 @@
 // troupe group: its subcommands, and list and delete.
+#include "actors/operations/group_offsets.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
@@ -23,8 +24,15 @@ void add_reset(CLI::App& group, invocation& chosen) {
       ->add_option("--to", reset.arguments->where,
                    "beginning, end, an offset, @MILLISECONDS or @2026-01-31T12:00:00Z for a time, or the last N of "
                    "each partition: --to=-N")
-      ->required()
       ->type_name("WHERE");
+  reset->add_option("--shift-by", reset.arguments->shift, "Move each offset by this many records; negative to go back")
+      ->type_name("N");
+  reset->add_option("--to-group", reset.arguments->model_group, "Copy the offsets of this group")->type_name("GROUP");
+  reset
+      ->add_option("--to-file,--from-file", reset.arguments->file,
+                   "Restore what `group offsets` has printed; - is standard input")
+      ->type_name("FILE");
+  add_discard_confirmation(*reset.app, reset.arguments->is_confirmed);
   reset->add_option("-t,--topic", reset.arguments->topics, "Only this topic; may be repeated")
       ->type_name("TOPIC")
       ->allow_extra_args(false);
@@ -39,7 +47,10 @@ void add_group_changes(CLI::App& group, invocation& chosen) {
   auto config =
       add_listing_command(group, chosen, "config", "Show or change the configs of a group, which need not exist yet.",
                           "  troupe group config workers --config share.delivery.backoff.ms=5s\n", configure_group);
-  for (const auto& added : {forget, config})
+  auto offsets = add_listing_command(group, chosen, "offsets",
+                                     "Print a group's offsets as TOPIC,PARTITION,OFFSET, for reset-offsets --to-file.",
+                                     "  troupe group offsets billing > billing.csv\n", show_group_offsets);
+  for (const auto& added : {forget, config, offsets})
     added
         ->add_option_function<std::string>(
             "GROUP", [into = added.arguments](const std::string& name) { into->groups = {name}; },
@@ -50,6 +61,8 @@ void add_group_changes(CLI::App& group, invocation& chosen) {
   };
   repeated(forget, "-t,--topic", forget.arguments->topics, "A topic", "TOPIC")->required();
   forget->add_flag("--dry-run", forget.arguments->only_shows, "Check without deleting");
+  add_discard_confirmation(*forget.app, forget.arguments->is_confirmed);
+  config->add_flag("--dry-run", config.arguments->only_shows, "Validate the configs without setting them");
   repeated(config, "-c,--config,-o,--option", config.arguments->settings, "Set a config", "NAME=VALUE");
   repeated(config, "--reset", config.arguments->resets, "Remove an override", "NAME");
 }
@@ -74,7 +87,7 @@ int show_groups(const group_arguments& arguments, const streams& to, admin_clien
   if (!groups)
     return report(to, groups.error());
   if (arguments.is_detailed)
-    return summarize_groups(*groups, to, client);
+    return summarize_groups(*groups, to, client, arguments.is_json);
   for (auto& group : *groups)
     if (arguments.is_json)
       to.out << to_line({{"group", group.name},
@@ -89,12 +102,16 @@ int show_groups(const group_arguments& arguments, const streams& to, admin_clien
 int delete_groups(const group_arguments& arguments, const streams& to, admin_client& client) {
   int code = exit_done;
   for (auto& group : arguments.groups) {
+    auto discards = [&] { return offset_discards(client, group); };
+    if (!arguments.prompt().allows(to, discards, &client))
+      return exit_failed;
     auto deleted = arguments.only_shows ? check_without_members(client, group).map([](const auto&) {})
                                         : client.delete_group(group);
     if (!deleted)
       code = exit_failed;
     if (arguments.is_json) {
       json line{{"group", group}, {"ok", deleted.has_value()}};
+      line.update(arguments.prompt().preview(client, discards));
       if (!deleted)
         line["message"] = sentence_of(deleted.error());
       to.out << to_line(line);
@@ -109,6 +126,9 @@ int delete_groups(const group_arguments& arguments, const streams& to, admin_cli
 
 int delete_offsets(const group_arguments& arguments, const streams& to, admin_client& client) {
   const auto& group = arguments.groups.front();
+  auto discards = [&] { return offset_discards(client, group, arguments.topics); };
+  if (!arguments.prompt().allows(to, discards, &client))
+    return exit_failed;
   auto deleted = client.describe_group(group).and_then([&](const admin_client::group_info& found) {
     if (!found.is_share())
       return delete_committed(client, group, arguments);
@@ -117,10 +137,13 @@ int delete_offsets(const group_arguments& arguments, const streams& to, admin_cl
   });
   if (!deleted)
     return report(to, deleted.error());
-  for (const auto& topic : arguments.topics)
-    to.out << (arguments.is_json ? to_line({{"group", group}, {"topic", topic}, {"ok", true}})
+  for (const auto& topic : arguments.topics) {
+    json line{{"group", group}, {"topic", topic}, {"ok", true}};
+    line.update(arguments.prompt().preview(client, discards));
+    to.out << (arguments.is_json ? to_line(line)
                                  : (arguments.only_shows ? "would delete" : "deleted")
                                        + std::string{" the offsets for topic '"} + topic + "'\n");
+  }
   return exit_done;
 }
 
@@ -130,8 +153,7 @@ void add_group_commands(CLI::App& app, invocation& chosen) {
   group->require_subcommand(1);
   auto list = add_listing_command(*group, chosen, "list", "List the groups of every type.",
                                   "  troupe group list --json\n", show_groups);
-  list->add_flag("-l,--long,--detailed", list.arguments->is_detailed, "Also show state, members, total lag and type")
-      ->excludes("--json");
+  list->add_flag("-l,--long,--detailed", list.arguments->is_detailed, "Also show state, members, total lag and type");
   auto describe = add_listing_command(
       *group, chosen, "describe",
       "Show the members, committed offsets and lag of the given groups, or of all groups. LAG is the\n"
@@ -144,6 +166,7 @@ void add_group_commands(CLI::App& app, invocation& chosen) {
                                     "  troupe group delete billing\n", delete_groups);
   remove->add_option("GROUP", remove.arguments->groups, "Names of the groups")->required();
   remove->add_flag("--dry-run", remove.arguments->only_shows, "Check the groups, but delete nothing");
+  add_discard_confirmation(*remove.app, remove.arguments->is_confirmed);
 }
 
 } // namespace troupe::command

@@ -46,11 +46,13 @@ int configure_group(const group_arguments& arguments, const streams& to, admin_c
         if (auto topic = client.describe_topic(*value); !topic && topic.error() == errc::not_found)
           report(to, "topic '" + *value + "' does not exist: failed records hold back the queue until it is created");
     to.out << (arguments.is_json ? to_line({{"group", group.name}, {"ok", true}})
-                                 : "altered group '" + printable(group.name) + "'\n");
+                                 : (arguments.only_shows ? "would alter group '" : "altered group '")
+                                       + printable(group.name) + "'\n");
   };
-  auto done = changes->empty()
-                  ? client.describe_configs(group).map(show)
-                  : client.alter_configs(group, *changes).and_then(&admin_client::outcome::to_result).map(confirm);
+  auto done = changes->empty() ? client.describe_configs(group).map(show)
+                               : client.alter_configs(group, *changes, arguments.only_shows)
+                                     .and_then(&admin_client::outcome::to_result)
+                                     .map(confirm);
   return done ? exit_done : report(to, done.error());
 }
 

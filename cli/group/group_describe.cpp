@@ -149,7 +149,8 @@ json group_as_json(const group_picture& seen) {
 
 } // namespace
 
-int summarize_groups(const std::vector<admin_client::group_listing>& groups, const streams& to, admin_client& client) {
+int summarize_groups(const std::vector<admin_client::group_listing>& groups, const streams& to, admin_client& client,
+                     bool is_json) {
   int code = exit_done;
   text_table table;
   table.row({"GROUP", "STATE", "MEMBERS", "LAG", "COORDINATOR", "TYPE"});
@@ -164,8 +165,17 @@ int summarize_groups(const std::vector<admin_client::group_listing>& groups, con
       lag += row.lag().value_or(0);
     table.row({group.name, seen->group.state, std::to_string(seen->group.members.size()), std::to_string(lag),
                std::to_string(seen->group.coordinator), seen->group.type});
+    if (is_json)
+      to.out << to_line({{"group", group.name},
+                         {"state", seen->group.state},
+                         {"protocol_type", group.protocol_type},
+                         {"type", seen->group.type},
+                         {"members", seen->group.members.size()},
+                         {"lag", lag},
+                         {"coordinator", seen->group.coordinator}});
   }
-  to.out << table.str();
+  if (!is_json)
+    to.out << table.str();
   return code;
 }
 

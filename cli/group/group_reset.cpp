@@ -1,10 +1,11 @@
-// troupe group reset-offsets
+// troupe group offsets and reset-offsets
+#include "actors/operations/group_offsets.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/new_names.hpp"
 #include "cli/common/offsets.hpp"
 #include "cli/common/text_table.hpp"
 #include "cli/group/group_actions.hpp"
-#include "cli/link/link_groups.hpp"
+#include "runtime/security/text.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -13,100 +14,90 @@ namespace troupe::command {
 
 namespace {
 
-result<admin_client::topic_offsets> choose_offsets(admin_client& client, const group_arguments& arguments,
-                                                   const admin_client::topic_offsets& committed,
-                                                   const start_point& where) {
-  auto names = arguments.topics;
-  if (names.empty())
-    for (auto& [topic, offsets] : committed)
-      names.push_back(topic);
-  if (names.empty())
-    return fail(errc::not_found, "the group has no committed offsets: specify topics with --topic");
-  admin_client::topic_offsets chosen;
-  for (auto& name : names) {
-    auto topic = client.await_topic(name);
-    if (!topic)
-      return fail(std::move(topic));
-    auto& only = arguments.only_partitions;
-    std::erase_if(topic->partitions, [&](auto& p) {
-      return !only.empty() && std::find(only.begin(), only.end(), p.partition.value()) == only.end();
-    });
-    if (topic->partitions.empty())
-      return fail(errc::not_found, "topic '" + name + "' has none of these partitions");
-    auto offsets = new_offsets(client, *topic, where);
-    if (!offsets)
-      return fail(std::move(offsets));
-    chosen[name] = std::move(*offsets);
-  }
-  return chosen;
-}
-
-void show(const group_arguments& arguments, const streams& to, const std::string& group,
-          const admin_client::topic_offsets& before, const admin_client::topic_offsets& after) {
+void show(const group_arguments& arguments, const streams& to, const offset_reset_plan& plan, const json& preview) {
   text_table table;
   table.row({"GROUP", "TOPIC", "PARTITION", "BEFORE", arguments.only_shows ? "WOULD BE" : "NOW"});
-  for (auto& [topic, offsets] : after)
+  for (auto& [topic, offsets] : plan.after)
     for (auto& [partition, at] : offsets) {
-      auto known = before.find(topic);
-      auto old = known != before.end() && known->second.contains(partition) ? known->second.at(partition) : no_offset;
+      auto old = plan.before.at(topic).at(partition);
       if (!arguments.is_json) {
-        table.row({group, topic, std::to_string(partition.value()),
+        table.row({plan.group, topic, std::to_string(partition.value()),
                    old == no_offset ? "-" : std::to_string(old.value()), std::to_string(at.value())});
         continue;
       }
-      json line{{"group", group}, {"topic", topic}, {"partition", partition.value()}};
+      json line{{"group", plan.group}, {"topic", topic}, {"partition", partition.value()}};
       if (old != no_offset)
         line["before"] = old.value();
       line.update({{"offset", at.value()}, {"changed", !arguments.only_shows}});
+      line.update(preview);
       to.out << to_line(line);
     }
   if (!arguments.is_json)
     to.out << table.str();
 }
 
-int reset_group(const group_arguments& arguments, const std::string& group, const start_point& where, const streams& to,
+int reset_group(const group_arguments& arguments, const offset_reset& request, const streams& to,
                 admin_client& client) {
-  auto found = check_without_members(client, group);
-  if (!found && found.error() != errc::not_found)
-    return report(to, found.error());
-  auto is_share = found ? found->is_share() : arguments.is_queue;
-  if (arguments.is_queue && !is_share)
-    return report(to, "group '" + group + "' is not a share group: leave out --queue");
-  auto committed = offsets_of_group(client, {group, {}, {}, is_share ? "share" : "classic"});
-  if (!committed)
-    return report(to, committed.error());
-  auto chosen = choose_offsets(client, arguments, *committed, where);
-  if (!chosen)
-    return report(to, chosen.error());
-  if (!found)
-    report_new_group(to, client, group, "setting its offsets creates it");
-  if (!arguments.only_shows)
-    if (auto done = is_share ? client.alter_share_offsets(group, *chosen) : client.commit_offsets(group, *chosen);
-        !done)
-      return report(to, done.error());
-  show(arguments, to, group, *committed, *chosen);
+  auto plan = plan_offset_reset(client, request);
+  if (!plan)
+    return report(to, plan.error());
+  if (!plan->exists)
+    report_new_group(to, client, plan->group, "setting its offsets creates it");
+  auto discards = [&] { return plan->discards(); };
+  if (!arguments.prompt().allows(to, discards, &client))
+    return exit_failed;
+  if (auto done = arguments.only_shows ? result<void>{} : plan->apply(client); !done)
+    return report(to, done.error());
+  show(arguments, to, *plan, arguments.prompt().preview(client, discards));
   return exit_done;
+}
+
+result<admin_client::topic_offsets> current_offsets(admin_client& client, const std::string& group) {
+  return client.describe_group(group).and_then([&](const auto& found) { return offsets_of_group(client, found); });
+}
+
+result<admin_client::topic_offsets> offsets_in_file(const std::string& path) {
+  return security::read_small_file(path == "-" ? "/dev/stdin" : path).and_then([&](const std::string& text) {
+    return parse_offset_lines(text).map_error([&](const error& why) {
+      return error{why.code, path + ": " + why.detail};
+    });
+  });
 }
 
 } // namespace
 
-result<admin_client::group_info> check_without_members(admin_client& client, const std::string& group) {
-  auto found = client.describe_group(group);
-  if (!found)
-    return fail(std::move(found));
-  if (auto count = found->members.size(); count > 0)
-    return fail(errc::group_not_empty, "group '" + group + "' has " + std::to_string(count) + " member"
-                                           + (count == 1 ? ": stop it first" : "s: stop them first"));
-  return found;
+int show_group_offsets(const group_arguments& arguments, const streams& to, admin_client& client) {
+  auto all = current_offsets(client, arguments.groups.front());
+  if (!all)
+    return report(to, all.error());
+  for (const auto& [topic, offsets] : *all)
+    for (const auto& [partition, at] : offsets)
+      if (at != no_offset && arguments.is_json)
+        to.out << to_line({{"topic", topic}, {"partition", partition.value()}, {"offset", at.value()}});
+      else if (at != no_offset)
+        to.out << topic << ',' << partition.value() << ',' << at.value() << '\n';
+  return to.out.flush() ? exit_done : report(to, "cannot write to standard output");
 }
 
 int reset_offsets(const group_arguments& arguments, const streams& to, admin_client& client) {
-  auto where = parse_start(arguments.where);
-  if (!where)
-    return report_usage(to, where.error());
+  if (!arguments.where.empty() + arguments.shift.has_value() + !arguments.model_group.empty() + !arguments.file.empty()
+      != 1)
+    return report_usage(
+        to, {errc::invalid_argument, "--to is required, or instead one of --shift-by, --to-group and --to-file"});
+  offset_reset request{
+      {}, offset_shift{arguments.shift.value_or(0)}, arguments.topics, arguments.only_partitions, arguments.is_queue};
+  auto aim = [&](const auto& target) { request.target = target; };
+  auto aimed = arguments.shift            ? result<void>{}
+               : !arguments.where.empty() ? parse_start(arguments.where).map(aim)
+               : !arguments.file.empty()  ? offsets_in_file(arguments.file).map(aim)
+                                          : current_offsets(client, arguments.model_group).map(aim);
+  if (!aimed)
+    return arguments.model_group.empty() ? report_usage(to, aimed.error()) : report(to, aimed.error());
   int code = exit_done;
-  for (auto& group : arguments.groups)
-    code = std::max(code, reset_group(arguments, group, *where, to, client));
+  for (auto& group : arguments.groups) {
+    request.group = group;
+    code = std::max(code, reset_group(arguments, request, to, client));
+  }
   return code;
 }
 

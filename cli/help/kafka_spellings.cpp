@@ -30,6 +30,7 @@ constexpr foreign_spelling foreign_spellings[] = {
     {"troupe group reset-offsets", "--all-topics", "all topics are reset unless --topic is given"},
     {"troupe group reset-offsets", "--by-duration", "use a relative time, such as '--to @-15m'"},
     {"troupe group reset-offsets", "--execute", "offsets are reset unless --dry-run is given"},
+    {"troupe group reset-offsets", "--export", "use 'troupe group offsets'"},
     {"troupe group reset-offsets", "--to-datetime", "use a time, such as '--to @2026-01-31T12:00:00Z'"},
     {"troupe group reset-offsets", "--to-earliest", "use '--to earliest'"},
     {"troupe group reset-offsets", "--to-latest", "use '--to latest'"},

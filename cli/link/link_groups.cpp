@@ -54,18 +54,6 @@ private:
 
 } // namespace
 
-result<admin_client::topic_offsets> offsets_of_group(admin_client& admin, const admin_client::group_listing& group) {
-  if (!group.is_share())
-    return admin.committed_offsets(group.name);
-  return admin.share_offsets(group.name).map([](const admin_client::share_positions& positions) {
-    admin_client::topic_offsets starts;
-    for (const auto& [topic, partitions] : positions)
-      for (const auto& [partition, position] : partitions)
-        starts[topic][partition] = position.start;
-    return starts;
-  });
-}
-
 result<group_changes> plan_group_changes(admin_client& admin, const links::loss_plan& plan, bool rewinds_groups) {
   auto groups = plan.offset_changes.empty() ? std::vector<admin_client::group_listing>{} : admin.list_groups();
   if (!groups)

@@ -1,6 +1,7 @@
 // What a repair, a failback or the deletion of mirrors does to the offsets of this cluster's groups.
 #pragma once
 
+#include "actors/operations/group_offsets.hpp"
 #include "runtime/mirror/report/losses.hpp"
 #include <troupe/admin.hpp>
 
@@ -21,8 +22,6 @@ struct group_changes {
   /// The start offsets to set afterwards, by share group. The cluster itself moves those of other groups.
   std::map<std::string, admin_client::topic_offsets> share_starts{};
 };
-
-result<admin_client::topic_offsets> offsets_of_group(admin_client& admin, const admin_client::group_listing& group);
 
 /// `rewinds_groups`: see wire::described_link. Error group_not_empty: a share group's offsets could not be set.
 result<group_changes> plan_group_changes(admin_client& admin, const links::loss_plan& plan, bool rewinds_groups);

@@ -73,9 +73,9 @@ public:
         << loss_plan_text(plan_) << group_changes_text(groups_) << remark << std::flush;
   }
 
-  result<void> confirm(const std::string& effect) const {
+  result<void> confirm(admin_client& admin, const std::string& effect) const {
     if (arguments_.only_shows || arguments_.is_confirmed
-        || ask_for_yes(to_, "This " + effect + ". Type yes to continue: "))
+        || ask_for_yes(to_, admin, "This " + effect + ". Type yes to continue: "))
       return {};
     return fail(errc::invalid_request,
                 "nothing was changed: this " + effect + "; confirm it on a terminal or with --yes");
@@ -187,12 +187,13 @@ int accept_link_losses(const link_arguments& arguments, const streams& to, admin
       arguments.export_directory.empty() && std::ranges::any_of(plan.losses, &links::loss::is_discarded);
   change.show(offers_export ? "To save the discarded records first, add --export DIR.\n" : "");
   auto topics = counted(plan.topics.size(), "topic");
-  auto done = groups.and_then([&](const auto&) { return send_restarts(arguments, admin, *status, plan, true); })
-                  .and_then([&] {
-                    return change.confirm(is_repair ? "accepts the loss in " + topics
-                                                    : "makes " + topics + " read-only and discards those records");
-                  })
-                  .and_then([&] { return change.save(admin); });
+  auto done =
+      groups.and_then([&](const auto&) { return send_restarts(arguments, admin, *status, plan, true); })
+          .and_then([&] {
+            return change.confirm(admin, is_repair ? "accepts the loss in " + topics
+                                                   : "makes " + topics + " read-only and discards those records");
+          })
+          .and_then([&] { return change.save(admin); });
   if (done && !arguments.only_shows)
     done = restart_mirrors(arguments, admin, planner, plan);
   return change.finish(done, (is_repair ? "repaired " + topics + " of" : "now mirroring " + topics + " through")
@@ -212,7 +213,7 @@ int fail_over_link(const link_arguments& arguments, const streams& to, admin_cli
   change.show(failover_remark(*status) + '\n');
   auto done =
       request_closing(admin, {arguments.name, arguments.topics}, metadata::link_action::failover, plan.topics, true)
-          .and_then([&] { return change.confirm(failover_effect(plan)); });
+          .and_then([&] { return change.confirm(admin, failover_effect(plan)); });
   if (done && !arguments.only_shows) {
     link_watch watch{admin, arguments, to.err};
     done = close_mirrors(admin, arguments, metadata::link_action::failover, plan.topics, watch);
@@ -267,7 +268,7 @@ int delete_link(const link_arguments& arguments, const streams& to, admin_client
   result<void> done;
   if (!plan.topics.empty()) {
     change.show();
-    done = send(true).and_then([&] { return change.confirm("deletes " + mirrors); });
+    done = send(true).and_then([&] { return change.confirm(admin, "deletes " + mirrors); });
   }
   if (done)
     done = send(arguments.only_shows);

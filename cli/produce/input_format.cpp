@@ -71,11 +71,11 @@ std::optional<bytes> input_part(const nlohmann::json& object, std::string_view t
   const auto* part = input_field(object, name);
   if (!is_json && part && !part->is_string() && object.contains(name + "_schema_id"))
     throw std::invalid_argument{'"' + name + "\" was decoded with a schema: name a subject with --" + name + "-schema"};
-  if (!is_json)
+  if (!is_json && (!part || part->is_string()))
     return input_bytes(object, name);
-  if (input_field(object, name + "_base64"))
+  if (is_json && input_field(object, name + "_base64"))
     throw std::invalid_argument{'"' + name + "_base64\" cannot be encoded with a schema: give JSON in \"" + name + '"'};
-  return part ? std::optional{bytes::copy_of(member_text(text, name))} : std::nullopt;
+  return part ? std::optional{bytes::copy_of(strings::trim(member_text(text, name)))} : std::nullopt;
 }
 
 /// -1 stands for none.

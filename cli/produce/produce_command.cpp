@@ -315,6 +315,9 @@ int run_produce(const produce_arguments& arguments, const streams& to, session& 
       && arguments.format.key_separator.empty() && !arguments.key)
     return report_usage(to,
                         {errc::invalid_argument, "--key-schema needs --key-separator, --key or --input-format json"});
+  if (const auto& separator = arguments.format.key_separator;
+      std::ranges::any_of(separator, [](unsigned char c) { return std::isalnum(c); }))
+    report(to, "warning: -k splits each line at '" + separator + "'; to give every record that key, use --key");
   auto encoder = record_encoder::open(arguments.encoding, connected);
   if (!encoder)
     return report(to, encoder.error());

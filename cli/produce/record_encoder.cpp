@@ -24,6 +24,10 @@ void add_part_options(CLI::App& produce, part_encoding& part, bool& is_json, con
   produce.add_option(message_name, part.message, "The Protobuf message of each " + noun + "; by default the first")
       ->type_name("NAME")
       ->needs(subject);
+  add_choice(produce, "--" + noun + "-format", part.format, byte_formats_by_name(),
+             "Each " + noun + " is text, hex, base64, int16, int32 or int64 [text]")
+      ->type_name("FORMAT")
+      ->excludes(subject);
 }
 
 result<schema_client::known_schema_ptr> fetch_encoding(const schema_client::schema_cache& schemas,
@@ -38,6 +42,12 @@ result<schema_client::known_schema_ptr> fetch_encoding(const schema_client::sche
 
 result<void> encode_part(std::optional<bytes>& data, const schema_client::known_schema_ptr& with,
                          const part_encoding& part, const std::string& noun) {
+  if (data && part.format != byte_format::text) {
+    auto parsed = parse_bytes(part.format, data->view());
+    if (!parsed)
+      return fail(parsed.error().code, "the " + noun + ' ' + parsed.error().detail);
+    data = bytes::copy_of(*parsed);
+  }
   if (!with || !data)
     return {};
   auto encoded = with->encode(data->view(), part.message);

@@ -1,6 +1,7 @@
 // Turns the JSON keys and values of `troupe produce` into the schema registry's wire format.
 #pragma once
 
+#include "actors/operations/byte_format.hpp"
 #include "cli/common/session.hpp"
 #include "cli/produce/input_format.hpp"
 #include "cli/schema/schema_input.hpp"
@@ -13,6 +14,7 @@ namespace troupe::command {
 struct part_encoding {
   subject_choice chosen{}; ///< an empty subject: the part is sent as it is
   std::string message{};   ///< of a Protobuf schema; empty: its first
+  byte_format format = byte_format::text;
 
   bool is_wanted() const { return !chosen.subject.empty(); }
 };

@@ -1,5 +1,6 @@
 // troupe profile
 #include "cli/commands.hpp"
+#include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/text_table.hpp"
 #include "cli/profile/profiles.hpp"
@@ -69,8 +70,13 @@ result<void> import_profile_settings(const std::string& path, const streams& to,
   auto properties = security::read_properties(path);
   if (!properties)
     return fail(std::move(properties));
+  const auto named = properties->find("security.protocol");
+  const auto protocol = security::parse_protocol(named == properties->end() ? "" : named->second.value);
   for (const auto& [key, given] : *properties)
-    if (!is_profile_key(key))
+    if (protocol
+        && ((key.starts_with("ssl.") && !uses_tls(*protocol)) || (key.starts_with("sasl.") && !uses_sasl(*protocol))))
+      report(to, "ignoring " + path + ':' + std::to_string(given.line) + ", which its security.protocol does not use");
+    else if (!is_profile_key(key))
       report(to, "ignoring " + path + ':' + std::to_string(given.line) + ", which is not a connection setting");
     else if (auto done = text.set(key, given.verbatim, std::filesystem::path{path}.parent_path()); !done)
       return done;
@@ -88,8 +94,8 @@ result<admin_client::config_changes> profile_changes(const profile_arguments& ar
   set("bootstrap.servers", arguments.servers);
   set("ssl.ca.location", arguments.ca_file);
   set("sasl.username", user.name);
-  if (!user.password_file.empty() || !user.password_env.empty()) {
-    auto password = user.read_password();
+  if (!user.name.empty() || !user.password_file.empty() || !user.password_env.empty()) {
+    auto password = password_of(user);
     if (!password)
       return fail(std::move(password));
     set("sasl.password", password->reveal());
@@ -97,8 +103,6 @@ result<admin_client::config_changes> profile_changes(const profile_arguments& ar
         old && user.name.empty() && text.value("sasl.username").empty())
       set("sasl.username", (*old)["username"]);
     changes.emplace_back("sasl.jaas.config", std::nullopt); // it has the old password
-  } else if (!user.name.empty()) {
-    return fail(errc::invalid_argument, "--user needs --password-file or --password-env");
   }
   using enum security::security_protocol;
   auto before = security::parse_protocol(text.value("security.protocol")).value_or(plaintext);

@@ -145,7 +145,11 @@ std::string shown_profile_value(const std::string& key, const std::string& value
 }
 
 result<void> write_profile(const std::string& path, const std::string& text) {
-  return check_profile(path, security::parse_properties(text)).and_then([&](const auto&) {
+  auto without_line = [&](error why) { // the text is in no file yet
+    RE2::Replace(&why.detail, RE2::QuoteMeta(path) + R"((:\d+)?: )", "");
+    return why;
+  };
+  return check_profile(path, security::parse_properties(text)).map_error(without_line).and_then([&](const auto&) {
     return write_in_profile_directory(path, text);
   });
 }

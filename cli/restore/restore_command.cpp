@@ -137,14 +137,15 @@ int finish_restore(const restore_arguments& arguments, const streams& to, const 
 }
 
 /// Names what will fail before anything changes, also with --yes.
-bool confirm_restore(const restore_arguments& arguments, const streams& to, const planned_restore& planned) {
+bool confirm_restore(const restore_arguments& arguments, const streams& to, admin_client& admin,
+                     const planned_restore& planned) {
   if (arguments.is_json && arguments.is_confirmed)
     return true;
   if (arguments.is_json)
     to.err << restore_plan_text(planned.plan, planned.target);
   for (const auto& problem : planned.as_foreseen().problems)
     report(to, problem);
-  return arguments.is_confirmed || ask_for_yes(to, "Type yes to restore this: ");
+  return arguments.is_confirmed || ask_for_yes(to, admin, "Type yes to restore this: ");
 }
 
 } // namespace
@@ -164,7 +165,7 @@ int restore_from_store(const restore_arguments& arguments, const streams& to, op
     to.out << restore_plan_text(planned->plan, planned->target) << std::flush;
   if (arguments.is_dry_run || !planned->plan.blockers.empty())
     return finish_restore(arguments, to, *planned, nullptr);
-  if (!confirm_restore(arguments, to, *planned))
+  if (!confirm_restore(arguments, to, admin, *planned))
     return report(to, "nothing was changed; to go ahead without a terminal, add --yes");
   if (!arguments.is_confirmed) {
     // A live source may have replaced its manifests while the prompt was waiting.

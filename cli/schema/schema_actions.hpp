@@ -24,6 +24,7 @@ struct schema_arguments {
   bool resets_level = false;
   bool is_permanent = false;
   bool is_dry_run = false;
+  bool is_confirmed = false;
 };
 
 using schema_action = int(const schema_arguments&, const streams&, const schema_client::registry_client&);

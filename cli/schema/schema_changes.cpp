@@ -2,6 +2,7 @@
 #include "actors/operations/version_check.hpp"
 #include "cli/common/json.hpp"
 #include "cli/schema/schema_actions.hpp"
+#include "cli/topic/discard_prompt.hpp"
 #include "runtime/base/text.hpp"
 
 #include <ostream>
@@ -95,6 +96,13 @@ int check_schema(const schema_arguments& arguments, const streams& to, const reg
 
 int delete_schema(const schema_arguments& arguments, const streams& to, const registry_client& registry) {
   const auto& subject = arguments.chosen.subject;
+  auto discards = [&] {
+    return arguments.is_permanent && delete_schemas({arguments.chosen, true, true}, registry)
+               ? discard_list{"Records that use these schemas of " + subject + " may become unreadable."}
+               : discard_list{};
+  };
+  if (!discard_prompt{arguments.is_confirmed, arguments.is_dry_run, arguments.is_json}.allows(to, discards))
+    return exit_failed;
   auto versions = delete_schemas({arguments.chosen, arguments.is_permanent, arguments.is_dry_run}, registry);
   if (!versions)
     return report(to, versions.error().detail);

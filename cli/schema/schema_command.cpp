@@ -2,6 +2,7 @@
 #include "cli/commands.hpp"
 #include "cli/schema/registry_access.hpp"
 #include "cli/schema/schema_actions.hpp"
+#include "cli/topic/discard_prompt.hpp"
 
 namespace troupe::command {
 
@@ -121,6 +122,7 @@ void add_schema_changes(CLI::App& family, invocation& chosen) {
   remove.app.add_flag("--permanent", remove.arguments.is_permanent,
                       "Delete it for good; records with its ids may become unreadable");
   remove.app.add_flag("--dry-run", remove.arguments.is_dry_run, "Show the versions, but delete nothing");
+  add_discard_confirmation(remove.app, remove.arguments.is_confirmed);
 
   auto level = add_schema_action(family, chosen, "compatibility", "Show or set a compatibility level.",
                                  "  troupe schema compatibility orders-value --level full\n", show_or_set_level);

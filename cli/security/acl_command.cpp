@@ -1,4 +1,5 @@
 // troupe acl
+#include "actors/operations/acl_checks.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
@@ -78,9 +79,11 @@ int list_acl_bindings(const acl_arguments& arguments, const streams& to, admin_c
 }
 
 int add_acl_bindings(const acl_arguments& arguments, const streams& to, admin_client& client) {
-  auto acls = arguments.grant.expand();
+  auto acls = arguments.grant.expand().and_then(check_new_acls);
   if (!acls)
     return report_usage(to, acls.error());
+  for (const auto& warning : acl_warnings(*acls))
+    report(to, "warning: " + warning);
   if (arguments.is_dry_run)
     return print_acls(arguments, to, *acls, "would add");
   auto created = security_admin{client}.create_acls(*acls);

@@ -1,5 +1,6 @@
 #include "cli/security/security_plan.hpp"
 
+#include "actors/operations/acl_checks.hpp"
 #include "runtime/metadata/deleted_names.hpp"
 
 #include <troupe/security_admin.hpp>
@@ -94,7 +95,10 @@ result<std::vector<step>> plan_acls(admin_client& admin, const config::topology&
     for (const auto& acl : file.acls)
       if (acl.permission == permission && !existing.contains(acl))
         steps.push_back({{.kind = "acl", .name = security::to_text(acl), .deletion_name = metadata::deletion_name(acl)},
-                         [cluster, acl] { return cluster.create_acls({acl}); }});
+                         [cluster, acl] {
+                           return check_new_acls({acl}).and_then(
+                               [&](const auto& acls) { return cluster.create_acls(acls); });
+                         }});
   for (auto permission : {security::acl_permission::allow, security::acl_permission::deny})
     for (const auto& acl : existing)
       if (acl.permission == permission && !file.acls.contains(acl))

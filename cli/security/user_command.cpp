@@ -1,6 +1,7 @@
 // troupe user
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
+#include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/text_table.hpp"
 #include "config/cluster/security_entries.hpp"
@@ -49,12 +50,12 @@ int list_scram_users(const user_arguments& arguments, const streams& to, admin_c
 
 int write_scram_user(const user_arguments& arguments, const streams& to, admin_client& client) {
   const auto& user = arguments.user;
-  if (!arguments.generate && user.password_file.empty() && user.password_env.empty())
-    return report_usage(to, {errc::invalid_argument, "give --password-file, --password-env or --generate"});
   auto password =
-      arguments.generate ? security::secret{security::random_text(generated_password_length)} : user.read_password();
+      arguments.generate ? security::secret{security::random_text(generated_password_length)} : password_of(user);
   if (!password)
-    return report_usage(to, password.error());
+    return report_usage(to, {password.error().code,
+                             password.error().detail
+                                 + (user.password_file.empty() && user.password_env.empty() ? ", or --generate" : "")});
   security_admin cluster{client};
   auto users = cluster.list_users();
   if (!users)

@@ -121,7 +121,7 @@ int take_ownership(const own_arguments& arguments, const streams& to, const open
     return code;
   }
   if (!arguments.is_confirmed) {
-    if (!ask_for_yes(to, "Type yes to go ahead: "))
+    if (!ask_for_yes(to, admin, "Type yes to go ahead: "))
       return report(to, "nothing was changed; to go ahead without a terminal, add --yes");
     if (auto now = plan_ownership(arguments, store, admin); !now || now->accepted != plan->accepted)
       return report(to, "nothing was changed, because the checks no longer give that result; run the command again");

@@ -293,7 +293,7 @@ std::optional<int> end_before_change(const upkeep& run, int code) {
     run.to.out << "Nothing was changed.\n";
     return code;
   }
-  if (!run.arguments.is_confirmed && !ask_for_yes(run.to, "Type yes to go ahead: "))
+  if (!run.arguments.is_confirmed && !ask_for_yes(run.to, run.admin, "Type yes to go ahead: "))
     return report(run.to, "nothing was changed; to go ahead without a terminal, add --yes");
   return std::nullopt;
 }

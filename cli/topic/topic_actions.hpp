@@ -28,6 +28,7 @@ struct topic_arguments {
   bool is_forced = false;
   bool is_detailed = false;
   bool is_confirmed = false;
+  bool is_regex = false;
 
   discard_prompt prompt() const { return {is_confirmed, only_validates, is_json}; }
 };
@@ -39,6 +40,7 @@ struct topic_change {
   std::optional<std::string> said;
   /// The code that means "nothing to do" under --if-exists and --if-not-exists.
   std::int16_t already = 0;
+  json preview = json::object();
 };
 
 /// One line about one topic: "created topic 'orders'", an object with --json, or an error.
@@ -47,7 +49,8 @@ int report_change(const topic_arguments& arguments, const streams& to, const top
 
 /// The same for each outcome. `already` is the code that --if-exists or --if-not-exists accepts.
 int report_changes(const topic_arguments& arguments, const streams& to, const result<admin_client::outcomes>& all,
-                   std::string_view done, wire::error_code already = wire::error_code::none);
+                   std::string_view done, wire::error_code already = wire::error_code::none,
+                   const std::function<json(const std::string& topic)>& preview = {});
 
 /// The names that were given or else those of all topics, with internal ones only if that was asked for.
 result<std::vector<std::string>> chosen_topics(const topic_arguments& arguments, admin_client& client);
@@ -55,6 +58,7 @@ result<std::vector<std::string>> chosen_topics(const topic_arguments& arguments,
 /// Reports the first internal topic among the names, unless --force is given. True if there was one.
 bool refuses_internal(const topic_arguments& arguments, const streams& to);
 
+int list_topics(const topic_arguments& arguments, const streams& to, admin_client& client);
 int describe_topics(const topic_arguments& arguments, const streams& to, admin_client& client);
 int alter_topics(const topic_arguments& arguments, const streams& to, admin_client& client);
 int show_offsets(const topic_arguments& arguments, const streams& to, admin_client& client);

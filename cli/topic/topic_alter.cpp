@@ -1,5 +1,5 @@
 // troupe topic alter: options and the number of partitions.
-#include "actors/admin_client/actor_admin.hpp"
+#include "actors/operations/topic_changes.hpp"
 #include "cli/topic/topic_actions.hpp"
 #include "cli/topic/topic_settings.hpp"
 
@@ -22,14 +22,6 @@ result<admin_client::outcomes> alter_topic(const topic_arguments& arguments, adm
   return client.create_partitions({{name, arguments.partitions}}, arguments.only_validates);
 }
 
-/// It says nothing to a user who may not see the actors.
-void warn_of_actors(const streams& to, admin_client& client, const std::string& topic) {
-  for (const auto& actor : stateful_readers(client, topic).value_or(std::vector<std::string>{}))
-    to.err << "warning: actor " << actor << " has state by the partitions of " << topic
-           << ". An entity or a type with key_of() waits for `troupe actor rescale " << actor
-           << "`; the state of other types does not follow its keys\n";
-}
-
 } // namespace
 
 int alter_topics(const topic_arguments& arguments, const streams& to, admin_client& client) {
@@ -42,15 +34,21 @@ int alter_topics(const topic_arguments& arguments, const streams& to, admin_clie
     return report(to, reached.error());
   int code = exit_done;
   for (const auto& name : std::set<std::string>(arguments.names.begin(), arguments.names.end())) {
-    if (!arguments.prompt().allows(to, client, {.name = name}, *changes))
+    auto discards = [&] {
+      auto all = valid_config_discards(client, {.name = name}, *changes);
+      if (arguments.partitions > 0)
+        std::ranges::move(partition_discards(client, name, arguments.partitions), std::back_inserter(all));
+      return all;
+    };
+    auto preview = [&](const std::string&) { return arguments.prompt().preview(client, discards); };
+    if (!arguments.prompt().allows(to, discards, &client))
       return exit_failed;
     auto altered = alter_topic(arguments, client, name, *changes);
-    code = std::max(
-        code, report_changes(arguments, to, altered, arguments.only_validates ? "would alter topic" : "altered topic"));
+    code = std::max(code, report_changes(arguments, to, altered,
+                                         arguments.only_validates ? "would alter topic" : "altered topic",
+                                         wire::error_code::none, preview));
     if (!altered)
       break;
-    if (arguments.partitions > 0 && std::ranges::all_of(*altered, &admin_client::outcome::ok))
-      warn_of_actors(to, client, name);
   }
   return code;
 }

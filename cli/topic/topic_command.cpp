@@ -1,11 +1,11 @@
-// troupe topic: its subcommands, and create, list and delete.
+// troupe topic: its subcommands, and create and delete.
 #include "actors/admin_client/placement_admin.hpp"
 #include "actors/operations/number_text.hpp"
+#include "actors/operations/topic_changes.hpp"
 #include "cli/cluster/cluster_status.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
-#include "cli/common/text_table.hpp"
 #include "cli/topic/topic_actions.hpp"
 #include "cli/topic/topic_settings.hpp"
 #include "runtime/metadata/topic_name.hpp"
@@ -64,49 +64,16 @@ int delete_topics(const topic_arguments& arguments, const streams& to, admin_cli
     return exit_failed;
   if (auto reached = client.live_brokers(); !reached)
     return report(to, reached.error());
-  if (!arguments.prompt().allows(to, [&] { return deletion_warnings(client, arguments.names); }))
+  auto discards = [&] { return deletion_warnings(client, arguments.names); };
+  if (!arguments.prompt().allows(to, discards, &client))
     return exit_failed;
   if (!arguments.only_validates)
     return report_changes(arguments, to, client.delete_topics(arguments.names), "deleted topic", missing);
-  auto expected = client.list_topics().map([&](const std::vector<topic_info>& topics) {
-    admin_client::outcomes all;
-    for (const auto& name : arguments.names)
-      all.push_back({name, std::ranges::count(topics, name, &topic_info::name) ? wire::error_code::none : missing});
-    return all;
-  });
-  return report_changes(arguments, to, expected, "would delete topic", missing);
-}
-
-std::vector<std::string> topic_summary(const topic_info& topic) {
-  cluster_status counted;
-  count_topics({topic}, counted);
-  return {topic.name, std::to_string(counted.partitions),
-          std::to_string(topic.partitions.empty() ? 0 : topic.partitions.front().replicas.size()),
-          std::to_string(counted.under_replicated.count), std::to_string(counted.leaderless.count)};
-}
-
-int list_topics(const topic_arguments& arguments, const streams& to, admin_client& client) {
-  auto topics = arguments.is_detailed ? list_established_replicas(client) : client.list_topics();
-  if (!topics)
-    return report(to, topics.error());
-  text_table table;
-  if (arguments.is_detailed)
-    table.row({"TOPIC", "PARTITIONS", "REPLICAS", "UNDER-REPLICATED", "LEADERLESS"});
-  for (auto& topic : *topics) {
-    if (topic.is_internal && !arguments.with_internal)
-      continue;
-    if (arguments.is_json)
-      to.out << to_line({{"topic", topic.name},
-                         {"id", topic.id.to_string()},
-                         {"partitions", topic.partitions.size()},
-                         {"internal", topic.is_internal}});
-    else if (arguments.is_detailed)
-      table.row(topic_summary(topic));
-    else
-      to.out << topic.name << '\n';
-  }
-  to.out << table.str();
-  return exit_done;
+  auto preview = [&](const std::string& name) {
+    return arguments.prompt().preview(client, [&] { return topic_discards(client, name); });
+  };
+  return report_changes(arguments, to, expected_topic_deletions(client, arguments.names), "would delete topic", missing,
+                        preview);
 }
 
 using topic_subcommand = client_command<topic_arguments>;
@@ -213,7 +180,9 @@ int report_change(const topic_arguments& arguments, const streams& to, const top
   auto is_already = change.code != 0 && change.code == change.already && arguments.if_needed;
   auto is_done = change.code == wire::number(wire::error_code::none);
   if (arguments.is_json) {
-    json line{{"topic", change.topic}, {"ok", is_done || is_already}, {"changed", is_done}};
+    json line{
+        {"topic", change.topic}, {"ok", is_done || is_already}, {"changed", is_done && !arguments.only_validates}};
+    line.update(change.preview);
     if (!is_done)
       line.update(
           {{"error", wire::name(static_cast<wire::error_code>(change.code))}, {"message", change.said.value_or("")}});
@@ -228,13 +197,16 @@ int report_change(const topic_arguments& arguments, const streams& to, const top
 }
 
 int report_changes(const topic_arguments& arguments, const streams& to, const result<admin_client::outcomes>& all,
-                   std::string_view done, wire::error_code already) {
+                   std::string_view done, wire::error_code already,
+                   const std::function<json(const std::string&)>& preview) {
   if (!all)
     return report(to, all.error());
   int code = exit_done;
   for (const auto& one : *all)
     code = std::max(code, report_change(arguments, to,
-                                        {one.name, wire::number(one.code), one.message, wire::number(already)}, done));
+                                        {one.name, wire::number(one.code), one.message, wire::number(already),
+                                         preview && one.ok() ? preview(one.name) : json::object()},
+                                        done));
   return code;
 }
 
@@ -268,8 +240,11 @@ void add_topic_commands(CLI::App& app, invocation& chosen) {
   auto list = add_listing_command(*topic, chosen, "list", "List the names of all topics.",
                                   "  troupe topic list --server 127.0.0.1:9092\n", list_topics);
   add_internal_flag(list);
-  list->add_flag("-l,--long,--detailed", list.arguments->is_detailed, "Also show partitions, replicas and health")
-      ->excludes("--json");
+  list->add_flag("-l,--long,--detailed", list.arguments->is_detailed,
+                 "Also show partitions, replicas, health and the size of one copy");
+  list->add_option("PATTERN", list.arguments->names, "Only the topics that match, such as 'logs-*'");
+  list->add_flag("-r,--regex", list.arguments->is_regex,
+                 "Each PATTERN is a regular expression that matches whole names");
   add_describe(*topic, chosen);
   add_alter(*topic, chosen);
   add_offsets(*topic, chosen);

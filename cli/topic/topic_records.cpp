@@ -63,10 +63,12 @@ json offsets_as_json(const std::string& topic, partition_id partition, const top
   return line;
 }
 
-int report_deletion(const topic_arguments& arguments, const streams& to, const admin_client::deleted_records& about) {
+int report_deletion(const topic_arguments& arguments, const streams& to, const admin_client::deleted_records& about,
+                    const json& preview) {
   auto name = about.name + "-" + std::to_string(about.partition.value());
   if (arguments.is_json) {
     json line{{"topic", about.name}, {"partition", about.partition.value()}, {"ok", about.ok()}};
+    line.update(preview);
     if (about.ok())
       line["first_offset"] = about.first_offset.value();
     else
@@ -112,15 +114,17 @@ int delete_records_of(const topic_info& topic, const topic_arguments& arguments,
   }
   if (!before)
     return report(to, before.error());
-  if (!arguments.prompt().allows(to, [&] { return record_discards(client, topic, *before); }))
+  auto discards = [&] { return record_discards(client, topic, *before); };
+  if (!arguments.prompt().allows(to, discards, &client))
     return exit_failed;
   auto expect = [&](const topic_offsets& offsets) { return expected_deletions(topic.name, offsets); };
   auto deleted = arguments.only_validates ? offsets_of(client, topic, where).map(expect)
                                           : client.delete_records(topic.name, *before);
   if (!deleted)
     return report(to, deleted.error());
+  const auto preview = arguments.prompt().preview(client, discards);
   for (const auto& about : *deleted)
-    code = std::max(code, report_deletion(arguments, to, about));
+    code = std::max(code, report_deletion(arguments, to, about, preview));
   return code;
 }
 

@@ -81,7 +81,7 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
                      : plan->changelog ? "state and offsets"
                                        : "offsets")
                   + " of '" + arguments.name + "'";
-    if (!arguments.is_confirmed && !ask_for_yes(to, "Warning: " + effect + ". Type yes to continue: "))
+    if (!arguments.is_confirmed && !ask_for_yes(to, admin, "Warning: " + effect + ". Type yes to continue: "))
       return report(to, "nothing was changed: " + effect + "; confirm it on a terminal or with --yes");
     if (auto done = reset_actor(admin, *plan); !done)
       return report(to, done.error());

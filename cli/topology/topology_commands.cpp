@@ -48,7 +48,7 @@ public:
       : arguments_(arguments), file_(file), to_(to), admin_(connected.admin()) {
     options_.registry = {arguments.registry, connected.properties_file(), connected.credentials()};
     options_.prune = arguments.prunes;
-    options_.explains_discards = !arguments.is_json;
+    options_.explains_discards = true;
     options_.await_moves = [this](const placement& moves) {
       progress shown{to_.err, arguments_.shows_progress};
       return wait_for_copies(admin_, moves, arguments_.give_up_ms, shown);
@@ -62,6 +62,10 @@ public:
   int plan() {
     if (auto code = make_steps(); code != exit_done)
       return code;
+    if (arguments_.is_json)
+      cluster_id_ = admin_.describe_cluster().value_or(admin_client::cluster_info{}).id;
+    else if (!steps_.empty())
+      to_.err << "Plan for " << cluster_label(admin_) << ":\n";
     show_steps();
     if (!arguments_.is_json)
       to_.out << (steps_.empty() ? "No changes: the cluster matches the file.\n"
@@ -131,7 +135,8 @@ private:
                             {"status", status},
                             {"details", what.details},
                             {"discards_data", what.discards_data},
-                            {"bytes_to_move", what.bytes_to_move}})
+                            {"bytes_to_move", what.bytes_to_move},
+                            {"cluster_id", cluster_id_}})
             << std::flush;
   }
 
@@ -155,7 +160,8 @@ private:
   }
 
   bool confirm() const {
-    return arguments_.is_confirmed || ask_for_yes(to_, "The marked changes discard data. Type yes to apply them: ");
+    return arguments_.is_confirmed
+           || ask_for_yes(to_, admin_, "The marked changes discard data. Type yes to apply them: ");
   }
 
   const topology_arguments& arguments_;
@@ -164,6 +170,7 @@ private:
   admin_client& admin_;
   reconcile_options options_;
   std::vector<step> steps_;
+  std::string cluster_id_;
 };
 
 /// --server, else the file's nodes, else TROUPE_SERVER or the default.

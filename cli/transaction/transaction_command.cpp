@@ -4,6 +4,7 @@
 #include "cli/common/json.hpp"
 #include "cli/common/offsets.hpp"
 #include "cli/common/text_table.hpp"
+#include "cli/topic/discard_prompt.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 
@@ -23,6 +24,7 @@ struct transaction_arguments {
   std::int64_t start_offset = -1;
   bool is_dry_run = false;
   bool is_json = false;
+  bool is_confirmed = false;
 };
 
 /// Prints objects as JSON lines, or as a table with their keys as the heading.
@@ -164,6 +166,9 @@ int abort_transactions(const transaction_arguments& arguments, const streams& to
   if (arguments.ids.empty() && arguments.partitions.size() != 1)
     return report_usage(
         to, {errc::invalid_argument, "give a transactional id, or --topic, one --partition and --start-offset"});
+  auto discards = [] { return discard_list{"An abort discards the transaction's records and offsets."}; };
+  if (!discard_prompt{arguments.is_confirmed, arguments.is_dry_run, arguments.is_json}.allows(to, discards, &client))
+    return exit_failed;
   int code = exit_done;
   auto print = [&](json line, const std::string& which, const result<void>& aborted) {
     line.update({{"ok", aborted.has_value()}, {"changed", aborted && !arguments.is_dry_run}});
@@ -227,6 +232,7 @@ void add_transaction_commands(CLI::App& app, invocation& chosen) {
                    ->type_name("N")
                    ->needs(topic));
   abort->add_flag("--dry-run", abort.arguments->is_dry_run, "Find the transactions, but abort nothing");
+  add_discard_confirmation(*abort.app, abort.arguments->is_confirmed);
 }
 
 } // namespace troupe::command

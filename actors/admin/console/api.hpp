@@ -18,6 +18,7 @@ struct api_call {
   const api_arguments& arguments;
   admin_client& admin;                         ///< acts as the user, so the brokers apply ACLs and quotas, and audit
   std::function<const cluster_stats&()> stats; ///< not filtered by ACLs; the same for the whole call
+  fetch_cache* fetched = nullptr;
 
   const metadata::metadata_image& image() const { return *request.view->image; }
   /// For data that does not come through `admin`. A denial is not audited.

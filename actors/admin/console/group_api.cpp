@@ -1,6 +1,7 @@
 // Consumer groups and share groups.
 #include "actors/admin/console/api.hpp"
 #include "actors/admin_client/start_point.hpp"
+#include "actors/operations/group_offsets.hpp"
 
 namespace troupe::admin {
 
@@ -128,53 +129,39 @@ result<command::start_point> reset_target(const api_arguments& arguments) {
   return command::start_point{to == "earliest" ? beginning : end};
 }
 
-tl::unexpected<error> has_active_members(const std::string& group) {
-  return fail(errc::group_not_empty, "group '" + group + "' has active members: stop them, or pause its actor, first");
-}
-
 result<json> post_reset(api_call& call) {
   const auto& arguments = call.arguments;
-  auto name = arguments.text("name");
   auto target = reset_target(arguments);
-  auto group = target.and_then([&](const auto&) { return snapshot_of(call, name); });
-  if (!group)
-    return fail(std::move(group));
-  if (!group->info.members.empty())
-    return has_active_members(name);
-  auto& before = group->positions;
+  if (!target)
+    return fail(std::move(target));
+  command::offset_reset request{arguments.text("name"), *target};
   if (arguments.has("topic"))
-    before = group_positions{{arguments.text("topic"), before[arguments.text("topic")]}};
-  if (before.empty())
-    return fail(errc::invalid_argument, "group '" + name + "' has no offsets: specify a topic");
-  admin_client::topic_offsets after;
+    request.topics = {arguments.text("topic")};
+  if (arguments.has("partition"))
+    request.partitions = {arguments.integer("partition")};
+  auto plan = call.admin.describe_group(request.group).and_then([&](const auto&) { // the console creates no group
+    return command::plan_offset_reset(call.admin, request, [&] { return call.has_time(); });
+  });
+  if (!plan)
+    return fail(std::move(plan));
   auto rows = json::array();
-  for (auto& [topic, positions] : before) {
-    auto offsets = chosen_partitions(call, topic).and_then([&](const auto& chosen) {
-      return command::new_offsets(call.admin, chosen, *target);
-    });
-    if (!offsets)
-      return fail(std::move(offsets));
-    if (!call.has_time())
-      return fail(errc::timed_out, "timed out looking up offsets, and changed nothing: reset one topic at a time");
-    for (auto [partition, next] : after[topic] = *offsets)
+  for (const auto& [topic, offsets] : plan->after)
+    for (auto [partition, next] : offsets)
       rows.push_back({{"topic", topic},
                       {"partition", partition.value()},
-                      {"before", or_null(positions[partition].next)},
+                      {"before", or_null(unless_negative(plan->before[topic][partition].value()))},
                       {"offset", next.value()}});
-  }
-  result<void> done;
-  if (!arguments.flag("dry_run"))
-    done =
-        group->info.is_share() ? call.admin.alter_share_offsets(name, after) : call.admin.commit_offsets(name, after);
-  return done.map([&] { return json{{"offsets", std::move(rows)}}; });
+  return (arguments.flag("dry_run") ? result<void>{} : plan->apply(call.admin)).map([&] {
+    return json{{"offsets", std::move(rows)}, {"warnings", plan->discards()}};
+  });
 }
 
 result<json> post_group_deletion(api_call& call) {
   auto name = call.arguments.text("name");
-  auto deleted = call.admin.delete_group(name);
-  if (!deleted && deleted.error() == errc::group_not_empty)
-    return has_active_members(name);
-  return deleted.map(acknowledged);
+  auto found = command::check_without_members(call.admin, name);
+  if (!call.arguments.flag("dry_run") && (found || found.error() != errc::group_not_empty))
+    return call.admin.delete_group(name).map(acknowledged);
+  return found.map([&](const auto&) { return json{{"warnings", command::offset_discards(call.admin, name)}}; });
 }
 
 } // namespace
@@ -217,7 +204,7 @@ route_list group_api() {
            {name, parameter::text("topic"), parameter::integer("partition"),
             parameter::choice("to", {"earliest", "latest", "offset", "time"}).required(),
             parameter::integer("value", 0, INT64_MAX), parameter::flag("dry_run")}},
-          {"groups/delete", route_kind::write, post_group_deletion, {name}}};
+          {"groups/delete", route_kind::write, post_group_deletion, {name, parameter::flag("dry_run")}}};
 }
 
 } // namespace troupe::admin

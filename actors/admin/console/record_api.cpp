@@ -1,9 +1,11 @@
 // Reading and producing records.
 #include "actors/admin/console/api.hpp"
+#include "actors/admin/console/fetch_cache.hpp"
 #include "actors/admin/console/record_matcher.hpp"
 #include "actors/admin/console/record_search.hpp"
 #include "actors/admin/console/schema_access.hpp"
 #include "actors/admin_client/start_point.hpp"
+#include "actors/operations/byte_format.hpp"
 #include "actors/operations/subject_changes.hpp"
 #include "runtime/client/open_batches.hpp"
 #include "runtime/record/builder.hpp"
@@ -24,11 +26,11 @@ constexpr std::size_t whole_record_max_bytes = 4 * limits::mib;
 constexpr std::size_t whole_record_headers_max = 1'000;
 
 result<std::vector<client::record_batch>> fetch_batches(api_call& call, const admin_client::topic_info& topic,
-                                                        partition_id partition, offset from) {
+                                                        partition_id partition, offset from, std::size_t max_bytes) {
   wire::fetch_request::fetch_partition wanted;
   wanted.partition = partition.value();
   wanted.fetch_offset = from.value();
-  wanted.partition_max_bytes = recent_records::read_max_bytes;
+  wanted.partition_max_bytes = static_cast<std::int32_t>(max_bytes);
   wire::fetch_request request;
   request.min_bytes = 1;
   request.max_wait_ms = record_download_wait_ms;
@@ -47,11 +49,22 @@ result<std::vector<client::record_batch>> fetch_batches(api_call& call, const ad
   if (data.aborted_transactions)
     for (const auto& one : *data.aborted_transactions)
       aborted.push_back({producer_id{one.producer_id}, offset{one.first_offset}});
-  auto opened = client::open_batches(topic.name, partition, from, data.records.value_or(wire::record_slices{}).slices,
-                                     true, std::move(aborted));
+  auto opened = client::open_batches(topic.name, partition, offset{0},
+                                     data.records.value_or(wire::record_slices{}).slices, true, std::move(aborted));
   if (opened.batches.empty() && opened.why.code != errc::none)
     return fail(opened.why.code, opened.why.message());
   return std::move(opened.batches);
+}
+
+/// Only an export asks for long pages. The cache does not pass through the broker, so the ACL is checked here.
+result<fetch_cache::batch_list> batches_from(api_call& call, const admin_client::topic_info& topic,
+                                             partition_id partition, offset from) {
+  auto fetch = [&](std::size_t max_bytes) { return fetch_batches(call, topic, partition, from, max_bytes); };
+  if (!call.arguments.flag("long")
+      || !call.allows(metadata::acl_operation::read, metadata::acl_resource::topic, topic.name))
+    return fetch(recent_records::read_max_bytes);
+  const json key{call.request.user.name, topic.id.to_string(), partition.value(), call.arguments.flag("uncommitted")};
+  return call.fetched->read(key.dump(), from, recent_records::read_max_bytes, fetch);
 }
 
 /// What the log has, narrowed by the arguments.
@@ -119,7 +132,7 @@ result<json> post_search(api_call& call) {
   if (!ranges)
     return fail(std::move(ranges));
   record_query query;
-  query.fetch = [&](partition_id partition, offset from) { return fetch_batches(call, *topic, partition, from); };
+  query.fetch = [&](partition_id partition, offset from) { return batches_from(call, *topic, partition, from); };
   query.matches = [&](const client::received_record& record) { return matcher->matches(record); };
   query.annotate = [&](const client::received_record& record, shown_record& shown) {
     matcher->annotate(record, shown);
@@ -133,6 +146,8 @@ result<json> post_search(api_call& call) {
     query.shown_max_bytes = whole_record_max_bytes / query.limit;
   if (query.limit == 1)
     query.headers_max = whole_record_headers_max;
+  if (arguments.flag("long") && !arguments.has("from"))
+    call.fetched->clear();
   auto page = search_records(query, *ranges);
   page.errors.merge(offline);
   auto body = record_page_json(page, *ranges);
@@ -149,6 +164,14 @@ result<std::optional<std::string>> encoded_part(const api_call& call, const std:
   auto message = call.arguments.text(part + "_message");
   if (!message.empty() && !call.arguments.has(part + "_schema"))
     return fail(errc::invalid_argument, "'" + part + "_message' needs '" + part + "_schema'");
+  if (const auto format = call.arguments.text(part + "_format"); text && !format.empty() && format != "text") {
+    auto data = call.arguments.has(part + "_schema")
+                    ? fail(errc::invalid_argument, "has both a schema and a binary format")
+                    : command::parse_bytes(command::byte_formats_by_name().at(format), *text);
+    if (!data)
+      return fail(data.error().code, "the " + part + ' ' + data.error().detail);
+    text = std::move(*data);
+  }
   if (!text || !call.arguments.has(part + "_schema"))
     return text;
   auto chosen = command::parse_subject_choice(call.arguments.text(part + "_schema"));
@@ -214,6 +237,12 @@ result<json> post_record(api_call& call) {
 route_list record_api() {
   auto topic = parameter::text("topic").required();
   auto partition = parameter::integer("partition");
+  auto format = [](std::string_view name) {
+    auto choice = parameter::choice(name, {});
+    for (const auto& entry : command::byte_formats_by_name())
+      choice.choices.push_back(entry.first);
+    return choice;
+  };
   return {{"records/search",
            route_kind::query,
            post_search,
@@ -228,7 +257,8 @@ route_list record_api() {
            post_record,
            {topic, partition, parameter::text("key", limits::mib), parameter::text("value", limits::mib),
             parameter::pairs("headers"), parameter::text("key_schema"), parameter::text("key_message"),
-            parameter::text("value_schema"), parameter::text("value_message")},
+            parameter::text("value_schema"), parameter::text("value_message"), format("key_format"),
+            format("value_format")},
            metadata::quota_type::producer_byte_rate}};
 }
 

@@ -50,6 +50,8 @@ private:
                   "the broker returned no records at offset " + std::to_string(span.from.value()) + "; retry later");
     for (const auto& batch : *batches)
       for (const auto& record : batch) {
+        if (record.offset < span.from)
+          continue;
         if (record.offset >= span.to || (!query_.newest_first && matches.size() == query_.limit)) {
           span.from = std::min(record.offset, span.to);
           return {};

@@ -1,5 +1,6 @@
 // Users, ACLs and quotas.
 #include "actors/admin/console/api.hpp"
+#include "actors/operations/acl_checks.hpp"
 #include "config/cluster/security_entries.hpp"
 
 #include <troupe/security_admin.hpp>
@@ -103,7 +104,7 @@ result<json> post_acls(api_call& call) {
       > acl_combinations_max)
     return fail(errc::invalid_argument, "that is more than " + std::to_string(acl_combinations_max)
                                             + " ACLs; use a prefix, or `troupe acl add`");
-  auto acls = grant.expand();
+  auto acls = grant.expand().and_then(command::check_new_acls);
   if (!acls || arguments.flag("dry_run"))
     return acls.map(acls_json);
   return security_admin{call.admin}.create_acls(*acls).map([&] { return acls_json(*acls); });

@@ -1,6 +1,7 @@
 #include "actors/admin/console/service.hpp"
 
 #include "actors/admin/console/api.hpp"
+#include "actors/admin/console/fetch_cache.hpp"
 #include "actors/admin/console/user_connection.hpp"
 #include "actors/security/node_security.hpp"
 #include "runtime/client/broker_errors.hpp"
@@ -33,6 +34,39 @@ unsigned http_status_of(errc code) {
   }
 }
 
+/// Kafka's protocol refuses with only a code.
+std::string with_permission(std::string_view route, const error& problem) {
+  static constexpr std::pair<std::string_view, std::string_view> by_prefix[] = {
+      {"acls/", "Alter on the cluster"},
+      {"actors/pause", "AlterConfigs on the cluster"},
+      {"actors/res", "AlterConfigs on the cluster"},
+      {"brokers/", "Alter on the cluster"},
+      {"configs/", "AlterConfigs on the topic, the group or the cluster"},
+      {"configs", "DescribeConfigs on the topic, the group or the cluster"},
+      {"groups/delete", "Delete on the group"},
+      {"groups/reset", "Read on the group and its topics"},
+      {"group", "Describe on the group"},
+      {"links/", "Alter on the cluster"},
+      {"quotas/", "AlterConfigs on the cluster"},
+      {"quotas", "DescribeConfigs on the cluster"},
+      {"records/delete", "Delete on the topic"},
+      {"records/produce", "Write on the topic"},
+      {"records/search", "Read on the topic"},
+      {"topics/create", "Create on the topic or the cluster"},
+      {"topics/delete", "Delete on the topic"},
+      {"topics/partitions", "Alter on the topic"},
+      {"topic", "Describe on the topic"},
+      {"transactions/", "Write on the transactional id"},
+      {"users/", "Alter on the cluster"},
+      {"users", "Describe on the cluster"},
+      {"acls", "Describe on the cluster"}};
+  auto text = problem.detail.empty() ? problem.message() : problem.detail;
+  for (const auto& [prefix, permission] : by_prefix)
+    if (route.starts_with(prefix) && http_status_of(problem.code) == 403 && text.find("needs") == std::string::npos)
+      text.append(": this needs the ACL ").append(permission);
+  return text;
+}
+
 http_response console_overloaded() { return refusal(503, "too many console requests are waiting; retry later"); }
 
 /// A broker throttles by pausing a connection, which has no effect here: each request has a new one.
@@ -48,6 +82,8 @@ std::optional<http_response> check_quota(const console_request& request) {
 }
 
 } // namespace
+
+console_service::console_service() : fetched_(std::make_shared<fetch_cache>()) {}
 
 void console_service::submit(console_request request) {
   if (!request.environment.console || request.environment.phase->load() != node_phase::ready)
@@ -83,12 +119,12 @@ http_response console_service::serve(const console_request& request) {
       stats = current_stats(backend.relay);
     return *stats;
   };
-  api_call call{request, *arguments, admin, get_stats};
+  api_call call{request, *arguments, admin, get_stats, fetched_.get()};
   auto body = request.route->handle(call);
   if (body)
     return json_response(*body);
   const auto& problem = body.error();
-  return refusal(http_status_of(problem.code), problem.detail.empty() ? problem.message() : problem.detail);
+  return refusal(http_status_of(problem.code), with_permission(request.route->name, problem));
 }
 
 std::shared_ptr<const cluster_stats> console_service::current_stats(const caf::actor& relay) {

@@ -17,6 +17,7 @@ namespace troupe::admin {
 
 struct api_route;
 struct cluster_stats;
+class fetch_cache;
 
 /// A request that has passed admit().
 struct console_request {
@@ -32,6 +33,7 @@ struct console_request {
 /// Its destructor drops the queued requests and waits for the running ones.
 class console_service {
 public:
+  console_service();
   void submit(console_request request);
   /// Runs any job that blocks. False if the queue is full.
   bool run(std::function<void()> job) { return workers_.post(std::move(job)); }
@@ -44,6 +46,7 @@ private:
   std::mutex stats_mutex_;
   std::shared_ptr<const cluster_stats> stats_;
   std::chrono::steady_clock::time_point stats_expiry_;
+  std::shared_ptr<fetch_cache> fetched_;
   // Last, since their jobs use the other members.
   worker_pool workers_{"console", {.threads_max = 4, .waiting_max = 64}};
   worker_pool actor_callers_{"actor-calls", {.threads_max = 32, .waiting_max = 64}};

@@ -6,6 +6,7 @@
 #include "actors/admin/v1_cluster.hpp"
 #include "actors/admin_client/start_point.hpp"
 #include "actors/operations/discards.hpp"
+#include "actors/operations/topic_changes.hpp"
 #include "runtime/metadata/link_state.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
@@ -125,6 +126,8 @@ result<json> get_topic(api_call& call) {
   return out;
 }
 
+result<void> only_outcome(const admin_client::outcomes& all) { return all.at(0).to_result(); }
+
 result<json> post_topic(api_call& call) {
   const auto& arguments = call.arguments;
   admin_client::new_topic topic{arguments.text("name"), arguments.integer("partitions", -1),
@@ -135,11 +138,9 @@ result<json> post_topic(api_call& call) {
       topic.configs[key] = *value;
   if (!arguments.flag("dry_run"))
     return call.admin.create_topic(topic).map(acknowledged);
-  return call.admin.create_topics({topic}, true)
-      .and_then([](const admin_client::outcomes& all) { return all.at(0).to_result(); })
-      .map([&] {
-        return json{{"warnings", command::new_topic_warnings(configs)}};
-      });
+  return call.admin.create_topics({topic}, true).and_then(only_outcome).map([&] {
+    return json{{"warnings", command::new_topic_warnings(configs)}};
+  });
 }
 
 result<json> post_topic_deletion(api_call& call) {
@@ -148,9 +149,12 @@ result<json> post_topic_deletion(api_call& call) {
     return fail(std::move(name));
   if (!call.arguments.flag("dry_run"))
     return call.admin.delete_topic(*name).map(acknowledged);
-  return call.admin.describe_topic(*name).map([&](const auto&) {
-    return json{{"warnings", command::topic_discards(call.admin, *name)}};
-  });
+  return call.admin.describe_topic(*name)
+      .and_then([&](const auto&) { return command::expected_topic_deletions(call.admin, {*name}); })
+      .and_then(only_outcome)
+      .map([&] {
+        return json{{"warnings", command::topic_discards(call.admin, *name)}};
+      });
 }
 
 /// The first offsets to keep, none of them beyond its log's end.
@@ -202,12 +206,13 @@ result<json> post_record_deletion(api_call& call) {
 }
 
 result<json> post_partitions(api_call& call) {
-  return changeable_topic(call)
-      .and_then([&](const std::string& name) {
-        return call.admin.create_partitions({{name, call.arguments.integer("partitions")}});
-      })
-      .and_then([](const admin_client::outcomes& all) { return all.at(0).to_result(); })
-      .map(acknowledged);
+  const auto count = call.arguments.integer("partitions");
+  const auto is_dry_run = call.arguments.flag("dry_run");
+  return changeable_topic(call).and_then([&](const std::string& name) {
+    return call.admin.create_partitions({{name, count}}, is_dry_run).and_then(only_outcome).map([&] {
+      return is_dry_run ? json{{"warnings", command::partition_discards(call.admin, name, count)}} : acknowledged();
+    });
+  });
 }
 
 } // namespace
@@ -267,7 +272,7 @@ route_list topic_api() {
           {"topics/partitions",
            route_kind::write,
            post_partitions,
-           {name, parameter::integer("partitions", 1).required()}}};
+           {name, parameter::integer("partitions", 1).required(), parameter::flag("dry_run")}}};
 }
 
 } // namespace troupe::admin

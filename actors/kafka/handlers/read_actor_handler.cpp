@@ -60,21 +60,24 @@ private:
   std::optional<wire::read_actor_response> response_;
 };
 
-/// The permission that the client lacks; empty: none.
-std::string missing_actor_permission(const operation_context& context, const metadata::actor_definition& actor,
-                                     std::int8_t kind) {
+/// The permission that the client lacks; empty: none. The text does not tell whether the actor exists.
+std::string missing_actor_permission(const operation_context& context, const wire::read_actor_request& request,
+                                     const std::string& input, bool exists) {
   if (!permissions::are_enforced(context))
     return {};
   const permissions client{context, wire::api_key::read_actor};
-  const auto changelog = metadata::changelog_topic(actor.name);
-  const bool is_locating = kind == wire::actor_read::locate;
-  if (is_locating && client.has(acl_operation::read, acl_resource::topic, changelog))
+  const auto changelog = metadata::changelog_topic(request.actor.substr(0, 255));
+  const bool is_locating = request.kind == wire::actor_read::locate;
+  const bool is_asking = is_locating || request.kind == wire::actor_read::replies;
+  if ((is_locating && client.has(acl_operation::read, acl_resource::topic, changelog))
+      || (!exists
+          && client.has(acl_operation::describe_configs, acl_resource::cluster, security::cluster_resource_name))
+      || (is_asking && !input.empty() ? client.check(acl_operation::write, acl_resource::topic, input)
+                                      : client.check(acl_operation::read, acl_resource::topic, changelog)))
     return {};
-  if ((is_locating || kind == wire::actor_read::replies) && !actor.inputs.empty())
-    return client.check(acl_operation::write, acl_resource::topic, actor.inputs.front()) ? ""
-           : is_locating ? "Write on its first input to ask it, or Read on topic '" + changelog + "' to read it"
-                         : "Write on its first input";
-  return client.check(acl_operation::read, acl_resource::topic, changelog) ? "" : "Read on topic '" + changelog + "'";
+  return is_locating ? "Write on its first input to ask it, or Read on topic '" + changelog + "' to read it"
+         : is_asking ? "Write on its first input"
+                     : "Read on topic '" + changelog + "'";
 }
 
 std::int32_t actor_partitions(const metadata::metadata_image& image, const std::string& topic) {
@@ -95,17 +98,18 @@ operation_ptr start_actor_read(const operation_context& context, wire::read_acto
   auto refuse = [](error_code code, std::string why) { return answer(worker::refuse_read(code, std::move(why))); };
   const auto& image = *context.view.image;
   auto configs = image.actors().find(request.actor);
-  if (configs == image.actors().end())
+  const auto exists = configs != image.actors().end();
+  auto actor = exists ? metadata::parse_actor(request.actor, configs->second) : fail(errc::not_found, "");
+  const auto input = !actor || actor->inputs.empty() ? "" : actor->inputs.front();
+  if (auto missing = missing_actor_permission(context, request, input, exists); !missing.empty())
+    return refuse(error_code::topic_authorization_failed, "permission denied: it needs " + missing);
+  if (!exists)
     return refuse(error_code::resource_not_found, "it does not exist");
-  auto actor = metadata::parse_actor(request.actor, configs->second);
   if (!actor)
     return refuse(error_code::invalid_request, actor.error().message());
-  if (auto missing = missing_actor_permission(context, *actor, request.kind); !missing.empty())
-    return refuse(error_code::topic_authorization_failed, "permission denied: it needs " + missing);
   const auto instances = actor_instances(image, *actor);
   if (auto problem = worker::check_read(request, instances); !problem.empty())
     return refuse(error_code::invalid_request, problem);
-  const auto input = actor->inputs.empty() ? "" : actor->inputs.front();
   if (request.kind == wire::actor_read::locate)
     return answer(wire::read_actor_response{.input_topic = input, .instances = actor->is_queue() ? 0 : instances});
   if (actor->is_queue())

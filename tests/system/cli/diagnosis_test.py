@@ -57,6 +57,8 @@ def a_bundle_has_no_secret_and_no_record(broker):
     )
     lines = [f"Jan 31 host troupe[7]: 2026-01-31T12:00:00.000Z error    n1  {text}" for text in messages]
     lines += [f'{{"time":"2026-01-31T12:00:00.000Z","level":"error","node":1,"message":"{text}"}}' for text in messages]
+    endings = ["troupe: cannot listen at 9092", "journal.cpp:10: CHECK(size > 0) failed", "Main process exited, code=killed"]
+    lines += endings
     log.write_text(broker.log_text() + "\n".join([*lines, f"a handler prints {PRIVATE}"]))
     server = ("-b", f"127.0.0.1:{broker.ports['SASL_SSL']}", "--config", login)
     own = (*broker.argv()[2:], "--set", f"ssl_key_password={PASSWORD}")
@@ -65,7 +67,7 @@ def a_bundle_has_no_secret_and_no_record(broker):
     for name, text in files.items():
         check(not any(secret in text for secret in (PRIVATE, PASSWORD, "PRIVATE KEY")), f"{name} leaks")
     check_contains(files["cluster/topic-describe.json"], "orders")
-    check_contains(files["logs/file-1.log"], "actor billing: instance 0", "@registry")
+    check_contains(files["logs/file-1.log"], "actor billing: instance 0", "@registry", *endings)
     check_contains(" ".join(files), "/metrics.txt", "/v1-events.json", "broker-config-1", "host/options")
     check_equal(path.stat().st_mode & 0o777, 0o600, "the mode")
     check_contains(broker.refused("debug", "bundle", "-o", path), "already exists")

@@ -16,13 +16,13 @@ from report import Cases, check, check_contains, check_equal, expect, main
 cases = Cases("discards")
 
 
-def on_terminal(broker, typed, *args, redirect="", in_script=False):
+def on_terminal(broker, typed, *args, redirect="", in_script=False, launcher=""):
     """(the exit code, the screen)"""
     line = shlex.join([commands.BINARY, *args, "--server", broker.address])
     pid, terminal = pty.fork()
     if pid == 0:
         signal.alarm(60)
-        os.execvp("sh", ["sh", "-c", f"{line}; exit $?" if in_script else f"exec {line} {redirect}"])
+        os.execvp("sh", ["sh", "-c", f"{line}; exit $?" if in_script else f"exec {launcher} {line} {redirect}"])
     screen = b""
     with open(terminal, "r+b", buffering=0) as device:
         device.write(f"{typed}\n".encode())
@@ -45,8 +45,13 @@ def filled(broker, name):
 @cases.case
 def a_terminal_is_asked(broker):
     topic = filled(broker, "asked")
+    broker.run("group", "reset-offsets", "g", "h", "-t", topic, "--to", 0)
+    check_equal(on_terminal(broker, "no", "topic", "delete", topic, launcher="timeout 60")[0], 1, "under a launcher")
     for args, words in (
         (["topic", "delete-records", topic, "--before", "1"], "loses 1 record in 1 partition"),
+        (["group", "reset-offsets", "g", "--to", "3"], "skips 3 records"),
+        (["group", "delete-offsets", "g", "-t", topic], "offsets in 1 partition"),
+        (["group", "delete", "h"], "offsets in 1 partition"),
         (["topic", "alter", topic, "-o", "retention.ms=1d"], "loses 2 records"),
         (["cluster", "config", "alter", "-o", "log.retention.ms=2d"], "older than 2d"),
         (["cluster", "config", "alter", "--reset", "log.retention.ms"], "if the default keeps fewer"),
@@ -54,9 +59,33 @@ def a_terminal_is_asked(broker):
     ):
         for typed, wanted in (("no", 1), ("yes", 0)):  # the same words twice: "no" has changed nothing
             code, screen = on_terminal(broker, typed, *args)
-            check_contains(screen, words, "Type yes")
+            check_contains(screen, words, "Type yes", broker.address)
             check_equal(code, wanted, screen)
     check(topic not in broker.run("topic", "list").out, "the topic is still there")
+
+
+@cases.case
+def a_dry_run_in_json_has_the_plan(broker):
+    topic = filled(broker, "planned")
+    broker.run("group", "reset-offsets", "p", "-t", topic, "--to", 0)
+    for line in (
+        "topic delete planned",
+        "topic delete-records planned --before 2",
+        "topic alter planned -o retention.ms=1d",
+        "cluster config alter -o log.retention.ms=1h",
+        "group reset-offsets p --to end",
+        "group delete-offsets p -t planned",
+        "group delete p",
+    ):
+        text, plan = broker.run(*line.split(), "--dry-run").err, broker.run(*line.split(), "--dry-run", "--json").json
+        check(text and plan["dry_run"] and plan["cluster_id"] and not plan.get("changed"), f"{line}: {plan}")
+        check_equal([f"warning: {one}" for one in plan["warnings"]], text.splitlines(), line)
+
+
+@cases.case
+def a_password_is_typed_twice(broker):
+    for typed, code in ("one\ntwo", 2), ("one\none", 0):
+        check_equal(on_terminal(broker, typed, "user", "create", "ada")[0], code, repr(typed))
 
 
 @cases.case

@@ -102,6 +102,8 @@ def a_topic_is_created_used_and_deleted(bench):
     page.shows('{\n  "id": 9007199254740993,\n  "2": [],\n  "1": "a,\\"b"\n}', "dialog")
     check_equal(page.rows("Headers"), [["trace", MARKUP]], "headers")
     page.screenshot("record")
+    page.fill(view="hex")
+    page.shows("7b 22 69 64", "dialog")
     page.click("Close")
     page.act("Add partitions", partitions=3)
     page.tile("Partitions", "3")

@@ -66,5 +66,5 @@ def an_export_has_whole_records_and_text_stays_text(bench):
     check_equal((rows[0]["key_encoding"], rows[-1]["value_encoding"]), ("null", "base64"), "the encodings")
     page.go("topic", name=topic, filter="line 44")
     lines = exported(page, topic, format="jsonl", limit=2).splitlines()
-    check_equal([json.loads(line)["value"] for line in lines], ["line 449", "line 448"], "a limited search")
+    check_equal([json.loads(line)["value"] for line in lines], ["line 448", "line 449"], "a limited search")
     page.shows("The limit left out", "#toast")

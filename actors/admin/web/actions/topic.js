@@ -1,6 +1,6 @@
 // The changes on a topic's page.
 import { note, problem } from "../components/basics.js";
-import { Action, checkbox, input, numberInput, parsePairs, select, textArea, timeInput, valueOf } from "../components/forms.js";
+import { Action, checkbox, ConfirmedChange, input, numberInput, parsePairs, select, textArea, timeInput, valueOf } from "../components/forms.js";
 import { DryRun, PreviewedChange } from "../components/previews.js";
 import { table } from "../components/table.js";
 import { change, get, NotFound, useOnce } from "../core/api.js";
@@ -20,6 +20,7 @@ function Encoding({ title, lookup }) {
   const { data, error } = useOnce(() => lookup);
   const part = title.toLowerCase();
   if (error) return h(Fragment, null, problem(`The ${part}'s schema is unknown: ${error}`), checkbox(`Send the ${part} as plain text`, `${part}_schema`, { value: PLAIN }));
+  if (data === null) return select(`${title} format`, `${part}_format`, ["text", "hex", "base64", "int16", "int32", "int64"].map(one => [one, one]));
   return data && h(Fragment, null,
     select(`${title} format`, `${part}_schema`,
       [[`${data.subject}@${data.version}`, `JSON, encoded with ${data.subject} version ${data.version}`], [PLAIN, "Plain text, which consumers of the schema cannot read"]]),
@@ -71,10 +72,11 @@ function DeleteRecords({ name, partitions }) {
 /** @param {Topic} topic */
 export function topicActions(topic) {
   const { name, partitions } = topic;
-  async function grow(/** @type {Fields} */ fields) {
-    await change("topics/partitions", { ...fields, name });
-    return `The topic now has ${fields.partitions} partitions.`;
-  }
+  const growth = {
+    label: "Add partitions", route: "topics/partitions", consent: "Add them anyway",
+    request: (/** @type {Fields} */ fields) => ({ ...fields, name }),
+    done: (/** @type {Fields} */ fields) => `The topic now has ${fields.partitions} partitions.`,
+  };
   async function remove(/** @type {Fields} */ fields) {
     if (fields.name.trim() !== name) throw new Error("The name does not match.");
     await change("topics/delete", { name });
@@ -83,7 +85,7 @@ export function topicActions(topic) {
   }
   return [
     !topic.mirror && [h(Produce, topic),
-      h(Action, { label: "Add partitions", run: grow }, note("Keys will map to different partitions. This cannot be undone."),
+      h(ConfirmedChange, growth, note("Keys will map to different partitions. This cannot be undone."),
         numberInput("New total", "partitions", { min: partitions + 1, required: true })),
       h(DeleteRecords, topic)],
     h(Action, { label: "Delete", title: `Delete ${name}`, look: "danger", run: remove }, note("This deletes all of its records and cannot be undone."),

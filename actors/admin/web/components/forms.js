@@ -114,9 +114,9 @@ export function Action(props) {
 
 /**
  * An action whose route has a dry run. If that warns of losing records, the change waits for a confirmation.
- * @param {Omit<ActionProps, "run"> & {route: string, request: (fields: Fields) => object, done: (fields: Fields) => string}} props
+ * @param {Omit<ActionProps, "run"> & {route: string, request: (fields: Fields) => object, done: (fields: Fields) => string, consent?: string}} props
  */
-export function ConfirmedChange({ route, request, done, children, ...props }) {
+export function ConfirmedChange({ route, request, done, consent = "Discard these records", children, ...props }) {
   const [checked, setChecked] = useState({ body: "", warnings: /** @type {string[]} */ ([]) });
   async function run(/** @type {Fields} */ { confirmed, ...fields }) {
     const body = request(fields);
@@ -129,5 +129,5 @@ export function ConfirmedChange({ route, request, done, children, ...props }) {
     return done(fields);
   }
   return h(Action, { ...props, run, onOpen: () => setChecked({ body: "", warnings: [] }) }, children,
-    checked.warnings.length > 0 && h("div", { key: checked.body, class: "stack" }, checked.warnings.map(problem), checkbox("Discard these records", "confirmed")));
+    checked.warnings.length > 0 && h("div", { key: checked.body, class: "stack" }, checked.warnings.map(problem), checkbox(consent, "confirmed")));
 }

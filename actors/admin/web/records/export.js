@@ -43,7 +43,7 @@ async function wholeRecord(topic, listed) {
   throw new Error(`Offset ${listed.offset} of partition ${listed.partition} cannot be exported: ${cause}.`);
 }
 
-const base64 = (hex = "") => btoa(hex.replace(/../g, pair => String.fromCharCode(parseInt(pair, 16))));
+export const base64 = (hex = "") => btoa(hex.replace(/../g, pair => String.fromCharCode(parseInt(pair, 16))));
 
 /** As `troupe consume --json` writes them. Decoded JSON is not parsed, which would round large numbers. @param {string} name @param {Bytes} data */
 function members(name, data) {
@@ -86,7 +86,7 @@ const FORMATS = {
 /** Lives as long as the dialog. @param {{text: string, onClose: () => void}} props */
 function Progress({ text, onClose }) {
   useEffect(() => onClose, []);
-  return note(text || "Exports all pages of this search, with whole records.");
+  return note(text || "Exports all pages of this search, with whole records, oldest first.");
 }
 
 /** Saves nothing if a partition or a record cannot be read. @param {{topic: string, request: object}} props */
@@ -114,7 +114,7 @@ export function Export({ topic, request }) {
       if (closings.current !== opening) return null;
       setProgress(`${plural(lines.length, "record")} so far, ${plural(page.remaining, "offset")} left.`);
     } while (page.remaining > 0 && lines.length < Number(limit));
-    saveFile(`${topic}.${format}`, type, [head, ...lines]);
+    saveFile(`${topic}.${format}`, type, [head, ...("newest_first" in request && request.newest_first ? lines.reverse() : lines)]);
     return `Exported ${plural(lines.length, "record")}.${page.remaining > 0 ? ` The limit left out ${plural(page.remaining, "offset")}.` : ""}`;
   }
   return h(Action, { label: "Export", title: "Export records", onlyReads: true, run, onOpen: () => setProgress("") },

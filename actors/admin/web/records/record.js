@@ -1,13 +1,13 @@
 // One record as text, indented JSON or hexadecimal.
 import { button, facts, note, problem, toolbar } from "../components/basics.js";
-import { Dialog } from "../components/forms.js";
+import { Dialog, select, valueOf } from "../components/forms.js";
 import { table } from "../components/table.js";
 import { messageOf } from "../core/api.js";
 import { bytes, timestamp } from "../core/format.js";
 import { highlightJson } from "../core/json.js";
 import { h, useEffect, useMemo, useState } from "../core/preact.js";
 import { pageUrl } from "../core/router.js";
-import { readAlone, saveFile } from "./export.js";
+import { base64, readAlone, saveFile } from "./export.js";
 
 const INDENTED_MAX = 200000;
 
@@ -27,13 +27,22 @@ function decodedPayload(title, size, { schema_id: id, json, json_bytes: jsonByte
     h("pre", { "aria-label": title }, indented(json)), shownBytes < jsonBytes && note(`Only the first ${bytes(shownBytes)} of the JSON are shown.`)];
 }
 
-/** @param {string} title @param {Bytes} data @param {boolean} isRaw */
-function payload(title, data, isRaw) {
+/** From hexadecimal digits. @type {Record<string, (hex: string) => string>} */
+const BINARY_VIEWS = {
+  hex: hex => hex.replace(/../g, "$& "),
+  base64,
+  integer: hex => ([4, 8, 16].includes(hex.length) ? String(BigInt.asIntN(hex.length * 4, BigInt(`0x${hex}`))) : "Not an integer of 2, 4 or 8 bytes"),
+};
+
+const hexOf = (text = "") => Array.from(new TextEncoder().encode(text), byte => byte.toString(16).padStart(2, "0")).join("");
+
+/** @param {string} title @param {Bytes} data @param {string} view */
+function payload(title, data, view) {
   if (!data) return [h("h3", null, title), preview(data)];
-  if (data.decoded && !isRaw) return decodedPayload(title, data.size_bytes, data.decoded);
+  if (data.decoded && !view) return decodedPayload(title, data.size_bytes, data.decoded);
   const { text, hex = "", size_bytes: size } = data;
   const shownBytes = text === undefined ? hex.length / 2 : new Blob([text]).size;
-  const content = text && !isRaw ? indented(text) : text ?? hex.replace(/../g, "$& ");
+  const content = BINARY_VIEWS[view]?.(hex || hexOf(text)) ?? (text && !view ? indented(text) : text ?? BINARY_VIEWS.hex(hex));
   return [h("h3", null, title, h("span", { class: "note" }, ` ${bytes(size)}${hex && ", binary"}`)), h("pre", { "aria-label": title }, content),
     shownBytes < size && note(`Only the first ${bytes(shownBytes)} are shown.`), data.decode_error && problem(`Not decoded: ${data.decode_error}`)];
 }
@@ -46,16 +55,18 @@ const download = (topic, record) =>
 export function RecordDialog({ topic, record: listed, onClose }) {
   const { partition, offset } = listed;
   const [{ data: record = listed, error }, setWhole] = useState(/** @type {Poll<LogRecord>} */ ({}));
-  const [isRaw, setRaw] = useState(false);
+  const [view, setView] = useState("");
   useEffect(() => {
     readAlone(topic, listed).then(page => setWhole({ data: page.records[0], error: page.errors[0] }), cause => setWhole({ error: messageOf(cause) }));
   }, []);
-  const payloads = useMemo(() => [payload("Key", record.key, isRaw), payload("Value", record.value, isRaw)], [record, isRaw]);
+  const payloads = useMemo(() => [payload("Key", record.key, view), payload("Value", record.value, view)], [record, view]);
   return h(Dialog, { title: `Partition ${partition}, offset ${offset}`, onClose, wide: true }, problem(error),
     facts({ Timestamp: `${timestamp(record.timestamp_ms)} (${record.timestamp_ms})` }), payloads,
     record.headers.length > 0 && table("Headers", record.headers, [
       { title: "Header", width: 14, cell: header => h("code", null, textOf(header.key)) },
       { title: "Value", cell: header => h("code", null, textOf(header.value)) },
     ]),
-    toolbar(button("Raw", () => setRaw(!isRaw), { "aria-pressed": isRaw }), button("Download", () => download(topic, record)), button("Close", onClose)));
+    select("Show as", "view", [["", "Formatted"], ["raw", "Raw"], ["hex", "Hexadecimal"], ["base64", "Base64"], ["integer", "Integer"]],
+      { onChange: (/** @type {Event} */ event) => setView(valueOf(event)) }),
+    toolbar(button("Download", () => download(topic, record)), button("Close", onClose)));
 }

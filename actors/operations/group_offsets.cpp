@@ -1,0 +1,132 @@
+#include "actors/operations/group_offsets.hpp"
+
+#include "actors/operations/number_text.hpp"
+#include "runtime/base/strings.hpp"
+
+#include <algorithm>
+
+namespace troupe::command {
+
+namespace {
+
+/// `given` is what a shift starts from, or the offsets to set.
+result<offsets_by_partition> target_offsets(admin_client& admin, const offset_reset& request, const std::string& name,
+                                            offsets_by_partition given) {
+  auto topic = admin.await_topic(name);
+  if (!topic)
+    return fail(std::move(topic));
+  auto is_left_out = [&](partition_id partition) {
+    return !request.partitions.empty() && std::ranges::count(request.partitions, partition.value()) == 0;
+  };
+  std::erase_if(topic->partitions, [&](const auto& one) { return is_left_out(one.partition); });
+  if (topic->partitions.empty())
+    return fail(errc::not_found, "topic '" + name + "' has none of these partitions");
+  if (const auto* where = std::get_if<start_point>(&request.target))
+    return new_offsets(admin, *topic, *where);
+  std::erase_if(given, [&](const auto& one) { return one.second == no_offset || is_left_out(one.first); });
+  if (given.empty())
+    return fail(errc::not_found, "there are no offsets for topic '" + name + "' to start from");
+  if (const auto* shift = std::get_if<offset_shift>(&request.target))
+    for (auto& [partition, at] : given)
+      at = at + std::min(shift->records, INT64_MAX - at.value());
+  return within_logs(admin, *topic, std::move(given));
+}
+
+} // namespace
+
+result<admin_client::topic_offsets> offsets_of_group(admin_client& admin, const admin_client::group_listing& group) {
+  if (!group.is_share())
+    return admin.committed_offsets(group.name);
+  return admin.share_offsets(group.name).map([](const admin_client::share_positions& positions) {
+    admin_client::topic_offsets starts;
+    for (const auto& [topic, partitions] : positions)
+      for (const auto& [partition, position] : partitions)
+        starts[topic][partition] = position.start;
+    return starts;
+  });
+}
+
+discard_list offset_discards(admin_client& admin, const std::string& group, const std::vector<std::string>& topics) {
+  auto offsets = (topics.empty() ? check_without_members(admin, group) : admin.describe_group(group))
+                     .and_then([&](const auto& found) { return offsets_of_group(admin, found); });
+  std::size_t count = 0;
+  for (const auto& [topic, partitions] : offsets.value_or(admin_client::topic_offsets{}))
+    count += topics.empty() || std::ranges::count(topics, topic) > 0 ? partitions.size() : 0;
+  if (count == 0)
+    return {};
+  return {"Group '" + group + "' loses its offsets in " + counted(count, "partition") + '.'};
+}
+
+discard_list offset_reset_plan::discards() const {
+  std::int64_t skipped = 0;
+  for (const auto& [topic, offsets] : after)
+    for (const auto& [partition, at] : offsets)
+      if (const auto old = before.at(topic).at(partition); old != no_offset && old < at)
+        skipped += at - old;
+  if (skipped == 0)
+    return {};
+  return {"Group '" + group + "' skips " + counted(skipped, "record") + '.'};
+}
+
+result<void> offset_reset_plan::apply(admin_client& admin) const {
+  return is_share ? admin.alter_share_offsets(group, after) : admin.commit_offsets(group, after);
+}
+
+result<offset_reset_plan> plan_offset_reset(admin_client& admin, const offset_reset& request,
+                                            const std::function<bool()>& has_time) {
+  auto found = check_without_members(admin, request.group);
+  if (!found && found.error() != errc::not_found)
+    return fail(std::move(found));
+  offset_reset_plan plan{request.group, found.has_value(), found ? found->is_share() : request.is_queue};
+  if (request.is_queue && !plan.is_share)
+    return fail(errc::invalid_argument, "group '" + plan.group + "' is not a share group: leave out --queue");
+  auto committed = offsets_of_group(admin, {plan.group, {}, {}, plan.is_share ? "share" : "classic"});
+  if (!committed)
+    return fail(std::move(committed));
+  plan.before = std::move(*committed);
+  const auto* exact = std::get_if<admin_client::topic_offsets>(&request.target);
+  auto given = exact != nullptr ? *exact : plan.before;
+  auto names = request.topics;
+  if (names.empty())
+    for (const auto& [topic, offsets] : given)
+      names.push_back(topic);
+  if (names.empty())
+    return fail(errc::invalid_argument, exact != nullptr
+                                            ? "there are no offsets to copy"
+                                            : "the group has no committed offsets: specify a topic (--topic)");
+  for (const auto& name : names) {
+    auto offsets = target_offsets(admin, request, name, given[name]);
+    if (!offsets)
+      return fail(std::move(offsets));
+    if (has_time && !has_time())
+      return fail(errc::timed_out, "timed out looking up offsets, and changed nothing: reset one topic at a time");
+    for (const auto& [partition, at] : *offsets)
+      plan.before[name].try_emplace(partition, no_offset);
+    plan.after[name] = std::move(*offsets);
+  }
+  return plan;
+}
+
+result<admin_client::topic_offsets> parse_offset_lines(std::string_view text) {
+  std::string plain{text};
+  std::ranges::replace_if(
+      plain, [](char c) { return c == ',' || c == '\t' || c == '\r' || c == '"'; }, ' ');
+  admin_client::topic_offsets offsets;
+  std::size_t number = 0;
+  for (const auto line : strings::split(plain, '\n')) {
+    const auto where = "line " + std::to_string(++number);
+    auto words = strings::split(line.substr(0, line.find('#')), ' ');
+    std::erase(words, "");
+    if (words.empty() || strings::lower(strings::join(words, ",")) == "topic,partition,offset")
+      continue;
+    const auto partition = words.size() == 3 ? strings::to_number<std::int32_t>(words[1]).value_or(-1) : -1;
+    const auto at = strings::to_number<std::int64_t>(words.back()).value_or(-1);
+    if (partition < 0 || at < 0)
+      return fail(errc::invalid_argument, where + " is not TOPIC,PARTITION,OFFSET");
+    if (!offsets[std::string{words[0]}].emplace(partition, at).second)
+      return fail(errc::invalid_argument, where + " repeats a partition");
+  }
+  return offsets;
+}
+
+} // namespace troupe::command

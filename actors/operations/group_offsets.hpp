@@ -1,0 +1,48 @@
+// Changes to the offsets of a consumer group or a share group, for the command line and the console.
+#pragma once
+
+#include "actors/admin_client/start_point.hpp"
+#include "actors/operations/discards.hpp"
+
+#include <variant>
+
+namespace troupe::command {
+
+/// The committed offsets, or a share group's start offsets.
+result<admin_client::topic_offsets> offsets_of_group(admin_client& admin, const admin_client::group_listing& group);
+
+/// Of deleting the offsets for these topics; for all if none is given.
+discard_list offset_discards(admin_client& admin, const std::string& group,
+                             const std::vector<std::string>& topics = {});
+
+struct offset_shift {
+  std::int64_t records = 0;
+};
+
+struct offset_reset {
+  std::string group{};
+  std::variant<start_point, offset_shift, admin_client::topic_offsets> target{};
+  std::vector<std::string> topics{};      ///< empty: all that have offsets
+  std::vector<std::int32_t> partitions{}; ///< empty: all
+  bool is_queue = false;                  ///< a missing group becomes a share group
+};
+
+struct offset_reset_plan {
+  std::string group{};
+  bool exists = false;
+  bool is_share = false;
+  admin_client::topic_offsets before{}; ///< has each partition of `after`, if only with no_offset
+  admin_client::topic_offsets after{};
+
+  discard_list discards() const;
+  result<void> apply(admin_client& admin) const;
+};
+
+/// Changes nothing. Every new offset lies within its log.
+result<offset_reset_plan> plan_offset_reset(admin_client& admin, const offset_reset& request,
+                                            const std::function<bool()>& has_time = {});
+
+/// Lines of TOPIC,PARTITION,OFFSET, as kafka-consumer-groups exports them, or with blanks as rpk reads them.
+result<admin_client::topic_offsets> parse_offset_lines(std::string_view text);
+
+} // namespace troupe::command
