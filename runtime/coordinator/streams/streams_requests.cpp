@@ -131,9 +131,9 @@ std::vector<wire::streams_endpoint_partitions> partitions_by_endpoint(const cons
   return all;
 }
 
-std::vector<streams_status> statuses_of(consumer_group& group, const group_context& context,
-                                        const streams_profile& member) {
+std::vector<streams_status> statuses_of(consumer_group& group, const group_context& context, const std::string& id) {
   const auto& state = group.state();
+  const auto& member = *state.find(id)->streams;
   auto& runtime = group.streams();
   std::vector<streams_status> all;
   if (auto epoch = state.topology()->epoch; member.topology_epoch < epoch)
@@ -142,7 +142,7 @@ std::vector<streams_status> statuses_of(consumer_group& group, const group_conte
     all.push_back({streams_status::assignment_delayed, "the assignment waits for more members to join"});
   if (const auto& obstacle = runtime.layout(state, context)->obstacle)
     all.push_back(*obstacle);
-  if (runtime.shutdown_requester)
+  if (runtime.shutdown_requester && runtime.stopping_members.contains(id))
     all.push_back({streams_status::shutdown_application,
                    "member " + runtime.shutdown_requester->substr(0, 200) + " asked the application to shut down"});
   auto missing = tag_keys(context.streams());
@@ -171,13 +171,13 @@ streams_heartbeat_reply respond(consumer_group& group, const group_context& cont
   const auto& state = group.state();
   auto& runtime = group.streams();
   const auto& layout = *runtime.layout(state, context);
-  wire::streams_group_heartbeat_response response{
-      .member_id = served.member,
-      .member_epoch = served.epoch,
-      .heartbeat_interval_ms = next_interval_ms(state, context, served.interval_ms),
-      .task_offset_interval_ms = task_offset_interval_ms,
-      .acceptable_recovery_lag = acceptable_recovery_lag,
-      .status = statuses_of(group, context, *state.find(served.member)->streams)};
+  wire::streams_group_heartbeat_response response{.member_id = served.member,
+                                                  .member_epoch = served.epoch,
+                                                  .heartbeat_interval_ms =
+                                                      next_interval_ms(state, context, served.interval_ms),
+                                                  .task_offset_interval_ms = task_offset_interval_ms,
+                                                  .acceptable_recovery_lag = acceptable_recovery_lag,
+                                                  .status = statuses_of(group, context, served.member)};
   if (served.assignment) {
     auto tasks = by_role(*served.assignment, *state.topology());
     response.active_tasks = std::move(tasks.active_tasks);
@@ -218,9 +218,15 @@ result<streams_heartbeat_reply> serve(consumer_group& group, const group_context
   const auto& state = group.state();
   const auto& topology = *state.topology();
   auto& runtime = group.streams();
-  if (what.joins() && request.topology->epoch >= topology.epoch && *request.topology != topology)
-    return fail(errc::invalid_request, "the topology of a streams group cannot change: use a new application.id, or "
-                                       "stop the application and delete its group");
+  if (what.joins() && request.topology->epoch >= topology.epoch && *request.topology != topology) {
+    if (!state.members().empty())
+      return fail(errc::invalid_request, "the topology of a streams group cannot change while it has members: stop all "
+                                         "instances, and wait until the group is empty");
+    if (auto valid = lay_out(*request.topology, context.cluster); !valid)
+      return fail(std::move(valid));
+    group.change(context, consumer_key::topology, {}, *request.topology);
+    runtime = {};
+  }
   auto beat = membership_part(what);
   auto leaves = beat.epoch < 0;
   const auto& layout = runtime.layout(state, context);
@@ -235,6 +241,7 @@ result<streams_heartbeat_reply> serve(consumer_group& group, const group_context
   if (what.joins() && state.members().empty()) {
     runtime.first_assignment_ms = time_after(context.now.ms, context.streams().initial_delay_ms);
     runtime.shutdown_requester.reset();
+    runtime.stopping_members.clear();
   }
   if (what.joins() && !state.find(request.member_id))
     keep_offsets(group, request); // for the assignment that its join causes
@@ -244,8 +251,12 @@ result<streams_heartbeat_reply> serve(consumer_group& group, const group_context
     runtime.reports.erase(request.member_id);
   if (!served)
     return fail(std::move(served));
-  if (request.shutdown_application && !runtime.shutdown_requester)
+  if (request.shutdown_application && !runtime.stopping_members.contains(request.member_id)) {
     runtime.shutdown_requester = request.member_id;
+    runtime.stopping_members.clear();
+    for (const auto& member : state.members())
+      runtime.stopping_members.insert(member.first);
+  }
   if (leaves)
     return streams_heartbeat_reply{
         {.member_id = request.member_id, .member_epoch = beat.epoch, .status = std::vector<streams_status>{}}};

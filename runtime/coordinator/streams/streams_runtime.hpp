@@ -27,6 +27,7 @@ public:
   std::map<std::string, offset_report> reports; ///< by member
   std::int64_t first_assignment_ms = INT64_MIN; ///< the end of the initial delay
   std::optional<std::string> shutdown_requester;
+  std::set<std::string> stopping_members; ///< those that the group had when it was asked to shut down
   /// Identifies the current owners to clients. Random, so that a failover does not repeat it; reset by every change.
   std::optional<std::int32_t> endpoints_epoch;
 

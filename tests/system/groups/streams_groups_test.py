@@ -84,9 +84,23 @@ def creates_internal_topics_and_assigns_standbys(broker, c):
     a.beat(c, epoch=-1, shutdown=True)
     check_equal((len(settle(c, b).tasks()), list(b.status)), (8, [streams.SHUTDOWN]), "after a has left")
     b.beat(c, epoch=-1)
-    check_equal(Member("count", "c", SIMPLE).beat(c)["error"], INVALID_REQUEST, "another topology in the empty group")
     check_equal((delete(c, "count"), describe(c, "count")["error"]), (0, NOT_FOUND), "deleted")
     check_equal(settle(c, Member("count", "c", SIMPLE)).status, {}, "a new group")
+
+
+@cases.case
+def a_restarted_application_may_change_and_stays_up(broker, c):
+    needs_troupe()
+    old = settle(c, Member("restart", "old", SIMPLE))
+    old.beat(c, shutdown=True)
+    new = settle(c, Member("restart", "new", SIMPLE), old)
+    check_equal((list(old.status), list(new.status)), ([streams.SHUTDOWN], []), "the statuses")
+    check_equal(Member("restart", "early", counting("restart")).beat(c)["error"], INVALID_REQUEST, "with members")
+    for member in old, new:
+        member.beat(c, epoch=-1)
+    broker.run("group", "reset-offsets", "restart", "-t", "two", "--to", 0)
+    check_equal(len(settle(c, Member("restart", "changed", counting("restart"))).tasks()), 8, "the new tasks")
+    check_equal(broker.run("group", "offsets", "restart").out, "two,0,0\ntwo,1,0\n", "the offsets")
 
 
 @cases.case
