@@ -179,7 +179,7 @@ mutants: ## run mutation tests: find the seed that detects each planted bug; rew
 	@$(install) mutants
 	@JOBS=$(JOBS) scripts/mutants/all.sh $(ROOMS)
 
-reference: build ## rewrite docs/kafka-apis.md and docs/metrics.md from the code
+reference: build ## rewrite docs/commands.md, docs/kafka-apis.md and docs/metrics.md from the code
 	@PYTHONPATH=tests/support python3 -B tests/system/manual/reference_test.py --write
 
 kafka-listing: ## rewrite the listing of Kafka's APIs and configs that the tests compare with; needs Java and Maven

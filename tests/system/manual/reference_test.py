@@ -1,5 +1,5 @@
-"""Checks docs/kafka-apis.md and docs/metrics.md against the code and a running cluster. With --write, rewrites their
-tables."""
+"""Checks docs/commands.md, docs/kafka-apis.md and docs/metrics.md against the code and a running cluster. With --write,
+rewrites their tables."""
 
 import dataclasses
 import difflib
@@ -10,6 +10,7 @@ from collections.abc import Iterable
 import admin_http
 import node
 import process
+from commands import all_commands
 from monitored import MonitoredCluster
 from report import Cases, check, check_equal
 from secure_node import SecureNode
@@ -66,6 +67,20 @@ def check_page(name: str, generated: str) -> None:
     elif new != old:
         sys.stderr.writelines(difflib.unified_diff(old.splitlines(True), new.splitlines(True), name, "the code", n=0))
         raise AssertionError(f"{name} is stale: run `make reference`")
+
+
+@cases.case
+def commands(_: MonitoredCluster) -> None:
+    common = [option["description"] for option in all_commands()["user", "list"]["options"]]
+    rows = []
+    for path, command in sorted(all_commands().items()):
+        own = [option["names"] for option in command["options"] if option["description"] not in common]
+        flags = [next(name for name in names if name.startswith("--")) for names in own if "--json" not in names]
+        usage = [one["name"] if one["required"] else f"[{one['name']}]" for one in command["arguments"]]
+        purpose = re.split(r"\.\s", command["description"])[0].rstrip(".").replace("\n", " ")
+        if not command["commands"]:
+            rows.append([f"`{' '.join([*path, *usage])}`", purpose, " ".join(f"`{flag}`" for flag in flags)])
+    check_page("docs/commands.md", table(["Command", "Purpose", "Flags"], rows))
 
 
 @cases.case
