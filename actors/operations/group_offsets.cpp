@@ -93,7 +93,7 @@ result<offset_reset_plan> plan_offset_reset(admin_client& admin, const offset_re
   if (names.empty())
     return fail(errc::invalid_argument, exact != nullptr
                                             ? "there are no offsets to copy"
-                                            : "the group has no committed offsets: specify a topic (--topic)");
+                                            : "the group has no committed offsets: specify topics with --topic");
   for (const auto& name : names) {
     auto offsets = target_offsets(admin, request, name, given[name]);
     if (!offsets)

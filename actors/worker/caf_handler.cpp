@@ -1,8 +1,7 @@
 #include "actors/worker/caf_handler.hpp"
 
+#include "actors/scheduler/shared_element.hpp"
 #include "actors/worker/registry_link.hpp"
-
-#include <caf/detail/dynamic_message_data.hpp>
 
 namespace troupe::worker {
 
@@ -52,16 +51,6 @@ namespace troupe::worker {
 namespace {
 
 constexpr std::size_t waiting_turns_max = 100'000;
-
-/// A message element whose address outlives the message, so that a continuation can capture it by reference.
-class lasting_context final : public caf::detail::type_erased_value_impl<std::reference_wrapper<context>> {
-public:
-  explicit lasting_context(std::shared_ptr<context> owner) : type_erased_value_impl(*owner), owner_(std::move(owner)) {}
-  caf::type_erased_value_ptr copy() const override { return std::make_unique<lasting_context>(owner_); }
-
-private:
-  std::shared_ptr<context> owner_;
-};
 
 template <class... Types>
 void reply_with_any(const caf::message& response, context& in) {
@@ -144,11 +133,7 @@ void caf_handler::ask(const caf::message& arguments, context& in) {
     if (!pending.expired())
       on_response(outcome);
   };
-  auto elements = caf::make_counted<caf::detail::dynamic_message_data>();
-  for (std::size_t i = 0; i < arguments.size(); ++i)
-    elements->append(arguments.content().copy(i));
-  elements->append(std::make_unique<lasting_context>(std::shared_ptr<context>{context_, &context_->emplace(in)}));
-  caf::message request{caf::detail::message_data::cow_ptr{elements.release(), false}};
+  auto request = with_shared_element(arguments, std::shared_ptr<context>{context_, &context_->emplace(in)});
   host_.self->request(actor_, caf::infinite, std::move(request)).then([respond] { respond({}); }, respond);
 }
 

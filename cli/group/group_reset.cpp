@@ -82,8 +82,8 @@ int show_group_offsets(const group_arguments& arguments, const streams& to, admi
 int reset_offsets(const group_arguments& arguments, const streams& to, admin_client& client) {
   if (!arguments.where.empty() + arguments.shift.has_value() + !arguments.model_group.empty() + !arguments.file.empty()
       != 1)
-    return report_usage(
-        to, {errc::invalid_argument, "--to is required, or instead one of --shift-by, --to-group and --to-file"});
+    return report_usage(to, {errc::invalid_argument, "--to is required, or instead one of --shift-by, --to-group and "
+                                                     "--to-file. Try `troupe group reset-offsets --help`."});
   offset_reset request{
       {}, offset_shift{arguments.shift.value_or(0)}, arguments.topics, arguments.only_partitions, arguments.is_queue};
   auto aim = [&](const auto& target) { request.target = target; };

@@ -14,7 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     return 0;
   for (const auto& [name, format] : byte_formats_by_name())
     if (auto binary = parse_bytes(format, *line))
-      CHECK(parse_bytes(format, format_bytes(format, *binary).value_or("?")) == binary);
+      CHECK(parse_bytes(format, format_bytes(format, *binary).value_or("?")) == *binary);
   auto offsets = parse_offset_lines(*line);
   CHECK(offsets || offsets.error().detail.starts_with("line "));
   auto split = keyed.parse(*line);

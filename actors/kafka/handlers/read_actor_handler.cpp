@@ -3,6 +3,7 @@
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/record/partitioner.hpp"
+#include "runtime/security/acl.hpp"
 #include "runtime/worker/report.hpp"
 #include "runtime/worker/state_read.hpp"
 

@@ -35,7 +35,7 @@ def _flag(name: str, value: object) -> str:
         raise ValueError(f"the option {name} cannot be set: a Cluster chooses its ids, ports and data directories")
     if isinstance(value, bool):
         value = str(value).lower()
-    if isinstance(value, (list, tuple)):
+    if isinstance(value, Sequence) and not isinstance(value, str):
         value = ",".join(map(str, value))
     return f"--set={name}={value}"
 

@@ -63,7 +63,7 @@ struct expiring_with_flush : expiring {
 
 CAF_TEST(unreadable state and our own limits make no dead letter) {
   auto act = [](const message& input, context& context) {
-    context.store<int, std::string>("s").put(0, input.value() == "entry" ? std::string(1'000'001, 'x') : "text");
+    context.store<int, std::string>("s").put(0, input.value() == "entry" ? std::string(9'000, 'x') : "text");
     if (input.value() == "state")
       context.store<int, int>("s").get(0);
     if (input.value() == "option")
@@ -80,13 +80,15 @@ CAF_TEST(unreadable state and our own limits make no dead letter) {
   shop cluster{{.handler = act, .partitions = 5}};
   const pairs faults{{"state", "store 's' has an unreadable entry for key '0': cannot decode 'text'"},
                      {"wrapped", "has an unreadable entry"},
-                     {"entry", "exceeds the limit"},
+                     {"entry", "is full"},
                      {"option", "option 'limit': cannot decode"},
                      {"output", "is not among the actor's outputs"}};
   producer writer{cluster.client()};
   for (std::int32_t i = 0; i < 5; ++i)
     writer.send("in", {.value = faults[i].first, .partition = i});
-  cluster.place([](auto& actor) { actor.dead_letter_topic = "dead", actor.options = {{"limit", "many"}}; });
+  cluster.place([](auto& actor) {
+    actor.dead_letter_topic = "dead", actor.options = {{"limit", "many"}}, actor.store_max_bytes = 8'000;
+  });
   cluster.advance(3s);
   CAF_CHECK(cluster.contents("dead").empty() && cluster.committed() == 0);
   for (const auto& one : cluster.instances("a"))

@@ -67,6 +67,8 @@ def http_retries_safely_and_pages():
         check_equal(console("entries", name="a", limit=1)["next_key"]["text"], "bob", "the next key")
         check_equal(console("entries", name="a", only_stores="true")["stores"], ["state"], "the stores")
         console.refuses(404, "has no store 'stat'", "entries", name="a", store="stat")
+        console("actors/tell", name="a", key="cy", type="deposit", value="no JSON")
+        process.wait_until(lambda: len(app.records("dead", "%k")) == 2, 60, "the tell's dead letter", 0.2)
         check_equal(app.command("actor", "replay", "a"), ["actor a: sent 1 dead letter back to in"], "the replay")
 
 

@@ -57,7 +57,11 @@ def a_bundle_has_no_secret_and_no_record(broker):
     )
     lines = [f"Jan 31 host troupe[7]: 2026-01-31T12:00:00.000Z error    n1  {text}" for text in messages]
     lines += [f'{{"time":"2026-01-31T12:00:00.000Z","level":"error","node":1,"message":"{text}"}}' for text in messages]
-    endings = ["troupe: cannot listen at 9092", "journal.cpp:10: CHECK(size > 0) failed", "Main process exited, code=killed"]
+    endings = [
+        "troupe: cannot listen at 9092",
+        "journal.cpp:10: CHECK(size > 0) failed",
+        "Main process exited, code=killed",
+    ]
     lines += endings
     log.write_text(broker.log_text() + "\n".join([*lines, f"a handler prints {PRIVATE}"]))
     server = ("-b", f"127.0.0.1:{broker.ports['SASL_SSL']}", "--config", login)

@@ -234,7 +234,8 @@ def a_missing_broker_is_named_and_worked_around(broker):
             said,
         )
         check(
-            ["two", "3", "2", "2", "0"] in map(str.split, nodes.run("topic", "list", "-l").out.splitlines()),
+            ["two", "3", "2", "2", "0"]
+            in [row.split()[:5] for row in nodes.run("topic", "list", "-l").out.splitlines()],
             "the detailed list",
         )
         said = troupe(

@@ -38,7 +38,11 @@ def offsets_are_shifted_copied_saved_and_restored(broker):
         file.write_text(text)
         reset("g", "--to", "beginning")
         check_equal(reset("g", "--to-file", file), saved, repr(text))
-    for text, code, words in ("o,0,1\no,1", 2, "line 2"), ("o,0,1\no,0,2", 2, "repeats"), ("o,0,1\no,7,0", 1, "no partition 7"):
+    for text, code, words in (
+        ("o,0,1\no,1", 2, "line 2"),
+        ("o,0,1\no,0,2", 2, "repeats"),
+        ("o,0,1\no,7,0", 1, "no partition 7"),
+    ):
         file.write_text(text)
         check_contains(broker.run("group", "reset-offsets", "g", "--to-file", file, code=code).err, words)
     broker.run("group", "reset-offsets", "g", "--to", 1, "--shift-by", 1, code=2)
@@ -52,7 +56,9 @@ def topics_are_listed_by_pattern_with_sizes(broker):
     broker.produce("logs-a", ["x" * 5000])
     for pattern in ["logs-*"], ["--regex", "logs-."]:
         rows = broker.run("topic", "list", "-l", "--json", *pattern).rows
-        check_equal([(row["topic"], row["size_bytes"] // 1000) for row in rows], [("logs-a", 5), ("logs-b", 0)], pattern)
+        check_equal(
+            [(row["topic"], row["size_bytes"] // 1000) for row in rows], [("logs-a", 5), ("logs-b", 0)], pattern
+        )
     broker.run("topic", "list", "-r", "(", code=2)
 
 
@@ -84,8 +90,8 @@ def json_values_keep_their_text_and_a_word_is_no_key(broker):
 
 @cases.case
 def verbose_names_each_connection(broker):
-    done = broker.run("topic", "list", "none", "--verbose")
-    check_equal(done.out, "", "standard output")
+    done = broker.produce("verbose", ["x"], "--verbose", "--json")
+    check_equal(done.json["records"], 1, "standard output")
     check_contains(done.err, "PLAINTEXT", f"{broker.address}: connected", f"advertises {broker.address}")
 
 
@@ -106,7 +112,10 @@ def an_export_reads_each_record_about_once(broker):
 @cases.case
 def a_dry_run_is_refused_like_the_deletion(_):
     registry = {"schema_registry_listener": f"127.0.0.1:{process.free_port()}"}
-    for settings, words in (registry, "while schema_registry_listener"), ({"delete_topic_enable": "false"}, "DELETION_DISABLED"):
+    for settings, words in (
+        (registry, "while schema_registry_listener"),
+        ({"delete_topic_enable": "false"}, "DELETION_DISABLED"),
+    ):
         with started(**settings) as broker:
             broker.run("topic", "create", "_schemas", "-o", "cleanup.policy=compact", "--if-not-exists")
             for flags in [], ["--dry-run"]:

@@ -262,6 +262,6 @@ def an_active_group_is_kept_and_a_warm_standby_is_green(bench):
     with bench.node.connect() as connection:
         group_wire.heartbeat(connection, "busy", "member-1", 0, **group_wire.joining("orders"))
     bench.page.go("group", name="busy").act("Delete")
-    bench.page.shows("group 'busy' has active members: stop them", "dialog")
+    bench.page.shows("group 'busy' has 1 member: stop it", "dialog")
     tones = bench.page.value("import('/ui/components/basics.js').then(m => ['warm', 'restoring'].map(m.toneOf))")
     check_equal(tones, ["good", "warn"], "the colours of standbys")

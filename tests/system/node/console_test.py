@@ -153,7 +153,7 @@ def groups_and_queues_are_reset():
             console("groups/reset", name=name, to="earliest")
             console.until(lambda body: body["lag"] == 10, "group", name=name)
         group_wire.heartbeat(connection, "g", "m", 0, **group_wire.joining("t"))
-        console.refuses(409, "active members", "groups/reset", name="g", to="latest")
+        console.refuses(409, "has 1 member", "groups/reset", name="g", to="latest")
         console("groups/delete", name="q")
         console.refuses(404, "no such group", "group", name="q")
 
@@ -306,8 +306,10 @@ def paths_and_other_topics_need_a_permission():
         user = Console(root.port, LOGIN)
         one.run("acl", "add", "--user", USER, "--topic", "tiered", "--consumer", "--group", "g")
         one.create_topic("tiered", configs={"remote.storage.enable": "true"})
-        (folder / "hidden-store").rename(folder / "moved")
-        (folder / "hidden-store").touch()
+        while not (store := folder / "hidden-store").is_file():  # an upload may create the directory again
+            store.rename(process.workdir("moved"))
+            with contextlib.suppress(IsADirectoryError):
+                store.touch()
         produce(one, "tiered", ["a"])
         member = process.launch(["kcat", "-b", one.address, "-G", "g", one.create_topic("hidden")], folder / "kcat.log")
         for route, name in (("topic", "tiered"), ("group", "g")):

@@ -49,7 +49,7 @@ CAF_TEST(malformed JSON records name their field) {
   for (auto [line, word] : {std::pair{"[1]", "not a JSON object"},
                             {"{", "not a JSON object"},
                             {R"({"id":1})", "no \"value\""},
-                            {R"({"value":1})", "\"value\" must"},
+                            {R"({"value":"","headers":[{"key":"a","value":1}]})", "\"value\" must"},
                             {R"({"value_base64":"*"})", "base64"},
                             {R"({"value":"","timestamp":1.5})", "timestamp"},
                             {R"({"value":"","partition":4294967296})", "partition"},

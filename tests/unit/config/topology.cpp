@@ -306,7 +306,7 @@ CAF_TEST(peers beyond this machine need certificates) {
   CAF_CHECK_EQUAL(only_mistake("[[node]]\n[[node]]\npeer_listener = '10.0.0.2:9192'\n"),
                   "'peer_listener' 10.0.0.2:9192 of node 'n2' is reachable from other machines without TLS at line 3, "
                   "column 17 of c.toml: create certificates with `troupe cert` and set tls_directory at the top of the "
-                  "file, or listen on 127.0.0.1");
+                  "file, or listen on 127.0.0.1; for development only, set allow_insecure_peers");
   CAF_CHECK_EQUAL(only_mistake("tls_ca_file = 'x'\n[[node]]\n"),
                   "'tls_certificate_file' is missing at line 1, column 15 of c.toml: TLS between nodes requires "
                   "tls_ca_file, tls_certificate_file and tls_key_file");
@@ -368,7 +368,8 @@ CAF_TEST(what contradicts joining is said) {
   CAF_CHECK_EQUAL(
       only_mistake(there + "join = '10.0.0.1:9192'\n"),
       "'join' names 10.0.0.1:9192 on another machine, but TLS is not configured at line 2, column 8 of c.toml: create "
-      "certificates with `troupe cert` and set tls_directory or the three tls_*_file options");
+      "certificates with `troupe cert` and set tls_directory or the three tls_*_file options; for development only, "
+      "set allow_insecure_peers");
   CAF_CHECK_EQUAL(only_mistake(there + "join = '127.0.0.1:9192'\nroles = 'both'\n"),
                   "a node with 'join' cannot start as a controller at line 3, column 9 of c.toml: remove 'roles'; "
                   "after it has joined, promote it with `troupe cluster add-controller`");

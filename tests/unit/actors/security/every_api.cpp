@@ -53,8 +53,8 @@ needs needs_of(wire::api_key key, wire::api_version version) {
        {{op::alter, on::cluster}}},
       {"ListConfigResources DescribeClientQuotas", {{op::describe_configs, on::cluster}}},
       {"AlterClientQuotas", {{op::alter_configs, on::cluster}}},
-      // Troupe's own. What ReadActor needs follows from the actor, and there is none here.
-      {"ReadActor", {}},
+      // Troupe's own. ReadActor's topic is the changelog.
+      {"ReadActor", {{op::read, on::topic}}},
       {"RestoreTopic", {{op::alter, on::cluster}, {op::create, on::topic}}},
       {"DescribeTiers", {{op::describe, on::topic}}},
       {"AlterLink", {{op::alter, on::cluster}}},
@@ -222,7 +222,8 @@ CAF_TEST(the required permissions are sufficient) {
   for (const auto& api : samples) {
     reconnect(with_x);
     for (auto [operation, resource] : needs_of(api.key, api.version))
-      add_acl(operation, resource);
+      add_acl(operation, resource, security::acl_permission::allow,
+              api.key == wire::api_key::read_actor ? "x-changelog" : "x");
     CAF_CHECK_EQUAL(denials_in(api, response_to(api)), api.title);
     CAF_CHECK_EQUAL(core.image()->find_topic("x") == nullptr, api.key == wire::api_key::delete_topics);
   }
