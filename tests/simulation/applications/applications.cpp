@@ -132,6 +132,9 @@ std::string check_outputs(driver& runs, site& at, bool has_restored_state) {
     auto may_differ = incarnation > 0 && input.at == first && (expected > first || !has_restored_state);
     may_differ |= expected == 0 && runs.actor_resets.contains({input.partition, input.at});
     may_differ |= incarnation > 1 && input.at < first && !counts.contains({input.partition, input.at - 1});
+    if (!may_differ && expected < input.at && input.at <= first) // `tier repair` leaves a gap for a missing object
+      if (auto log = runs.read_log(at, {inputs.name, input.partition}); log && log->start <= expected)
+        may_differ = log->committed.lower_bound(expected) == log->committed.lower_bound(input.at);
     if (expected != input.at && !may_differ)
       return fmt::format("input {} of partition {} met the state of offset {}", input.at, input.partition, expected);
   }

@@ -162,9 +162,14 @@ void tiering_run::await_cleanup(const std::function<void()>& turn, const std::fu
     turn();
   auto orphans = objects_.unreferenced(); // compaction may go on, and make more
   // The time of a deletion may be from a clock that is far ahead of the others.
+  auto is_dated_ahead = [&, now = world_.clock.wall()](const std::string& key) {
+    const auto folder = key.substr(0, key.find('/', key.find('/') + 1) + 1);
+    return std::ranges::any_of(bucket_.objects(),
+                               [&](const auto& one) { return tier::deletion_time_of(folder, one.first) > now; });
+  };
   auto is_delayed = [&](const std::string& key) {
-    return world_.drawn.clock_jumps && world_.drawn.nodes.front().remote_deletion_delay_ms > 0
-           && objects_.is_deleted(key);
+    return (world_.drawn.clock_jumps || (world_.drawn.wrong_clock && is_dated_ahead(key)))
+           && world_.drawn.nodes.front().remote_deletion_delay_ms > 0 && objects_.is_deleted(key);
   };
   auto first_orphan = [&](bool is_cleaned) -> std::string {
     for (const auto& key : objects_.unreferenced()) // an upload may have been committed since
