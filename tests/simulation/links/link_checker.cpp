@@ -95,6 +95,10 @@ bool link_checker::has_cause(const place& where, const metadata::mirror_failure&
                || failure.until.value() <= (discards_ ? deleted_until : overtaken_until_)[where]);
   if (failure.fault == mirror_fault::stale)
     return source.drawn.removes_markers;
+  // A power cut can undo a deletion that was not acknowledged, after a repair has skipped its offsets.
+  if (const auto from = failure.from.value();
+      failure.fault == mirror_fault::diverged && from >= surely_deleted_until[where] && from < overtaken_until_[where])
+    return true;
   return (failure.fault == mirror_fault::diverged || failure.fault == mirror_fault::source_behind)
          && (diverged == where || may_diverge(where));
 }

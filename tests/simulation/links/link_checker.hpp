@@ -62,10 +62,11 @@ public:
   std::map<place, log_copy> seen;                   ///< at the mirror, since the last audit
   std::map<place, log_copy::entries> own_records;   ///< of the mirror cluster's clients
   bool follows_disaster = false;
-  bool is_repairing = false;                   ///< the command also repairs a mirror that fails while it runs
-  std::set<std::string> named_as_copied_again; ///< by a repair or a failback
-  bool is_moving = false;                      ///< moving_group was told to commit at the mirror
-  bool has_moved = false;                      ///< and that was acknowledged
+  std::map<place, std::int64_t> surely_deleted_until; ///< the source has acknowledged it
+  bool is_repairing = false;                          ///< the command also repairs a mirror that fails while it runs
+  std::set<std::string> named_as_copied_again;        ///< by a repair or a failback
+  bool is_moving = false;                             ///< moving_group was told to commit at the mirror
+  bool has_moved = false;                             ///< and that was acknowledged
 
 private:
   bool has_cause(const place& where, const metadata::mirror_failure& failure);

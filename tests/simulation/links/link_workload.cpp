@@ -101,10 +101,14 @@ void link_workload::delete_records(const place& where) {
   driver_.world.report.note("deleting " + where.to_string() + " before " + std::to_string(before));
   link_.deleting(where, before);
   driver_.world.records.deleting(link_.source.drawn.name, where, before, 0);
-  driver_.client_at(link_.source)
-      .ask<wire::delete_records_response>(
-          {where}, wire::delete_records_request{{{where.topic, {{where.partition, before}}}}, change_timeout_ms},
-          [](auto& r) { return r.topics.at(0).partitions.at(0).error_code; });
+  auto code_of = [](auto& r) { return r.topics.at(0).partitions.at(0).error_code; };
+  auto response =
+      driver_.client_at(link_.source)
+          .ask<wire::delete_records_response>(
+              {where}, wire::delete_records_request{{{where.topic, {{where.partition, before}}}}, change_timeout_ms},
+              code_of);
+  if (response && code_of(*response) == 0)
+    link_.surely_deleted_until[where] = std::max(link_.surely_deleted_until[where], before);
 }
 
 void link_workload::add_partition(const std::string& topic) {
