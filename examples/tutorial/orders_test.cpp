@@ -20,5 +20,5 @@ int main() {
   for (const auto& record : cluster.records("order-counts"))
     counts += record.value<std::string>() + ' ';
   std::cout << counts << '\n';
-  return counts == "1 2 3 " ? 0 : 1;
+  return counts == "1 2 3 4 5 " ? 0 : 1;
 }
