@@ -40,7 +40,7 @@ send_gate::verdict send_gate::admit(send_records& message, caf::execution_unit* 
   if (is_closed_)
     return {{}, false, true};
   auto paid = pay(from, cost);
-  if (!paid && patience_.count() > 0 && !is_stuck_)
+  if (!paid && patience_.count() > 0)
     paid = wait_to_pay(lock, from, cost, sender);
   if (is_closed_)
     return {{}, false, true};
@@ -58,13 +58,19 @@ send_gate::verdict send_gate::admit(send_records& message, caf::execution_unit* 
 
 std::optional<account> send_gate::wait_to_pay(std::unique_lock<std::mutex>& lock, sender_key from,
                                               std::size_t cost_bytes, caf::execution_unit* sender) {
+  // After a timeout, senders are refused at once, but wait briefly now and then: a sender in a loop may hold the only
+  // active worker, without which the producer could never free memory again.
+  if (stuck_at_ && std::chrono::steady_clock::now() < *stuck_at_ + patience_)
+    return std::nullopt;
   wait_permit permit{sender};
   if (!permit)
     return std::nullopt;
   blocking_section section{sender}; // where threads stand by, one of them works meanwhile
   std::optional<account> paid;
   ++waiting_;
-  is_stuck_ = !changed_.wait_for(lock, patience_, [&] { return is_closed_ || (paid = pay(from, cost_bytes)); });
+  if (!changed_.wait_for(lock, stuck_at_ ? patience_ / 10 : patience_,
+                         [&] { return is_closed_ || (paid = pay(from, cost_bytes)); }))
+    stuck_at_ = std::chrono::steady_clock::now();
   --waiting_;
   return paid;
 }
@@ -93,7 +99,7 @@ void send_gate::refuse(sender_key from, const send_records& message) {
 // --- in the producer's ---
 
 void send_gate::freed() {
-  is_stuck_ = false;
+  stuck_at_.reset();
   if (waiting_ > 0)
     changed_.notify_all();
 }

@@ -117,7 +117,8 @@ private:
   std::deque<entry> inside_; ///< by tickets, from the first one that is not taken
   std::uint64_t first_inside_ = 0;
   std::size_t waiting_ = 0; ///< threads
-  bool is_stuck_ = false;   ///< somebody waited in vain, and nothing was freed since
+  /// When the last wait timed out, if nothing was freed since.
+  std::optional<std::chrono::steady_clock::time_point> stuck_at_;
   std::atomic<bool> has_refusals_ = false;
   std::atomic<bool> has_grants_ = false;
   std::atomic<bool> is_closed_ = false;

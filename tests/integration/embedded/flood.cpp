@@ -1,6 +1,8 @@
 #define CAF_SUITE flood
 #include "caf/test/unit_test.hpp"
 
+#include "actors/client/send_gate.hpp"
+#include "actors/scheduler/worker_count.hpp"
 #include "tests/support/sanitizers.hpp"
 
 #include <troupe/embedded_node.hpp>
@@ -146,6 +148,26 @@ CAF_TEST(an actor that sends a million records at once leaves memory bounded) {
   self->receive([](std::int32_t) {}, caf::after(std::chrono::seconds{100}) >> [] {});
   check_bounded();
   CAF_CHECK(all->written > 50'000); // what there is memory for at a time is 5,000
+}
+
+CAF_TEST(a sender that holds the only worker lets the producer recover from a stall) {
+  CAF_REQUIRE(set_worker_count(node->system(), 1));
+  auto gate = std::make_shared<client::send_gate>(100'000, std::chrono::milliseconds{20});
+  caf::scoped_actor self{node->system()};
+  node->system().spawn([gate, boss = caf::actor_cast<caf::actor>(self)](caf::event_based_actor* sender) {
+    auto is_admitted = [&] {
+      client::send_records one{0, {client::make_record(std::string(value_bytes, 'x'))}, {}};
+      return gate->admit(one, sender->context()).admitted.has_value();
+    };
+    while (is_admitted()) {
+    }
+    sender->spawn([gate] { gate->give_back(client::no_sender, client::account::open, 4 * value_bytes); });
+    auto has_recovered = false;
+    for (std::uint64_t i = 0; i < 100 * sends && !has_recovered; ++i)
+      has_recovered = is_admitted();
+    sender->send(boss, has_recovered);
+  });
+  self->receive([](bool has_recovered) { CAF_CHECK(has_recovered); });
 }
 
 CAF_TEST(two actors that send without credit let the producer get on) {
