@@ -202,8 +202,7 @@ void partition_mirror::on_source_moved() {
 bool partition_mirror::has_skipped_too_far() const {
   auto until = orders_.progress.skip_until;
   auto owes_old_records = !is_first_copy_ || !orders_.follows_start;
-  return owes_old_records && log_->start < log_->end && log_->end <= until && source_start_ != no_offset
-         && source_start_ < until;
+  return owes_old_records && log_->end <= until && source_start_ != no_offset && source_start_ < until;
 }
 
 void partition_mirror::begin_check(offset source_end, const metadata::mirror_failure& suspected) {
@@ -312,8 +311,10 @@ void partition_mirror::on_fetch(const wire::fetch_response::partition_data& resp
     auto at = divergence_point(orders_.progress.epochs, leader_epoch{epoch}, offset{end});
     return begin_check(source_end, {metadata::mirror_fault::diverged, std::min(at, log_->end - 1)});
   }
-  if (has_skipped_too_far())
-    return begin_check(source_end, {metadata::mirror_fault::diverged, log_->end});
+  if (has_skipped_too_far()) {
+    auto at = log_->start < log_->end ? log_->end : std::min(log_->end, source_start_);
+    return begin_check(source_end, {metadata::mirror_fault::diverged, at});
+  }
   if (!is_checked_ && source_end >= log_->end)
     begin_check(source_end, {});
   if (source_end < log_->end) // a new leader's high watermark can lag

@@ -89,6 +89,20 @@ CAF_TEST(a source that has skipped offsets again has diverged) {
   }
 }
 
+CAF_TEST(an empty mirror notices that the source has its skipped offsets again) {
+  for (auto is_gap_written : {false, true}) {
+    mirror_story story;
+    story.fetch("", 0);
+    story.orders.progress.skip_until = offset{4};
+    story.elect();
+    for (auto i = 0; is_gap_written && i < 2; ++i)
+      story.fetch("", 4, 4);
+    CAF_CHECK(story.log.start == story.log.end && story.log.end == offset{is_gap_written ? 4 : 0});
+    story.fetch(source_batch(0, 4) + source_batch(4, 2), 6);
+    CAF_CHECK(story.orders.progress.failure == (mirror_failure{mirror_fault::diverged, offset{0}}));
+  }
+}
+
 CAF_TEST(a first copy follows retention until it has reached the end of the source) {
   orders.stores_caught_up_end = true;
   elect();
