@@ -37,6 +37,7 @@ std::optional<changelog_shape> missing_repartition(const placed_settings& actor,
 std::map<std::string, std::string> repartition_configs() {
   return {{"cleanup.policy", "delete"},
           {"segment.bytes", std::to_string(changelog_segment_bytes)},
+          {"max.message.bytes", std::to_string(changelog_segment_bytes)},
           {"retention.ms", "-1"},
           {"retention.bytes", "-1"},
           {"message.timestamp.type", "CreateTime"}};

@@ -104,6 +104,17 @@ CAF_TEST(an entity gets its records from every partition once) {
   CAF_CHECK(cluster.run_until([&] { return cluster.contents("a-repartition").empty(); }));
 }
 
+CAF_TEST(a record above the default size limit is forwarded) {
+  divided cluster;
+  CAF_REQUIRE(cluster.admin.alter_configs({.name = "in"}, {{"max.message.bytes", "3000000"}}));
+  cluster.place();
+  producer large{cluster.client(), {.max_request_size_bytes = 3'000'000}};
+  for (int partition = 0; partition < 3; ++partition)
+    large.send("in", {.key = "ada", .value = std::string(2'000'000, '0') + '1', .partition = partition});
+  CAF_REQUIRE(large.flush());
+  CAF_CHECK(cluster.run_until([&] { return cluster.ask("ada", "0") == "3"; }));
+}
+
 CAF_TEST(records in the right place are not forwarded) {
   divided cluster;
   cluster.place();
