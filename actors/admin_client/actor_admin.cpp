@@ -173,21 +173,23 @@ std::vector<std::string> unassigned_instances(admin_client& admin, const actors_
   return problems;
 }
 
-result<void> control_actor(admin_client& admin, const std::string& name, actor_control control) {
+result<void> control_actor(admin_client& admin, const std::string& name, actor_control control, bool validate_only) {
   return find_actor(admin, name).and_then([&](const metadata::actor_definition& actor) {
     if (control == actor_control::restart)
       return alter_actor(
           admin, actor.name,
-          {{std::string{metadata::actor_restart_epoch_key}, std::to_string(actor.restart_epoch % INT64_MAX + 1)}});
+          {{std::string{metadata::actor_restart_epoch_key}, std::to_string(actor.restart_epoch % INT64_MAX + 1)}},
+          validate_only);
     return alter_actor(admin, actor.name,
-                       {{std::string{metadata::actor_paused_key}, control == actor_control::pause ? "true" : "false"}});
+                       {{std::string{metadata::actor_paused_key}, control == actor_control::pause ? "true" : "false"}},
+                       validate_only);
   });
 }
 
-result<void> alter_actor(admin_client& admin, const std::string& name, const admin_client::config_changes& changes) {
-  return admin.alter_configs({admin_client::resource_type{actor_resource}, name}, changes).and_then([](auto&& verdict) {
-    return verdict.to_result();
-  });
+result<void> alter_actor(admin_client& admin, const std::string& name, const admin_client::config_changes& changes,
+                         bool validate_only) {
+  return admin.alter_configs({admin_client::resource_type{actor_resource}, name}, changes, validate_only)
+      .and_then([](auto&& verdict) { return verdict.to_result(); });
 }
 
 result<void> delete_actor(admin_client& admin, const std::string& name) {

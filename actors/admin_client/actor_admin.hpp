@@ -29,10 +29,12 @@ std::vector<std::string> unassigned_instances(admin_client& admin, const actors_
 
 enum class actor_control : std::uint8_t { pause, resume, restart };
 
-result<void> control_actor(admin_client& admin, const std::string& name, actor_control control);
+result<void> control_actor(admin_client& admin, const std::string& name, actor_control control,
+                           bool validate_only = false);
 
 /// Creates the actor if it does not exist.
-result<void> alter_actor(admin_client& admin, const std::string& name, const admin_client::config_changes& changes);
+result<void> alter_actor(admin_client& admin, const std::string& name, const admin_client::config_changes& changes,
+                         bool validate_only = false);
 /// Deletes its consumer group, then its definition, so that an interrupted deletion can be repeated.
 result<void> delete_actor(admin_client& admin, const std::string& name);
 

@@ -74,9 +74,10 @@ result<void> set_drained(admin_client& admin, const admin_client::broker_ids& br
   return alter_placement(admin, std::move(request));
 }
 
-result<void> set_pins(admin_client& admin, std::vector<partition_pin> pins) {
+result<void> set_pins(admin_client& admin, std::vector<partition_pin> pins, bool validate_only) {
   wire::alter_partition_reassignments_request request;
   request.pins = std::move(pins);
+  request.validate_only = validate_only;
   return alter_placement(admin, std::move(request));
 }
 

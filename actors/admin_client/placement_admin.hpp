@@ -14,7 +14,7 @@ result<void> set_drained(admin_client& admin, const admin_client::broker_ids& br
                          bool validate_only = false);
 
 using partition_pin = wire::alter_partition_reassignments_request::partition_pin;
-result<void> set_pins(admin_client& admin, std::vector<partition_pin> pins);
+result<void> set_pins(admin_client& admin, std::vector<partition_pin> pins, bool validate_only = false);
 
 /// Like admin_client::reassign(), for targets that a program chose: the partitions are not pinned.
 result<admin_client::outcomes> move_replicas(admin_client& admin, const admin_client::reassignments& targets);

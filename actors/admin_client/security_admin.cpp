@@ -150,12 +150,14 @@ result<security_admin::quota_table> security_admin::list_quotas() const {
   return quotas;
 }
 
-result<void> security_admin::alter_quotas(const std::vector<security::quota_record>& changes) const {
+result<void> security_admin::alter_quotas(const std::vector<security::quota_record>& changes,
+                                          bool validate_only) const {
   std::map<security::quota_entity, std::vector<wire::quota_operation>> by_entity;
   for (const auto& change : changes)
     by_entity[change.entity].push_back(
         {std::string{security::quota_name(change.type)}, change.value.value_or(0), !change.value});
   wire::alter_client_quotas_request request;
+  request.validate_only = validate_only;
   for (auto& [entity, operations] : by_entity)
     request.entries.push_back({security::entity_to_wire(entity), std::move(operations)});
   return call_for_items(*admin_, request, &wire::alter_client_quotas_response::entries).map([](const auto&) {});

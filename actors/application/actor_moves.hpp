@@ -22,6 +22,6 @@ result<rescale_report> rescale_actor(admin_client& admin, const std::string& nam
                                      bool only_checks = false);
 
 /// The old changelog and repartition topic stay. Returns whether the actor stays paused.
-result<bool> rename_actor(admin_client& admin, const std::string& from, const std::string& to);
+result<bool> rename_actor(admin_client& admin, const std::string& from, const std::string& to, bool is_dry_run = false);
 
 } // namespace troupe::command

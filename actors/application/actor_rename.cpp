@@ -17,7 +17,7 @@ public:
   actor_rename(admin_client& admin, std::string from, std::string to)
       : admin_(admin), from_(std::move(from)), to_(std::move(to)) {}
 
-  result<bool> run() {
+  result<bool> run(bool is_dry_run) {
     auto actor = find_actor(admin_, from_);
     if (!actor)
       return fail(std::move(actor));
@@ -27,9 +27,11 @@ public:
       return fail(errc::invalid_argument, valid ? "the names are the same" : valid.error().detail);
     const auto was_paused = std::exchange(actor->paused, true);
     const auto configs = to_configs(*actor);
-    return check_new_name()
-        .and_then([&] { return control_actor(admin_, from_, actor_control::pause); })
-        .and_then([&] { return while_stopped(admin_, from_, [&] { return copy(*actor); }); })
+    auto paused =
+        check_new_name().and_then([&] { return control_actor(admin_, from_, actor_control::pause, is_dry_run); });
+    if (!paused || is_dry_run)
+      return paused.map([&] { return was_paused; });
+    return while_stopped(admin_, from_, [&] { return copy(*actor); })
         .and_then([&] {
           return alter_actor(admin_, to_, {configs.begin(), configs.end()});
         })
@@ -171,8 +173,8 @@ private:
 
 } // namespace
 
-result<bool> rename_actor(admin_client& admin, const std::string& from, const std::string& to) {
-  return actor_rename{admin, from, to}.run().map_error([&](const error& why) {
+result<bool> rename_actor(admin_client& admin, const std::string& from, const std::string& to, bool is_dry_run) {
+  return actor_rename{admin, from, to}.run(is_dry_run).map_error([&](const error& why) {
     return error{why.code, "cannot rename actor '" + from + "': " + why.detail};
   });
 }

@@ -1,6 +1,7 @@
 #include "actors/operations/group_offsets.hpp"
 
 #include "actors/operations/number_text.hpp"
+#include "actors/operations/permission_check.hpp"
 #include "runtime/base/strings.hpp"
 
 #include <algorithm>
@@ -68,7 +69,21 @@ discard_list offset_reset_plan::discards() const {
   return {"Group '" + group + "' skips " + counted(skipped, "record") + '.'};
 }
 
-result<void> offset_reset_plan::apply(admin_client& admin) const {
+result<void> delete_group(admin_client& admin, const std::string& group, bool is_dry_run) {
+  auto found = check_without_members(admin, group);
+  if (!is_dry_run && (found || found.error() != errc::group_not_empty))
+    return admin.delete_group(group);
+  return found.and_then(
+      [&](const auto&) { return check_group_permission(admin, security::acl_operation::remove, group); });
+}
+
+result<void> offset_reset_plan::apply(admin_client& admin, bool is_dry_run) const {
+  if (is_dry_run) {
+    auto allowed = check_group_permission(admin, security::acl_operation::read, group);
+    for (const auto& [topic, offsets] : after)
+      allowed = allowed ? check_topic_permission(admin, security::acl_operation::read, topic) : allowed;
+    return allowed;
+  }
   return is_share ? admin.alter_share_offsets(group, after) : admin.commit_offsets(group, after);
 }
 

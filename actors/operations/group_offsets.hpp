@@ -15,6 +15,8 @@ result<admin_client::topic_offsets> offsets_of_group(admin_client& admin, const 
 discard_list offset_discards(admin_client& admin, const std::string& group,
                              const std::vector<std::string>& topics = {});
 
+result<void> delete_group(admin_client& admin, const std::string& group, bool is_dry_run);
+
 struct offset_shift {
   std::int64_t records = 0;
 };
@@ -35,7 +37,7 @@ struct offset_reset_plan {
   admin_client::topic_offsets after{};
 
   discard_list discards() const;
-  result<void> apply(admin_client& admin) const;
+  result<void> apply(admin_client& admin, bool is_dry_run) const;
 };
 
 /// Changes nothing. Every new offset lies within its log.

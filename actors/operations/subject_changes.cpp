@@ -123,4 +123,11 @@ result<std::vector<std::int32_t>> delete_schemas(const schema_deletion& what, co
   return delete_versions(what, versions->back(), registry).map([&] { return *versions; });
 }
 
+reply<std::optional<schema::compatibility>> change_level(const registry_client& registry, const std::string& subject,
+                                                         std::optional<schema::compatibility> level, bool is_dry_run) {
+  if (is_dry_run)
+    return registry.own_level(subject).map([&](const auto&) { return level; });
+  return (level ? registry.set_level(subject, *level) : registry.clear_level(subject)).map([&] { return level; });
+}
+
 } // namespace troupe::command

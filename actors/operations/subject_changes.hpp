@@ -31,6 +31,12 @@ result<std::vector<std::string>> incompatibilities_of(const subject_choice& chos
                                                       const schema_client::schema_source& source,
                                                       const schema_client::registry_client& registry);
 
+/// Without a level, the subject returns to the registry's default. Returns its own level afterwards.
+schema_client::reply<std::optional<schema::compatibility>> change_level(const schema_client::registry_client& registry,
+                                                                        const std::string& subject,
+                                                                        std::optional<schema::compatibility> level,
+                                                                        bool is_dry_run);
+
 struct schema_deletion {
   subject_choice chosen; ///< without a version: all of them
   bool is_permanent = false;

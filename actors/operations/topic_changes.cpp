@@ -1,6 +1,8 @@
 #include "actors/operations/topic_changes.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/link_admin.hpp"
+#include "actors/operations/permission_check.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/wire/find_schema_registry.hpp"
 
@@ -10,11 +12,24 @@ namespace troupe::command {
 
 namespace {
 
-bool is_deletion_disabled(admin_client& admin, std::int32_t broker) {
-  auto configs = admin.describe_configs({admin_client::resource_type::broker, std::to_string(broker)});
-  return configs && std::ranges::any_of(*configs, [](const auto& one) {
-           return one.name == "delete.topic.enable" && one.value == "false";
-         });
+bool has_config(admin_client& admin, const admin_client::resource& of, std::string_view name, std::string_view value) {
+  auto configs = admin.describe_configs(of);
+  return configs
+         && std::ranges::any_of(*configs, [&](const auto& one) { return one.name == name && one.value == value; });
+}
+
+admin_client::outcome record_deletion_refusal(admin_client& admin, const std::string& topic) {
+  if (!check_topic_permission(admin, security::acl_operation::remove, topic))
+    return {topic, wire::error_code::topic_authorization_failed};
+  auto is_mirror = [](const auto& one) {
+    return static_cast<metadata::mirror_state>(one.state) != metadata::mirror_state::promoted;
+  };
+  const auto linked =
+      admin.call_any<wire::describe_links_response>(wire::describe_links_request{.topics = std::vector{topic}});
+  if (has_config(admin, {.name = topic}, "cleanup.policy", "compact")
+      || (linked && std::ranges::any_of(linked->topics, is_mirror)))
+    return {topic, wire::error_code::policy_violation, "the topic is compacted, or is a read-only mirror"};
+  return {topic, wire::error_code::none};
 }
 
 bool serves_registry(admin_client& admin, std::int32_t broker) {
@@ -29,11 +44,14 @@ result<admin_client::outcomes> expected_topic_deletions(admin_client& admin, con
   auto cluster = topics.and_then([&](const auto&) { return admin.describe_cluster(); });
   if (!cluster)
     return fail(std::move(cluster));
-  const auto is_disabled = is_deletion_disabled(admin, cluster->controller);
+  const auto is_disabled = has_config(admin, {admin_client::resource_type::broker, std::to_string(cluster->controller)},
+                                      "delete.topic.enable", "false");
   admin_client::outcomes all;
   for (const auto& name : names)
     if (std::ranges::count(*topics, name, &admin_client::topic_info::name) == 0)
       all.push_back({name, wire::error_code::unknown_topic_or_partition});
+    else if (!check_topic_permission(admin, security::acl_operation::remove, name))
+      all.push_back({name, wire::error_code::topic_authorization_failed});
     else if (is_disabled)
       all.push_back({name, wire::error_code::topic_deletion_disabled, "delete.topic.enable is false"});
     else if (name == metadata::schemas_topic_name && serves_registry(admin, cluster->controller))
@@ -56,6 +74,36 @@ discard_list partition_discards(admin_client& admin, const std::string& topic, s
     std::ranges::transform(stateful_readers(admin, topic).value_or(discard_list{}), std::back_inserter(warnings),
                            warning);
   return warnings;
+}
+
+/// Needs the end of the log only if the answer depends on it: on full disks, a new leader may never learn it.
+result<admin_client::partition_offsets> deletion_offsets(admin_client& client, const admin_client::topic_info& topic,
+                                                         const start_point& where) {
+  if (where.where == start_point::kind::at_time) {
+    auto found = client.list_offsets(topic, timestamp_ms{where.number});
+    if (!found || std::ranges::none_of(*found, [](const auto& one) { return one.second == no_offset; }))
+      return found;
+  }
+  return resolve_start(client, topic, where);
+}
+
+result<std::vector<admin_client::deleted_records>> delete_records_before(admin_client& admin,
+                                                                         const admin_client::topic_info& topic,
+                                                                         const admin_client::partition_offsets& before,
+                                                                         bool is_dry_run) {
+  if (!is_dry_run)
+    return admin.delete_records(topic.name, before);
+  auto starts = admin.list_offsets(topic, admin_client::earliest);
+  auto ends = starts ? admin.list_offsets(topic, admin_client::latest) : starts;
+  if (!ends)
+    return fail(std::move(ends));
+  const auto refusal = record_deletion_refusal(admin, topic.name);
+  std::vector<admin_client::deleted_records> all;
+  for (auto [partition, at] : before) {
+    auto code = refusal.ok() && at > ends->at(partition) ? wire::error_code::offset_out_of_range : refusal.code;
+    all.push_back({{topic.name, code, refusal.message, partition}, std::max(at, starts->at(partition))});
+  }
+  return all;
 }
 
 } // namespace troupe::command

@@ -60,10 +60,13 @@ int drain_broker(const balance_arguments& arguments, const streams& to, admin_cl
 }
 
 int undrain_broker(const balance_arguments& arguments, const streams& to, admin_client& client) {
-  if (auto done = arguments.directory ? undrain_directory(client, {arguments.node, *arguments.directory})
-                                      : set_drained(client, {arguments.node}, false);
+  if (auto done = arguments.directory
+                      ? undrain_directory(client, {arguments.node, *arguments.directory}, arguments.is_dry_run)
+                      : set_drained(client, {arguments.node}, false, arguments.is_dry_run);
       !done)
     return report(to, done.error());
+  if (arguments.is_dry_run)
+    return tell_drain(arguments, to, "undrained", " would get replicas again");
   return tell_drain(arguments, to, "undrained",
                     arguments.directory ? " can get replicas again"
                                         : " can get replicas again, except in cordoned data directories");
@@ -74,14 +77,15 @@ int pin_partitions(const balance_arguments& arguments, const streams& to, admin_
   std::vector<partition_pin> pins;
   for (auto partition : arguments.partitions.empty() ? std::vector{-1} : arguments.partitions)
     pins.push_back({arguments.topic, partition, IsPinned});
-  if (auto done = set_pins(client, std::move(pins)); !done)
+  if (auto done = set_pins(client, std::move(pins), arguments.is_dry_run); !done)
     return report(to, done.error());
   if (arguments.is_json)
     to.out << to_line({{"topic", arguments.topic},
                        {"partitions", arguments.partitions.empty() ? json() : json(arguments.partitions)},
                        {"pinned", IsPinned}});
   else
-    to.out << (IsPinned ? "pinned " : "unpinned ")
+    to.out << (arguments.is_dry_run ? "would " : "") << (IsPinned ? "pin" : "unpin")
+           << (arguments.is_dry_run ? " " : "ned ")
            << (arguments.partitions.empty() ? "all partitions" : "partition(s) " + node_list_text(arguments.partitions))
            << " of " << arguments.topic << '\n';
   return exit_done;
@@ -101,6 +105,8 @@ client_command<balance_arguments> add_balance_command(CLI::App& cluster, invocat
   auto added =
       add_client_command(cluster, chosen, name, description, "  troupe cluster " + name + example + '\n', action);
   add_json_flag(*added.app, added.arguments->is_json, "Print one JSON object");
+  if (action != show_moves)
+    add_dry_run_flag(*added.app, added.arguments->is_dry_run);
   return added;
 }
 
@@ -112,7 +118,6 @@ void add_balance_commands(CLI::App& cluster, invocation& chosen) {
       "Move all replicas off a broker, and place no new ones on it, also after restarts. Waits until it is empty;\n"
       "if this command is interrupted, the drain goes on.",
       " 3\n  troupe cluster drain 3 --directory /mnt/disk2/troupe", drain_broker);
-  drain->add_flag("--dry-run", drain.arguments->is_dry_run, "Check that the drain is possible, but change nothing");
   drain->add_flag("--no-wait", drain.arguments->returns_at_once, "Return once the drain has started");
   add_duration(*drain.app, "--give-up", drain.arguments->give_up_ms,
                "Fail if the drain makes no progress within this time; it continues in the background");

@@ -1,5 +1,6 @@
 // troupe cluster status, add-controller, remove-controller, unregister
 #include "actors/admin_client/placement_admin.hpp"
+#include "actors/operations/permission_check.hpp"
 #include "cli/cluster/cluster_view.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
@@ -53,15 +54,6 @@ int tell(const cluster_arguments& arguments, const streams& to, const result<Res
   return print_node_change(arguments, to, "node " + std::to_string(arguments.node) + done);
 }
 
-// Asked a second time because the first answer was lost, the cluster says that it is so already: true, and no
-// harm done.
-int add_controller(const cluster_arguments& arguments, const streams& to, admin_client& client) {
-  wire::add_raft_voter_request request;
-  request.timeout_ms = change_timeout_ms;
-  request.voter_id = arguments.node;
-  return tell(arguments, to, client.call_any<wire::add_raft_voter_response>(request), " is now a voter");
-}
-
 // The protocol cannot validate these requests without applying them, so a dry run checks the cluster's description.
 int rehearse_removal(const cluster_arguments& arguments, const streams& to, const cluster_view& view) {
   const auto node = arguments.node;
@@ -88,11 +80,34 @@ int rehearse_unregistration(const cluster_arguments& arguments, const streams& t
   return print_node_change(arguments, to, "would unregister node " + std::to_string(node));
 }
 
+int rehearse_addition(const cluster_arguments& arguments, const streams& to, const cluster_view& view) {
+  const auto node = "node " + std::to_string(arguments.node);
+  if (!view.quorum)
+    return report(to, view.quorum_missing);
+  if (std::ranges::count(view.quorum->observers, arguments.node, &quorum_member::id) == 0)
+    return report(to, node + " is not an observer: see `troupe cluster status`");
+  return print_node_change(arguments, to, "would make " + node + " a voter, if it has the controller role");
+}
+
+int rehearse(const cluster_arguments& arguments, const streams& to, admin_client& client, auto check) {
+  auto view = check_may_alter_cluster(client).and_then([&] { return look_at_everything(client); });
+  return view ? check(arguments, to, *view) : report(to, view.error());
+}
+
+// Asked a second time because the first answer was lost, the cluster says that it is so already: true, and no
+// harm done.
+int add_controller(const cluster_arguments& arguments, const streams& to, admin_client& client) {
+  if (arguments.is_dry_run)
+    return rehearse(arguments, to, client, rehearse_addition);
+  wire::add_raft_voter_request request;
+  request.timeout_ms = change_timeout_ms;
+  request.voter_id = arguments.node;
+  return tell(arguments, to, client.call_any<wire::add_raft_voter_response>(request), " is now a voter");
+}
+
 int remove_controller(const cluster_arguments& arguments, const streams& to, admin_client& client) {
-  if (arguments.is_dry_run) {
-    auto view = look_at_everything(client);
-    return view ? rehearse_removal(arguments, to, *view) : report(to, view.error());
-  }
+  if (arguments.is_dry_run)
+    return rehearse(arguments, to, client, rehearse_removal);
   wire::remove_raft_voter_request request;
   request.voter_id = arguments.node;
   return tell(arguments, to, client.call_any<wire::remove_raft_voter_response>(request), " is now an observer");
@@ -120,7 +135,7 @@ int unregister(const cluster_arguments& arguments, const streams& to, admin_clie
   if (auto why = still_needed(*view, arguments.node); !why.empty())
     return report(to, why);
   if (arguments.is_dry_run)
-    return rehearse_unregistration(arguments, to, *view);
+    return rehearse(arguments, to, client, rehearse_unregistration);
   wire::unregister_broker_request request;
   request.broker_id = arguments.node;
   return tell(arguments, to, client.call_any<wire::unregister_broker_response>(request), " is unregistered");
@@ -130,8 +145,7 @@ void add_change(CLI::App& cluster, invocation& chosen, const std::string& name, 
                 client_action<cluster_arguments> action) {
   auto change = add_listing_command(cluster, chosen, name, description, "  troupe cluster " + name + " 3\n", action);
   change->add_option("NODE", change.arguments->node, "The id of the node")->required();
-  if (action != add_controller)
-    change->add_flag("--dry-run", change.arguments->is_dry_run, "Check the node, but change nothing");
+  change->add_flag("--dry-run", change.arguments->is_dry_run, "Check the node, but change nothing");
 }
 
 void add_changes(CLI::App& cluster, invocation& chosen) {

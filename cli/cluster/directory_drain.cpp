@@ -223,15 +223,15 @@ result<void> wait_until_empty(admin_client& client, const broker_directory& whic
   }
 }
 
-result<void> undrain_directory(admin_client& client, const broker_directory& which) {
+result<void> undrain_directory(admin_client& client, const broker_directory& which, bool is_dry_run) {
   auto contents = describe_for_change(client, which);
   if (!contents)
     return fail(std::move(contents));
   std::erase_if(contents->replicas, [&](const auto& one) { return one.home != contents->path || one.target.empty(); });
   for (auto& one : contents->replicas)
     one.target = one.home;
-  return set_cordons(client, which, contents->other_cordons, false).and_then([&] {
-    return request_directory_moves(client, which.broker, contents->replicas);
+  return set_cordons(client, which, contents->other_cordons, is_dry_run).and_then([&] {
+    return is_dry_run ? result<void>{} : request_directory_moves(client, which.broker, contents->replicas);
   });
 }
 

@@ -18,6 +18,6 @@ result<void> start_directory_drain(admin_client& client, const broker_directory&
 result<void> wait_until_empty(admin_client& client, const broker_directory& which, std::int64_t give_up_ms,
                               progress& shown);
 /// Lifts the cordon and cancels the moves out of the directory.
-result<void> undrain_directory(admin_client& client, const broker_directory& which);
+result<void> undrain_directory(admin_client& client, const broker_directory& which, bool is_dry_run);
 
 } // namespace troupe::command

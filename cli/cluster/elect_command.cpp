@@ -1,5 +1,5 @@
 // troupe cluster elect-leaders
-#include "cli/cluster/election_preview.hpp"
+#include "actors/operations/election_preview.hpp"
 #include "cli/cluster/replica_placement.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"

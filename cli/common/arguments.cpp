@@ -160,6 +160,10 @@ const std::map<std::string, std::int16_t>& acks_by_name() {
 
 void add_json_flag(CLI::App& app, bool& is_json, const std::string& what) { app.add_flag("--json", is_json, what); }
 
+void add_dry_run_flag(CLI::App& app, bool& is_dry_run) {
+  app.add_flag("--dry-run", is_dry_run, "Make the checks and show the change, but change nothing");
+}
+
 void add_progress_flag(CLI::App& app, bool& is_wanted) {
   app.add_flag("--progress", is_wanted, "Show progress on standard error even if it is not a terminal");
 }

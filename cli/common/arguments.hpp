@@ -75,6 +75,7 @@ const std::map<std::string, record::compression>& compressions_by_name();
 const std::map<std::string, std::int16_t>& acks_by_name();
 
 void add_json_flag(CLI::App& app, bool& is_json, const std::string& what);
+void add_dry_run_flag(CLI::App& app, bool& is_dry_run);
 void add_progress_flag(CLI::App& app, bool& is_wanted);
 
 } // namespace troupe::command

@@ -16,6 +16,11 @@ bool ask_for_yes(const streams& to, admin_client& admin, const std::string& prom
 /// "cluster ID at HOST:PORT"
 std::string cluster_label(admin_client& admin);
 
+/// For JSON. Empty if it does not respond.
+inline std::string cluster_id_of(admin_client& admin) {
+  return admin.describe_cluster().value_or(admin_client::cluster_info{}).id;
+}
+
 /// False in a script, and if a stream is redirected.
 bool is_typed_on_terminal();
 

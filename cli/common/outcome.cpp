@@ -9,8 +9,6 @@
 
 namespace troupe::command {
 
-std::string sentence_of(const error& problem) { return problem.detail.empty() ? problem.message() : problem.detail; }
-
 int report(const streams& to, const std::string& sentence) {
   to.out.flush();
   auto is_bare_denial = sentence.ends_with("_AUTHORIZATION_FAILED");

@@ -1,7 +1,7 @@
 // How a command ends, and where it writes to.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include "actors/operations/error_text.hpp"
 
 #include <iosfwd>
 #include <string>
@@ -15,9 +15,6 @@ struct streams {
   std::ostream& out;
   std::ostream& err;
 };
-
-/// The sentence for a person: the detail, which is one, or what the code says.
-std::string sentence_of(const error& problem);
 
 /// Prints "troupe: SENTENCE" to the error stream; gives exit_failed.
 int report(const streams& to, const std::string& sentence);

@@ -1,6 +1,6 @@
 #include "cli/common/progress.hpp"
 
-#include "cli/common/moment.hpp"
+#include "actors/operations/moment.hpp"
 
 #include <ostream>
 

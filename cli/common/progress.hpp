@@ -1,7 +1,7 @@
 // A line on standard error for what takes longer than a second: only for people, or when it is asked for.
 #pragma once
 
-#include "actors/operations/number_text.hpp"
+#include "actors/operations/progress_sink.hpp"
 #include "cli/common/outcome.hpp"
 
 #include <concepts>
@@ -11,16 +11,16 @@
 
 namespace troupe::command {
 
-class progress {
+class progress : public progress_sink {
 public:
   /// Shows something if standard error is a terminal, or if `is_wanted`.
   progress(std::ostream& err, bool is_wanted);
-  ~progress();
+  ~progress() override;
   progress(const progress&) = delete;
   progress& operator=(const progress&) = delete;
 
   /// Shows what `text` gives, once a second at the most and not in the first second.
-  void show(const std::function<std::string()>& text);
+  void show(const std::function<std::string()>& text) override;
 
 private:
   std::ostream& err_;

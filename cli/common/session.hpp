@@ -1,7 +1,7 @@
 // A command's connection to a cluster, through the client library.
 #pragma once
 
-#include "cli/common/moment.hpp"
+#include "actors/operations/moment.hpp"
 #include "config/node/listener.hpp"
 #include "runtime/security/client_security.hpp"
 

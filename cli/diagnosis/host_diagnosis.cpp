@@ -2,7 +2,7 @@
 
 #include "actors/node/descriptor_budget.hpp"
 #include "actors/node/node_check.hpp"
-#include "cli/common/moment.hpp"
+#include "actors/operations/moment.hpp"
 #include "cli/common/outcome.hpp"
 #include "cli/common/progress.hpp"
 #include "config/node/host_checks.hpp"

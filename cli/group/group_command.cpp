@@ -1,5 +1,6 @@
 // troupe group: its subcommands, and list and delete.
 #include "actors/operations/group_offsets.hpp"
+#include "actors/operations/permission_check.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
@@ -105,8 +106,7 @@ int delete_groups(const group_arguments& arguments, const streams& to, admin_cli
     auto discards = [&] { return offset_discards(client, group); };
     if (!arguments.prompt().allows(to, discards, &client))
       return exit_failed;
-    auto deleted = arguments.only_shows ? check_without_members(client, group).map([](const auto&) {})
-                                        : client.delete_group(group);
+    auto deleted = delete_group(client, group, arguments.only_shows);
     if (!deleted)
       code = exit_failed;
     if (arguments.is_json) {
@@ -135,6 +135,8 @@ int delete_offsets(const group_arguments& arguments, const streams& to, admin_cl
     return arguments.only_shows ? check_without_members(client, group).map([](const auto&) {})
                                 : client.delete_share_offsets(group, arguments.topics);
   });
+  if (deleted && arguments.only_shows)
+    deleted = check_group_permission(client, security::acl_operation::remove, group);
   if (!deleted)
     return report(to, deleted.error());
   for (const auto& topic : arguments.topics) {

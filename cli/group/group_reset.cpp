@@ -46,7 +46,7 @@ int reset_group(const group_arguments& arguments, const offset_reset& request, c
   auto discards = [&] { return plan->discards(); };
   if (!arguments.prompt().allows(to, discards, &client))
     return exit_failed;
-  if (auto done = arguments.only_shows ? result<void>{} : plan->apply(client); !done)
+  if (auto done = plan->apply(client, arguments.only_shows); !done)
     return report(to, done.error());
   show(arguments, to, *plan, arguments.prompt().preview(client, discards));
   return exit_done;

@@ -1,7 +1,7 @@
 // kafka-console-producer and kafka-console-consumer
+#include "actors/operations/moment.hpp"
 #include "cli/command_line.hpp"
 #include "cli/common/interruption.hpp"
-#include "cli/common/moment.hpp"
 #include "cli/common/offsets.hpp"
 #include "cli/consume/record_reader.hpp"
 #include "cli/kafka_tools/kafka_tools.hpp"

@@ -1,6 +1,6 @@
 #include "cli/kafka_tools/kafka_tools.hpp"
 
-#include "cli/common/moment.hpp"
+#include "actors/operations/moment.hpp"
 #include "config/text/text.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"

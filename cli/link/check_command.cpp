@@ -1,13 +1,12 @@
 // troupe link check
+#include "actors/operations/link/check_steps.hpp"
 #include "cli/common/json.hpp"
-#include "cli/link/check_steps.hpp"
+#include "cli/common/progress.hpp"
 #include "cli/link/link_actions.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/link_settings.hpp"
 #include "runtime/mirror/descriptions.hpp"
-#include "runtime/mirror/source_access.hpp"
 
-#include <filesystem>
 #include <ostream>
 
 namespace troupe::command {
@@ -19,44 +18,6 @@ constexpr std::array<std::string_view, 3> finding_severity_names{"error", "warni
 
 std::string severity_text(finding_severity severity) {
   return std::string{finding_severity_names.at(static_cast<std::size_t>(severity))};
-}
-
-/// Every broker logs in to the source, with its own file of the same name.
-void check_brokers_reach_source(link_check& check) {
-  wire::alter_link_request request{.name = "link-check",
-                                   .settings = mirror::convert_settings<wire::link_settings_fields>(check.settings),
-                                   .validate_only = true};
-  request.settings.source_config = std::filesystem::path{check.settings.source_config}.filename().string();
-  if (auto valid = alter_link(check.destination, metadata::link_action::create, request); !valid)
-    check.add(check.settings.source_config.empty() ? finding_severity::error : finding_severity::warning, "create", "",
-              "`troupe link create` would fail: " + valid.error().detail);
-}
-
-result<void> run_link_checks(link_check& check) {
-  if (auto own = describe_links(check.destination, {.topics = std::vector<std::string>{}}); !own)
-    return fail(std::move(own));
-  auto versions = check.source.call_any<wire::api_versions_response>(wire::api_versions_request{"troupe-link", "1"});
-  if (!versions)
-    return fail(std::move(versions).map_error(at_the_source));
-  if (auto usable = mirror::check_source_version(*versions); !usable) {
-    check.add(finding_severity::error, "source_version", "",
-              usable.error().detail + "; upgrade it, or use MirrorMaker");
-    return {};
-  }
-  auto there = check.source.describe_cluster().map_error(at_the_source);
-  auto here = there ? check.destination.describe_cluster() : there;
-  if (!here)
-    return fail(std::move(here));
-  if (there->id == here->id)
-    return fail(errc::wrong_cluster, "--source and --server are the same cluster, " + here->id);
-  check.source_cluster_id = there->id;
-  return check_source_topics(check).and_then([&] { return check_new_mirrors(check); }).map([&] {
-    check_source_partitions(check);
-    check_disk_space(check);
-    check_source_groups(check);
-    check_source_security(check);
-    check_brokers_reach_source(check);
-  });
 }
 
 std::int64_t count_findings(const link_check& check, finding_severity severity) {

@@ -1,7 +1,7 @@
 // The subcommands of `troupe link`, and what they share.
 #pragma once
 
-#include "actors/admin_client/link_admin.hpp"
+#include "actors/operations/link/link_poller.hpp"
 #include "cli/common/client_command.hpp"
 
 namespace troupe::command {
@@ -21,6 +21,7 @@ struct link_arguments {
   bool deletes_mirrors = false;
   bool shows_progress = false;
 
+  link_selection link() const { return {name, topics}; }
   /// The given settings on top of `base`, or of the defaults.
   wire::link_settings_fields settings(wire::link_settings_fields base = {.topics = {".*"}, .groups = {".*"}}) const;
 };
@@ -30,8 +31,9 @@ void add_link_settings_options(CLI::App& app, link_arguments& arguments);
 /// --topics, to choose among a link's topics.
 void add_link_topics_option(CLI::App& app, link_arguments& arguments);
 
-/// The status of the chosen topics. Error: a pattern selects none.
-result<links::link_status> read_link(admin_client& admin, const link_arguments& arguments);
+/// `properties_file` is a path on this machine, or empty. The timeouts are those of `destination`.
+result<std::unique_ptr<session>> open_source(const connection_arguments& destination, const std::string& servers,
+                                             const std::string& properties_file);
 
 int create_link(const link_arguments& arguments, const streams& to, admin_client& admin);
 int reconfigure_link(const link_arguments& arguments, const streams& to, admin_client& admin);

@@ -128,8 +128,11 @@ void add_link_commands(CLI::App& app, invocation& chosen) {
   add_listing_command(*family, chosen, "list", "List the links.", "  troupe link list\n", list_links);
   add_link_status(commands);
   add_link_verify(*family, chosen);
-  commands.add_by_topic("pause", pause_link, "Stop copying. The mirrors stay read-only.", "  troupe link pause old\n");
-  commands.add_by_topic("resume", resume_link, "Go on copying after a pause.", "  troupe link resume old\n");
+  for (const auto& added :
+       {commands.add_by_topic("pause", pause_link, "Stop copying. The mirrors stay read-only.",
+                              "  troupe link pause old\n"),
+        commands.add_by_topic("resume", resume_link, "Go on copying after a pause.", "  troupe link resume old\n")})
+    add_dry_run_flag(*added.app, added.arguments->only_shows);
   add_link_endings(commands);
   auto remove =
       commands.add("delete", delete_link, "Delete a link. Promoted topics stay.", "  troupe link delete old\n");

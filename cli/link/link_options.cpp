@@ -1,7 +1,9 @@
 // The options that the subcommands of `troupe link` share.
+#include "actors/operations/link/source_reading.hpp"
 #include "cli/link/link_actions.hpp"
 #include "config/cluster/link_entry.hpp"
 #include "config/text/quantity.hpp"
+#include "runtime/metadata/configs/config_option.hpp"
 
 #include <re2/re2.h>
 
@@ -127,6 +129,17 @@ void add_link_settings_options(CLI::App& app, link_arguments& arguments) {
 void add_link_topics_option(CLI::App& app, link_arguments& arguments) {
   add_link_patterns(app, "--topics", "Only the topics whose whole name matches",
                     [&arguments](link_patterns patterns) { arguments.topics = std::move(patterns); });
+}
+
+result<std::unique_ptr<session>> open_source(const connection_arguments& destination, const std::string& servers,
+                                             const std::string& properties_file) {
+  auto connection = destination;
+  auto listed = metadata::split_list(servers);
+  if (listed.empty())
+    return fail(errc::invalid_argument, "--source names no server: use HOST:PORT");
+  connection.servers = {listed.begin(), listed.end()};
+  connection.command_config = properties_file;
+  return session::open(connection).map_error(at_the_source);
 }
 
 } // namespace troupe::command

@@ -1,11 +1,9 @@
 // troupe link promote
-#include "cli/link/link_promote.hpp"
-
+#include "actors/operations/link/link_closing.hpp"
 #include "cli/link/link_report.hpp"
+#include "cli/link/link_watch.hpp"
 #include "runtime/mirror/report/losses.hpp"
 #include "runtime/mirror/report/status_json.hpp"
-
-#include <set>
 
 namespace troupe::command {
 
@@ -38,56 +36,26 @@ int report_promotion(const link_arguments& arguments, const streams& to, const l
 
 } // namespace
 
-result<void> close_mirrors(admin_client& admin, const link_arguments& arguments, metadata::link_action action,
-                           const std::vector<std::string>& topics, link_watch& watch) {
-  auto sent = request_closing(admin, {arguments.name, arguments.topics}, action, topics, false);
-  if (!sent)
-    return sent;
-  const std::set<std::string> awaited{topics.begin(), topics.end()};
-  watch.waits_for("waiting for the topics to become writable");
-  auto closed = watch.await([&](const links::link_status& now) {
-    return std::ranges::none_of(now.topics, [&](const links::topic_status& topic) {
-      return topic.is_mirror && (arguments.topics.empty() || awaited.contains(topic.name));
-    });
-  });
-  if (closed || closed.error() != errc::timed_out)
-    return closed;
-  if (!watch.status().problems.empty())
-    closed.error().detail += " (" + watch.status().problems.front().text() + ')';
-  closed.error().detail += "; that continues in the background: see `troupe link status " + arguments.name + '`';
-  return closed;
-}
-
 int promote_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
   std::optional<link_watch> watch{std::in_place, admin, arguments, to.err};
-  if (auto allowed = prepare_promotion(admin, {arguments.name, arguments.topics}, *watch); !allowed)
-    return report(to, allowed.error());
-  auto is_closed = [&](const links::topic_status& topic) {
-    return topic.state == links::topic_state::promoted || (topic.is_closing() && !arguments.only_shows);
-  };
-  auto has_begun = !watch->status().topics.empty() && std::ranges::all_of(watch->status().topics, is_closed);
-  auto obstacles = has_begun ? std::vector<links::problem>{} : await_promotable(*watch, arguments.only_shows);
-  auto topics = links::plan_failover(watch->status()).topics;
-  auto was_promoted = topics.empty() && (watch->status().link.is_promoted || !arguments.topics.empty());
-  auto notes = watch->status().link.sync.value_or(wire::link_sync_report{}).notes;
+  auto plan = plan_promotion(admin, arguments.link(), *watch, arguments.only_shows);
   watch.emplace(admin, arguments, to.err);
+  if (!plan)
+    return report(to, plan.error());
+  const auto& [topics, obstacles, notes, was_promoted] = *plan;
   for (const auto& note : notes)
     report(to, "note: " + note);
-  if (!obstacles)
-    return report(to, obstacles.error());
-  if (obstacles->empty() && arguments.only_shows)
-    if (auto valid =
-            request_closing(admin, {arguments.name, arguments.topics}, metadata::link_action::promote, topics, true);
-        !valid)
+  if (obstacles.empty() && arguments.only_shows)
+    if (auto valid = request_closing(admin, arguments.link(), metadata::link_action::promote, topics, true); !valid)
       return report(to, valid.error());
-  if (!obstacles->empty() || arguments.only_shows) {
+  if (!obstacles.empty() || arguments.only_shows) {
     print_link_result(arguments, to, "promote", false,
-                      obstacles->empty() ? promotion_text(arguments, topics.size(), was_promoted) : "",
-                      {{"topics", topics}, {"problems", links::problems_json(*obstacles)}});
-    report_link_problems(to, *obstacles);
-    return obstacles->empty() ? exit_done : report(to, "nothing was promoted");
+                      obstacles.empty() ? promotion_text(arguments, topics.size(), was_promoted) : "",
+                      {{"topics", topics}, {"problems", links::problems_json(obstacles)}});
+    report_link_problems(to, obstacles);
+    return obstacles.empty() ? exit_done : report(to, "nothing was promoted");
   }
-  auto closed = close_mirrors(admin, arguments, metadata::link_action::promote, topics, *watch);
+  auto closed = close_mirrors(admin, arguments.link(), metadata::link_action::promote, topics, *watch);
   if (!closed)
     return report(to, closed.error());
   watch->waits_for("waiting to see whether the source has more records");

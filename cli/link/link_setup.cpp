@@ -1,43 +1,22 @@
 // troupe link create, alter, pause and resume
+#include "actors/operations/link/link_change.hpp"
 #include "cli/link/link_report.hpp"
-#include "cli/link/link_watch.hpp"
 
 namespace troupe::command {
 
 namespace {
 
-constexpr std::int64_t first_round_within_ms = 5'000;
-
-/// A pattern that matches nothing and a topic that exists here already are best noticed at once.
-void report_first_round(link_arguments arguments, const streams& to, admin_client& admin) {
-  arguments.give_up_ms = first_round_within_ms;
-  link_watch watch{admin, arguments, to.err};
-  if (!watch.await([](const links::link_status& now) { return now.link.sync.has_value(); }))
-    return;
-  auto problems = watch.status().problems;
-  std::erase_if(problems, [](const links::problem& one) { return !one.has_failed; });
-  report_link_problems(to, problems);
-  for (const auto& note : watch.status().notes)
-    report(to, "note: " + note);
-}
-
-int set_link_paused(const link_arguments& arguments, const streams& to, admin_client& admin, bool is_paused) {
-  auto status = read_link(admin, arguments);
-  if (!status)
-    return report(to, status.error());
-  std::vector<std::string> topics;
-  for (const auto& topic : status->topics)
-    if (topic.is_mirror)
-      topics.push_back(topic.name);
-  if (topics.empty() && (!arguments.topics.empty() || status->link.is_promoted))
-    return report(to, "none of the topics is a mirror; see `troupe link status " + arguments.name + '`');
-  auto done = alter_link(admin, is_paused ? metadata::link_action::pause : metadata::link_action::resume,
-                         {.name = arguments.name, .topics = arguments.topics.empty() ? arguments.topics : topics});
-  if (!done)
-    return report(to, done.error());
-  print_link_result(arguments, to, is_paused ? "pause" : "resume", true,
-                    (is_paused ? "paused " : "resumed ") + link_subject(arguments, topics.size()),
-                    {{"topics", topics}});
+int pause_or_resume(const link_arguments& arguments, const streams& to, admin_client& admin, bool is_paused) {
+  auto topics = read_link(admin, arguments.link()).and_then([&](const auto& status) {
+    return set_link_paused(admin, arguments.link(), status, is_paused, arguments.only_shows);
+  });
+  if (!topics)
+    return report(to, topics.error());
+  const std::string verb = is_paused ? "pause" : "resume";
+  print_link_result(arguments, to, verb, !arguments.only_shows,
+                    (arguments.only_shows ? "would " + verb : verb + 'd') + ' '
+                        + link_subject(arguments, topics->size()),
+                    {{"topics", *topics}});
   return exit_done;
 }
 
@@ -51,8 +30,10 @@ int create_link(const link_arguments& arguments, const streams& to, admin_client
     return report(to, done.error());
   print_link_result(arguments, to, "create", !arguments.only_shows,
                     (arguments.only_shows ? "would create " : "created ") + link_subject(arguments, 0));
-  if (!arguments.only_shows)
-    report_first_round(arguments, to, admin);
+  const auto first = arguments.only_shows ? links::link_status{} : first_round_of(admin, arguments.link());
+  report_link_problems(to, first.problems);
+  for (const auto& note : first.notes)
+    report(to, "note: " + note);
   return exit_done;
 }
 
@@ -60,7 +41,7 @@ int reconfigure_link(const link_arguments& arguments, const streams& to, admin_c
   if (arguments.edits.empty())
     return report_usage(to, {errc::invalid_argument, "nothing to change: see `troupe link alter --help`"});
   auto is_promoted = false;
-  auto done = read_link(admin, arguments).and_then([&](const links::link_status& status) {
+  auto done = read_link(admin, arguments.link()).and_then([&](const links::link_status& status) {
     is_promoted = status.link.is_promoted;
     return alter_link(admin, metadata::link_action::alter,
                       {.name = arguments.name,
@@ -77,11 +58,11 @@ int reconfigure_link(const link_arguments& arguments, const streams& to, admin_c
 }
 
 int pause_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
-  return set_link_paused(arguments, to, admin, true);
+  return pause_or_resume(arguments, to, admin, true);
 }
 
 int resume_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
-  return set_link_paused(arguments, to, admin, false);
+  return pause_or_resume(arguments, to, admin, false);
 }
 
 } // namespace troupe::command

@@ -1,7 +1,7 @@
 // A link_poller that shows its progress, for the subcommands that wait.
 #pragma once
 
-#include "actors/operations/link_poller.hpp"
+#include "actors/operations/link/link_poller.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/link/link_actions.hpp"
 

@@ -1,8 +1,9 @@
 // troupe link verify
+#include "actors/operations/link/verify_steps.hpp"
 #include "cli/common/json.hpp"
+#include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
 #include "cli/link/link_actions.hpp"
-#include "cli/link/verify_steps.hpp"
 #include "runtime/base/text.hpp"
 
 #include <ostream>
@@ -96,7 +97,7 @@ void add_link_failures(const links::link_status& status, structure_comparison& i
 }
 
 int verify_link(const link_verify_arguments& arguments, const streams& to, admin_client& admin) {
-  auto status = read_link(admin, arguments);
+  auto status = read_link(admin, arguments.link());
   if (!status)
     return report(to, status.error());
   // The cluster must not choose which local file is read and sent to the source's address.
@@ -117,7 +118,7 @@ int verify_link(const link_verify_arguments& arguments, const streams& to, admin
     progress shown{to.err, arguments.shows_progress};
     compare_records(link, arguments.is_sampled, shown, *found);
   }
-  add_link_failures(read_link(admin, arguments).value_or(*status), *found);
+  add_link_failures(read_link(admin, arguments.link()).value_or(*status), *found);
   if (arguments.is_json)
     to.out << to_line(comparison_json(*found, arguments.is_sampled));
   else

@@ -1,8 +1,8 @@
 // troupe log dump|verify|set-aside: reads the data directory of a node that does not run.
+#include "actors/operations/moment.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
-#include "cli/common/moment.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/consume/record_format.hpp"
 #include "config/node/data_directories.hpp"
@@ -26,6 +26,7 @@ struct log_arguments {
   std::string partition; // "TOPIC_ID-N"
   bool with_records = false;
   bool only_journal = false;
+  bool is_dry_run = false;
   bool is_json = false;
   bool shows_progress = false;
   bool frees = false;
@@ -232,6 +233,10 @@ int show_set_aside(const log_arguments& arguments, const streams& to) {
                          : "`troupe log dump FOLDER --records` reads one, and --free deletes all.\n");
     return exit_done;
   }
+  if (arguments.is_dry_run) {
+    text << "Would delete " << counted(all.size(), "folder") << ".\n";
+    return exit_done;
+  }
   to.out << std::flush;
   if (!arguments.is_confirmed && !ask_for_yes(to, "These may be the last copies. Type yes to delete them: "))
     return report(to, "nothing was changed; to go ahead without a terminal, add --yes");
@@ -284,6 +289,7 @@ void add_log_commands(CLI::App& app, invocation& chosen) {
                                 "  troupe log set-aside ./troupe-data\n", show_set_aside);
   aside->get_option("DIR")->description("A node's data directory, or several with commas");
   aside->add_flag("--free", arguments->frees, "Delete them now");
+  add_dry_run_flag(*aside, arguments->is_dry_run);
   aside->add_flag("-y,--yes", arguments->is_confirmed, "Do not ask for confirmation");
 }
 

@@ -1,6 +1,6 @@
 #include "cli/produce/record_writer.hpp"
 
-#include "cli/common/moment.hpp"
+#include "actors/operations/moment.hpp"
 #include "cli/common/outcome.hpp"
 #include "runtime/base/option_check.hpp"
 #include "runtime/wire/error_code.hpp"

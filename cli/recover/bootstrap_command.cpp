@@ -38,18 +38,18 @@ int run_bootstrap(const directory_arguments& arguments, const streams& to) {
     return report(to, may.error());
   if (!arguments.is_json)
     to.out << "If this cluster has run before and an absent node still has its data, this creates a second cluster.\n";
-  if (!arguments.confirm(to, "Is the cluster new?"))
+  if (!arguments.confirm(to, "Is the cluster new?") && !arguments.is_dry_run)
     return exit_failed;
   auto& fs = storage::posix_file_system();
-  auto written = fs.make_directories(node->data_directory).and_then([&] {
+  auto written = arguments.is_dry_run ? result<void>{} : fs.make_directories(node->data_directory).and_then([&] {
     return recovery::write_marker(fs, node->data_directory, recovery::marker::new_cluster);
   });
   if (!written)
     return report(to, "cannot write to " + node->data_directory + ": " + written.error().message());
   auto needed = node->voters.size() / 2 + 1;
   if (arguments.is_json)
-    to.out << to_line({{"node", node->node_id}, {"confirmed", true}, {"controllers_needed", needed}});
-  else
+    to.out << to_line({{"node", node->node_id}, {"confirmed", !arguments.is_dry_run}, {"controllers_needed", needed}});
+  else if (!arguments.is_dry_run)
     to.out << "Confirmed. The cluster forms as soon as " << needed << " of its " << node->voters.size()
            << " controllers run, including " << node->name << ". The others join when they start.\n";
   return exit_done;

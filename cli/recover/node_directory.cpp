@@ -13,14 +13,15 @@ namespace troupe::command {
 void directory_arguments::add_to(CLI::App& app) {
   add_node_options(app, file, request);
   app.add_flag("-y,--yes", is_confirmed, "Do not ask for confirmation");
+  add_dry_run_flag(app, is_dry_run);
   add_json_flag(app, is_json, "Print one JSON object");
 }
 
 bool directory_arguments::confirm(const streams& to, const std::string& prompt) const {
   to.out.flush();
-  if (is_confirmed || ask_for_yes(to, prompt + " Type yes to continue: "))
+  if (!is_dry_run && (is_confirmed || ask_for_yes(to, prompt + " Type yes to continue: ")))
     return true;
-  report(to, "nothing was changed: confirm with --yes");
+  report(to, is_dry_run ? "nothing was changed" : "nothing was changed: confirm with --yes");
   return false;
 }
 

@@ -12,10 +12,11 @@ struct directory_arguments {
   std::string file;
   config::topology_request request;
   bool is_confirmed = false;
+  bool is_dry_run = false;
   bool is_json = false;
 
   void add_to(CLI::App& app);
-  /// With --yes, or if the user types yes. Otherwise reports that nothing was changed.
+  /// With --yes, or if the user types yes, and never in a dry run. Otherwise reports that nothing was changed.
   bool confirm(const streams& to, const std::string& prompt) const;
 };
 

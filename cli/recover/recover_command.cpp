@@ -4,7 +4,7 @@
 #include "cli/recover/node_directory.hpp"
 #include "cli/recover/recovery_choice.hpp"
 #include "cli/recover/recovery_report.hpp"
-#include "cli/tier/attach_command.hpp"
+#include "cli/tier/upkeep_commands.hpp"
 #include "config/node/data_directories.hpp"
 #include "runtime/base/clock.hpp"
 
@@ -27,7 +27,7 @@ int carry_out(const recover_arguments& arguments, const streams& to, const Plan&
   if (!plan.is_done && !(arguments.is_json && arguments.is_confirmed))
     (arguments.is_json ? to.err : to.out) << risks_text(plan) << changes_text(changes) << '\n';
   auto is_wanted = plan.is_done || arguments.confirm(to, "This cannot be undone.");
-  if (is_wanted)
+  if (is_wanted && !arguments.is_dry_run)
     if (auto applied = apply(storage::posix_file_system(), plan); !applied)
       return report(to, "cannot change " + plan.directory + ": " + applied.error().message()
                             + "; correct that and run this command again");
@@ -44,7 +44,7 @@ int carry_out(const recover_arguments& arguments, const streams& to, const Plan&
     for (std::size_t i = 0; i < steps.size(); ++i)
       to.out << "  " << i + 1 << ". " << steps[i] << '\n';
   }
-  return is_wanted ? exit_done : exit_failed;
+  return is_wanted || arguments.is_dry_run ? exit_done : exit_failed;
 }
 
 int report_unplanned(const streams& to, const error& why) {

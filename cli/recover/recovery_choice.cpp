@@ -1,6 +1,6 @@
 #include "cli/recover/recovery_choice.hpp"
 
-#include "cli/common/moment.hpp"
+#include "actors/operations/moment.hpp"
 #include "config/node/store_settings.hpp"
 #include "runtime/storage/fs/file_system.hpp"
 
@@ -19,15 +19,16 @@ constexpr std::int64_t choice_patience_ms = 3'600'000;
 
 std::string choice_path(const config::node_options& node) { return node.data_directory + "/recovery-keeps"; }
 
-void attach_until_done(const objects::store_settings& settings, const upkeep_arguments& arguments) {
-  auto connected = session::open(arguments.connection);
+void attach_until_done(const objects::store_settings& settings, const connection_arguments& connection,
+                       kept_history keep) {
+  auto connected = session::open(connection);
   std::string printed;
   for (auto end_ms = monotonic_ms() + choice_patience_ms; connected && monotonic_ms() < end_ms;
        sleep_ms(choice_retry_ms)) {
     std::stringstream text;
     const streams to{text, text};
     auto store = open_backup_store(settings, {});
-    auto code = store ? attach_to_store({arguments, to, *store, (*connected)->admin()}) : report(to, store.error());
+    auto code = store ? attach_to_store(to, *store, (*connected)->admin(), keep) : report(to, store.error());
     if (std::exchange(printed, text.str()) != text.str())
       for (std::string line; std::getline(text, line);)
         spdlog::info("node: tier attach: {}", line);
@@ -51,13 +52,8 @@ void attach_in_background(const config::node_options& node, const connection_arg
   auto word = storage::read_file(fs, choice_path(node), limits::kib);
   if (!word || !fs.remove(choice_path(node)) || node.object_store.empty() || connection.servers.empty())
     return;
-  upkeep_arguments arguments;
-  arguments.connection = connection;
-  arguments.is_confirmed = true;
-  arguments.keep = *word == "disks"   ? kept_history::disks
-                   : *word == "store" ? kept_history::store
-                                      : kept_history::additions;
-  std::thread{attach_until_done, config::store_settings_of(node), std::move(arguments)}.detach();
+  auto keep = *word == "disks" ? kept_history::disks : *word == "store" ? kept_history::store : kept_history::additions;
+  std::thread{attach_until_done, config::store_settings_of(node), connection, keep}.detach();
 }
 
 } // namespace troupe::command

@@ -130,14 +130,6 @@ std::string restore_outcome_text(const restore_plan& plan, const restore_outcome
   return text + "The restore is complete:\n" + table.str("  ");
 }
 
-std::vector<std::string> restore_problems(const restore_plan& plan, const restore_outcome* outcome) {
-  auto all = plan.blockers;
-  all.insert(all.end(), plan.problems.begin(), plan.problems.end());
-  if (outcome)
-    all.insert(all.end(), outcome->problems.begin(), outcome->problems.end());
-  return all;
-}
-
 json restore_json(const restore_plan& plan, const std::optional<restore_target>& target,
                   const restore_outcome* outcome) {
   auto problems = restore_problems(plan, outcome);

@@ -1,8 +1,8 @@
 // A restore's plan and outcome, for people and as JSON.
 #pragma once
 
+#include "actors/operations/restore/restore_request.hpp"
 #include "cli/common/json.hpp"
-#include "cli/restore/restore_steps.hpp"
 
 namespace troupe::command {
 
@@ -12,8 +12,5 @@ std::string restore_outcome_text(const restore_plan& plan, const restore_outcome
 /// `outcome` is null if nothing was carried out.
 json restore_json(const restore_plan& plan, const std::optional<restore_target>& target,
                   const restore_outcome* outcome);
-
-/// Those of the plan and of the outcome.
-std::vector<std::string> restore_problems(const restore_plan& plan, const restore_outcome* outcome);
 
 } // namespace troupe::command

@@ -49,6 +49,8 @@ reply<std::int32_t> register_at_level(const schema_arguments& arguments, const s
 } // namespace
 
 int register_schema(const schema_arguments& arguments, const streams& to, const registry_client& registry) {
+  if (arguments.is_dry_run)
+    return check_schema(arguments, to, registry);
   const auto& subject = arguments.chosen.subject;
   auto source = candidate_of(arguments, registry);
   if (!source)
@@ -98,7 +100,8 @@ int delete_schema(const schema_arguments& arguments, const streams& to, const re
   const auto& subject = arguments.chosen.subject;
   auto discards = [&] {
     return arguments.is_permanent && delete_schemas({arguments.chosen, true, true}, registry)
-               ? discard_list{"Records that use these schemas of " + subject + " may become unreadable."}
+               ? discard_list{"Records that use these schemas of " + subject
+                              + " may become unreadable. This changes the registry " + registry.server_name() + '.'}
                : discard_list{};
   };
   if (!discard_prompt{arguments.is_confirmed, arguments.is_dry_run, arguments.is_json}.allows(to, discards))

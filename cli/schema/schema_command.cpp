@@ -132,6 +132,8 @@ void add_schema_changes(CLI::App& family, invocation& chosen) {
   level.app.add_flag("--reset", level.arguments.resets_level, "Return the subject to the registry's default")
       ->excludes(set)
       ->needs(subject);
+  for (const auto* one : {&add, &level})
+    add_dry_run_flag(one->app, one->arguments.is_dry_run);
 }
 
 } // namespace

@@ -155,17 +155,12 @@ int get_schema(const schema_arguments& arguments, const streams& to, const regis
 
 int show_or_set_level(const schema_arguments& arguments, const streams& to, const registry_client& registry) {
   const auto& subject = arguments.chosen.subject;
-  reply<void> changed;
-  if (arguments.level)
-    changed = registry.set_level(subject, *arguments.level);
-  else if (arguments.resets_level)
-    changed = registry.clear_level(subject);
-  if (!changed)
-    return report(to, changed.error().detail);
-  auto own = registry.own_level(subject);
+  const auto changes = arguments.level || arguments.resets_level;
+  auto own =
+      changes ? change_level(registry, subject, arguments.level, arguments.is_dry_run) : registry.own_level(subject);
   if (!own)
     return report(to, own.error().detail);
-  auto level = *own ? reply<schema::compatibility>{**own} : registry.level(subject);
+  auto level = *own ? reply<schema::compatibility>{**own} : registry.level(changes ? "" : subject);
   if (!level)
     return report(to, level.error().detail);
   auto is_default = subject.empty() || !*own;
@@ -174,7 +169,8 @@ int show_or_set_level(const schema_arguments& arguments, const streams& to, cons
                        {"compatibility", schema::name(*level)},
                        {"default", is_default}});
   else
-    to.out << schema::name(*level) << (is_default ? " (the registry's default)\n" : "\n");
+    to.out << (changes && arguments.is_dry_run ? "would be " : "") << schema::name(*level)
+           << (is_default ? " (the registry's default)\n" : "\n");
   return exit_done;
 }
 

@@ -1,5 +1,6 @@
 // troupe acl
 #include "actors/operations/acl_checks.hpp"
+#include "actors/operations/security_changes.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
@@ -14,8 +15,6 @@
 namespace troupe::command {
 
 namespace {
-
-using acl_list = std::vector<security::acl_binding>;
 
 struct acl_arguments {
   connection_arguments connection;
@@ -84,10 +83,9 @@ int add_acl_bindings(const acl_arguments& arguments, const streams& to, admin_cl
     return report_usage(to, acls.error());
   for (const auto& warning : acl_warnings(*acls))
     report(to, "warning: " + warning);
-  if (arguments.is_dry_run)
-    return print_acls(arguments, to, *acls, "would add");
-  auto created = security_admin{client}.create_acls(*acls);
-  return created ? print_acls(arguments, to, *acls, "added") : report(to, created.error());
+  auto created = add_acls(client, *acls, arguments.is_dry_run);
+  return created ? print_acls(arguments, to, *acls, arguments.is_dry_run ? "would add" : "added")
+                 : report(to, created.error());
 }
 
 int remove_acl_bindings(const acl_arguments& arguments, const streams& to, admin_client& client) {
@@ -104,12 +102,9 @@ int remove_acl_bindings(const acl_arguments& arguments, const streams& to, admin
     std::erase_if(*acls, [&](const auto& acl) { return !std::binary_search(named->begin(), named->end(), acl); });
   if (acls->empty())
     return report(to, "no ACL matches: see `troupe acl list`");
-  if (arguments.is_dry_run)
-    return print_acls(arguments, to, *acls, "would remove");
-  std::vector<security::acl_filter> filters;
-  std::transform(acls->begin(), acls->end(), std::back_inserter(filters), security::exact_filter);
-  auto deleted = security_admin{client}.delete_acls(filters);
-  return deleted ? print_acls(arguments, to, *deleted, "removed") : report(to, deleted.error());
+  auto deleted = remove_acls(client, *acls, arguments.is_dry_run);
+  return deleted ? print_acls(arguments, to, *deleted, arguments.is_dry_run ? "would remove" : "removed")
+                 : report(to, deleted.error());
 }
 
 CLI::Option* add_acl_names(CLI::App& app, const std::string& flag, std::vector<std::string>& names,

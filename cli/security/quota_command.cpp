@@ -28,7 +28,7 @@ int print_quotas(const quota_arguments& arguments, const streams& to,
   for (const auto& quota : quotas) {
     std::string key{security::quota_name(quota.type)};
     table.row({security::to_text(quota.entity), key,
-               quota.value            ? config::format_quota(quota.type, *quota.value)
+               quota.value ? (arguments.is_dry_run ? "would be " : "") + config::format_quota(quota.type, *quota.value)
                : arguments.is_dry_run ? "would be deleted"
                                       : "deleted"});
     auto entity = json::object();
@@ -87,7 +87,7 @@ int alter_client_quotas(const quota_arguments& arguments, const streams& to, adm
     for (const auto& [type, value] : all->at(*entity))
       changes.push_back({*entity, type});
   }
-  auto altered = arguments.is_dry_run ? result<void>{} : cluster.alter_quotas(changes);
+  auto altered = cluster.alter_quotas(changes, arguments.is_dry_run);
   return altered ? print_quotas(arguments, to, changes) : report(to, altered.error());
 }
 
@@ -112,6 +112,7 @@ void add_quota_commands(CLI::App& app, invocation& chosen) {
   auto set = with_entity_options(add_listing_command(*quota, chosen, "set", "Set quotas, per second and per broker.",
                                                      "  troupe quota set --user '<default>' consumer_byte_rate=50MiB\n",
                                                      alter_client_quotas));
+  add_dry_run_flag(*set.app, set.arguments->is_dry_run);
   set->add_option("QUOTA", set.arguments->quotas,
                   "KEY=VALUE: producer_byte_rate, consumer_byte_rate, request_percentage, controller_mutation_rate; "
                   "for --ip, connection_creation_rate")

@@ -1,4 +1,5 @@
 // troupe user
+#include "actors/operations/security_changes.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/confirmation.hpp"
@@ -56,18 +57,17 @@ int write_scram_user(const user_arguments& arguments, const streams& to, admin_c
     return report_usage(to, {password.error().code,
                              password.error().detail
                                  + (user.password_file.empty() && user.password_env.empty() ? ", or --generate" : "")});
-  security_admin cluster{client};
-  auto users = cluster.list_users();
-  if (!users)
-    return report(to, users.error());
-  if (users->contains(user.name) == arguments.is_new)
-    return report(to, "user '" + user.name
-                          + (arguments.is_new ? "' already exists: use `troupe user alter`" : "' does not exist"));
-  if (auto set = cluster.set_password(user.name, *password, user.mechanisms, user.iterations); !set)
+  auto set = expect_user(client, user.name, arguments.is_new).and_then([&](const auto&) {
+    return write_user(client, user, *password, arguments.is_dry_run);
+  });
+  if (!set)
     return report(to, set.error());
   json line{{"user", user.name}, {"ok", true}};
   auto text = (arguments.is_new ? "created user '" : "changed the password of user '") + printable(user.name) + "'\n";
-  if (arguments.generate) {
+  if (arguments.is_dry_run) {
+    text = (arguments.is_new ? "would create user '" : "would change the password of user '") + printable(user.name)
+           + "'\n";
+  } else if (arguments.generate) {
     line["password"] = password->reveal();
     text += "password: " + password->reveal() + '\n';
   }
@@ -77,23 +77,21 @@ int write_scram_user(const user_arguments& arguments, const streams& to, admin_c
 
 int delete_scram_user(const user_arguments& arguments, const streams& to, admin_client& client) {
   const auto& name = arguments.user.name;
-  if (arguments.is_dry_run) {
-    auto users = security_admin{client}.list_users();
-    if (!users || !users->contains(name))
-      return users ? report(to, "user '" + name + "' does not exist") : report(to, users.error());
-    to.out << (arguments.is_json ? to_line({{"user", name}, {"ok", true}, {"changed", false}})
-                                 : "would delete user '" + printable(name) + "'\n");
-    return exit_done;
-  }
-  if (auto deleted = security_admin{client}.delete_user(name); !deleted)
+  if (auto deleted = delete_user(client, name, arguments.is_dry_run); !deleted)
     return report(to, deleted.error());
-  to.out << (arguments.is_json ? to_line({{"user", name}, {"ok", true}}) : "deleted user '" + printable(name) + "'\n");
+  json line{{"user", name}, {"ok", true}};
+  if (arguments.is_dry_run)
+    line["changed"] = false;
+  to.out << (arguments.is_json
+                 ? to_line(line)
+                 : (arguments.is_dry_run ? "would delete user '" : "deleted user '") + printable(name) + "'\n");
   return exit_done;
 }
 
 void add_credential_options(const client_command<user_arguments>& command) {
   auto& user = command.arguments->user;
   command->add_option("USER", user.name, "User name")->required();
+  add_dry_run_flag(*command.app, command.arguments->is_dry_run);
   auto* file =
       command
           ->add_option("--password-file", user.password_file, "Read the password from this file; - is standard input")

@@ -8,10 +8,6 @@ namespace troupe::command {
 
 namespace {
 
-std::string choice_label(const partition_choice& one) {
-  return partition_label(one.topic, static_cast<std::size_t>(one.name.partition.value()));
-}
-
 std::string kept_name(kept_history which) {
   return which == kept_history::undecided ? "undecided" : which == kept_history::disks ? "disks" : "store";
 }
@@ -33,12 +29,6 @@ std::string effect_text(const partition_choice& one) {
   if (!one.remark.empty())
     effects.push_back(one.remark);
   return strings::join(effects, "; ");
-}
-
-bool is_restored_topic(const newer_metadata& newer, const std::string& id) {
-  return newer.restore && std::ranges::any_of(newer.restore->topics, [&](const topic_plan& one) {
-           return one.is_restored() && one.source_id.to_string() == id;
-         });
 }
 
 std::vector<std::string> metadata_differences(const newer_metadata& newer) {
@@ -75,24 +65,11 @@ json choice_json(const partition_choice& one) {
 
 } // namespace
 
-bool attachment_plan::needs_choice() const {
-  return cluster.is_detached
-         || std::ranges::any_of(partitions, [](const auto& one) { return one.live.state.sequence > 0; });
-}
-
-std::vector<std::string> attachment_plan::blockers() const {
-  auto all = newer.restore ? newer.restore->blockers : std::vector<std::string>{};
-  for (const auto& one : partitions)
-    if (!one.blocker.empty())
-      all.push_back(choice_label(one) + ' ' + one.blocker);
-  return all;
-}
-
 std::string attachment_text(const attachment_plan& plan, kept_history keep) {
   text_table table;
   table.row({"PARTITION", "DISKS", "STORE", "WRITER", "KEEPS", "NOTE"});
   for (const auto& one : plan.partitions)
-    table.row({choice_label(one), offsets_text(one.on_disks().base, one.on_disks().end),
+    table.row({one.label(), offsets_text(one.on_disks().base, one.on_disks().end),
                one.other ? offsets_text(one.other->state.start, one.other->state.end) : "missing",
                one.other ? std::to_string(one.other->state.history.writer().value()) : "-", kept_name(one.keeps),
                effect_text(one)});

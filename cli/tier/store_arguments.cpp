@@ -3,8 +3,6 @@
 #include "cli/config/cluster_file.hpp"
 #include "cli/topology/file_arguments.hpp"
 #include "config/node/store_settings.hpp"
-#include "runtime/object_store/blocking_store.hpp"
-#include "runtime/tier/layout.hpp"
 
 #include <fstream>
 
@@ -65,27 +63,19 @@ std::optional<store_choice> choose_store(const streams& to, const store_argument
   return chosen;
 }
 
-result<opened_store> open_backup_store(objects::store_settings settings, const std::string& cluster) {
-  settings.url = without_trailing_slash(settings.url);
-  auto store = objects::open_store(settings);
-  if (!store)
-    return fail(std::move(store));
-  auto slash = settings.url.rfind('/');
-  auto last_part = settings.url.substr(slash + 1);
-  auto own_folder = tier::cluster_folder(last_part);
-  auto found = objects::blocking_store{**store}.list(tier::snapshots_folder(last_part).substr(own_folder.size()));
-  if (!found)
-    return fail(found.error().code,
-                "cannot look for a backup at " + settings.url + " (check --from): " + sentence_of(found.error()));
-  auto is_snapshot = [&](const auto& one) { return tier::snapshot_of(last_part, own_folder + one.key).has_value(); };
-  if (std::ranges::none_of(*found, is_snapshot))
-    return opened_store{*store, settings.url, cluster};
-  if (!cluster.empty() && cluster != last_part)
-    return fail(errc::invalid_argument, "--from names cluster " + last_part + ", but --cluster names " + cluster);
-  settings.url.resize(slash);
-  return objects::open_store(settings).map([&](const auto& parent) {
-    return opened_store{parent, settings.url, last_part};
-  });
+int with_store_and_client(const streams& to, const store_arguments& store, connection_arguments connection,
+                          const std::function<int(const opened_store&, admin_client&)>& run) {
+  auto chosen = choose_store(to, store);
+  if (!chosen)
+    return exit_usage;
+  auto opened = open_backup_store(chosen->settings, store.cluster);
+  if (!opened)
+    return report(to, sentence_of(opened.error()));
+  if (connection.servers.empty() && connection.command_config.empty()) {
+    connection.servers = chosen->servers;
+    connection.command_config = chosen->command_config;
+  }
+  return with_client(to, connection, [&](admin_client& admin) { return run(*opened, admin); });
 }
 
 } // namespace troupe::command

@@ -1,9 +1,8 @@
 // The options of commands that read the object store themselves.
 #pragma once
 
-#include "actors/operations/tier_problems.hpp"
+#include "actors/operations/tier/cluster_store.hpp"
 #include "cli/common/arguments.hpp"
-#include "runtime/object_store/open_store.hpp"
 
 namespace troupe::command {
 
@@ -25,13 +24,8 @@ struct store_choice {
 /// The flags, before the file, before the defaults. Reports what is wrong with them.
 std::optional<store_choice> choose_store(const streams& to, const store_arguments& arguments);
 
-struct opened_store {
-  std::shared_ptr<objects::object_store> objects;
-  std::string url;     ///< without a cluster's folder or a trailing slash
-  std::string cluster; ///< empty: neither the URL nor --cluster names one
-};
-
-/// The URL is that of a store, or of a cluster's folder in it.
-result<opened_store> open_backup_store(objects::store_settings settings, const std::string& cluster);
+/// Opens the store, and connects to the brokers of the --config file unless `connection` names others.
+int with_store_and_client(const streams& to, const store_arguments& store, connection_arguments connection,
+                          const std::function<int(const opened_store&, admin_client&)>& run);
 
 } // namespace troupe::command

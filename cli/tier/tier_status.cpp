@@ -1,12 +1,11 @@
 // troupe tier status
+#include "actors/operations/tier/backup.hpp"
 #include "actors/operations/tier_problems.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
-#include "cli/tier/backup.hpp"
-#include "cli/tier/own_command.hpp"
 #include "cli/tier/upkeep_commands.hpp"
 
 #include <ostream>
@@ -186,7 +185,6 @@ void add_tier_commands(CLI::App& app, invocation& chosen) {
   status->add_option("TOPIC", status.arguments->topic, "Show this topic's partitions");
   add_json_flag(*status.app, status.arguments->is_json, "Print one JSON object");
   add_verify_command(*tier, chosen);
-  add_own_command(*tier, chosen);
   add_upkeep_commands(*tier, chosen);
 }
 

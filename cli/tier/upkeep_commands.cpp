@@ -1,71 +1,41 @@
 #include "cli/tier/upkeep_commands.hpp"
 
-#include "actors/admin_client/poll_timer.hpp"
-#include "actors/admin_client/tier_admin.hpp"
+#include "actors/operations/tier/ownership.hpp"
 #include "cli/common/confirmation.hpp"
-#include "cli/common/json_summary.hpp"
-#include "cli/common/moment.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
-#include "cli/tier/attach_command.hpp"
-#include "cli/tier/cleanup.hpp"
-#include "cli/tier/cluster_store.hpp"
-#include "cli/tier/repair.hpp"
-#include "runtime/base/random.hpp"
+#include "cli/tier/attach_report.hpp"
+#include "cli/tier/store_arguments.hpp"
 #include "runtime/base/text.hpp"
-#include "runtime/metadata/metadata_version.hpp"
-#include "runtime/object_store/blocking_store.hpp"
-#include "runtime/tier/failed_read.hpp"
-#include "runtime/tier/ownership_watch.hpp"
-
-#include <troupe/cluster_access.hpp>
+#include "runtime/metadata/configs/tier_config.hpp"
 
 namespace troupe::command {
 namespace {
 
-/// A leader may commit between the plan and the repair.
-constexpr int repair_attempts = 5;
-constexpr std::int64_t repair_poll_ms = 100;
-
-// --- repair ---
-
-struct partition_repair {
-  std::string topic;
-  topic_partition name;
-  repair_plan plan;
-
-  std::string label() const { return partition_label(topic, static_cast<std::size_t>(name.partition.value())); }
+struct upkeep_arguments : upkeep_choices {
+  connection_arguments connection;
+  store_arguments store;
+  bool is_dry_run = false;
+  bool is_confirmed = false;
+  bool is_forced = false;
+  bool is_json = false;
 };
 
-result<std::vector<partition_repair>> plan_repairs(const upkeep& run, const std::optional<topic_partition>& only = {}) {
-  auto cluster = describe_store(run, true);
-  if (!cluster)
-    return fail(std::move(cluster));
-  const auto& access = run.admin.access();
-  const auto now = wall_time(run.admin);
-  std::vector<partition_repair> repairs;
-  for (const auto& topic : cluster->topics) {
-    if (!run.arguments.topics.empty() && std::ranges::count(run.arguments.topics, topic.name) == 0)
-      continue;
-    for (topic_partition name{topic.id, partition_id{0}}; const auto& one : topic.partitions) {
-      auto plan = only && name != only
-                      ? std::nullopt
-                      : plan_repair(*run.store.objects, tier::partition_folder(cluster->cluster_id, name), one,
-                                    cluster->writer, access.seed.value_or(system_seed()), now);
-      if (!plan)
-        return fail(std::move(plan));
-      if (*plan && (cluster->is_detached || one.is_undecided))
-        return fail(errc::busy, "first choose between the disks and the store, which also repairs: "
-                                    + std::string{tier::attach_advice});
-      if (*plan)
-        repairs.push_back({topic.name, name, std::move(**plan)});
-      if (*plan && one.local_start == no_offset)
-        return fail(errc::busy,
-                    repairs.back().label() + " needs a repair, but has no leader to say which records it still has");
-      ++name.partition;
-    }
+struct upkeep_command : upkeep {
+  const upkeep_arguments& given;
+  const streams& to;
+};
+
+/// The exit status, unless the command is to go on.
+std::optional<int> end_before_change(const upkeep_command& run, int code, bool is_empty = false) {
+  run.to.out << std::flush;
+  if (run.given.is_dry_run || is_empty) {
+    run.to.out << "Nothing was changed.\n";
+    return code;
   }
-  return repairs;
+  if (!run.given.is_confirmed && !ask_for_yes(run.to, run.admin, "Type yes to go ahead: "))
+    return report(run.to, "nothing was changed; to go ahead without a terminal, add --yes");
+  return std::nullopt;
 }
 
 std::string repair_text(const partition_repair& repair) {
@@ -81,56 +51,6 @@ std::string repair_text(const partition_repair& repair) {
             + ". Afterwards, `troupe tier attach` takes them or leaves them as another history.\n";
   return text;
 }
-
-/// False if the leader has committed something else first.
-result<bool> commit_repair(const upkeep& run, const partition_repair& repair) {
-  objects::blocking_store calls{*run.store.objects};
-  const auto& state = repair.plan.state;
-  for (const auto& [key, content] : repair.plan.objects)
-    if (auto stored = calls.put(key, content); !stored)
-      return fail(std::move(stored));
-  wire::restore_topic_request request{repair.topic};
-  request.repairs = {
-      {repair.name.partition.value(), static_cast<std::int64_t>(state.sequence - 1), tier::encode_head(state)}};
-  if (auto sent = restore_topic(run.admin, std::move(request)); !sent)
-    return fail(std::move(sent));
-  for (const poll_timer timer{run.admin};;) {
-    auto now = describe_tiers(run.admin, std::vector{repair.topic}).and_then([&](tier_overview&& overview) {
-      auto& partitions = overview.topics[repair.topic].partitions;
-      partitions.resize(std::max<std::size_t>(partitions.size(), repair.name.partition.value() + 1));
-      return tier::decode_head(partitions[repair.name.partition.value()].head.view());
-    });
-    if (!now)
-      return fail(std::move(now));
-    if (now->manifest == state.manifest && (now->history.is_checked() || !state.history.is_checked()))
-      return true;
-    if ((now->sequence >= state.sequence && now->manifest != state.manifest) || !timer.pause(repair_poll_ms))
-      return false;
-  }
-}
-
-/// It is done when a new plan finds nothing, and never gives up more than was confirmed.
-result<void> carry_out_repair(const upkeep& run, const partition_repair& confirmed) {
-  std::vector repairs{confirmed};
-  for (int attempt = 0; attempt < repair_attempts; ++attempt) {
-    auto has_applied = commit_repair(run, repairs.front());
-    if (!has_applied)
-      return fail(std::move(has_applied));
-    auto again = *has_applied ? std::vector<partition_repair>{} : plan_repairs(run, confirmed.name);
-    if (!again)
-      return fail(std::move(again));
-    if (again->empty())
-      return confirmed.plan.dead_heads.empty()
-                 ? result<void>{}
-                 : objects::blocking_store{*run.store.objects}.remove(confirmed.plan.dead_heads);
-    if (again->front().plan.lost != confirmed.plan.lost)
-      break;
-    repairs = std::move(*again);
-  }
-  return fail(errc::busy, "it has changed meanwhile; run the command again");
-}
-
-// --- clean ---
 
 std::string cleanup_text(const cleanup_plan& plan) {
   text_table table;
@@ -149,7 +69,7 @@ std::string cleanup_text(const cleanup_plan& plan) {
 
 CLI::App*
 add_upkeep_command(CLI::App& tier, invocation& chosen, const std::string& name, const std::string& about,
-                   int (*run)(const upkeep&), const std::string& example = "--topic orders",
+                   int (*run)(const upkeep_command&, json&), const std::string& example = "--topic orders",
                    const std::shared_ptr<upkeep_arguments>& arguments = std::make_shared<upkeep_arguments>()) {
   auto* app = add_command(tier, name, about,
                           "  troupe tier " + name + " --config cluster.toml --dry-run\n  troupe tier " + name
@@ -163,16 +83,23 @@ add_upkeep_command(CLI::App& tier, invocation& chosen, const std::string& name, 
   arguments->connection.add_to(*app);
   app->callback([arguments, run, &chosen] {
     chosen = [arguments, run](const streams& to) {
-      return with_store_and_client(to, arguments->store, arguments->connection,
-                                   [&](const opened_store& store, admin_client& admin) {
-                                     return run({*arguments, to, store, admin});
-                                   });
+      return with_store_and_client(
+          to, arguments->store, arguments->connection, [&](const opened_store& store, admin_client& admin) {
+            auto summary = json::object();
+            auto code =
+                run({{*arguments, store, admin}, *arguments, {arguments->is_json ? to.err : to.out, to.err}}, summary);
+            if (arguments->is_json)
+              summary["cluster_id"] = cluster_id_of(admin);
+            summary["ok"] = code == exit_done;
+            to.out << (arguments->is_json ? to_line(std::move(summary)) : "");
+            return code;
+          });
     };
   });
   return app;
 }
 
-int run_store_repair(const upkeep& run, json& summary) {
+int run_store_repair(const upkeep_command& run, json& summary) {
   auto repairs = plan_repairs(run);
   if (!repairs)
     return report(run.to, repairs.error());
@@ -202,13 +129,8 @@ int run_store_repair(const upkeep& run, json& summary) {
   return count == repairs->size() ? exit_done : exit_failed;
 }
 
-int run_store_cleanup(const upkeep& run, json& summary) {
-  auto make_plan = [&] {
-    return describe_store(run, false).and_then([&](const live_store& cluster) {
-      return plan_cleanup(*run.store.objects, cluster, run.arguments.topics);
-    });
-  };
-  auto plan = make_plan();
+int run_store_cleanup(const upkeep_command& run, json& summary) {
+  auto plan = plan_cleanup(run);
   if (!plan)
     return report(run.to, plan.error());
   auto items = json_array(plan->items, [](const cleanup_item& item) {
@@ -223,92 +145,105 @@ int run_store_cleanup(const upkeep& run, json& summary) {
   auto code = plan->refusals.empty() ? exit_done : exit_failed;
   if (auto early = plan->items.empty() ? code : end_before_change(run, code))
     return *early;
-  std::set<std::string> confirmed;
-  for (const auto& item : plan->items)
-    for (const auto& one : item.objects)
-      confirmed.insert(one.key);
-  if (plan = make_plan(); !plan)
-    return report(run.to, plan.error());
   std::size_t count = 0;
-  for (const auto& item : plan->items) {
-    std::vector<std::string> keys;
-    for (const auto& one : item.objects)
-      if (confirmed.contains(one.key))
-        keys.push_back(one.key);
-    count += keys.size();
-    if (auto done = keys.empty() ? result<void>{} : objects::blocking_store{*run.store.objects}.remove(keys); !done)
-      return report(run.to, sentence_of(done.error()));
-    summary["removed"] = count;
-  }
+  auto done = carry_out_cleanup(run, *plan, count);
+  summary["removed"] = count;
+  if (!done)
+    return report(run.to, sentence_of(done.error()));
   run.to.out << "Removed " << counted(count, "object") << ".\n";
   return code;
 }
 
-int run_upkeep(const upkeep& run, int (*action)(const upkeep&, json&)) {
-  return with_json_summary(run.to, run.arguments.is_json, [&](const streams& text, json& summary) {
-    return action({run.arguments, text, run.store, run.admin}, summary);
-  });
+int run_attachment(const upkeep_command& run, json& summary) {
+  const auto keep = run.given.keep;
+  auto plan = plan_attachment(run);
+  if (!plan)
+    return report(run.to, sentence_of(plan.error()));
+  summary = attachment_json(*plan);
+  summary["dry_run"] = run.given.is_dry_run;
+  run.to.out << attachment_text(*plan, keep) << std::flush;
+  if (!plan->needs_choice())
+    return exit_done;
+  if (keep == kept_history::undecided && !run.given.is_dry_run)
+    return report_usage(run.to, error{errc::invalid_argument, "choose with --keep disks or --keep store"});
+  auto code = int{exit_done};
+  for (const auto& blocker : plan->blockers())
+    code = report(run.to, blocker);
+  if (code != exit_done && keep != kept_history::additions)
+    return code;
+  if (auto early = end_before_change(run, code))
+    return *early;
+  auto done = [&] {
+    progress shown{run.to.err, false};
+    return attach(run, *plan, shown);
+  }();
+  if (!done)
+    return report(run.to, sentence_of(done.error()) + "; the same command continues");
+  if (done->rewound_offsets > 0)
+    run.to.out << "Moved back " << counted(done->rewound_offsets, "group offset")
+               << " that the cluster has no records for.\n";
+  summary["detached"] = !done->is_attached;
+  run.to.out
+      << (done->is_attached
+              ? "The cluster is attached to its store.\n"
+              : "Done. `troupe tier attach --keep` without --topic decides on the rest, and attaches the cluster.\n");
+  return code;
+}
+
+std::string ownership_text(const ownership_plan& plan) {
+  if (plan.accepted.empty())
+    return plan.refusals.empty() ? "No topic uses the objects of a source.\n" : "";
+  text_table table;
+  table.row({"TOPIC", "SOURCE FOLDER"});
+  for (const auto& [name, folders] : plan.accepted)
+    for (const auto& folder : folders)
+      table.row({name, folder});
+  return table.str()
+         + "\nThese topics will delete the objects in these folders when they no longer need them. The source must\n"
+           "never run again, no other cluster may use them, and they cannot be restored a second time.\n";
+}
+
+int run_ownership(const upkeep_command& run, json& summary) {
+  auto plan = plan_ownership(run, run.given.is_forced);
+  if (!plan)
+    return plan.error() == errc::invalid_argument ? report_usage(run.to, plan.error()) : report(run.to, plan.error());
+  summary = {{"folders", plan->accepted}, {"refusals", plan->refusals}, {"changed", 0}};
+  run.to.out << ownership_text(*plan);
+  auto code = int{exit_done};
+  for (const auto& refusal : plan->refusals)
+    code = report(run.to, refusal);
+  if (auto early = end_before_change(run, code, plan->accepted.empty()))
+    return *early;
+  if (auto now = run.given.is_confirmed ? plan : plan_ownership(run, run.given.is_forced);
+      !now || now->accepted != plan->accepted)
+    return report(run.to, "nothing was changed, because the checks no longer give that result; run the command again");
+  std::size_t count = 0;
+  for (const auto& [name, folders] : plan->accepted)
+    if (auto set = take_ownership(run.admin, name))
+      summary["changed"] = ++count;
+    else
+      code = report(run.to, "topic '" + name + "' does not own its objects: " + sentence_of(set.error()));
+  run.to.out << "Set " << metadata::delete_restored_key << "=true on " << counted(count, "topic") << ".\n";
+  return code;
 }
 
 } // namespace
 
-result<live_store> describe_store(const upkeep& run, bool tolerates_problems) {
-  auto cluster = run.admin.describe_cluster();
-  auto topics = cluster.and_then([&](const auto& one) { return check_cluster_store(run.admin, one.id, run.store); })
-                    .and_then([&] { return run.admin.list_topics(); });
-  auto overview = topics.and_then([&](const auto& all) {
-    std::vector<std::string> names; // also those whose tiering is disabled
-    std::ranges::transform(all, std::back_inserter(names), &admin_client::topic_info::name);
-    return describe_tiers(run.admin, std::move(names));
-  });
-  if (!overview)
-    return fail(std::move(overview));
-  for (const auto& problem : overview->problems)
-    if (!tolerates_problems && problem.find(tier::failed_read_text) == std::string::npos)
-      return fail(errc::busy, problem);
-  if (overview->writer == tier::no_writer)
-    return fail(errc::unsupported_version,
-                "this command needs metadata.version 10: " + std::string{metadata::finalize_upgrade_hint});
-  live_store found{cluster->id,          overview->writer,      {},
-                   overview->generation, overview->is_starting, overview->is_detached};
-  for (const auto& topic : *topics) {
-    auto& partitions = found.topics.emplace_back(live_topic{topic.name, topic.id}).partitions;
-    for (const auto& one : overview->topics[topic.name].partitions) {
-      auto state = one.head.empty() ? metadata::tier_state{} : tier::decode_head(one.head.view());
-      if (!state)
-        return fail(std::move(state));
-      partitions.push_back(
-          {std::move(*state), offset{one.local_start_offset}, one.leader_id, one.is_undecided, one.is_unwritten});
-    }
-  }
-  for (const auto& name : run.arguments.topics)
-    if (std::ranges::count(found.topics, name, &live_topic::name) == 0)
-      return fail(errc::not_found, "the cluster has no topic '" + name + "'");
-  return found;
-}
-
-std::optional<int> end_before_change(const upkeep& run, int code) {
-  run.to.out << std::flush;
-  if (run.arguments.is_dry_run) {
-    run.to.out << "Nothing was changed.\n";
-    return code;
-  }
-  if (!run.arguments.is_confirmed && !ask_for_yes(run.to, run.admin, "Type yes to go ahead: "))
-    return report(run.to, "nothing was changed; to go ahead without a terminal, add --yes");
-  return std::nullopt;
-}
-
-int repair_store(const upkeep& run) { return run_upkeep(run, run_store_repair); }
-int clean_store(const upkeep& run) { return run_upkeep(run, run_store_cleanup); }
-int attach_to_store(const upkeep& run) { return run_upkeep(run, run_attachment); }
-
 void add_upkeep_commands(CLI::App& tier, invocation& chosen) {
+  auto owner = std::make_shared<upkeep_arguments>();
+  add_upkeep_command(tier, chosen, "own",
+                     "Let restored topics delete their source's objects when they no longer need them. Only for\n"
+                     "a source that is gone for good. Refuses topics that share objects.",
+                     run_ownership, "--topic orders", owner)
+      ->add_flag("--force", owner->is_forced,
+                 "Accept a source whose newest snapshot is less than " + std::to_string(source_silence_minutes)
+                     + " minutes old");
   auto choice = std::make_shared<upkeep_arguments>();
   auto* attach =
       add_upkeep_command(tier, chosen, "attach",
                          "Choose between the disks and the object store after a start from an older copy, or after\n"
                          "a clone has used the store. Shows the difference first.",
-                         attach_to_store, "--keep disks", choice);
+                         run_attachment, "--keep disks", choice);
   add_keep_option(*attach, choice->keep);
   attach
       ->add_option_function<std::uint32_t>(
@@ -318,11 +253,26 @@ void add_upkeep_commands(CLI::App& tier, invocation& chosen) {
   add_upkeep_command(tier, chosen, "repair",
                      "Make tiered partitions readable whose manifest or objects are missing. Keeps every record\n"
                      "that the store or the leader still has, and lists the offsets that are lost.",
-                     repair_store);
+                     run_store_repair);
   add_upkeep_command(tier, chosen, "clean",
                      "Delete the objects that the cluster neither uses nor removes by itself: other histories,\n"
                      "topics that it does not know, interrupted uploads, and the markers of another writer.",
-                     clean_store);
+                     run_store_cleanup);
+}
+
+CLI::Option* add_keep_option(CLI::App& app, kept_history& keep) {
+  auto take = [&keep](const std::string& word) { keep = word == "disks" ? kept_history::disks : kept_history::store; };
+  return app
+      .add_option_function<std::string>("--keep", take, "Whose history goes on if the object store has another one")
+      ->transform(CLI::IsMember({"disks", "store"}, CLI::ignore_case));
+}
+
+int attach_to_store(const streams& to, const opened_store& store, admin_client& admin, kept_history keep) {
+  upkeep_arguments arguments;
+  arguments.keep = keep;
+  arguments.is_confirmed = true;
+  json summary;
+  return run_attachment({{arguments, store, admin}, arguments, to}, summary);
 }
 
 } // namespace troupe::command

@@ -1,47 +1,15 @@
-// troupe tier attach, troupe tier repair, troupe tier clean
+// troupe tier attach, repair, clean and own
 #pragma once
 
-#include "cli/common/session.hpp"
-#include "cli/tier/live_store.hpp"
-#include "cli/tier/store_arguments.hpp"
+#include "actors/operations/tier/upkeep.hpp"
+#include "cli/common/arguments.hpp"
 
 namespace troupe::command {
 
-enum class kept_history : std::uint8_t {
-  undecided,
-  disks,
-  store,
-  additions, ///< the store's where that only adds records to a tiered partition; the rest stays undecided
-};
+/// `troupe tier attach --yes`. Returns the exit code.
+int attach_to_store(const streams& to, const opened_store& store, admin_client& admin, kept_history keep);
 
-struct upkeep_arguments {
-  connection_arguments connection;
-  store_arguments store;
-  std::vector<std::string> topics;
-  bool is_dry_run = false;
-  bool is_confirmed = false;
-  bool is_json = false;
-  kept_history keep = kept_history::undecided;
-  std::optional<metadata::writer_token> writer;
-};
-
-struct upkeep {
-  const upkeep_arguments& arguments;
-  const streams& to;
-  const opened_store& store;
-  admin_client& admin;
-};
-
-/// The commands, once their store is open and their client connected. They return the exit code.
-int attach_to_store(const upkeep& run);
-int repair_store(const upkeep& run);
-int clean_store(const upkeep& run);
-
-/// Problems of brokers include a detachment, and another writer that is running.
-result<live_store> describe_store(const upkeep& run, bool tolerates_problems);
-/// The exit status, unless the command is to go on.
-std::optional<int> end_before_change(const upkeep& run, int code);
-
+CLI::Option* add_keep_option(CLI::App& app, kept_history& keep);
 void add_upkeep_commands(CLI::App& tier, invocation& chosen);
 
 } // namespace troupe::command

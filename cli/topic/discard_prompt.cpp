@@ -26,7 +26,7 @@ bool discard_prompt::allows(const streams& to, admin_client& client, const admin
 json discard_prompt::preview(admin_client& client, const std::function<discard_list()>& find) const {
   if (!is_json || !is_dry_run)
     return json::object();
-  return {{"cluster_id", client.describe_cluster().value_or(admin_client::cluster_info{}).id}, {"warnings", find()}};
+  return {{"cluster_id", cluster_id_of(client)}, {"warnings", find()}};
 }
 
 void add_discard_confirmation(CLI::App& app, bool& is_confirmed) {

@@ -1,4 +1,5 @@
 // troupe topic offsets and troupe topic delete-records: where the records of a topic begin and end.
+#include "actors/operations/topic_changes.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/offsets.hpp"
 #include "cli/common/text_table.hpp"
@@ -83,25 +84,6 @@ int report_deletion(const topic_arguments& arguments, const streams& to, const a
   return about.ok() ? exit_done : exit_failed;
 }
 
-std::vector<admin_client::deleted_records> expected_deletions(const std::string& topic, const topic_offsets& offsets) {
-  std::vector<admin_client::deleted_records> all;
-  for (auto [partition, at] : offsets.at) {
-    auto code = at > offsets.end.at(partition) ? wire::error_code::offset_out_of_range : wire::error_code::none;
-    all.push_back({{topic, code, "", partition}, std::max(at, offsets.first.at(partition))});
-  }
-  return all;
-}
-
-/// Needs the end of the log only if the answer depends on it: on full disks, a new leader may never learn it.
-result<offset_map> deletion_offsets(admin_client& client, const topic_info& topic, const start_point& where) {
-  if (where.where == start_point::kind::at_time) {
-    auto found = client.list_offsets(topic, timestamp_ms{where.number});
-    if (!found || std::ranges::none_of(*found, [](const auto& one) { return one.second == no_offset; }))
-      return found;
-  }
-  return resolve_start(client, topic, where);
-}
-
 int delete_records_of(const topic_info& topic, const topic_arguments& arguments, const start_point& where,
                       const streams& to, admin_client& client) {
   int code = exit_done;
@@ -117,9 +99,7 @@ int delete_records_of(const topic_info& topic, const topic_arguments& arguments,
   auto discards = [&] { return record_discards(client, topic, *before); };
   if (!arguments.prompt().allows(to, discards, &client))
     return exit_failed;
-  auto expect = [&](const topic_offsets& offsets) { return expected_deletions(topic.name, offsets); };
-  auto deleted = arguments.only_validates ? offsets_of(client, topic, where).map(expect)
-                                          : client.delete_records(topic.name, *before);
+  auto deleted = delete_records_before(client, topic, *before, arguments.only_validates);
   if (!deleted)
     return report(to, deleted.error());
   const auto preview = arguments.prompt().preview(client, discards);

@@ -21,6 +21,7 @@ namespace {
 struct actor_arguments {
   connection_arguments connection;
   bool is_json = false;
+  bool is_dry_run = false;
   std::string name;
 };
 
@@ -162,12 +163,13 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
 
 template <actor_control Control>
 int request_control(const actor_arguments& arguments, const streams& to, admin_client& admin) {
-  auto done = control_actor(admin, arguments.name, Control);
+  auto done = control_actor(admin, arguments.name, Control, arguments.is_dry_run);
   if (!done)
     return report(to, done.error());
   std::string verb = std::array{"pause", "resume", "restart"}[static_cast<std::size_t>(Control)];
   to.out << (arguments.is_json ? to_line(json{{"name", arguments.name}, {"requested", verb}})
-                               : "actor " + arguments.name + ": " + verb + " requested\n");
+                               : "actor " + arguments.name + ": " + verb + (arguments.is_dry_run ? " would be" : "")
+                                     + " requested\n");
   return exit_done;
 }
 
@@ -183,6 +185,8 @@ void add_actor_commands(CLI::App& app, invocation& chosen) {
     auto added =
         add_listing_command(*actor, chosen, name, description, "  troupe actor " + name + " counter\n", action);
     added->add_option("ACTOR", added.arguments->name, "The name of the actor")->required();
+    if (action != show_actor)
+      add_dry_run_flag(*added.app, added.arguments->is_dry_run);
   };
   add("describe", "Show an actor's definition and each of its instances.", show_actor);
   add("pause", "Make an actor commit and stop handling records until it is resumed.",

@@ -75,15 +75,17 @@ int rescale_actor_state(const actor_move_arguments& arguments, const streams& to
 }
 
 int rename_actor_state(const actor_move_arguments& arguments, const streams& to, admin_client& admin) {
-  const auto stays_paused = rename_actor(admin, arguments.name, arguments.new_name);
+  const auto stays_paused = rename_actor(admin, arguments.name, arguments.new_name, arguments.only_shows);
   if (!stays_paused)
     return report(to, stays_paused.error());
   if (arguments.is_json)
     to.out << to_line(json{{"name", arguments.new_name}, {"renamed_from", arguments.name}, {"paused", *stays_paused}});
+  else if (arguments.only_shows)
+    to.out << "actor " << arguments.name << " would become " << arguments.new_name << ", with its state and offsets\n";
   else
     to.out << "actor " << arguments.name << " is now " << arguments.new_name
            << ", with its state and offsets; the topics of its old name can be deleted\n";
-  note_pause(to, arguments.new_name, *stays_paused);
+  note_pause(to, arguments.new_name, *stays_paused && !arguments.only_shows);
   return exit_done;
 }
 
@@ -127,7 +129,7 @@ void add_actor_move_commands(CLI::App& actor, invocation& chosen) {
       "  troupe actor replay accounts --dry-run\n", replay_actor_letters);
   for (const auto& added : {rescale, rename, replay})
     added->add_option("ACTOR", added.arguments->name, "The name of the actor")->required();
-  for (const auto& added : {rescale, replay})
+  for (const auto& added : {rescale, rename, replay})
     added->add_flag("--dry-run", added.arguments->only_shows, "Show what would change, and change nothing");
   rename->add_option("NEW_NAME", rename.arguments->new_name, "Its new name")->required();
   auto& arguments = *rescale.arguments;

@@ -5,6 +5,7 @@
 #include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/offsets.hpp"
+#include "cli/topic/discard_prompt.hpp"
 
 namespace troupe::command {
 
@@ -25,7 +26,17 @@ int skip_actor_records(const actor_recovery_arguments& arguments, const streams&
   auto records = records_to_skip(admin, arguments.name, arguments.filter);
   if (!records)
     return report(to, records.error());
-  if (auto done = arguments.only_shows ? result<void>{} : skip_records(admin, arguments.name, *records); !done)
+  auto discards = [&] {
+    auto actor = find_actor(admin, arguments.name);
+    return actor && actor->dead_letter_topic.empty()
+               ? discard_list{"The actor has no dead-letter topic, so it drops what it skips."}
+               : discard_list{};
+  };
+  if (!discard_prompt{arguments.is_confirmed, arguments.only_shows, arguments.is_json}.allows(to, discards, &admin))
+    return exit_failed;
+  if (auto done = arguments.only_shows ? control_actor(admin, arguments.name, actor_control::pause, true)
+                                       : skip_records(admin, arguments.name, *records);
+      !done)
     return report(to, done.error());
   for (const auto& one : *records)
     if (arguments.is_json)
@@ -49,6 +60,7 @@ void show_actor_reset(const actor_recovery_arguments& arguments, const streams& 
     to.out << to_line(json{{"name", plan.name},
                            {"changelog", plan.changelog ? json(plan.changelog->name) : json()},
                            {"offsets", offsets},
+                           {"warnings", plan.warnings},
                            {"changed", !arguments.only_shows}});
     return;
   }
@@ -85,6 +97,8 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
       return report(to, "nothing was changed: " + effect + "; confirm it on a terminal or with --yes");
     if (auto done = reset_actor(admin, *plan); !done)
       return report(to, done.error());
+  } else if (auto allowed = control_actor(admin, arguments.name, actor_control::pause, true); !allowed) {
+    return report(to, allowed.error());
   }
   show_actor_reset(arguments, to, *plan);
   return exit_done;
@@ -108,6 +122,7 @@ void add_actor_recovery_commands(CLI::App& actor, invocation& chosen) {
     added->add_option("ACTOR", added.arguments->name, "The name of the actor")->required();
     added->add_flag("--dry-run", added.arguments->only_shows, "Show what would change, and change nothing");
   }
+  add_discard_confirmation(*skip.app, skip.arguments->is_confirmed);
   auto& filter = skip.arguments->filter;
   skip->add_option("-t,--topic", filter.topic, "Only in this input")->type_name("TOPIC");
   skip->add_option("-p,--partition", filter.partition, "Only in this partition")->check(non_negative())->type_name("N");

@@ -1,6 +1,6 @@
 #include "cli/topology/startup_apply.hpp"
 
-#include "cli/common/moment.hpp"
+#include "actors/operations/moment.hpp"
 #include "cli/common/session.hpp"
 #include "cli/topology/file_arguments.hpp"
 #include "runtime/metadata/deleted_names.hpp"

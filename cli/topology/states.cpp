@@ -1,5 +1,5 @@
 #include "cli/topology/states.hpp"
-#include "cli/restore/restore_plan.hpp"
+#include "actors/operations/restore/restore_plan.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"

@@ -26,6 +26,7 @@ struct topology_arguments {
   std::string registry;
   bool is_json = false;
   bool checks = false;
+  bool is_dry_run = false;
   bool prunes = false;
   bool is_confirmed = false;
   bool shows_progress = false;
@@ -63,7 +64,7 @@ public:
     if (auto code = make_steps(); code != exit_done)
       return code;
     if (arguments_.is_json)
-      cluster_id_ = admin_.describe_cluster().value_or(admin_client::cluster_info{}).id;
+      cluster_id_ = cluster_id_of(admin_);
     else if (!steps_.empty())
       to_.err << "Plan for " << cluster_label(admin_) << ":\n";
     show_steps();
@@ -74,7 +75,7 @@ public:
   }
 
   int apply() {
-    if (auto code = plan(); code != exit_done || steps_.empty())
+    if (auto code = plan(); code != exit_done || steps_.empty() || arguments_.is_dry_run)
       return code;
     auto skipped = std::erase_if(steps_, [&](auto& one) { return one.change.is_manual() || needs_prune(one.change); });
     if (std::ranges::any_of(steps_, [](auto& one) { return one.change.discards_data; }) && !confirm())
@@ -267,6 +268,7 @@ void add_topology_commands(CLI::App& app, invocation& chosen) {
                             "  troupe apply cluster.toml\n  troupe apply cluster.toml --prune --yes\n");
   auto& applying = add_file_action(*apply, chosen, run_against_cluster<&plan_run::apply>);
   add_plan_options(*apply, applying);
+  add_dry_run_flag(*apply, applying.is_dry_run);
   apply->add_flag("-y,--yes", applying.is_confirmed, "Make changes that discard data without asking");
   add_duration(*apply, "--give-up", applying.give_up_ms, "Fail if no reassigned partition finishes within this time");
   add_progress_flag(*apply, applying.shows_progress);

@@ -1,4 +1,5 @@
 // troupe transaction list|describe|abort
+#include "actors/operations/transaction_abort.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
@@ -136,16 +137,6 @@ int describe_transactions(const transaction_arguments& arguments, const streams&
   return code;
 }
 
-result<void> abort_by_id(const transaction_arguments& arguments, admin_client& client, const std::string& id) {
-  auto found = client.describe_transaction(id);
-  if (!found)
-    return fail(std::move(found));
-  if (found->state != "Ongoing")
-    return fail(errc::invalid_txn_state,
-                "transactional id '" + id + "' has no transaction to abort: its state is " + found->state);
-  return arguments.is_dry_run ? result<void>{} : client.fence_producer(id);
-}
-
 /// A marker on one partition would split a transaction that its coordinator can still commit.
 result<void> abort_by_offset(const transaction_arguments& arguments, admin_client& client, const std::string& where) {
   auto open = open_transactions(arguments, client);
@@ -155,7 +146,7 @@ result<void> abort_by_offset(const transaction_arguments& arguments, admin_clien
     if (one.writer.transaction_start != offset{arguments.start_offset})
       continue;
     if (one.id)
-      return abort_by_id(arguments, client, *one.id);
+      return abort_transaction(client, *one.id, arguments.is_dry_run);
     return arguments.is_dry_run ? result<void>{} : client.abort_hanging_transaction(arguments.topic, one.writer);
   }
   return fail(errc::not_found, "no open transaction starts " + where + ": see `troupe transaction list --topic "
@@ -180,7 +171,7 @@ int abort_transactions(const transaction_arguments& arguments, const streams& to
       to.out << (arguments.is_dry_run ? "would abort" : "aborted") << " the transaction " << printable(which) << '\n';
   };
   for (const auto& id : arguments.ids)
-    print({{"transactional_id", id}}, "of '" + id + "'", abort_by_id(arguments, client, id));
+    print({{"transactional_id", id}}, "of '" + id + "'", abort_transaction(client, id, arguments.is_dry_run));
   for (auto partition : arguments.partitions) {
     auto where = "at offset " + std::to_string(arguments.start_offset) + " of " + arguments.topic + "-"
                  + std::to_string(partition);

@@ -1,7 +1,7 @@
 #include "cli/up/run_cluster.hpp"
 
+#include "actors/operations/moment.hpp"
 #include "cli/common/json.hpp"
-#include "cli/common/moment.hpp"
 #include "cli/config/cluster_file.hpp"
 #include "cli/topology/file_arguments.hpp"
 #include "cli/up/child_process.hpp"

@@ -54,7 +54,7 @@ public:
 
   result<quota_table> list_quotas() const;
   /// A change without a value removes the quota.
-  result<void> alter_quotas(const std::vector<security::quota_record>& changes) const;
+  result<void> alter_quotas(const std::vector<security::quota_record>& changes, bool validate_only = false) const;
 
 private:
   /// The number of credentials deleted.

@@ -27,6 +27,7 @@ public:
   /// The body of a response with a status 2xx. The server that responded last is tried first.
   reply<std::string> send(request call) const;
 
+  const std::string& name() const { return endpoints_.front().name; }
   std::int64_t now_ms() const { return options_.clock->monotonic_ns() / ns_per_ms; }
 
 private:

@@ -86,6 +86,8 @@ public:
   /// Returns the subject to the registry's default.
   reply<void> clear_level(std::string_view subject) const;
 
+  /// Of the first server, for messages.
+  const std::string& server_name() const { return servers_->name(); }
   std::int64_t now_ms() const { return servers_->now_ms(); }
 
 private:

@@ -77,7 +77,9 @@ ROOMS = {
                             "runtime/security", "actors/interface", "actors/remote", "runtime/base", "runtime/client", "runtime/wire"],
     "actors/operations": ["actors/application:actor_replay", "runtime/security",
                           "actors/admin_client", "actors/interface:public", "config", "runtime/base", "runtime/client:public", "runtime/metadata",
-                          "runtime/mirror:report/", "runtime/net", "runtime/schema", "runtime/schema_client", "runtime/topology", "runtime/wire"],
+                          "runtime/client:open_batches", "runtime/coordinator:group_records", "runtime/object_store", "runtime/record",
+                          "runtime/registry:state", "runtime/storage", "runtime/tier", "runtime/worker",
+                          "runtime/mirror", "runtime/net", "runtime/schema", "runtime/schema_client", "runtime/topology", "runtime/wire"],
     "actors/http": ["actors/interface:certificate_reload", "actors/scheduler", "runtime/base", "runtime/net"],
     "actors/broker": ["actors/mirror", "actors/tier", "actors/share", "actors/storage", "actors/interface", "actors/supervision", "actors/controller", "actors/coordinator", "actors/kafka",
                       "actors/partition", "runtime/base", "runtime/storage"],
@@ -99,8 +101,7 @@ ROOMS = {
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
                             "runtime/metrics", "config", "actors/builtin", "runtime/recovery", "runtime/topology", "runtime/worker",
                             "runtime/memory", "runtime/net",
-                            "runtime/mirror", "runtime/client:open_batches", "runtime/coordinator:group_records", "runtime/object_store", "runtime/tier",
-                            "runtime/registry:state", "runtime/schema", "runtime/schema_client", "actors/interface:public"],
+                            "runtime/mirror", "runtime/schema", "runtime/schema_client", "actors/interface:public"],
 }
 
 # The headers of include/troupe. Each follows the rules of the room that implements it.

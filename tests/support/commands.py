@@ -4,7 +4,10 @@ import functools
 import json
 import os
 import pathlib
+import pty
 import re
+import shlex
+import signal
 import subprocess
 
 import process
@@ -54,6 +57,24 @@ def run(*argv, code=0, input=None, lines=None, deadline_s=30, env=None, cwd=None
 
 def troupe(*args, **options):
     return run(BINARY, *args, **options)
+
+
+def on_terminal(broker, typed, *args, redirect="", in_script=False, launcher=""):
+    """(the exit code, the screen)"""
+    line = shlex.join([BINARY, *args, "--server", broker.address])
+    pid, terminal = pty.fork()
+    if pid == 0:
+        signal.alarm(60)
+        os.execvp("sh", ["sh", "-c", f"{line}; exit $?" if in_script else f"exec {launcher} {line} {redirect}"])
+    screen = b""
+    with open(terminal, "r+b", buffering=0) as device:
+        device.write(f"{typed}\n".encode())
+        try:
+            while chunk := device.read(4096):
+                screen += chunk
+        except OSError:  # the command has closed the terminal
+            pass
+        return os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]), screen.decode()
 
 
 @functools.cache

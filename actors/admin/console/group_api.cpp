@@ -151,17 +151,17 @@ result<json> post_reset(api_call& call) {
                       {"partition", partition.value()},
                       {"before", or_null(unless_negative(plan->before[topic][partition].value()))},
                       {"offset", next.value()}});
-  return (arguments.flag("dry_run") ? result<void>{} : plan->apply(call.admin)).map([&] {
+  return plan->apply(call.admin, arguments.flag("dry_run")).map([&] {
     return json{{"offsets", std::move(rows)}, {"warnings", plan->discards()}};
   });
 }
 
 result<json> post_group_deletion(api_call& call) {
   auto name = call.arguments.text("name");
-  auto found = command::check_without_members(call.admin, name);
-  if (!call.arguments.flag("dry_run") && (found || found.error() != errc::group_not_empty))
-    return call.admin.delete_group(name).map(acknowledged);
-  return found.map([&](const auto&) { return json{{"warnings", command::offset_discards(call.admin, name)}}; });
+  const auto is_dry_run = call.arguments.flag("dry_run");
+  return command::delete_group(call.admin, name, is_dry_run).map([&] {
+    return is_dry_run ? json{{"warnings", command::offset_discards(call.admin, name)}} : acknowledged();
+  });
 }
 
 } // namespace

@@ -1,7 +1,7 @@
 // Cluster links.
 #include "actors/admin/console/api.hpp"
 #include "actors/admin_client/link_admin.hpp"
-#include "actors/operations/link_closing.hpp"
+#include "actors/operations/link/link_change.hpp"
 #include "config/cluster/link_entry.hpp"
 #include "runtime/mirror/report/status_json.hpp"
 
@@ -34,9 +34,15 @@ result<json> get_link(api_call& call) {
       .map([](const links::link_status& status) { return json(links::status_json(status)); });
 }
 
-template <metadata::link_action Action>
-result<json> post_link_action(api_call& call) {
-  return command::alter_link(call.admin, Action, {.name = std::string{call.arguments.text("name")}}).map(acknowledged);
+template <bool IsPaused>
+result<json> post_link_pause(api_call& call) {
+  auto admin = impatient_link_client(call);
+  const command::link_selection link{call.arguments.text("name"), {}};
+  return command::read_link(admin, link)
+      .and_then([&](const auto& status) {
+        return command::set_link_paused(call.admin, link, status, IsPaused, call.arguments.flag("dry_run"));
+      })
+      .map([](const auto&) { return acknowledged(); });
 }
 
 /// Patterns are given one per line. A text without any must not select everything.
@@ -79,47 +85,43 @@ result<json> post_promotion(api_call& call) {
   if (!link)
     return fail(std::move(link));
   command::link_poller watch{call.admin, *link, promotion_check_ms};
-  auto obstacles = command::prepare_promotion(call.admin, *link, watch).and_then([&] {
-    return command::await_promotable(watch, true);
-  });
-  if (obstacles ? std::chrono::steady_clock::now() > call.request.received + promotion_start_max
-                : obstacles.error() == errc::timed_out)
+  auto plan = command::plan_promotion(call.admin, *link, watch, true);
+  if (plan ? std::chrono::steady_clock::now() > call.request.received + promotion_start_max
+           : plan.error() == errc::timed_out)
     return fail(
         errc::invalid_request,
         "nothing was promoted, because two sync rounds take longer than the console waits; run `troupe link promote "
             + link->name + '`');
-  if (!obstacles)
-    return fail(std::move(obstacles));
+  if (!plan)
+    return fail(std::move(plan));
   auto is_dry_run = call.arguments.flag("dry_run");
-  if (!obstacles->empty() && !is_dry_run)
-    return fail(errc::invalid_request, "nothing was promoted: " + obstacles->front().text());
-  auto topics = links::plan_failover(watch.status()).topics;
-  auto sent = obstacles->empty()
-                  ? command::request_closing(call.admin, *link, metadata::link_action::promote, topics, is_dry_run)
-                  : result<void>{};
+  if (!plan->obstacles.empty() && !is_dry_run)
+    return fail(errc::invalid_request, "nothing was promoted: " + plan->obstacles.front().text());
+  auto sent = plan->obstacles.empty() ? command::request_closing(call.admin, *link, metadata::link_action::promote,
+                                                                 plan->topics, is_dry_run)
+                                      : result<void>{};
   return sent.map([&] {
-    return json{{"topics", topics},
-                {"problems", json(links::problems_json(*obstacles))},
-                {"notes", watch.status().link.sync.value_or(wire::link_sync_report{}).notes}};
+    return json{
+        {"topics", plan->topics}, {"problems", json(links::problems_json(plan->obstacles))}, {"notes", plan->notes}};
   });
 }
 
 result<json> post_failover(api_call& call) {
   auto admin = impatient_link_client(call);
   auto link = selected_link(call.arguments);
-  auto status = link.and_then([&](const auto& one) { return command::describe_link(admin, one.name, one.patterns); });
-  if (auto found = status.and_then([&](const auto& one) { return command::check_link_selection(one, link->patterns); });
-      !found)
-    return fail(std::move(found));
-  auto plan = links::plan_failover(*status);
-  return command::request_closing(call.admin, *link, metadata::link_action::failover, plan.topics,
-                                  call.arguments.flag("dry_run"))
-      .map([&] {
-        return json{{"topics", plan.topics},
-                    {"losses", json(command::losses_json(plan))},
-                    {"warnings",
-                     json::array({command::failover_remark(*status), "This " + command::failover_effect(plan) + '.'})}};
-      });
+  auto status = link.and_then([&](const auto& one) { return command::read_link(admin, one); });
+  if (!status)
+    return fail(std::move(status));
+  const auto change = command::plan_link_failover(call.admin, *link, *status);
+  auto sent = change.verdict;
+  if (sent && !call.arguments.flag("dry_run"))
+    sent = command::request_closing(call.admin, *link, change.action, change.losses.topics, false);
+  return sent.map([&] {
+    return json{{"topics", change.losses.topics},
+                {"losses", json(command::losses_json(change.losses))},
+                {"warnings",
+                 change.effect.empty() ? json::array() : json::array({change.remark, "This " + change.effect + '.'})}};
+  });
 }
 
 } // namespace
@@ -139,8 +141,8 @@ route_list link_api() {
             parameter::integer("replication_factor", 1, INT16_MAX), parameter::flag("keep_deleted"), dry_run}},
           {"links/promote", route_kind::write, post_promotion, {name, topics, dry_run}},
           {"links/failover", route_kind::write, post_failover, {name, topics, dry_run}},
-          {"links/pause", route_kind::write, post_link_action<metadata::link_action::pause>, {name}},
-          {"links/resume", route_kind::write, post_link_action<metadata::link_action::resume>, {name}}};
+          {"links/pause", route_kind::write, post_link_pause<true>, {name, dry_run}},
+          {"links/resume", route_kind::write, post_link_pause<false>, {name, dry_run}}};
 }
 
 } // namespace troupe::admin

@@ -151,7 +151,7 @@ result<json> post_compatibility(api_call& call) {
   if (!registry)
     return fail(std::move(registry));
   auto level = schema::parse_compatibility(call.arguments.text("level"));
-  if (auto done = level ? registry->set_level(subject, *level) : registry->clear_level(subject); !done)
+  if (auto done = command::change_level(*registry, subject, level, call.arguments.flag("dry_run")); !done)
     return fail(std::move(done));
   return acknowledged();
 }
@@ -186,7 +186,7 @@ route_list schema_api() {
        post_schema,
        {name, parameter::choice("format", {"AVRO", "PROTOBUF", "JSON"}).required(),
         parameter::text("schema", limits::mib).required(), parameter::pairs("references"), dry_run}},
-      {"subjects/compatibility", route_kind::write, post_compatibility, {name, level}},
+      {"subjects/compatibility", route_kind::write, post_compatibility, {name, level, dry_run}},
       {"subjects/delete", route_kind::write, post_subject_deletion, {name, parameter::integer("version", 1), dry_run}},
       {"schema", route_kind::read, get_schema_by_id, {parameter::integer("id", 1).required()}}};
 }

@@ -1,6 +1,7 @@
 // Users, ACLs and quotas.
 #include "actors/admin/console/api.hpp"
 #include "actors/operations/acl_checks.hpp"
+#include "actors/operations/security_changes.hpp"
 #include "config/cluster/security_entries.hpp"
 
 #include <troupe/security_admin.hpp>
@@ -66,24 +67,21 @@ result<json> post_user(api_call& call) {
   const security::secret password{call.arguments.text("password")};
   if (password.reveal().empty())
     return fail(errc::invalid_argument, "the password is empty");
-  const security_admin cluster{call.admin};
-  auto users = cluster.list_users();
-  if (!users)
-    return fail(std::move(users));
-  if (users->contains(user.name) == IsNew)
-    return fail(IsNew ? errc::invalid_argument : errc::not_found,
-                "user '" + user.name + (IsNew ? "' already exists" : "' does not exist"));
+  auto known = command::expect_user(call.admin, user.name, IsNew);
+  if (!known)
+    return fail(std::move(known));
   if (!IsNew)
     user.mechanisms.clear();
-  for (const auto& [hash, credential] : (*users)[user.name].credentials) {
+  for (const auto& [hash, credential] : known->credentials) {
     user.mechanisms.push_back(hash);
     user.iterations = std::max(user.iterations, credential.iterations);
   }
-  return cluster.set_password(user.name, password, user.mechanisms, user.iterations).map(acknowledged);
+  return command::write_user(call.admin, user, password, call.arguments.flag("dry_run")).map(acknowledged);
 }
 
 result<json> post_user_deletion(api_call& call) {
-  return security_admin{call.admin}.delete_user(call.arguments.text("name")).map(acknowledged);
+  return command::delete_user(call.admin, call.arguments.text("name"), call.arguments.flag("dry_run"))
+      .map(acknowledged);
 }
 
 result<json> post_acls(api_call& call) {
@@ -105,9 +103,9 @@ result<json> post_acls(api_call& call) {
     return fail(errc::invalid_argument, "that is more than " + std::to_string(acl_combinations_max)
                                             + " ACLs; use a prefix, or `troupe acl add`");
   auto acls = grant.expand().and_then(command::check_new_acls);
-  if (!acls || arguments.flag("dry_run"))
-    return acls.map(acls_json);
-  return security_admin{call.admin}.create_acls(*acls).map([&] { return acls_json(*acls); });
+  return acls
+      .and_then([&](const auto& all) { return command::add_acls(call.admin, all, call.arguments.flag("dry_run")); })
+      .map([&] { return acls_json(*acls); });
 }
 
 /// Takes one row of `acls`, so that no argument can act as a wildcard.
@@ -118,10 +116,11 @@ result<json> post_acl_deletion(api_call& call) {
     return fail(std::move(acls));
   json wanted;
   for (const auto& field : call.request.route->parameters)
-    wanted[std::string{field.name}] = call.arguments.text(field.name);
+    if (field.is_required)
+      wanted[std::string{field.name}] = call.arguments.text(field.name);
   for (const auto& acl : *acls)
     if (acl_json(acl) == wanted)
-      return cluster.delete_acls({security::exact_filter(acl)}).map(acls_json);
+      return command::remove_acls(call.admin, {acl}, call.arguments.flag("dry_run")).map(acls_json);
   return fail(errc::not_found, "there is no such ACL");
 }
 
@@ -136,7 +135,9 @@ result<json> post_quota(api_call& call) {
       .and_then([&](const auto& entity) {
         return config::parse_quota(entity, arguments.text("quota"), arguments.optional_text("value"));
       })
-      .and_then([&](const auto& change) { return security_admin{call.admin}.alter_quotas({change}); })
+      .and_then([&](const auto& change) {
+        return security_admin{call.admin}.alter_quotas({change}, call.arguments.flag("dry_run"));
+      })
       .map(acknowledged);
 }
 
@@ -148,9 +149,9 @@ route_list security_api() {
   auto flag = parameter::flag;
   return {
       {"users", route_kind::read, get_users},
-      {"users/create", route_kind::write, post_user<true>, {needed("name"), needed("password")}},
-      {"users/alter", route_kind::write, post_user<false>, {needed("name"), needed("password")}},
-      {"users/delete", route_kind::write, post_user_deletion, {needed("name")}},
+      {"users/create", route_kind::write, post_user<true>, {needed("name"), needed("password"), flag("dry_run")}},
+      {"users/alter", route_kind::write, post_user<false>, {needed("name"), needed("password"), flag("dry_run")}},
+      {"users/delete", route_kind::write, post_user_deletion, {needed("name"), flag("dry_run")}},
       {"acls", route_kind::read, get_acls},
       {"acls/create",
        route_kind::write,
@@ -161,13 +162,16 @@ route_list security_api() {
        route_kind::write,
        post_acl_deletion,
        {needed("principal"), needed("permission"), needed("operation"), needed("resource"), needed("pattern"),
-        needed("name"), needed("host")}},
+        needed("name"), needed("host"), flag("dry_run")}},
       {"quotas", route_kind::read, get_quotas},
       {"quotas/set",
        route_kind::write,
        post_quota,
-       {text("user"), text("client_id"), text("ip"), needed("quota"), needed("value")}},
-      {"quotas/delete", route_kind::write, post_quota, {text("user"), text("client_id"), text("ip"), needed("quota")}}};
+       {text("user"), text("client_id"), text("ip"), needed("quota"), needed("value"), flag("dry_run")}},
+      {"quotas/delete",
+       route_kind::write,
+       post_quota,
+       {text("user"), text("client_id"), text("ip"), needed("quota"), flag("dry_run")}}};
 }
 
 } // namespace troupe::admin

@@ -163,11 +163,11 @@ result<offset_map> offsets_to_keep(api_call& call, const admin_client::topic_inf
   const auto& arguments = call.arguments;
   if (arguments.has("offsets") + arguments.has("offset") + arguments.has("time_ms") + arguments.flag("all") != 1)
     return fail(errc::invalid_argument, "give exactly one of 'offsets', 'offset', 'time_ms' and 'all'");
+  if (arguments.has("time_ms"))
+    return command::deletion_offsets(call.admin, topic, {kind::at_time, arguments.integer<std::int64_t>("time_ms")});
   auto ends = call.admin.list_offsets(topic, admin_client::latest);
   if (!ends || arguments.flag("all"))
     return ends;
-  if (arguments.has("time_ms"))
-    return command::resolve_start(call.admin, topic, {kind::at_time, arguments.integer<std::int64_t>("time_ms")});
   auto wanted = arguments.offsets("offsets");
   if (arguments.has("offset"))
     for (const auto& one : topic.partitions)
@@ -190,11 +190,9 @@ result<json> post_record_deletion(api_call& call) {
   json out{{"offsets", json::object()}};
   for (auto [partition, at] : *before)
     out["offsets"][std::to_string(partition.value())] = at.value();
-  if (call.arguments.flag("dry_run")) {
+  if (call.arguments.flag("dry_run"))
     out["warnings"] = command::record_discards(call.admin, *topic, *before);
-    return out;
-  }
-  auto deleted = call.admin.delete_records(topic->name, *before);
+  auto deleted = command::delete_records_before(call.admin, *topic, *before, call.arguments.flag("dry_run"));
   if (!deleted)
     return fail(std::move(deleted));
   auto is_partial = std::ranges::any_of(*deleted, &admin_client::outcome::ok);

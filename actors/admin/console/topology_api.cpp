@@ -91,7 +91,8 @@ result<json> get_topology(api_call& call) {
 
 template <command::actor_control Control>
 result<json> post_actor_control(api_call& call) {
-  return command::control_actor(call.admin, call.arguments.text("name"), Control).map(acknowledged);
+  return command::control_actor(call.admin, call.arguments.text("name"), Control, call.arguments.flag("dry_run"))
+      .map(acknowledged);
 }
 
 } // namespace
@@ -99,11 +100,12 @@ result<json> post_actor_control(api_call& call) {
 route_list topology_api() {
   using command::actor_control;
   auto name = parameter::text("name").required();
+  auto dry_run = parameter::flag("dry_run");
   return {{"topology", route_kind::read, get_topology},
           {"actor", route_kind::read, get_actor, {name}},
-          {"actors/pause", route_kind::write, post_actor_control<actor_control::pause>, {name}},
-          {"actors/resume", route_kind::write, post_actor_control<actor_control::resume>, {name}},
-          {"actors/restart", route_kind::write, post_actor_control<actor_control::restart>, {name}}};
+          {"actors/pause", route_kind::write, post_actor_control<actor_control::pause>, {name, dry_run}},
+          {"actors/resume", route_kind::write, post_actor_control<actor_control::resume>, {name, dry_run}},
+          {"actors/restart", route_kind::write, post_actor_control<actor_control::restart>, {name, dry_run}}};
 }
 
 } // namespace troupe::admin

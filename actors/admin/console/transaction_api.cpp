@@ -1,5 +1,6 @@
 // Transactional ids and their open transactions.
 #include "actors/admin/console/api.hpp"
+#include "actors/operations/transaction_abort.hpp"
 
 namespace troupe::admin {
 
@@ -34,10 +35,7 @@ result<json> get_transactions(api_call& call) {
 }
 
 result<json> post_abort(api_call& call) {
-  auto id = call.arguments.text("id");
-  // Fencing an unknown id would create it.
-  return call.admin.describe_transaction(id)
-      .and_then([&](const auto&) { return call.admin.fence_producer(id); })
+  return command::abort_transaction(call.admin, call.arguments.text("id"), call.arguments.flag("dry_run"))
       .map(acknowledged);
 }
 
@@ -45,7 +43,10 @@ result<json> post_abort(api_call& call) {
 
 route_list transaction_api() {
   return {{"transactions", route_kind::read, get_transactions, {parameter::text("filter")}},
-          {"transactions/abort", route_kind::write, post_abort, {parameter::text("id").required()}}};
+          {"transactions/abort",
+           route_kind::write,
+           post_abort,
+           {parameter::text("id").required(), parameter::flag("dry_run")}}};
 }
 
 } // namespace troupe::admin

@@ -4,6 +4,7 @@
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "tests/simulation/cluster/driver.hpp"
+#include <nlohmann/json.hpp>
 
 #include <spdlog/fmt/fmt.h>
 #include <sstream>
@@ -40,14 +41,14 @@ private:
 
   void register_schema() {
     auto schema = schema_prefix(world_.drawn) + std::to_string(++count_);
-    const command::json body{{"schema", fmt::format(R"({{"type":"record","name":"{}","fields":[]}})", schema)}};
+    const nlohmann::json body{{"schema", fmt::format(R"({{"type":"record","name":"{}","fields":[]}})", schema)}};
     auto pending = call_registry(*world_.nodes[random_.below(world_.nodes.size())],
                                  {"POST", {"subjects", schema, "versions"}, {}, body.dump()});
     if (!pending)
       return pause();
     after(0, [this, pending, schema] {
       if (*pending)
-        (*pending)->status == 200 ? registered(schema, command::json::parse((*pending)->body).at("id")) : pause();
+        (*pending)->status == 200 ? registered(schema, nlohmann::json::parse((*pending)->body).at("id")) : pause();
     });
   }
 

@@ -7,7 +7,6 @@
 #include "tests/simulation/links/link_clients.hpp"
 
 #include <spdlog/spdlog.h>
-#include <sstream>
 #include <troupe/cluster_access.hpp>
 
 namespace troupe::simulation::cluster {
@@ -182,19 +181,15 @@ void driver::await_admin(site& at, const std::string& what, const std::function<
   });
 }
 
-command_result driver::run_command(site& at, const std::string& title,
-                                   const std::function<int(const command::streams&, admin_client&)>& run) {
+std::string driver::operate(site& at, const std::string& title, const std::function<result<void>(admin_client&)>& run) {
   note(at.drawn.name + "troupe " + title);
-  std::ostringstream out;
-  std::ostringstream err;
-  auto code = 0;
-  with_admin(at, [&](admin_client& admin) { code = run({out, err}, admin); });
-  note("exit code " + std::to_string(code));
-  spdlog::info("{}{}", out.str(), err.str());
-  auto printed = command::json::parse(out.str(), nullptr, false);
-  auto errors = err.str();
-  std::ranges::replace(errors, '\n', ' ');
-  return {code, printed.is_object() ? printed : command::json{}, errors};
+  result<void> done;
+  with_admin(at, [&](admin_client& admin) { done = run(admin); });
+  note(done ? "exit code 0" : "exit code 1");
+  if (done)
+    return {};
+  spdlog::info("{}", done.error().message());
+  return done.error().message();
 }
 
 std::optional<log_copy> driver::read_log(site& at, const place& where, std::optional<node_id> replica) {

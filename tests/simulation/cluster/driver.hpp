@@ -1,8 +1,6 @@
 // Lets a scenario be written as straight code: each call runs the clusters until it has its result.
 #pragma once
 
-#include "cli/common/json.hpp"
-#include "cli/common/outcome.hpp"
 #include "tests/simulation/cluster/run_plan.hpp"
 #include "tests/simulation/disasters/census.hpp"
 #include "tests/simulation/links/link_faults.hpp"
@@ -46,15 +44,6 @@ private:
   driver& driver_;
 };
 
-struct command_result {
-  int code = 0;
-  command::json printed; ///< null unless it printed JSON
-  std::string errors;
-
-  /// For driver::await().
-  std::string problem() const { return code == 0 ? "" : "exit code " + std::to_string(code) + ": " + errors; }
-};
-
 class driver {
 public:
   driver(run_plan wanted, bool verbose, bool messages);
@@ -84,9 +73,8 @@ public:
   void with_admin(site& at, const std::function<void(admin_client&)>& call);
   /// As await(), for one call.
   void await_admin(site& at, const std::string& what, const std::function<result<void>(admin_client&)>& call);
-  /// Runs a function of the real command line.
-  command_result run_command(site& at, const std::string& title,
-                             const std::function<int(const command::streams&, admin_client&)>& run);
+  /// Runs what a command runs. Returns the error as await() takes it.
+  std::string operate(site& at, const std::string& title, const std::function<result<void>(admin_client&)>& run);
   /// Both isolation levels, from the log start up to the end or to an open transaction. Without `replica`, the
   /// leader's.
   std::optional<log_copy> read_log(site& at, const place& where, std::optional<node_id> replica = {});

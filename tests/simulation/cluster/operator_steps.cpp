@@ -99,7 +99,7 @@ void operator_steps::delete_topic() {
   driver_.await(
       "the restore of a deleted topic",
       [this] {
-        return restore_topic(driver_, cluster(), doomed_topic, std::string{doomed_topic} + ".restored").problem();
+        return restore_topic(driver_, cluster(), doomed_topic, std::string{doomed_topic} + ".restored").problem;
       },
       outcome::correctness);
 }
@@ -107,7 +107,7 @@ void operator_steps::delete_topic() {
 void operator_steps::copy_topic() {
   const auto& original = cluster().drawn.topics.front().name;
   auto copy = original + "." + std::to_string(++count_) + ".copy";
-  if (restore_topic(driver_, cluster(), original, copy).code != 0)
+  if (!restore_topic(driver_, cluster(), original, copy).problem.empty())
     driver_.run_for(10'000); // a broker repeats the request for that long, and could create the topic again
   driver_.await_admin(cluster(), "the deletion of " + copy, [&](admin_client& admin) {
     auto deleted = admin.delete_topic(copy);

@@ -104,7 +104,7 @@ void workloads::settle_store() {
   }
   std::function<void()> clean;
   if (driver_.draw(2) == 0 || site_.has_had_clone)
-    clean = [this] { driver_.await("`tier clean`", [this] { return clean_tiers(driver_, site_).problem(); }); };
+    clean = [this] { driver_.await("`tier clean`", [this] { return clean_tiers(driver_, site_); }); };
   site_.store_checks->await_cleanup(take_turn, clean);
 }
 

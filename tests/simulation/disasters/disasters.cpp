@@ -1,6 +1,7 @@
 #include "tests/simulation/disasters/disasters.hpp"
 
 #include "actors/admin_client/placement_admin.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/tier/layout.hpp"
 #include "tests/simulation/applications/applications.hpp"
 #include "tests/simulation/cluster/admin.hpp"
@@ -53,15 +54,16 @@ member* stopped_survivor(const site& victim, disaster kind) {
 }
 
 /// The offsets that the restore lists in other histories.
-conservation::selection left_in_other_histories(const command::json& printed, bool is_above_end) {
+conservation::selection left_in_other_histories(const command::restore_plan& plan, bool is_above_end) {
   std::map<place, std::pair<std::int64_t, std::int64_t>> named;
-  for (const auto& topic : printed.at("topics"))
-    for (const auto& one : topic.at("partitions"))
-      for (const auto& other : one.at("other_histories")) {
-        auto& range = named[{topic.at("topic").get<std::string>(), one.at("partition").get<std::int32_t>()}];
-        range = {is_above_end ? one.at("end").get<std::int64_t>() : 0,
-                 std::max(range.second, other.at("end").get<std::int64_t>())};
+  for (const auto& topic : plan.topics)
+    for (std::int32_t number = 0; const auto& one : topic.partitions) {
+      for (const auto& [writer, end] : one.other_histories) {
+        auto& range = named[{topic.name, number}];
+        range = {is_above_end ? one.state.end.value() : 0, std::max(range.second, end.value())};
       }
+      ++number;
+    }
   return [named](const place& where, std::int64_t offset) {
     auto found = named.find(where);
     return found != named.end() && offset >= found->second.first && offset < found->second.second;
@@ -235,33 +237,33 @@ void disaster_course::restore(site& next) {
   auto source_id = cluster_id_of(victim_);
   const auto& objects = driver_.world.store.bucket().objects();
   auto snapshot = objects.lower_bound(tier::snapshots_folder(source_id));
-  command::json printed{{"topics", command::json::array()}, {"actors", command::json::array()}};
+  command::restore_plan plan;
   if (snapshot != objects.end() && snapshot->first.starts_with(tier::snapshots_folder(source_id)))
     driver_.await(
         "the restore",
         [&] {
           auto done = restore_cluster(driver_, next, source_id);
-          printed = done.printed;
-          return done.code == 0 ? "" : done.errors + printed.value("problems", command::json{}).dump();
+          plan = done.plan;
+          return done.problem;
         },
         outcome::correctness);
   if (driver_.failed())
     return;
-  const auto& topics = printed.at("topics");
+  const auto& topics = plan.topics;
   name_unknown_topics([&](const metadata::topic& topic) {
-    return std::ranges::any_of(topics, [&](const auto& one) { return one.at("topic") == topic.name; });
+    return std::ranges::any_of(topics, [&](const auto& one) { return one.name == topic.name; });
   });
-  driver_.world.records.name_as_lost(victim_.drawn.name, left_in_other_histories(printed, true));
-  driver_.world.records.name_late_uploads(victim_.drawn.name, left_in_other_histories(printed, false));
+  driver_.world.records.name_as_lost(victim_.drawn.name, left_in_other_histories(plan, true));
+  driver_.world.records.name_late_uploads(victim_.drawn.name, left_in_other_histories(plan, false));
   for (const auto& one : topics) // so the snapshot has the link
-    if (const auto* was = victim_.image().find_topic(one.at("topic").get<std::string>());
-        was && was->is_mirror() && printed.dump().find(was->mirror->link) == std::string::npos)
+    if (const auto* was = victim_.image().find_topic(one.name);
+        was && was->is_mirror() && strings::join(plan.notes, " ").find(was->mirror->link) == std::string::npos)
       driver_.world.report.fail(outcome::correctness, "the restore says nothing of link " + was->mirror->link);
   if (topics.empty())
     for (const auto* kind : {schema_id_kind, "producer id"})
       driver_.world.records.forget_ids(next.drawn.name, kind);
   result_.has_restored_actor =
-      std::ranges::any_of(printed.at("actors"), [](const auto& one) { return one.at("paused_by_restore") == false; });
+      std::ranges::any_of(plan.actors, [](const auto& one) { return !one.is_paused_by_restore; });
   await_service(driver_, next);
 }
 
@@ -334,7 +336,7 @@ void end_clone(driver& runs, site& clone) {
   runs.heal();
   runs.run_for(late_put_max_ms);
   runs.on_delay = nullptr;
-  runs.await("`tier attach`", [&] { return attach_tiers(runs, runs.first(), command::kept_history::disks).problem(); });
+  runs.await("`tier attach`", [&] { return attach_tiers(runs, runs.first(), command::kept_history::disks).problem; });
   runs.first().has_had_clone = true;
   runs.first().start_store_checks();
 }

@@ -1,7 +1,7 @@
 #include "tests/simulation/disasters/recovery.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
-#include "cli/cluster/election_preview.hpp"
+#include "actors/operations/election_preview.hpp"
 #include "runtime/recovery/markers.hpp"
 #include "runtime/wire/raft_voters.hpp"
 #include "tests/simulation/applications/applications.hpp"

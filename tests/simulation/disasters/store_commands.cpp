@@ -1,8 +1,9 @@
 #include "tests/simulation/disasters/store_commands.hpp"
 
-#include "cli/restore/restore_command.hpp"
-#include "cli/tier/backup_reader.hpp"
+#include "actors/operations/tier/backup_reader.hpp"
 #include "runtime/base/cluster_lineage.hpp"
+#include "runtime/base/strings.hpp"
+#include <spdlog/spdlog.h>
 
 namespace troupe::simulation::cluster {
 
@@ -60,40 +61,48 @@ command::opened_store open_bucket(driver& runs, const site& at, std::string clus
           std::move(cluster_id)};
 }
 
-command_result run_restore(driver& runs, site& into, const std::string& source_id,
-                           const command::restore_choices& choices) {
-  command::restore_arguments arguments;
-  arguments.choices = choices;
-  arguments.stall_timeout_ms = 10'000;
-  arguments.is_confirmed = arguments.is_json = true;
-  return runs.run_command(into, "restore " + choices.new_name, [&](const command::streams& to, admin_client& admin) {
-    return command::restore_from_store(arguments, to, open_bucket(runs, into, source_id), admin);
+result<void> without_problems(const std::vector<std::string>& problems) {
+  return problems.empty() ? result<void>{} : fail(errc::invalid_request, strings::join(problems, "; "));
+}
+
+restore_result run_restore(driver& runs, site& into, const std::string& source_id, command::restore_choices choices) {
+  choices.lists_all = true;
+  restore_result done;
+  done.problem = runs.operate(into, "restore " + choices.new_name, [&](admin_client& admin) -> result<void> {
+    std::set<std::string> intact;
+    auto planned = command::make_restore_plan(choices, false, open_bucket(runs, into, source_id), admin, intact, {});
+    if (!planned)
+      return fail(std::move(planned));
+    auto& plan = done.plan = planned->plan;
+    if (!plan.blockers.empty())
+      return without_problems(plan.blockers);
+    command::progress_sink unseen;
+    const auto outcome = command::run_restore(admin, plan, 10'000, unseen);
+    plan.has_damage |= outcome.lacks_records;
+    return without_problems(command::restore_problems(plan, &outcome));
   });
-}
-
-bool needs_repair(const command::json& printed) {
-  return printed.contains("topics") && std::ranges::any_of(printed.at("topics"), [](const auto& topic) {
-           return std::ranges::any_of(topic.at("partitions"),
-                                      [](const auto& one) { return one.at("needs_repair") == true; });
-         });
-}
-
-command_result restore_skipping_damage(driver& runs, site& into, const std::string& source_id,
-                                       command::restore_choices choices) {
-  auto done = run_restore(runs, into, source_id, choices);
-  choices.skips_damaged = done.printed.is_object() && done.printed.value("damaged", false);
-  if (done.code != 0 && choices.skips_damaged)
-    done = run_restore(runs, into, source_id, choices);
-  if (needs_repair(done.printed))
-    runs.await("the repair of a restored topic", [&] { return repair_tiers(runs, into).problem(); });
+  spdlog::info("{}", strings::join(done.plan.notes, "; "));
   return done;
 }
 
-command_result run_upkeep(driver& runs, site& at, const std::string& name, int (*run)(const command::upkeep&),
-                          command::upkeep_arguments arguments = {}) {
-  arguments.is_confirmed = true;
-  return runs.run_command(at, "tier " + name, [&](const command::streams& to, admin_client& admin) {
-    return run({arguments, to, open_bucket(runs, at, cluster_id_of(at)), admin});
+restore_result restore_skipping_damage(driver& runs, site& into, const std::string& source_id,
+                                       command::restore_choices choices) {
+  auto done = run_restore(runs, into, source_id, choices);
+  choices.skips_damaged = done.plan.has_damage;
+  if (!done.problem.empty() && choices.skips_damaged)
+    done = run_restore(runs, into, source_id, choices);
+  auto needs_repair = [](const auto& topic) {
+    return std::ranges::any_of(topic.partitions, &command::partition_plan::needs_repair);
+  };
+  if (std::ranges::any_of(done.plan.topics, needs_repair))
+    runs.await("the repair of a restored topic", [&] { return repair_tiers(runs, into); });
+  return done;
+}
+
+std::string run_upkeep(driver& runs, site& at, const std::string& name, const command::upkeep_choices& choices,
+                       const std::function<result<void>(const command::upkeep&)>& run) {
+  return runs.operate(at, "tier " + name, [&](admin_client& admin) {
+    return run({choices, open_bucket(runs, at, cluster_id_of(at)), admin});
   });
 }
 
@@ -104,28 +113,30 @@ census own_copies(driver& runs, site& at) {
   return own;
 }
 
-conservation::selection printed_range(const command::json& partition, const command::json& range) {
-  const place named{original_of(partition.at("topic").get<std::string>()),
-                    partition.at("partition").get<std::int32_t>()};
-  return [named, from = range.at("from").get<std::int64_t>(), until = range.at("until").get<std::int64_t>()](
-             const place& where, std::int64_t offset) { return where == named && offset >= from && offset < until; };
+conservation::selection planned_range(const command::partition_choice& one, command::offset_range range) {
+  return
+      [named = place{original_of(one.topic), one.name.partition.value()}, range](const place& where, std::int64_t at) {
+        return where == named && offset{at} >= range.base && offset{at} < range.end;
+      };
 }
 
-void name_what_is_left(driver& runs, const site& at, const command::json& printed) {
-  for (const auto& one : printed.value("partitions", command::json::array())) {
-    if (one.at("keeps") != "disks")
+void name_what_is_left(driver& runs, const site& at, const command::attachment_plan& plan) {
+  for (const auto& one : plan.partitions) {
+    spdlog::info("{}: the disks end at {}, the store at {}; keeps the {} {}", one.label(), one.on_disks().end.value(),
+                 one.other ? one.other->state.end.value() : -1,
+                 one.keeps == command::kept_history::disks ? "disks" : "store", one.remark);
+    if (one.keeps != command::kept_history::disks)
       continue;
-    if (!one.at("store").is_null()) // that history includes the records that it has deleted
-      runs.world.records.leave_in_store(at.drawn.name,
-                                        printed_range(one, {{"from", 0}, {"until", one.at("store").at("until")}}));
-    for (const auto& lost : one.at("lost")) {
-      runs.world.records.name_as_lost(at.drawn.name, printed_range(one, lost));
-      runs.world.records.name_gap(at.drawn.name, printed_range(one, lost));
+    if (one.other) // that history includes the records that it has deleted
+      runs.world.records.leave_in_store(at.drawn.name, planned_range(one, {offset{0}, one.other->state.end}));
+    for (const auto& lost : one.lost_on_disks()) {
+      runs.world.records.name_as_lost(at.drawn.name, planned_range(one, lost));
+      runs.world.records.name_gap(at.drawn.name, planned_range(one, lost));
     }
   }
-  for (const auto& one : printed.value("other_topics", command::json::array())) {
-    const auto left = runs.copies.place_of({topic_id::parse(one.at("id").get<std::string>()).value(), {}});
-    if (left && one.at("restored") == false)
+  for (const auto& [id, name] : plan.newer.topics) {
+    const auto left = runs.copies.place_of({topic_id::parse(id).value(), {}});
+    if (left && !command::is_restored_topic(plan.newer, id))
       runs.world.records.name_as_lost(at.drawn.name,
                                       [&](const place& where, std::int64_t) { return where.topic == left->topic; });
   }
@@ -135,30 +146,45 @@ void name_what_is_left(driver& runs, const site& at, const command::json& printe
 
 std::string cluster_id_of(const site& one) { return cluster_lineage::parse(one.image().cluster_id()).cluster_id; }
 
-command_result repair_tiers(driver& runs, site& at) { return run_upkeep(runs, at, "repair", command::repair_store); }
+std::string repair_tiers(driver& runs, site& at) {
+  return run_upkeep(runs, at, "repair", {}, [](const command::upkeep& run) {
+    return command::plan_repairs(run).and_then([&](const auto& repairs) {
+      std::vector<std::string> problems;
+      for (const auto& one : repairs)
+        if (auto done = command::carry_out_repair(run, one); !done)
+          problems.push_back(one.label() + ": " + done.error().message());
+      return without_problems(problems);
+    });
+  });
+}
 
-command_result attach_tiers(driver& runs, site& at, command::kept_history keep,
-                            const std::vector<std::string>& topics) {
-  command::upkeep_arguments arguments;
-  arguments.topics = topics;
-  arguments.keep = keep;
-  arguments.is_json = true;
+attach_result attach_tiers(driver& runs, site& at, command::kept_history keep, const std::vector<std::string>& topics) {
+  attach_result done;
+  auto attach = [&](const command::upkeep& run) {
+    auto planned = command::plan_attachment(run).map([&](const auto& plan) { done.plan = plan; });
+    if (!planned || !done.plan.needs_choice())
+      return planned;
+    auto unblocked = without_problems(done.plan.blockers());
+    if (!unblocked && keep != command::kept_history::additions)
+      return unblocked;
+    command::progress_sink unseen;
+    return command::attach(run, done.plan, unseen).and_then([&](const auto&) { return unblocked; });
+  };
   constexpr std::array words{"", "disks", "store", "additions"};
-  return run_upkeep(runs, at, std::string{"attach "} + words.at(static_cast<std::size_t>(keep)),
-                    command::attach_to_store, arguments);
+  done.problem =
+      run_upkeep(runs, at, std::string{"attach "} + words.at(static_cast<std::size_t>(keep)), {topics, keep}, attach);
+  return done;
 }
 
 void choose_history(driver& runs, site& at, command::kept_history keep) {
   const auto own = own_copies(runs, at);
   runs.await("`tier attach`", [&] {
     auto done = attach_tiers(runs, at, keep);
-    name_what_is_left(runs, at, done.printed);
-    for (const auto& one : done.printed.value("partitions", command::json::array()))
-      if (one.at("blocked") == true && keep == command::kept_history::store) // as the command advises
-        name_what_is_left(
-            runs, at,
-            attach_tiers(runs, at, command::kept_history::disks, {one.at("topic").get<std::string>()}).printed);
-    return done.problem();
+    name_what_is_left(runs, at, done.plan);
+    for (const auto& one : done.plan.partitions)
+      if (!one.blocker.empty() && keep == command::kept_history::store) // as the command advises
+        name_what_is_left(runs, at, attach_tiers(runs, at, command::kept_history::disks, {one.topic}).plan);
+    return done.problem;
   });
   runs.world.records.name_left_in_store(at.drawn.name, own);
 }
@@ -180,24 +206,31 @@ void name_late_uploads(driver& runs, const site& at) {
                                        [&](const place& where, std::int64_t offset) { return offset < ends[where]; });
 }
 
-command_result clean_tiers(driver& runs, site& at) {
+std::string clean_tiers(driver& runs, site& at) {
   std::set<std::string> known;
   at.image().for_each_topic([&](const metadata::topic& topic) { known.insert(original_of(topic.name)); });
   // The command lists the topics that the cluster does not know.
   runs.world.records.discard(at.drawn.name,
                              [&](const place& where, std::int64_t) { return !known.contains(where.topic); });
   runs.world.records.give_up_other_histories(at.drawn.name, own_copies(runs, at));
-  auto done = run_upkeep(runs, at, "clean", command::clean_store);
-  if (done.errors.find("troupe tier repair") != std::string::npos)
+  auto done = run_upkeep(runs, at, "clean", {}, [](const command::upkeep& run) {
+    return command::plan_cleanup(run).and_then([&](const command::cleanup_plan& plan) {
+      std::size_t removed = 0;
+      return (plan.items.empty() ? result<void>{} : command::carry_out_cleanup(run, plan, removed)).and_then([&] {
+        return without_problems(plan.refusals);
+      });
+    });
+  });
+  if (done.find("troupe tier repair") != std::string::npos)
     repair_tiers(runs, at);
   return done;
 }
 
-command_result restore_cluster(driver& runs, site& into, const std::string& source_id) {
+restore_result restore_cluster(driver& runs, site& into, const std::string& source_id) {
   return restore_skipping_damage(runs, into, source_id, {});
 }
 
-command_result restore_topic(driver& runs, site& at, const std::string& topic, const std::string& new_name) {
+restore_result restore_topic(driver& runs, site& at, const std::string& topic, const std::string& new_name) {
   return restore_skipping_damage(runs, at, cluster_id_of(at), {{topic}, new_name});
 }
 

@@ -1,9 +1,11 @@
 #include "tests/simulation/links/link_operator.hpp"
 
 #include "actors/admin_client/link_admin.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/link_queries.hpp"
 
-#include <spdlog/fmt/fmt.h>
+#include <nlohmann/json.hpp>
+#include <spdlog/spdlog.h>
 
 namespace troupe::simulation::cluster {
 
@@ -20,19 +22,69 @@ std::map<place, std::int64_t> starts_in(const census& copies, const std::string&
 
 } // namespace
 
-command_result link_operator::run(const std::string& name, subcommand which) {
-  command::link_arguments arguments{
-      .name = link_.name, .give_up_ms = 8'000, .is_json = true, .is_confirmed = true, .deletes_mirrors = true};
-  arguments.edits.emplace_back([this, &drawn = *driver_.drawn.link](wire::link_settings_fields& settings) {
-    for (const auto& node : link_.source.drawn.nodes)
-      for (const auto& listener : node.listeners)
-        settings.source += fmt::format("{}{}:{}", settings.source.empty() ? "" : ",", listener.host, listener.port);
-    settings.excluded_topics = {unlinked_topics};
-    settings.bytes_per_second = has_lifted_rate_limit_ ? 0 : drawn.bytes_per_second;
-    settings.keeps_deleted = drawn.keeps_deleted;
-    settings.sync_interval_ms = drawn.sync_interval_ms;
+std::string link_operator::run(const std::string& name, const std::function<result<void>(admin_client&)>& operation) {
+  link_.is_repairing = name == "repair";
+  auto problem = driver_.operate(link_.mirror, "link " + name, operation);
+  link_.is_repairing = false;
+  follow_advice(problem);
+  return problem;
+}
+
+std::string link_operator::configure(metadata::link_action action) {
+  const auto& drawn = *driver_.drawn.link;
+  wire::link_settings_fields settings{.topics = {".*"}, .excluded_topics = {unlinked_topics}, .groups = {".*"}};
+  for (const auto& node : link_.source.drawn.nodes)
+    for (const auto& listener : node.listeners)
+      settings.source += fmt::format("{}{}:{}", settings.source.empty() ? "" : ",", listener.host, listener.port);
+  settings.bytes_per_second = has_lifted_rate_limit_ ? 0 : drawn.bytes_per_second;
+  settings.keeps_deleted = drawn.keeps_deleted;
+  settings.sync_interval_ms = drawn.sync_interval_ms;
+  const auto is_new = action == metadata::link_action::create;
+  std::string advice;
+  auto problem = run(is_new ? "create" : "alter", [&](admin_client& admin) {
+    auto done = command::alter_link(admin, action, {.name = link_.name, .settings = settings});
+    for (const auto& message :
+         done&& is_new ? command::first_round_of(admin, whole()).problems : std::vector<links::problem>{})
+      advice += message.text();
+    return done;
   });
-  auto before = name == "repair" || name == "failback" ? driver_.take_census() : census{};
+  follow_advice(advice);
+  return problem;
+}
+
+std::string link_operator::set_paused(bool is_paused) {
+  return run(is_paused ? "pause" : "resume", [&](admin_client& admin) {
+    return command::read_link(admin, whole())
+        .and_then([&](const auto& now) { return command::set_link_paused(admin, whole(), now, is_paused, false); })
+        .map([](const auto&) {});
+  });
+}
+
+std::string link_operator::change(const std::string& name, metadata::link_action action) {
+  const auto restarts = action == metadata::link_action::repair || action == metadata::link_action::restart;
+  const auto before = restarts ? driver_.take_census() : census{};
+  result<command::link_change> plan;
+  auto problem = run(name, [&](admin_client& admin) {
+    if (restarts)
+      plan = command::plan_link_restart(admin, whole(), action, poller(admin));
+    else if (action == metadata::link_action::remove)
+      plan = command::plan_link_deletion(admin, whole(), true);
+    else
+      plan = command::read_link(admin, whole()).map([&](const auto& now) {
+        return command::plan_link_failover(admin, whole(), now);
+      });
+    return plan.and_then([&](const auto& shown) { return command::apply_link_change(admin, shown, poller(admin)); });
+  });
+  if (plan) {
+    follow_advice(strings::join(plan->losses.warnings, " "));
+    accept(*plan, before);
+    driver_.check_copies("after `link " + name + "`");
+  }
+  return problem;
+}
+
+void link_operator::accept(const command::link_change& plan, const census& before) {
+  spdlog::info("{}", command::losses_json(plan.losses).dump());
   // The command says that a transaction whose marker it discards may change its outcome.
   auto decided_at = [&](const place& where, std::int64_t at) {
     auto last = at;
@@ -41,38 +93,25 @@ command_result link_operator::run(const std::string& name, subcommand which) {
         last = std::max(last, one.records->at(at).marker_at);
     return last;
   };
-  link_.is_repairing = name == "repair";
-  auto done = driver_.run_command(link_.mirror, "link " + name, std::bind_front(which, arguments));
-  link_.is_repairing = false;
-  follow_advice(done.errors);
-  if (!done.printed.contains("losses"))
-    return done;
   auto& records = driver_.world.records;
-  for (const auto& loss : done.printed.at("losses"))
-    if (loss.at("is_discarded") == true)
-      records.discard(
-          link_.mirror.drawn.name,
-          [&, named = place{loss.at("topic"), loss.at("partition")}, from = loss.at("from").get<std::int64_t>(),
-           until = loss.at("until").is_null() ? INT64_MAX : loss.at("until").get<std::int64_t>()](const place& where,
-                                                                                                  std::int64_t at) {
-            return where == named && at < until && decided_at(where, at) >= from;
-          });
+  for (const auto& loss : plan.losses.losses)
+    if (loss.is_discarded)
+      records.discard(link_.mirror.drawn.name, [&](const place& where, std::int64_t at) {
+        return where == place{loss.topic, loss.partition} && (loss.until < 0 || at < loss.until)
+               && decided_at(where, at) >= loss.from;
+      });
   for (const auto& [where, start] : starts_in(before, link_.source.drawn.name))
-    for (const auto& warning : done.printed.at("warnings"))
-      if (warning.get<std::string>().starts_with(where.topic + " loses its oldest"))
+    for (const auto& warning : plan.losses.warnings)
+      if (warning.starts_with(where.topic + " loses its oldest"))
         records.deleting(link_.mirror.drawn.name, where, start, 0);
-  for (const auto& one : done.printed.at("group_offsets"))
-    if (one.at("group") == moving_group && place{one.at("topic"), one.at("partition")} == place{linked_topic, 0}
-        && one.at("becomes").is_null())
+  for (const auto& one : plan.groups.offsets)
+    if (one.group == moving_group && place{one.topic, one.partition.value()} == place{linked_topic, 0}
+        && one.after == no_offset)
       link_.has_moved = false;
-  for (const auto& topic : done.printed.at("copied_again")) {
-    link_.named_as_copied_again.insert(topic.get<std::string>());
-    records.discard(link_.mirror.drawn.name, [name = topic.get<std::string>()](const place& where, std::int64_t) {
-      return where.topic == name;
-    });
+  for (const auto& topic : plan.losses.copied_again) {
+    link_.named_as_copied_again.insert(topic);
+    records.discard(link_.mirror.drawn.name, [&](const place& where, std::int64_t) { return where.topic == topic; });
   }
-  driver_.check_copies("after `link " + name + "`");
-  return done;
 }
 
 void link_operator::follow_advice(const std::string& text) {
@@ -108,7 +147,7 @@ std::optional<links::link_status> link_operator::status() {
 
 void link_operator::create() {
   driver_.await("the creation of link " + link_.name,
-                [this] { return exists() ? "" : "it is missing: " + run("create", command::create_link).errors; });
+                [this] { return exists() ? "" : "it is missing: " + configure(metadata::link_action::create); });
 }
 
 std::string link_operator::check_offers(const std::vector<metadata::topic_ptr>& promoted) {
@@ -134,7 +173,7 @@ void link_operator::fail_back(const link_checker& forward) {
     if (promoted.empty())
       return {};
     auto problem = check_offers(promoted);
-    return problem.empty() ? "it is not done: " + run("failback", command::fail_back_link).errors : problem;
+    return problem.empty() ? "it is not done: " + change("failback", metadata::link_action::restart) : problem;
   });
 }
 
@@ -153,15 +192,14 @@ void link_operator::delete_mirror(const std::string& topic) {
 
 void link_operator::resume() {
   driver_.await("the link to resume", [this] {
-    return image().find_link(link_.name)->is_paused ? "it is paused: " + run("resume", command::resume_link).errors
-                                                    : "";
+    return image().find_link(link_.name)->is_paused ? "it is paused: " + set_paused(false) : "";
   });
 }
 
 void link_operator::lift_rate_limit() {
   has_lifted_rate_limit_ = true;
   if (image().find_link(link_.name)->settings.bytes_per_second > 0)
-    run("configure", command::reconfigure_link);
+    configure(metadata::link_action::alter);
 }
 
 std::string link_operator::summary() {
@@ -181,7 +219,7 @@ bool link_operator::reports_failure_of(const std::string& topic) {
 
 void link_operator::tend() {
   if (image().find_link(link_.name)->is_paused)
-    run("resume", command::resume_link);
+    set_paused(false);
   auto has_failed = false;
   for (const auto& topic : metadata::topics_of_link(image(), link_.name)) {
     if (link_.follows_disaster && topic->is_mirror() && !link_.source.known.find(topic->name)
@@ -203,7 +241,7 @@ void link_operator::tend() {
       link_.allow_discards();
   }
   if (has_failed)
-    run("repair", command::repair_link);
+    change("repair", metadata::link_action::repair);
 }
 
 void link_operator::check_status() {
@@ -226,11 +264,25 @@ std::string link_operator::find_mirror() const {
 }
 
 void link_operator::promote() {
-  driver_.await("a promotion to be accepted", [this]() -> std::string {
+  auto attempt = [this](admin_client& admin) {
+    auto watch = poller(admin);
+    return command::plan_promotion(admin, whole(), watch, false).and_then([&](const auto& plan) -> result<void> {
+      std::string obstacles;
+      for (const auto& one : plan.obstacles)
+        obstacles += one.text() + ". ";
+      if (!obstacles.empty())
+        return fail(errc::busy, obstacles);
+      auto closing = poller(admin);
+      return command::close_mirrors(admin, whole(), metadata::link_action::promote, plan.topics, closing).and_then([&] {
+        return closing.await_round();
+      });
+    });
+  };
+  driver_.await("a promotion to be accepted", [&]() -> std::string {
     if (image().find_link(link_.name)->is_promoted)
       return {};
     tend();
-    return "it is not: " + run("promote", command::promote_link).errors;
+    return "it is not: " + run("promote", attempt);
   });
   driver_.await("the promotion", [this] { return find_mirror(); });
 }
@@ -239,13 +291,13 @@ void link_operator::fail_over() {
   driver_.await("the failover", [this] {
     return image().find_link(link_.name)->is_promoted
                ? find_mirror()
-               : "it is not accepted: " + run("failover", command::fail_over_link).errors;
+               : "it is not accepted: " + change("failover", metadata::link_action::failover);
   });
 }
 
 void link_operator::remove() {
   driver_.await("the deletion of link " + link_.name,
-                [this] { return exists() ? "it is there: " + run("delete", command::delete_link).errors : ""; });
+                [this] { return exists() ? "it is there: " + change("delete", metadata::link_action::remove) : ""; });
 }
 
 } // namespace troupe::simulation::cluster

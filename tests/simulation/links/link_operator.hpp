@@ -1,7 +1,7 @@
-// Runs the real `troupe link` commands. Each is repeated until the metadata show its effect.
+// Runs the real operations of `troupe link`. Each is repeated until the metadata show its effect.
 #pragma once
 
-#include "cli/link/link_actions.hpp"
+#include "actors/operations/link/link_change.hpp"
 #include "tests/simulation/cluster/driver.hpp"
 #include "tests/simulation/links/link_checker.hpp"
 
@@ -15,7 +15,7 @@ public:
   void create();
   /// Makes the old source's topics mirrors, after checking that it discards what `forward` has left behind.
   void fail_back(const link_checker& forward);
-  void pause() { run("pause", command::pause_link); }
+  void pause() { set_paused(true); }
   void resume();
   /// Tries once.
   void lift_rate_limit();
@@ -36,11 +36,17 @@ private:
   bool reports_failure_of(const std::string& topic);
   /// Does what an error message says.
   void follow_advice(const std::string& text);
-  using subcommand = int (*)(const command::link_arguments&, const command::streams&, admin_client&);
 
   const metadata::metadata_image& image() const { return link_.mirror.image(); }
-  /// Tells the checkers what it says that it discards.
-  command_result run(const std::string& name, subcommand which);
+  command::link_selection whole() const { return {link_.name, {}}; }
+  command::link_poller poller(admin_client& admin) const { return {admin, whole(), 8'000}; }
+  /// These return the error, if any.
+  std::string run(const std::string& name, const std::function<result<void>(admin_client&)>& operation);
+  std::string configure(metadata::link_action action);
+  std::string set_paused(bool is_paused);
+  /// Tells the checkers what the plan discards.
+  std::string change(const std::string& name, metadata::link_action action);
+  void accept(const command::link_change& plan, const census& before);
   std::optional<links::link_status> status();
   std::string check_offers(const std::vector<metadata::topic_ptr>& promoted);
   std::string find_mirror() const;

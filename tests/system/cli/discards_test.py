@@ -1,37 +1,15 @@
 """Every way to discard records says the same about them. Only a person at a terminal is asked."""
 
-import os
 import pathlib
-import pty
-import shlex
-import signal
 
-import commands
 import console_api
 import node
 import process
 import tiered
+from commands import on_terminal
 from report import Cases, check, check_contains, check_equal, expect, main
 
 cases = Cases("discards")
-
-
-def on_terminal(broker, typed, *args, redirect="", in_script=False, launcher=""):
-    """(the exit code, the screen)"""
-    line = shlex.join([commands.BINARY, *args, "--server", broker.address])
-    pid, terminal = pty.fork()
-    if pid == 0:
-        signal.alarm(60)
-        os.execvp("sh", ["sh", "-c", f"{line}; exit $?" if in_script else f"exec {launcher} {line} {redirect}"])
-    screen = b""
-    with open(terminal, "r+b", buffering=0) as device:
-        device.write(f"{typed}\n".encode())
-        try:
-            while chunk := device.read(4096):
-                screen += chunk
-        except OSError:  # the command has closed the terminal
-            pass
-        return os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]), screen.decode()
 
 
 def filled(broker, name):

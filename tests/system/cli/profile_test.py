@@ -39,6 +39,14 @@ def a_profile_logs_in_and_keeps_its_secret(broker):
 
 
 @cases.case
+def an_import_ignores_what_its_protocol_does_not_use(broker):
+    file = broker.folder / "plain.properties"
+    file.write_text(f"bootstrap.servers={broker.address}\nsecurity.protocol=PLAINTEXT\nsasl.mechanism=PLAIN\n")
+    check_contains(troupe("profile", "create", "plain", "--config", file).err, f"ignoring {file}:3")
+    troupe("topic", "list", "--profile", "plain")
+
+
+@cases.case
 def the_current_profile_applies_only_if_nothing_names_a_cluster(broker):
     create(broker, "current", "--use")
     troupe("topic", "create", "by-default")

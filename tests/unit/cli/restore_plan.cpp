@@ -1,8 +1,8 @@
 #define CAF_SUITE restore_plan
 
-#include "cli/restore/restore_plan.hpp"
-#include "cli/restore/actor_state.hpp"
-#include "cli/restore/source_choice.hpp"
+#include "actors/operations/restore/restore_plan.hpp"
+#include "actors/operations/restore/actor_state.hpp"
+#include "actors/operations/restore/source_choice.hpp"
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/worker/changelog_mark.hpp"
 

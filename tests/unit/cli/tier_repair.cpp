@@ -1,8 +1,8 @@
 #define CAF_SUITE tier_repair
 #include "caf/test/unit_test.hpp"
 
-#include "cli/tier/attach_plan.hpp"
-#include "cli/tier/repair.hpp"
+#include "actors/operations/tier/attach_plan.hpp"
+#include "actors/operations/tier/repair.hpp"
 #include "runtime/object_store/blocking_store.hpp"
 #include "tests/unit/runtime/tier/tier_rig.hpp"
 

@@ -1,1 +1,1 @@
-troupe_test(link_verify ROOMS cli runtime/client runtime/record)
+troupe_test(link_verify ROOMS actors/operations runtime/client runtime/record)

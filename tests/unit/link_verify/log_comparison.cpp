@@ -1,6 +1,6 @@
 #define CAF_SUITE log_comparison
 
-#include "cli/link/log_comparison.hpp"
+#include "actors/operations/link/log_comparison.hpp"
 #include "runtime/client/open_batches.hpp"
 #include "runtime/record/builder.hpp"
 #include "tests/support/seeds.hpp"

@@ -1,0 +1,52 @@
+#include "actors/operations/moment.hpp"
+
+#include "runtime/base/clock.hpp"
+
+#include <troupe/admin.hpp>
+#include <troupe/cluster_access.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <ctime>
+#include <thread>
+
+namespace troupe::command {
+
+std::int64_t monotonic_ns() noexcept {
+  static const system_clock clock;
+  return clock.monotonic_ns();
+}
+
+std::int64_t monotonic_ms() noexcept { return monotonic_ns() / ns_per_ms; }
+
+timestamp_ms wall_time() noexcept {
+  static const system_clock clock;
+  return clock.wall();
+}
+
+std::string utc_text(timestamp_ms time) {
+  auto seconds = static_cast<std::time_t>(time.value() / 1000);
+  std::tm parts{};
+  ::gmtime_r(&seconds, &parts);
+  char text[32];
+  auto size = std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%S", &parts);
+  char fraction[8];
+  std::snprintf(fraction, sizeof fraction, ".%03dZ", static_cast<int>(time.value() % 1000));
+  return std::string{text, size} + fraction;
+}
+
+int remaining_ms(std::int64_t deadline_ms, std::int64_t at_most) noexcept {
+  return static_cast<int>(std::clamp<std::int64_t>(deadline_ms - monotonic_ms(), 0, at_most));
+}
+
+void sleep_ms(std::int64_t duration_ms) noexcept {
+  if (duration_ms > 0)
+    std::this_thread::sleep_for(std::chrono::milliseconds{duration_ms});
+}
+
+timestamp_ms wall_time(const admin_client& admin) {
+  return admin.access().clock ? admin.access().clock->wall() : wall_time();
+}
+
+} // namespace troupe::command

@@ -1,0 +1,157 @@
+#include "actors/operations/restore/restore_inputs.hpp"
+
+#include "actors/admin_client/actor_admin.hpp"
+#include "actors/operations/restore/actor_state.hpp"
+#include "actors/operations/restore/backup_check.hpp"
+#include "actors/operations/restore/schema_inputs.hpp"
+#include "actors/operations/restore/source_choice.hpp"
+#include "actors/operations/restore/topic_planning.hpp"
+#include "actors/operations/tier/cluster_store.hpp"
+#include "actors/operations/tier/folder_use.hpp"
+#include "runtime/base/io_threads.hpp"
+#include "runtime/metadata/topic_name.hpp"
+
+#include <troupe/security_admin.hpp>
+
+namespace troupe::command {
+
+namespace {
+
+constexpr std::size_t offsets_readers_max = 16;
+
+/// A partition that cannot be read to its end yields no offsets, since later records may have replaced any of them.
+result<saved_groups> replay_offsets_topic(const backup_reader& reader, backup& source) {
+  auto topic = source.topics.find(std::string{metadata::offsets_topic_name});
+  if (topic == source.topics.end())
+    return saved_groups{};
+  auto& partitions = topic->second.partitions;
+  std::vector<result<saved_groups>> replayed(partitions.size());
+  for_each_parallel(partitions.size(), offsets_readers_max, [&](std::size_t index) {
+    saved_groups groups;
+    auto apply = [&](const record::batch_view& batch) {
+      return decode_group_records(batch).map([&](const auto& records) { replay_offsets(source, records, groups); });
+    };
+    const auto& one = partitions[index];
+    replayed[index] =
+        reader.for_each_committed(one, one.state.start, one.state.end, apply).map([&] { return std::move(groups); });
+  });
+  saved_groups all;
+  for (std::size_t i = 0; i < partitions.size(); ++i) {
+    if (replayed[i])
+      all.merge(*replayed[i]);
+    else if (is_damage(replayed[i].error()))
+      partitions[i].damage = sentence_of(replayed[i].error());
+    else
+      return fail(std::move(replayed[i]));
+  }
+  return all;
+}
+
+result<std::string> topic_config_value(admin_client& admin, const std::string& topic, std::string_view key) {
+  return admin.describe_configs({.name = topic}).map([&](const std::vector<admin_client::config_entry>& configs) {
+    auto found = std::ranges::find(configs, key, &admin_client::config_entry::name);
+    return found == configs.end() ? "" : found->value.value_or("");
+  });
+}
+
+} // namespace
+
+result<restore_target> look_at_target(admin_client& admin, const admin_client::cluster_info& cluster,
+                                      const opened_store& store) {
+  auto actors = check_cluster_store(admin, cluster.id, store).and_then([&] { return list_actors(admin); });
+  if (!actors)
+    return fail(std::move(actors));
+  auto acls = security_admin{admin}.list_acls({metadata::acl_resource::cluster});
+  if (!acls && acls.error() != errc::security_disabled)
+    return fail(std::move(acls));
+  return restore_target{cluster.id, cluster.brokers.size(), acls.has_value(), {}, std::move(*actors)};
+}
+
+result<std::string> restored_from(admin_client& admin, const std::string& topic) {
+  return topic_config_value(admin, topic, restored_from_key);
+}
+
+result<void> find_existing_topics(admin_client& admin, const backup& source, const restore_choices& choices,
+                                  restore_target& target) {
+  auto topics = admin.list_topics();
+  if (!topics)
+    return fail(std::move(topics));
+  for (const auto& topic : *topics) {
+    if (choices.new_name.empty() ? !source.topics.contains(topic.name) : topic.name != choices.new_name)
+      continue;
+    auto origin = restored_from(admin, topic.name);
+    if (!origin)
+      return fail(std::move(origin));
+    target.topics[topic.name] = std::move(*origin);
+  }
+  return {};
+}
+
+result<void> find_owners(admin_client& admin, const opened_store& store, const backup& source, restore_target& target) {
+  auto uses = find_folder_use(admin, target.cluster_id, backup_reader{*store.objects});
+  if (!uses)
+    return fail(std::move(uses));
+  std::set<std::string> needed;
+  for (const auto& [name, topic] : source.topics)
+    needed.merge(folders_of(source, topic));
+  for (const auto& [name, use] : *uses) {
+    if (std::ranges::none_of(use.foreign, [&](const std::string& folder) { return needed.contains(folder); }))
+      continue;
+    auto deletes = topic_config_value(admin, name, metadata::delete_restored_key);
+    if (!deletes)
+      return fail(std::move(deletes));
+    if (metadata::is_set({{std::string{metadata::delete_restored_key}, *deletes}}, metadata::delete_restored_key))
+      for (const auto& folder : use.foreign)
+        target.owners[folder] = name;
+  }
+  return {};
+}
+
+void find_target_schemas(admin_client& admin, const restore_source& source, restore_target& target) {
+  const auto& image = *source.stored.snapshot.image;
+  const auto* topic = image.find_topic(metadata::schemas_topic_name);
+  if (!topic || target.cluster_id == image.cluster_id()
+      || (target.topics.contains(topic->name) && target.topics.at(topic->name) == origin_of(image, *topic)))
+    return;
+  if (auto schemas = read_target_schemas(admin); schemas || schemas.error() != errc::not_found)
+    target.schemas = std::move(schemas);
+}
+
+result<restore_source> read_restore_source(objects::object_store& store, const std::string& cluster,
+                                           const restore_choices& choices, std::set<std::string>* intact) {
+  const backup_reader reader{store, choices.writer};
+  auto is_chosen = [&](std::string_view name) {
+    return choices.is_whole_cluster() || std::ranges::count(choices.topics, name) > 0;
+  };
+  auto is_wanted = [&](const std::string& name) {
+    return is_chosen(name) || name == metadata::offsets_topic_name || name == metadata::schemas_topic_name;
+  };
+  auto stored = choose_snapshot(store, cluster, choices).and_then([&](cluster_snapshot&& snapshot) {
+    return reader.find_partitions(std::move(snapshot), is_wanted);
+  });
+  if (!stored)
+    return fail(std::move(stored));
+  std::set<std::string> none;
+  auto damaged =
+      reader.load_states(*stored).and_then([&] { return check_backups(reader, *stored, intact ? *intact : none); });
+  auto schemas = damaged.and_then([&](const auto&) { return read_source_schemas(reader, *stored); });
+  if (!is_chosen(metadata::schemas_topic_name))
+    stored->topics.erase(std::string{metadata::schemas_topic_name});
+  auto groups = schemas.and_then([&](const auto&) { return replay_offsets_topic(reader, *stored); });
+  if (!groups)
+    return fail(std::move(groups));
+  auto has_records = [&](const stored_partition& partition, offset from, offset end) {
+    auto is_found = false;
+    auto note = [&](const record::batch_view&) {
+      is_found = true;
+      return result<void>{};
+    };
+    return reader.for_each_committed(partition, from, end, note).map([&] { return is_found; });
+  };
+  return align_changelogs(*stored, *groups, has_records).map([&](std::set<std::string>&& unaligned) {
+    return restore_source{std::move(*stored), std::move(*groups), std::move(unaligned), std::move(*damaged),
+                          std::move(*schemas)};
+  });
+}
+
+} // namespace troupe::command

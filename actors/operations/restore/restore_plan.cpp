@@ -1,0 +1,218 @@
+#include "actors/operations/restore/restore_plan.hpp"
+
+#include "actors/operations/restore/restore_losses.hpp"
+#include "actors/operations/restore/schema_planning.hpp"
+#include "actors/operations/restore/topic_planning.hpp"
+#include "runtime/metadata/id_gaps.hpp"
+#include "runtime/metadata/security_image.hpp"
+#include "runtime/metadata/topic_name.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+class group_planner {
+public:
+  group_planner(const restore_source& source, restore_plan& plan) : source_(source), plan_(plan) {
+    for (const auto& topic : plan.topics)
+      if (topic.is_restored())
+        restored_[topic.source_name] = &topic;
+  }
+
+  void add(const std::string& name, const saved_group& saved) {
+    const auto& image = *source_.stored.snapshot.image;
+    group_plan group;
+    std::set<std::string> unknown;
+    lowered_.clear();
+    auto lacks_state = !plan_.choices.new_name.empty() && image.actors().contains(name);
+    // With the marks of a lost changelog, the actor could not be resumed.
+    auto is_orphaned = has_unknown_changelog(source_.stored, name, saved);
+    lacks_state |= is_orphaned && !plan_.choices.is_whole_cluster();
+    for (const auto& [input, versions] : saved.offsets) {
+      const auto& one = versions.chosen();
+      const auto* topic = find(input.topic, input.partition);
+      if (plan_.choices.is_whole_cluster() && !image.find_topic(input.topic))
+        unknown.insert(input.topic);
+      if (!topic || one.at < offset{0} || (!one.topic.is_zero() && one.topic != topic->source_id))
+        continue;
+      auto state = state_position_of(source_.stored, input, one.metadata);
+      lacks_state |= state && !restored_.contains(state->changelog);
+      auto at = clamped(*topic, input.partition, one.at);
+      const auto& stored = topic->partitions[static_cast<std::size_t>(input.partition)].state;
+      auto keeps_epoch = at == one.at && at > stored.start && one.epoch <= stored.last_epoch;
+      group.offsets[{topic->name, partition_id{input.partition}}] = {at, keeps_epoch ? one.epoch : no_leader_epoch,
+                                                                     is_orphaned ? "" : one.metadata};
+    }
+    for (const auto& [input, start] : saved.share_starts)
+      if (const auto* known = image.find_topic(input.topic))
+        if (const auto* topic = find(known->name, input.partition.value()))
+          group.share_starts[{topic->name, input.partition}] = clamped(*topic, input.partition.value(), start);
+    if (!unknown.empty())
+      plan_.notes.push_back("group '" + name + "' loses its offsets of topics that the snapshot does not have: "
+                            + some_names(plan_.choices, {unknown.begin(), unknown.end()}));
+    if (group.offsets.empty() && group.share_starts.empty())
+      return;
+    if (lacks_state) {
+      left_out_.push_back(name);
+      return;
+    }
+    if (!lowered_.empty())
+      plan_.notes.push_back("group '" + name + "' had read beyond the restored records, and moves back: "
+                            + some_names(plan_.choices, lowered_));
+    if (!group.share_starts.empty())
+      plan_.notes.push_back("share group '" + name + "' delivers the records above its start offsets again");
+    plan_.groups[name] = std::move(group);
+  }
+
+  void add_notes() const {
+    if (!left_out_.empty())
+      plan_.notes.push_back("the offsets of these actors are left out, because they fit only together with the rest of "
+                            "the actor: "
+                            + some_names(plan_.choices, left_out_));
+  }
+
+private:
+  const topic_plan* find(const std::string& topic, std::int32_t partition) const {
+    auto found = restored_.find(topic);
+    return found != restored_.end() && partition >= 0 && partition < std::ssize(found->second->partitions)
+               ? found->second
+               : nullptr;
+  }
+
+  offset clamped(const topic_plan& topic, std::int32_t partition, offset at) {
+    const auto& one = topic.partitions[static_cast<std::size_t>(partition)];
+    // The source's heads may have gone since the topic was created; then only the cluster knows the range.
+    if (topic.action == topic_action::resume && !one.is_known && is_meant_to_be_stored(topic.configs))
+      return at;
+    if (at > one.state.end)
+      lowered_.push_back(partition_label(topic.name, static_cast<std::size_t>(partition)) + " from "
+                         + std::to_string(at.value()) + " to " + std::to_string(one.state.end.value()));
+    return std::clamp(at, one.state.start, one.state.end);
+  }
+
+  const restore_source& source_;
+  restore_plan& plan_;
+  std::map<std::string, const topic_plan*> restored_; ///< by the source's name
+  std::vector<std::string> left_out_;
+  std::vector<std::string> lowered_; ///< of the current group
+};
+
+/// False if some offsets are unreadable.
+bool plan_group_offsets(const restore_source& source, restore_plan& plan) {
+  group_planner planner{source, plan};
+  for (const auto& [name, saved] : source.groups)
+    planner.add(name, saved);
+  planner.add_notes();
+  auto topic = source.stored.topics.find(std::string{metadata::offsets_topic_name});
+  auto is_complete = true;
+  for (std::size_t i = 0; topic != source.stored.topics.end() && i < topic->second.partitions.size(); ++i) {
+    const auto& one = topic->second.partitions[i];
+    plan.offsets_uploaded_at = std::max(plan.offsets_uploaded_at, one.state.uploaded_at);
+    if (one.damage.empty())
+      continue;
+    is_complete = false;
+    plan.has_damage = true;
+    auto text = partition_label(topic->first, i) + " is damaged, so its groups have no offsets: " + one.damage;
+    if (plan.choices.skips_damaged)
+      plan.notes.push_back(std::move(text));
+    else
+      plan.problems.push_back(text + "; --skip-damaged accepts that, and restores the actors paused");
+  }
+  return is_complete;
+}
+
+void plan_actor_definitions(const restore_source& source, const std::optional<restore_target>& target,
+                            bool has_all_offsets, restore_plan& plan) {
+  if (!has_all_offsets && !plan.choices.skips_damaged)
+    return;
+  for (const auto& [name, configs] : source.stored.snapshot.image->actors()) {
+    auto actor = metadata::parse_actor(name, configs);
+    if (target && target->actors.contains(name)) {
+      if (actor != target->actors.at(name))
+        plan.notes.push_back("actor '" + name + "' already exists, and keeps its own definition");
+      continue;
+    }
+    if (!actor) {
+      plan.problems.push_back("actor '" + name + "' is not restored: " + actor.error().detail);
+      continue;
+    }
+    actor_plan one{name, configs, {metadata::changelog_topic(name), metadata::repartition_topic(name)}};
+    one.topics.insert(actor->dead_letter_topic);
+    for (const auto* names : {&actor->inputs, &actor->tables, &actor->outputs})
+      one.topics.insert(names->begin(), names->end());
+    one.is_paused_by_restore = !has_all_offsets || source.unaligned.contains(name);
+    if (one.is_paused_by_restore) {
+      one.configs[std::string{metadata::actor_paused_key}] = "true";
+      plan.notes.push_back("actor '" + name + "' comes back paused, because the backup has no offsets that match its "
+                           + "state: `troupe actor resume " + name + "` accepts that some inputs are missed or count "
+                           + "twice, and `troupe actor reset " + name + "` starts again with empty stores");
+    }
+    plan.actors.push_back(std::move(one));
+  }
+}
+
+/// Such an actor would start as soon as its inputs exist, before their offsets do.
+void check_waiting_actors(const restore_target& target, restore_plan& plan) {
+  for (const auto& [name, actor] : target.actors) {
+    auto is_new_input = [&inputs = actor.inputs](const topic_plan& topic) {
+      return topic.action == topic_action::create && std::ranges::count(inputs, topic.name) > 0;
+    };
+    if (!actor.paused && plan.groups.contains(name) && std::ranges::any_of(plan.topics, is_new_input))
+      plan.blockers.push_back("actor '" + name
+                              + "' already exists and would start before its offsets are restored: run "
+                              + "`troupe actor pause " + name + "` first, and resume it after the restore");
+  }
+}
+
+void plan_restored_acls(const std::optional<restore_target>& target, restore_plan& plan) {
+  const auto& security = plan.snapshot.image->security();
+  if (plan.choices.is_whole_cluster())
+    plan.acls = security.find_acls({});
+  else
+    for (const auto& topic : plan.topics)
+      for (auto acl :
+           security.find_acls({metadata::acl_resource::topic, topic.source_name, metadata::acl_pattern::literal}))
+        if (topic.is_restored()) {
+          acl.name = topic.name;
+          plan.acls.push_back(std::move(acl));
+        }
+  if (!plan.acls.empty() && target && !target->has_authorizer) {
+    plan.acls.clear();
+    plan.notes.emplace_back("the ACLs are not restored, because this cluster has no authorizer: every client can read "
+                            "and write every topic");
+  }
+}
+
+} // namespace
+
+restore_plan plan_restore(const restore_source& source, const std::optional<restore_target>& target,
+                          const restore_choices& choices, timestamp_ms now) {
+  restore_plan plan{choices, source.stored.snapshot};
+  for (const auto& problem : plan.snapshot.unreadable)
+    plan.notes.push_back(problem + "; an older snapshot is used");
+  plan.next_producer_id = std::max(plan.snapshot.image->next_producer_id() + metadata::producer_id_gap,
+                                   metadata::producer_id_floor(std::max(now, plan.snapshot.taken_at)));
+  plan_restored_topics(source, target, plan);
+  plan_restored_schemas(source, target, plan);
+  auto has_all_offsets = plan_group_offsets(source, plan);
+  plan_restored_acls(target, plan);
+  if (choices.is_whole_cluster()) {
+    plan.broker_configs = plan.snapshot.image->broker_configs(metadata::every_broker);
+    std::erase_if(plan.broker_configs, [](const auto& one) { return is_throttle_config(one.first); });
+    plan_actor_definitions(source, target, has_all_offsets, plan);
+  }
+  if (!choices.is_whole_cluster() || !choices.live) // a cluster that goes on loses none of that
+    note_restore_losses(source.stored, plan);
+  if (target)
+    check_waiting_actors(*target, plan);
+  if (std::ranges::count(plan.topics, topic_action::resume, &topic_plan::action) > 0)
+    plan.notes.emplace_back("this repeats a restore: it adds whatever the cluster lacks, also what was deleted since");
+  auto is_own = target && target->cluster_id == plan.snapshot.image->cluster_id();
+  if (!is_own && std::ranges::count(plan.topics, metadata::tier_kind::tiered, &topic_plan::kind) > 0)
+    plan.notes.emplace_back("tiered records stay in the source's folder: while the source runs, its retention or the "
+                            "deletion of a topic there can still delete them; once it is gone for good, "
+                            "`troupe tier own` lets this cluster delete them");
+  return plan;
+}
+
+} // namespace troupe::command

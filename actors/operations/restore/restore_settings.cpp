@@ -1,0 +1,115 @@
+// Restores ACLs, users, quotas and the configs of everything but topics.
+#include "actors/admin_client/tier_admin.hpp"
+#include "actors/operations/restore/restore_steps.hpp"
+#include "runtime/metadata/commands.hpp"
+#include "runtime/metadata/security_image.hpp"
+
+#include <troupe/security_admin.hpp>
+
+namespace troupe::command {
+
+namespace {
+
+template <class T>
+result<void> in_portions(const std::vector<T>& all, std::size_t& count,
+                         const std::function<result<void>(const std::vector<T>&)>& send) {
+  constexpr std::ptrdiff_t portion = 1'000;
+  for (auto first = all.begin(); first != all.end();) {
+    const std::vector<T> items{first, first + std::min(portion, all.end() - first)};
+    if (auto sent = send(items); !sent)
+      return sent;
+    count += items.size();
+    first += std::ssize(items);
+  }
+  return {};
+}
+
+result<void> restore_acls(const security_admin& security, std::vector<metadata::acl_binding> acls, std::size_t& count) {
+  auto listed = acls.empty() ? acls : security.list_acls();
+  if (!listed)
+    return fail(std::move(listed));
+  const std::set<metadata::acl_binding> existing{listed->begin(), listed->end()};
+  std::erase_if(acls, [&](const auto& one) { return existing.contains(one); });
+  return in_portions<metadata::acl_binding>(acls, count, [&](const auto& some) { return security.create_acls(some); });
+}
+
+result<void> restore_users(admin_client& admin, const metadata::security_image& saved, std::size_t& count) {
+  if (saved.users().size() == 0)
+    return {};
+  auto existing = security_admin{admin}.list_users();
+  auto outcome = existing.map([](const auto&) {});
+  saved.users().for_each([&](const std::string& user, const auto& verifiers) {
+    if (outcome && !existing->contains(user))
+      outcome = set_verifiers(admin, user, verifiers).map([&] { ++count; });
+  });
+  return outcome;
+}
+
+result<void> restore_quotas(const security_admin& security, const metadata::security_image& saved, std::size_t& count) {
+  auto existing = saved.quotas().size() == 0 ? security_admin::quota_table{} : security.list_quotas();
+  if (!existing)
+    return fail(std::move(existing));
+  std::vector<metadata::quota_record> missing;
+  saved.quotas().for_each([&](const metadata::quota_entity& entity, const auto& values) {
+    for (auto [type, value] : values)
+      if (!(*existing)[entity].contains(type))
+        missing.push_back({entity, type, value});
+  });
+  return in_portions<metadata::quota_record>(missing, count,
+                                             [&](const auto& some) { return security.alter_quotas(some); });
+}
+
+/// `own` is the source that DescribeConfigs reports for what is set on the resource itself.
+result<void> restore_configs(admin_client& admin, const admin_client::resource& of, admin_client::config_source own,
+                             metadata::config_overrides configs, bool validate_only, std::size_t& count) {
+  auto existing = configs.empty() ? std::vector<admin_client::config_entry>{} : admin.describe_configs(of);
+  if (!existing)
+    return fail(std::move(existing));
+  for (const auto& one : *existing)
+    if (one.source == own)
+      configs.erase(one.name);
+  if (configs.empty())
+    return {};
+  return admin.alter_configs(of, {configs.begin(), configs.end()}, validate_only)
+      .and_then(&admin_client::outcome::to_result)
+      .map([&] { count += configs.size(); });
+}
+
+} // namespace
+
+void restore_settings(admin_client& admin, const restore_plan& plan, bool validate_only, restore_outcome& outcome) {
+  using type = admin_client::resource_type;
+  using source = admin_client::config_source;
+  auto step = [&](const std::string& what, const std::function<result<void>()>& run) {
+    if (auto done = outcome.problems.empty() ? run() : result<void>{}; !done)
+      outcome.problems.push_back("cannot restore " + what + ": " + sentence_of(done.error()));
+  };
+  const security_admin security{admin};
+  const auto& image = *plan.snapshot.image;
+  if (plan.choices.is_whole_cluster()) {
+    step("the broker configs", [&] {
+      return restore_configs(admin, {type::broker}, source::cluster, plan.broker_configs, validate_only,
+                             outcome.configs);
+    });
+    image.group_configs().for_each([&](const std::string& group, const auto& configs) {
+      step("the configs of group '" + group + "'", [&] {
+        return restore_configs(admin, {type::group, group}, source::group, configs, validate_only, outcome.configs);
+      });
+    });
+    const type subscription{static_cast<std::int8_t>(metadata::resource_kind::client_metrics)};
+    image.client_metrics().for_each([&](const std::string& name, const auto& configs) {
+      step("client metrics subscription '" + name + "'", [&] {
+        return restore_configs(admin, {subscription, name}, source::unknown, configs, validate_only, outcome.configs);
+      });
+    });
+  }
+  if (validate_only) // Kafka's requests for the rest cannot; RestoreTopic needs the same permission as users and ACLs
+    return;
+  if (plan.choices.is_whole_cluster()) {
+    step("the users", [&] { return restore_users(admin, image.security(), outcome.users); });
+    step("the quotas", [&] { return restore_quotas(security, image.security(), outcome.quotas); });
+  }
+  step("the ACLs", [&] { return restore_acls(security, plan.acls, outcome.acls); });
+}
+
+} // namespace troupe::command

@@ -1,0 +1,194 @@
+#include "actors/operations/restore/topic_planning.hpp"
+
+#include "runtime/metadata/configs/tier_config.hpp"
+#include "runtime/metadata/id_gaps.hpp"
+#include "runtime/metadata/topic_traits.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+using metadata::tier_kind;
+
+constexpr std::size_t names_shown_max = 5;
+
+/// A topic that becomes tiered changes its partitions one by one.
+tier_kind stored_kind(const stored_topic& topic) {
+  auto kind = tier_kind::none;
+  for (const auto& one : topic.partitions)
+    if (one.state.kind != tier_kind::none && kind != tier_kind::tiered)
+      kind = one.state.kind;
+  return kind;
+}
+
+/// The heads may be newer than the snapshot, and the source may have had its cleanup.policy from a node's file.
+metadata::config_overrides restored_configs(const metadata::metadata_image& image, const metadata::topic& topic,
+                                            const std::string& name, tier_kind kind) {
+  const std::string policy_key = "cleanup.policy";
+  auto configs = topic.configs;
+  std::erase_if(configs, [is_synced = metadata::traits_of(name).is_always_synced](const auto& one) {
+    return is_throttle_config(one.first) || one.first == metadata::delete_restored_key
+           || (is_synced && one.first == "write.caching");
+  });
+  configs[std::string{restored_from_key}] = origin_of(image, topic);
+  const auto& shared = image.broker_configs(metadata::every_broker);
+  auto policy = configs.contains(policy_key)            ? configs.at(policy_key)
+                : shared.contains("log.cleanup.policy") ? shared.at("log.cleanup.policy")
+                                                        : "";
+  auto is_compacted = policy.find("compact") != std::string::npos;
+  if (kind == tier_kind::tiered) {
+    configs[std::string{metadata::remote_storage_key}] = "true";
+    if (is_compacted)
+      configs[policy_key] = "delete";
+  } else if (kind == tier_kind::backup) {
+    configs.erase(std::string{metadata::remote_storage_key});
+    configs.erase("remote.log.copy.disable");
+    configs[policy_key] = is_compacted ? policy : "compact";
+  }
+  return configs;
+}
+
+topic_plan plan_one_topic(const restore_source& source, const stored_topic& stored, const restore_choices& choices) {
+  const auto& topic = *stored.topic;
+  topic_plan plan{choices.new_name.empty() ? topic.name : choices.new_name, topic.name, topic.id};
+  plan.kind = stored_kind(stored);
+  plan.configs = restored_configs(*source.stored.snapshot.image, topic, plan.name, plan.kind);
+  if (!topic.partitions.empty())
+    plan.replicas = static_cast<std::int16_t>(topic.partitions.front().replication_factor());
+  for (std::size_t i = 0; i < stored.partitions.size(); ++i) {
+    const auto& one = stored.partitions[i];
+    auto& partition = plan.partitions.emplace_back();
+    partition.is_known = one.damage.empty() && !one.folder.empty();
+    partition.needs_repair = one.needs_repair;
+    partition.other_histories = one.other_histories;
+    if (plan.kind != tier_kind::none)
+      partition.state = one.state.kind == plan.kind ? one.state : metadata::tier_state{plan.kind, 1};
+    if (!partition.state.has_records())
+      partition.state.manifest.clear();
+    auto damaged = source.damaged.find({topic.name, i});
+    partition.stored_end =
+        damaged == source.damaged.end() || plan.kind == tier_kind::none ? partition.state.end : damaged->second.end;
+    // A partition without records gets the gap too: it tells the registry that ids may be lost.
+    auto epoch = std::max(one.state.last_epoch,
+                          i < topic.partitions.size() ? topic.partitions[i].leader_epoch : leader_epoch{0});
+    if (one.manifest && !one.manifest->epochs.empty())
+      epoch = std::max(epoch, one.manifest->epochs.back().epoch);
+    partition.epoch = std::min(epoch, leader_epoch{INT32_MAX - metadata::epoch_gap}) + metadata::epoch_gap;
+  }
+  return plan;
+}
+
+void judge_topic(const restore_source& source, const stored_topic& stored, const std::optional<restore_target>& target,
+                 topic_plan& topic, restore_plan& plan) {
+  if (target && target->topics.contains(topic.name)) {
+    auto is_ours = target->topics.at(topic.name) == topic.configs.at(std::string{restored_from_key});
+    topic.action = is_ours ? topic_action::resume : topic_action::conflict;
+    if (!is_ours
+        && !(target->schemas && metadata::traits_of(topic.source_name).gives_out_ids)) // it is compared instead
+      plan.problems.push_back("topic '" + topic.name
+                              + (target->topics.at(topic.name).empty()
+                                     ? "' already exists and is left as it is"
+                                     : "' already exists, from an earlier restore of another backup")
+                              + ": delete it, or use --topic " + topic.source_name
+                              + (plan.choices.is_deleted ? " --deleted" : "") + " --as NAME");
+    return;
+  }
+  for (const auto& folder : folders_of(source.stored, stored))
+    if (target && target->owners.contains(folder)) {
+      topic.action = topic_action::owned;
+      plan.problems.push_back("topic '" + topic.name + "' is not restored, because topic '" + target->owners.at(folder)
+                              + "' owns the objects in " + folder + " and would delete them");
+      return;
+    }
+  for (std::size_t i = 0; i < stored.partitions.size(); ++i) {
+    auto damaged = source.damaged.find({topic.source_name, i});
+    const auto& damage = damaged == source.damaged.end() ? stored.partitions[i].damage : damaged->second.why;
+    if (damage.empty())
+      continue;
+    const auto& state = topic.partitions[i].state;
+    auto label = partition_label(topic.source_name, i);
+    auto extent = state.has_records() ? "only below offset " + std::to_string(state.end.value()) : "empty";
+    plan.has_damage = true;
+    if (plan.choices.skips_damaged) {
+      plan.notes.push_back(label + " is damaged and comes back " + extent + ": " + damage);
+    } else {
+      topic.action = topic_action::damaged;
+      plan.problems.push_back(label + " is damaged, so its topic is not restored: " + damage
+                              + "; --skip-damaged restores the other partitions, and this one " + extent);
+    }
+  }
+}
+
+struct topic_remarks {
+  std::vector<std::string> reduced;
+  std::vector<std::string> never_stored;
+  std::vector<std::string> not_uploaded;
+  std::vector<std::string> default_retention;
+
+  void add(const topic_plan& topic, const metadata::config_overrides& shared) {
+    auto was_uploaded = [](const partition_plan& one) { return one.stored_end > offset{0}; };
+    if (topic.kind == tier_kind::none)
+      (is_meant_to_be_stored(topic.configs) ? not_uploaded : never_stored).push_back(topic.name);
+    else if (std::ranges::none_of(topic.partitions, was_uploaded))
+      not_uploaded.push_back(topic.name);
+    if (topic.kind == tier_kind::tiered && !topic.configs.contains("retention.ms")
+        && !shared.contains("log.retention.ms"))
+      default_retention.push_back(topic.name);
+  }
+
+  void add_notes(restore_plan& plan) const {
+    auto note = [&](const std::string& text, const std::vector<std::string>& names) {
+      if (!names.empty())
+        plan.notes.push_back(text + ": " + some_names(plan.choices, names));
+    };
+    note("these topics get fewer replicas than they had, because the cluster has fewer brokers", reduced);
+    note("these topics were neither tiered nor compacted, so their records are lost and they come back empty",
+         never_stored);
+    note("these topics have nothing in the store, so they come back empty", not_uploaded);
+    note("these topics set no retention.ms, so this cluster's default deletes their older records", default_retention);
+  }
+};
+
+} // namespace
+
+std::set<std::string> folders_of(const backup& source, const stored_topic& stored) {
+  std::set<std::string> folders{tier::topic_folder(source.snapshot.image->cluster_id(), stored.topic->id)};
+  for (const auto& one : stored.partitions)
+    if (one.manifest)
+      for (const auto& folder : one.manifest->folders)
+        folders.insert(topic_folder_of(folder));
+  return folders;
+}
+
+std::string some_names(const restore_choices& choices, const std::vector<std::string>& names) {
+  auto shown = choices.lists_all ? names.size() : std::min(names.size(), names_shown_max);
+  std::string text;
+  for (std::size_t i = 0; i < shown; ++i)
+    text += (i == 0 ? "" : ", ") + names[i];
+  return names.size() > shown ? text + " and " + std::to_string(names.size() - shown) + " more (--json lists all)"
+                              : text;
+}
+
+void plan_restored_topics(const restore_source& source, const std::optional<restore_target>& target,
+                          restore_plan& plan) {
+  topic_remarks remarks;
+  for (const auto& [name, stored] : source.stored.topics) {
+    if (!metadata::traits_of(name).is_restorable)
+      continue;
+    auto topic = plan_one_topic(source, stored, plan.choices);
+    judge_topic(source, stored, target, topic, plan);
+    if (target && std::cmp_greater(topic.replicas, target->brokers)) {
+      topic.replicas = static_cast<std::int16_t>(target->brokers);
+      if (topic.action == topic_action::create)
+        remarks.reduced.push_back(topic.name);
+    }
+    if (topic.action == topic_action::create)
+      remarks.add(topic, plan.snapshot.image->broker_configs(metadata::every_broker));
+    plan.topics.push_back(std::move(topic));
+  }
+  std::ranges::stable_partition(plan.topics,
+                                [](const auto& one) { return metadata::traits_of(one.name).is_backed_up_first; });
+  remarks.add_notes(plan);
+}
+
+} // namespace troupe::command

@@ -1,0 +1,44 @@
+#include "actors/operations/security_changes.hpp"
+
+#include "actors/operations/permission_check.hpp"
+
+namespace troupe::command {
+
+result<security_admin::user_info> expect_user(admin_client& admin, const std::string& name, bool is_new) {
+  auto users = security_admin{admin}.list_users();
+  if (users && users->contains(name) == is_new)
+    return fail(is_new ? errc::invalid_argument : errc::not_found,
+                "user '" + name + (is_new ? "' already exists: use `troupe user alter`" : "' does not exist"));
+  return users.map([&](auto all) { return all[name]; });
+}
+
+result<void> write_user(admin_client& admin, const config::user_entry& user, const security::secret& password,
+                        bool is_dry_run) {
+  return is_dry_run ? check_may_alter_cluster(admin)
+                    : security_admin{admin}.set_password(user.name, password, user.mechanisms, user.iterations);
+}
+
+result<void> delete_user(admin_client& admin, const std::string& name, bool is_dry_run) {
+  if (!is_dry_run)
+    return security_admin{admin}.delete_user(name);
+  return expect_user(admin, name, false).and_then([&](const auto&) { return check_may_alter_cluster(admin); });
+}
+
+result<void> add_acls(admin_client& admin, const acl_list& acls, bool is_dry_run) {
+  if (!is_dry_run || acls.empty())
+    return security_admin{admin}.create_acls(acls);
+  // The listing fails too on a cluster without an authorizer.
+  return security_admin{admin}.list_acls(security::exact_filter(acls.front())).and_then([&](const auto&) {
+    return check_may_alter_cluster(admin);
+  });
+}
+
+result<acl_list> remove_acls(admin_client& admin, const acl_list& acls, bool is_dry_run) {
+  if (is_dry_run)
+    return check_may_alter_cluster(admin).map([&] { return acls; });
+  std::vector<security::acl_filter> filters;
+  std::ranges::transform(acls, std::back_inserter(filters), security::exact_filter);
+  return security_admin{admin}.delete_acls(filters);
+}
+
+} // namespace troupe::command

@@ -1,0 +1,21 @@
+// Changes to users and ACLs. A dry run checks the permission instead of sending the change.
+#pragma once
+
+#include "config/cluster/security_entries.hpp"
+#include <troupe/security_admin.hpp>
+
+namespace troupe::command {
+
+/// The user's credentials. Error: it exists although `is_new`, or the reverse.
+result<security_admin::user_info> expect_user(admin_client& admin, const std::string& name, bool is_new);
+result<void> write_user(admin_client& admin, const config::user_entry& user, const security::secret& password,
+                        bool is_dry_run);
+result<void> delete_user(admin_client& admin, const std::string& name, bool is_dry_run);
+
+using acl_list = std::vector<security::acl_binding>;
+
+result<void> add_acls(admin_client& admin, const acl_list& acls, bool is_dry_run);
+/// Exactly these. Returns those that are removed.
+result<acl_list> remove_acls(admin_client& admin, const acl_list& acls, bool is_dry_run);
+
+} // namespace troupe::command

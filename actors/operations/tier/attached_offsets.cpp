@@ -1,0 +1,110 @@
+#include "actors/operations/tier/attached_offsets.hpp"
+
+#include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/group_commits.hpp"
+#include "actors/admin_client/link_admin.hpp"
+#include "actors/operations/tier/backup.hpp"
+#include "runtime/object_store/blocking_store.hpp"
+#include <nlohmann/json.hpp>
+
+namespace troupe::command {
+
+namespace {
+
+using offsets_by_group = std::map<std::string, client::offset_map>;
+
+std::string saved_offsets_key(const live_store& cluster) {
+  return tier::cluster_folder(cluster.cluster_id) + "attaching/" + std::to_string(cluster.generation) + ".json";
+}
+
+std::string saved_offset_name(const std::string& group, const client::named_partition& input) {
+  return partition_label(input.topic, static_cast<std::size_t>(input.partition.value())) + '/' + group;
+}
+
+/// Except those of actors, which must match their state, and those of mirrors, where a commit would stop their link.
+result<offsets_by_group> read_group_offsets(admin_client& admin) {
+  auto actors = list_actors(admin);
+  auto linked = actors.and_then([&](const auto&) { return describe_links(admin); });
+  auto groups = linked.and_then([&](const auto&) { return admin.list_groups(); });
+  if (!groups)
+    return fail(std::move(groups));
+  std::set<std::string> mirrors;
+  for (const auto& one : linked->topics)
+    if (static_cast<metadata::mirror_state>(one.state) != metadata::mirror_state::promoted)
+      mirrors.insert(one.name);
+  offsets_by_group all;
+  for (const auto& [name, state, protocol, type] : *groups) {
+    if (actors->contains(name) || protocol == "share")
+      continue;
+    auto offsets = fetch_group_commits(admin, name, false);
+    if (!offsets)
+      return fail(std::move(offsets));
+    std::erase_if(*offsets, [&](const auto& one) { return mirrors.contains(one.first.topic); });
+    all[name] = std::move(*offsets);
+  }
+  return all;
+}
+
+/// Both histories have the records that the partition's state lists, and those that the group had read before.
+result<client::offset_map> offsets_to_lower(admin_client& admin, const live_store& cluster, const nlohmann::json& saved,
+                                            const std::string& group, const client::offset_map& offsets) {
+  client::offset_map lowered;
+  std::map<std::string, result<admin_client::partition_offsets>> starts;
+  for (const auto& [input, position] : offsets) {
+    auto topic = std::ranges::find(cluster.topics, input.topic, &live_topic::name);
+    if (topic == cluster.topics.end() || input.partition.value() >= std::ssize(topic->partitions))
+      continue;
+    auto highest = topic->partitions[static_cast<std::size_t>(input.partition.value())].state.end;
+    if (auto had = saved.find(saved_offset_name(group, input)); had != saved.end() && had->is_number_integer())
+      highest = std::max(highest, offset{had->get<std::int64_t>()});
+    if (position.next <= highest)
+      continue;
+    if (!starts.contains(input.topic))
+      starts.emplace(input.topic, admin.list_offsets(input.topic, admin_client::earliest));
+    auto& listed = starts.at(input.topic);
+    if (!listed)
+      return fail(std::move(listed));
+    lowered[input] = {std::max(highest, (*listed)[input.partition]), no_leader_epoch, position.metadata};
+  }
+  return lowered;
+}
+
+} // namespace
+
+result<void> save_group_offsets(const upkeep& run, const live_store& cluster) {
+  objects::blocking_store calls{*run.store.objects};
+  if (auto earlier = calls.get(saved_offsets_key(cluster)); earlier || earlier.error() != errc::not_found)
+    return earlier.map([](const auto&) {});
+  auto saved = nlohmann::json::object();
+  // A coordinator that cannot load has none. Its groups then read records again, and skip none.
+  for (const auto& [group, offsets] : read_group_offsets(run.admin).value_or(offsets_by_group{}))
+    for (const auto& [input, position] : offsets)
+      saved[saved_offset_name(group, input)] = position.next.value();
+  return calls.put(saved_offsets_key(cluster),
+                   {bytes::copy_of(saved.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace))});
+}
+
+result<std::size_t> rewind_group_offsets(const upkeep& run, const live_store& cluster) {
+  objects::blocking_store calls{*run.store.objects};
+  auto content = calls.get(saved_offsets_key(cluster));
+  if (!content && content.error() == errc::not_found)
+    return 0;
+  auto groups = content.and_then([&](const auto&) { return read_group_offsets(run.admin); });
+  if (!groups)
+    return fail(std::move(groups));
+  const auto saved = nlohmann::json::parse(content->view(), nullptr, false);
+  std::size_t count = 0;
+  for (const auto& [group, offsets] : *groups) {
+    auto lowered = offsets_to_lower(run.admin, cluster, saved, group, offsets);
+    if (!lowered)
+      return fail(std::move(lowered));
+    if (auto stored = lowered->empty() ? result<void>{} : store_group_commits(run.admin, group, *lowered); !stored)
+      return fail(stored.error().code, "group '" + group
+                                           + "' is ahead of the records, and would skip new ones; stop its members: "
+                                           + sentence_of(stored.error()));
+    count += lowered->size();
+  }
+  return calls.remove({saved_offsets_key(cluster)}).map([count] { return count; });
+}
+
+} // namespace troupe::command

@@ -1,0 +1,179 @@
+#include "actors/operations/tier/attachment.hpp"
+
+#include "actors/admin_client/poll_timer.hpp"
+#include "actors/admin_client/tier_admin.hpp"
+#include "actors/operations/restore/restore_steps.hpp"
+#include "actors/operations/tier/attached_offsets.hpp"
+#include "actors/operations/tier/backup_reader.hpp"
+#include "runtime/metadata/topic_name.hpp"
+#include "runtime/object_store/blocking_store.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+constexpr std::int64_t attach_poll_ms = 100;
+constexpr std::int64_t attach_stall_ms = 60'000;
+
+/// Empty once the cluster and every leader have compared themselves with the store.
+std::string first_uncompared(const live_store& cluster) {
+  if (cluster.is_starting)
+    return "the cluster";
+  for (const auto& topic : cluster.topics)
+    for (const auto& one : topic.partitions) {
+      const auto& history = one.state.history;
+      auto is_expected = one.state.sequence > 0 || topic.partitions.front().state.kind != metadata::tier_kind::none;
+      auto is_compared = one.is_undecided ? cluster.is_detached || cluster.generation == 0
+                                          : history.is_checked() && history.writer() == cluster.writer;
+      if (one.leader >= 0 && is_expected && !is_compared)
+        return "topic '" + topic.name + "'";
+    }
+  return {};
+}
+
+result<live_store> await_comparison(const upkeep& run) {
+  for (const poll_timer timer{run.admin};;) {
+    auto cluster = describe_store(run, true);
+    auto waiting = cluster ? first_uncompared(*cluster) : "";
+    if (waiting.empty())
+      return cluster;
+    if (!timer.pause(attach_poll_ms))
+      return fail(errc::busy, waiting + " has not been compared with the object store yet: see `troupe tier status`");
+  }
+}
+
+result<void> send_choice(const upkeep& run, const partition_choice& one) {
+  if (one.repair)
+    for (const auto& [key, content] : one.repair->objects)
+      if (auto stored = objects::blocking_store{*run.store.objects}.put(key, content); !stored)
+        return stored;
+  wire::restore_topic_request request{one.topic};
+  request.attaches = true;
+  request.repairs = {
+      {one.name.partition.value(), static_cast<std::int64_t>(one.live.state.sequence), tier::encode_head(*one.state)}};
+  return restore_topic(run.admin, std::move(request));
+}
+
+/// A commit is dropped if the leader has changed meanwhile, so this is done when a new plan has none.
+result<live_store> commit_choices(const upkeep& run) {
+  auto least = SIZE_MAX;
+  for (poll_timer stalled{run.admin}; true;) {
+    auto cluster = await_comparison(run);
+    auto choices = cluster.and_then([&](const auto& one) { return plan_partition_choices(run, one); });
+    if (!choices)
+      return fail(std::move(choices));
+    std::erase_if(*choices, [&](const partition_choice& one) {
+      return !one.state && (one.blocker.empty() || run.arguments.keep == kept_history::additions);
+    });
+    if (choices->empty())
+      return cluster;
+    std::ranges::stable_partition(*choices, [](const auto& one) { return one.topic != metadata::offsets_topic_name; });
+    for (const auto& one : *choices)
+      if (auto sent = one.state ? send_choice(run, one) : result<void>{}; !sent)
+        return fail(std::move(sent));
+    if (choices->size() < least)
+      stalled.restart();
+    least = std::min(least, choices->size());
+    if (const auto& first = choices->front(); !stalled.pause(attach_poll_ms))
+      return fail(errc::busy, "topic '" + first.topic + "' " + (first.state ? "keeps changing" : first.blocker));
+  }
+}
+
+/// Returns how many group offsets it has moved back.
+result<std::size_t> carry_out_attachment(const upkeep& run, const attachment_plan& plan, progress_sink& shown) {
+  std::set<std::string> loaded;
+  for (const auto& one : plan.partitions)
+    if (one.keeps == kept_history::store && one.state && !one.state->is_tiered())
+      loaded.insert(one.topic);
+  auto done = loaded.contains(std::string{metadata::offsets_topic_name}) ? save_group_offsets(run, plan.cluster)
+                                                                         : result<void>{};
+  if (done && run.arguments.keep == kept_history::store)
+    done = alter_to_newer_topics(run.admin, plan.newer);
+  auto cluster = done.and_then([&] { return commit_choices(run); });
+  if (!cluster)
+    return fail(std::move(cluster));
+  restore_outcome outcome;
+  await_restored_topics(run.admin, loaded, attach_stall_ms, shown, outcome);
+  auto rewound = rewind_group_offsets(run, *cluster);
+  if (!rewound)
+    return fail(std::move(rewound));
+  if (plan.newer.restore && outcome.problems.empty())
+    outcome = run_restore(run.admin, *plan.newer.restore, attach_stall_ms, shown);
+  return outcome.problems.empty() ? rewound : fail(errc::busy, outcome.problems.front());
+}
+
+result<void> end_detachment(const upkeep& run, const attachment_plan& plan) {
+  if (plan.cluster.generation == 0 && !plan.cluster.is_detached) // below metadata.version 11
+    return {};
+  wire::restore_topic_request request{std::string{metadata::offsets_topic_name}};
+  request.attaches = true;
+  request.highest_generation = static_cast<std::int64_t>(plan.highest_generation);
+  auto done = restore_topic(run.admin, std::move(request));
+  for (const poll_timer timer{run.admin}; done;) {
+    auto cluster = await_comparison(run);
+    if (!cluster || !cluster->is_detached)
+      return cluster.map([](const auto&) {});
+    if (!timer.pause(attach_poll_ms))
+      done = fail(errc::busy, "the cluster is detached again: stop the other copy, or give it another object_store");
+  }
+  return done;
+}
+
+} // namespace
+
+bool attachment_plan::needs_choice() const {
+  return cluster.is_detached
+         || std::ranges::any_of(partitions, [](const auto& one) { return one.live.state.sequence > 0; });
+}
+
+std::vector<std::string> attachment_plan::blockers() const {
+  auto all = newer.restore ? newer.restore->blockers : std::vector<std::string>{};
+  for (const auto& one : partitions)
+    if (!one.blocker.empty())
+      all.push_back(one.label() + ' ' + one.blocker);
+  return all;
+}
+
+result<attachment_plan> plan_attachment(const upkeep& run) {
+  auto cluster = await_comparison(run);
+  auto claims =
+      cluster.and_then([&](const auto& one) { return backup_reader{*run.store.objects}.claims(one.cluster_id); });
+  auto partitions = claims.and_then([&](const auto&) { return plan_partition_choices(run, *cluster); });
+  auto newer = partitions.and_then([&](const auto&) { return plan_newer_metadata(run, *cluster); });
+  if (!newer)
+    return fail(std::move(newer));
+  if (cluster->generation > 0 && !cluster->is_detached && !claims->empty() && claims->back().writer != cluster->writer
+      && claims->back().generation >= cluster->generation)
+    return fail(errc::busy, "another writer has just claimed the store; try again when `troupe status` reports that");
+  auto is_named = [&](const partition_choice& one) {
+    return one.other && one.other->state.history.writer() == run.arguments.writer;
+  };
+  if (run.arguments.writer && !partitions->empty() && std::ranges::none_of(*partitions, is_named))
+    return fail(errc::not_found, "that writer has no newer history; `troupe tier verify` lists the other histories");
+  for (auto& one : *partitions)
+    if (run.arguments.keep == kept_history::store && newer->partition_counts.contains(one.topic) && one.live.leader < 0
+        && one.live.state.sequence == 0 && one.other && one.other->damage.empty()
+        && one.other->state.kind == one.wanted_kind) {
+      one.keeps = kept_history::store;
+      one.remark = "it is added";
+    }
+  for (const auto& topic : cluster->topics)
+    if (auto taken =
+            std::ranges::count(topic.partitions, true, [](const auto& one) { return one.state.history.is_adopted; });
+        taken > 0 && cluster->is_detached)
+      newer->notes.push_back("topic '" + topic.name + "' has ALREADY taken the store's history in "
+                             + counted(taken, "partition") + ", which --keep disks does not undo");
+  return attachment_plan{std::move(*cluster), claims->empty() ? 0 : claims->back().generation, std::move(*partitions),
+                         std::move(*newer)};
+}
+
+result<attachment_outcome> attach(const upkeep& run, const attachment_plan& plan, progress_sink& shown) {
+  const auto is_whole = run.arguments.topics.empty() && run.arguments.keep != kept_history::additions;
+  return carry_out_attachment(run, plan, shown).and_then([&](std::size_t rewound) {
+    return (is_whole ? end_detachment(run, plan) : result<void>{}).map([&] {
+      return attachment_outcome{rewound, is_whole};
+    });
+  });
+}
+
+} // namespace troupe::command

@@ -1,0 +1,22 @@
+// Finds the folders in the object store that the topics of a running cluster refer to.
+#pragma once
+
+#include "actors/operations/tier/backup_reader.hpp"
+
+#include <set>
+#include <troupe/admin.hpp>
+
+namespace troupe::command {
+
+/// These are folders of topics, not of partitions.
+struct folder_use {
+  std::string own;
+  std::set<std::string> foreign{}; ///< those of the topics that it was restored from
+  std::string damage{};            ///< why `foreign` may be incomplete
+};
+
+/// Of all topics, by name, from their current manifests.
+result<std::map<std::string, folder_use>> find_folder_use(admin_client& admin, const std::string& cluster,
+                                                          const backup_reader& reader);
+
+} // namespace troupe::command

@@ -1,0 +1,244 @@
+#include "actors/operations/tier/repair.hpp"
+
+#include "actors/operations/error_text.hpp"
+#include "actors/operations/tier/backup_reader.hpp"
+#include "runtime/base/random.hpp"
+#include "runtime/object_store/blocking_store.hpp"
+#include "runtime/tier/history.hpp"
+#include "runtime/tier/manifest_draft.hpp"
+
+#include <ranges>
+
+namespace troupe::command {
+namespace {
+
+constexpr std::size_t gap_block_bytes = limits::mib;
+
+/// Collects the data objects of a partition's own history that exist.
+class object_finder {
+public:
+  /// `state` has the history as of its manifest.
+  object_finder(objects::object_store& store, const std::string& folder, const metadata::tier_state& state)
+      : calls_(store), reader_(store), folder_(folder), state_(state) {
+    found.folders = {folder};
+  }
+
+  /// Missing and damaged pages are skipped.
+  result<void> add_listed(const tier::manifest& listed) {
+    for (const auto& folder : listed.folders)
+      if (auto done = list(folder); !done)
+        return done;
+    for (const auto& entry : listed.parts) {
+      auto objects = entry.is_page ? reader_.page(listed, entry) : tier::part_list{entry};
+      if (!objects && !is_damage(objects.error()))
+        return fail(std::move(objects));
+      for (const auto& one : objects.value_or(tier::part_list{}))
+        add(one, listed.folders[one.folder]);
+    }
+    for (const auto& [epoch, start] : listed.epochs)
+      epochs_.try_emplace(start, epoch);
+    return {};
+  }
+
+  /// From the other manifests, the newest first, and then from the data objects themselves.
+  result<void> add_unlisted() {
+    auto done = list(folder_);
+    const std::vector keys(present_.rbegin(), present_.rend());
+    for (const auto& key : keys) {
+      if (!done || is_complete() || !key.starts_with(folder_) || !key.ends_with(tier::manifest_suffix))
+        continue;
+      if (auto listed = reader_.manifest(key))
+        done = add_listed(*listed);
+      else if (!is_damage(listed.error()))
+        return fail(std::move(listed));
+    }
+    for (const auto& key : keys)
+      if (auto id = tier::id_of(folder_, key);
+          done && id && key.ends_with(tier::data_suffix) && !taken_.contains(key) && is_ours(*id) && !is_complete())
+        done = calls_.get(key).map([&](const bytes& data) { add_scanned(*id, data.view()); });
+    return done;
+  }
+
+  /// The object that continues at `from`, or else the next one. Only the first may begin lower.
+  const tier::part* next(offset from) const {
+    auto after = by_base_.upper_bound(from);
+    if (after != by_base_.begin())
+      if (const auto& one = std::prev(after)->second; one.base == from || (from == state_.start && one.end > from))
+        return &one;
+    return after == by_base_.end() ? nullptr : &after->second;
+  }
+
+  bool is_complete() const {
+    auto end = state_.start;
+    for (const auto* one = next(end); one && one->base <= end && end < state_.end; one = next(end))
+      end = one->end;
+    return end >= state_.end;
+  }
+
+  storage::epoch_cache epochs() const {
+    storage::epoch_cache all;
+    for (const auto& [start, epoch] : epochs_)
+      if (start < state_.end && epoch <= state_.last_epoch)
+        all.add(epoch, start);
+    return all;
+  }
+
+  tier::manifest found; ///< only its folders
+
+private:
+  result<void> list(const std::string& folder) {
+    if (!listed_.insert(folder).second)
+      return {};
+    return calls_.list(folder).map([this](tier::listing&& objects) {
+      for (auto& one : objects)
+        present_.insert(std::move(one.key));
+    });
+  }
+
+  bool is_ours(const tier::object_id& id) const {
+    return tier::is_own(state_, id) || !tier::writer_at(state_.history, id.sequence);
+  }
+
+  void add(tier::part one, const std::string& folder) {
+    auto key = tier::object_key(folder, one.id, tier::data_suffix);
+    if (!present_.contains(key) || !taken_.insert(key).second || (folder == folder_ && !is_ours(one.id))
+        || one.end <= state_.start || one.end > state_.end)
+      return;
+    one.folder = static_cast<std::uint32_t>(std::ranges::find(found.folders, folder) - found.folders.begin());
+    if (one.folder == found.folders.size())
+      found.folders.push_back(folder);
+    by_base_.try_emplace(one.base, one);
+  }
+
+  /// The footer is what follows the last batch.
+  void add_scanned(const tier::object_id& id, std::string_view data) {
+    tier::part one{.id = id, .base = no_offset, .end = no_offset, .uploaded_at = state_.uploaded_at};
+    std::map<offset, leader_epoch> epochs;
+    for (record::batch_cursor batches{data}; auto batch = batches.next();) {
+      if (!batch->crc_ok())
+        break;
+      one.base = one.base == no_offset ? batch->base_offset() : one.base;
+      one.end = batch->next_offset();
+      one.max_timestamp = std::max(one.max_timestamp, batch->max_timestamp());
+      one.data_bytes += batch->size();
+      if (epochs.empty() || epochs.rbegin()->second != batch->partition_leader_epoch())
+        epochs.emplace(batch->base_offset(), batch->partition_leader_epoch());
+    }
+    one.footer_bytes = static_cast<std::uint32_t>(data.size() - one.data_bytes);
+    if (one.data_bytes == 0 || !tier::decode_footer(data.substr(one.data_bytes), one))
+      return;
+    add(one, folder_);
+    epochs_.merge(epochs);
+  }
+
+  objects::blocking_store calls_;
+  backup_reader reader_;
+  const std::string& folder_;
+  const metadata::tier_state& state_;
+  std::set<std::string> listed_;
+  std::set<std::string> present_;
+  std::set<std::string> taken_;
+  std::map<offset, tier::part> by_base_;
+  std::map<offset, leader_epoch> epochs_;
+};
+
+/// The commits after that of the lost manifest wrote nothing. 0.3.0 made such ones on top of a newer head, which so
+/// becomes undecided again.
+result<void> reconsider_heads(const backup_reader& reader, const std::string& folder, const tier::object_id& lost,
+                              const std::string& lost_key, repair_plan& plan) {
+  auto& history = plan.state.history;
+  history.checked_sequence = lost.sequence;
+  history.unchecked_epoch = lost.epoch + 1;
+  auto keys = reader.head_keys(folder);
+  if (!keys)
+    return fail(std::move(keys));
+  for (const auto& key : *keys) {
+    auto head = reader.whole_head(key);
+    if (!head)
+      return fail(std::move(head));
+    if (head->state.manifest == lost_key)
+      plan.dead_heads.push_back(key);
+    else if (head->damage.empty() && head->state.history.writer() == tier::no_writer && head->state.end > plan.state.end
+             && tier::descends_from(head->state, plan.state))
+      plan.newer_end = std::max(plan.newer_end, head->state.end);
+  }
+  if (plan.newer_end == no_offset)
+    history = {history.writers};
+  return {};
+}
+
+/// Empty batches stand for what is missing, up to where the leader's log can supply the rest.
+tier::manifest chain_objects(const object_finder& finder, const std::string& folder, offset local_start,
+                             const std::function<tier::object_id()>& next_id, timestamp_ms now, repair_plan& plan) {
+  auto listed = finder.found;
+  auto epochs = finder.epochs();
+  auto& state = plan.state;
+  for (auto end = state.start; end < state.end; end = listed.parts.back().end) {
+    const auto* one = finder.next(end);
+    if (one && one->base <= end) {
+      listed.parts.push_back(*one);
+      continue;
+    }
+    if (local_start != no_offset && local_start <= end) {
+      state.end = end;
+      state.last_epoch = epochs.epoch_at(end - 1);
+      break;
+    }
+    auto gap_end = std::min(one ? one->base : state.end, local_start == no_offset ? state.end : local_start);
+    auto epoch = gap_end == state.end ? state.last_epoch : epochs.epoch_at(end);
+    auto gap = tier::gap_object(end, gap_end, epoch, gap_block_bytes).finish({});
+    gap.entry.id = next_id();
+    gap.entry.uploaded_at = now;
+    gap.entry.max_timestamp = state.max_timestamp; // retention takes it no earlier than the records behind it
+    plan.objects.emplace_back(tier::object_key(folder, gap.entry.id, tier::data_suffix), std::move(gap.content));
+    plan.lost.push_back({end, gap_end});
+    listed.parts.push_back(gap.entry);
+  }
+  epochs.truncate_back(state.end);
+  listed.epochs = epochs.starts();
+  return listed;
+}
+
+} // namespace
+
+result<std::optional<repair_plan>> plan_repair(objects::object_store& store, const std::string& folder,
+                                               const live_partition& partition, metadata::writer_token writer,
+                                               std::uint64_t seed, timestamp_ms now) {
+  const auto& old = partition.state;
+  if (!old.is_tiered() || !old.has_records())
+    return std::nullopt;
+  const backup_reader reader{store};
+  auto current = reader.manifest(old.manifest);
+  if (!current && !is_damage(current.error()))
+    return fail(std::move(current));
+  auto lost = current ? std::nullopt : tier::id_of(folder, old.manifest);
+  auto as_of_manifest = old;
+  as_of_manifest.sequence = lost ? lost->sequence : old.sequence;
+  object_finder finder{store, folder, as_of_manifest};
+  auto done = current ? finder.add_listed(*current) : result<void>{};
+  if (done && current && finder.is_complete())
+    return std::nullopt;
+  if (done = done.and_then([&] { return finder.add_unlisted(); }); !done)
+    return fail(std::move(done));
+
+  repair_plan plan{current ? "objects that its manifest lists are missing" : sentence_of(current.error())};
+  auto& state = plan.state = old;
+  ++state.sequence;
+  state.history.is_adopted = false;
+  tier::begin_writer(state.history, writer, as_of_manifest.sequence + 1);
+  if (done = lost ? reconsider_heads(reader, folder, *lost, old.manifest, plan) : result<void>{}; !done)
+    return fail(std::move(done));
+  random_source random{seed};
+  auto epoch = lost ? lost->epoch : std::max(old.last_epoch, leader_epoch{0});
+  auto next_id = [&] { return tier::object_id{state.sequence, epoch, tier::nonce_of(writer, random.next())}; };
+  auto listed = chain_objects(finder, folder, partition.local_start, next_id, now, plan);
+  if (current && state.end == old.end && plan.lost.empty())
+    listed.unfinished = current->unfinished;
+  auto all = listed.parts.empty() ? tier::part{} : tier::summary_of(listed.parts);
+  state.size_bytes = static_cast<std::int64_t>(all.data_bytes);
+  state.manifest = tier::object_key(folder, next_id(), tier::manifest_suffix);
+  plan.objects.push_back({state.manifest, {tier::encode_manifest(listed)}});
+  return plan;
+}
+
+} // namespace troupe::command

@@ -1,0 +1,32 @@
+// Builds a new manifest for a tiered partition from the objects that the store still has.
+#pragma once
+
+#include "actors/operations/tier/live_store.hpp"
+#include "runtime/tier/catalog.hpp"
+
+namespace troupe::command {
+
+struct offset_range {
+  offset base;
+  offset end;
+
+  friend bool operator==(const offset_range&, const offset_range&) = default;
+};
+
+struct repair_plan {
+  std::string cause;                ///< what is wrong now
+  std::vector<offset_range> lost{}; ///< consumers will skip them
+  /// Above the old end: a newer head, on which `troupe tier attach` then decides.
+  offset newer_end = no_offset;
+  /// To be committed. It ends lower than the old one if the leader's log has the rest.
+  metadata::tier_state state{};
+  std::vector<std::pair<std::string, std::vector<bytes>>> objects{}; ///< to be stored before
+  std::vector<std::string> dead_heads{};                             ///< to be removed afterwards
+};
+
+/// Nothing if the partition needs no repair. `seed` makes the new keys unique.
+result<std::optional<repair_plan>> plan_repair(objects::object_store& store, const std::string& folder,
+                                               const live_partition& partition, metadata::writer_token writer,
+                                               std::uint64_t seed, timestamp_ms now);
+
+} // namespace troupe::command
