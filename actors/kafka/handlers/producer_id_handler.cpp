@@ -11,6 +11,8 @@ namespace troupe::kafka {
 namespace {
 
 constexpr auto allocation_timeout = std::chrono::milliseconds{10'000};
+/// An isolated node hands out the ids that it has left, and cannot get more.
+constexpr auto isolated_allocation_timeout = std::chrono::milliseconds{500};
 
 wire::init_producer_id_response refusal(errc why) {
   wire::init_producer_id_response response;
@@ -23,7 +25,12 @@ class producer_id_operation final : public operation {
 public:
   void start(const operation_context& context) {
     caf::anon_send(context.environment.producer_ids, producer_id_request{context.tag, context.environment.self});
-    context.wake_after(allocation_timeout);
+    is_isolated_ = context.view.isolated != nullptr;
+    context.wake_after(is_isolated_ ? isolated_allocation_timeout : allocation_timeout);
+  }
+
+  std::string close_reason() const override {
+    return std::string{is_isolated_ && response_.error_code != 0 ? isolated_close_reason : ""};
   }
 
   void on_reply(const operation_context& context, any_reply reply) override {
@@ -55,6 +62,7 @@ public:
 private:
   wire::init_producer_id_response response_;
   bool done_ = false;
+  bool is_isolated_ = false;
 };
 
 class init_transactions_operation final : public transaction_operation<wire::init_producer_id_response> {

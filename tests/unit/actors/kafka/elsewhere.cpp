@@ -1,4 +1,5 @@
 #define CAF_SUITE elsewhere
+#include "runtime/wire/init_producer_id.hpp"
 #include "tests/unit/actors/kafka/kafka_node.hpp"
 
 #include "runtime/wire/error_code.hpp"
@@ -299,6 +300,18 @@ CAF_TEST(no alarm of a fetch is set for longer than five minutes) {
   sched.advance_time(std::chrono::minutes{5});
   CAF_CHECK(!sched.clock().has_pending_timeout());
   anon_send_exit(partition, caf::exit_reason::user_shutdown);
+}
+
+CAF_TEST(an isolated node without producer ids sends the client away within a second) {
+  std::const_pointer_cast<node_health>(session->environment().health)->set_isolated(std::make_shared<isolation>());
+  show();
+  sched.run();
+  send(wire::init_producer_id_request{}, 4);
+  CAF_CHECK_EQUAL(sched.advance_time(std::chrono::seconds{1}), 1u);
+  request_deadline over{{session->requests() - 1, 0}};
+  session->on(over);
+  CAF_CHECK_EQUAL(take<wire::init_producer_id_response>().error_code, 7);
+  CAF_CHECK(session->failed());
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
