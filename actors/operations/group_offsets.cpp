@@ -1,5 +1,6 @@
 #include "actors/operations/group_offsets.hpp"
 
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/number_text.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "runtime/base/strings.hpp"
@@ -50,6 +51,8 @@ result<admin_client::topic_offsets> offsets_of_group(admin_client& admin, const 
 discard_list offset_discards(admin_client& admin, const std::string& group, const std::vector<std::string>& topics) {
   auto offsets = (topics.empty() ? check_without_members(admin, group) : admin.describe_group(group))
                      .and_then([&](const auto& found) { return offsets_of_group(admin, found); });
+  if (!offsets && is_unavailable(offsets.error()))
+    return {"Group '" + group + "' may lose offsets, which cannot be read now."};
   std::size_t count = 0;
   for (const auto& [topic, partitions] : offsets.value_or(admin_client::topic_offsets{}))
     count += topics.empty() || std::ranges::count(topics, topic) > 0 ? partitions.size() : 0;
@@ -73,8 +76,9 @@ result<void> delete_group(admin_client& admin, const std::string& group, bool is
   auto found = check_without_members(admin, group);
   if (!is_dry_run && (found || found.error() != errc::group_not_empty))
     return admin.delete_group(group);
-  return found.and_then(
-      [&](const auto&) { return check_group_permission(admin, security::acl_operation::remove, group); });
+  return found.and_then([&](const auto& one) { return offsets_of_group(admin, one); }).and_then([&](const auto&) {
+    return check_group_permission(admin, security::acl_operation::remove, group);
+  });
 }
 
 result<void> offset_reset_plan::apply(admin_client& admin, bool is_dry_run) const {

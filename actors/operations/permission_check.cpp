@@ -1,5 +1,6 @@
 #include "actors/operations/permission_check.hpp"
 
+#include "actors/admin_client/tier_admin.hpp"
 #include "runtime/wire/describe_cluster.hpp"
 #include "runtime/wire/describe_groups.hpp"
 #include "runtime/wire/metadata.hpp"
@@ -18,6 +19,8 @@ result<void> check_authorized(std::int32_t allowed, security::acl_operation oper
 } // namespace
 
 result<void> check_may_alter_cluster(admin_client& admin) {
+  if (auto quorum = admin.describe_quorum(); !quorum && is_unavailable(quorum.error()))
+    return fail(std::move(quorum));
   auto found = admin.call_any<wire::describe_cluster_response>(wire::describe_cluster_request{true});
   return check_authorized(found ? found->cluster_authorized_operations : -1, security::acl_operation::alter, "cluster");
 }

@@ -74,6 +74,8 @@ int undrain_broker(const balance_arguments& arguments, const streams& to, admin_
 
 template <bool IsPinned>
 int pin_partitions(const balance_arguments& arguments, const streams& to, admin_client& client) {
+  if (auto topic = client.describe_topic(arguments.topic); !topic && topic.error() == errc::not_found)
+    return report(to, topic.error());
   std::vector<partition_pin> pins;
   for (auto partition : arguments.partitions.empty() ? std::vector{-1} : arguments.partitions)
     pins.push_back({arguments.topic, partition, IsPinned});

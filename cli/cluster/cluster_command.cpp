@@ -85,7 +85,7 @@ int rehearse_addition(const cluster_arguments& arguments, const streams& to, con
   if (!view.quorum)
     return report(to, view.quorum_missing);
   if (std::ranges::count(view.quorum->observers, arguments.node, &quorum_member::id) == 0)
-    return report(to, node + " is not an observer: see `troupe cluster status`");
+    return report(to, node + " is not a running observer: see `troupe cluster status`");
   return print_node_change(arguments, to, "would make " + node + " a voter, if it has the controller role");
 }
 

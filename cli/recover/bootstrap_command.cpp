@@ -49,7 +49,9 @@ int run_bootstrap(const directory_arguments& arguments, const streams& to) {
   auto needed = node->voters.size() / 2 + 1;
   if (arguments.is_json)
     to.out << to_line({{"node", node->node_id}, {"confirmed", !arguments.is_dry_run}, {"controllers_needed", needed}});
-  else if (!arguments.is_dry_run)
+  else if (arguments.is_dry_run)
+    to.out << "This would let the cluster form with " << needed << " controllers.\n";
+  else
     to.out << "Confirmed. The cluster forms as soon as " << needed << " of its " << node->voters.size()
            << " controllers run, including " << node->name << ". The others join when they start.\n";
   return exit_done;

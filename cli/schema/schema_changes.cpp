@@ -49,8 +49,6 @@ reply<std::int32_t> register_at_level(const schema_arguments& arguments, const s
 } // namespace
 
 int register_schema(const schema_arguments& arguments, const streams& to, const registry_client& registry) {
-  if (arguments.is_dry_run)
-    return check_schema(arguments, to, registry);
   const auto& subject = arguments.chosen.subject;
   auto source = candidate_of(arguments, registry);
   if (!source)
@@ -60,7 +58,12 @@ int register_schema(const schema_arguments& arguments, const streams& to, const 
   if (!found && (found.error().is_transient() || found.error() == errc::invalid_config))
     return report(to, found.error().detail);
   auto is_new = !found;
-  auto id = register_at_level(arguments, *source, registry);
+  if (arguments.is_dry_run && is_new) {
+    auto code = check_schema(arguments, to, registry);
+    to.out << (code == exit_done && !arguments.is_json ? "would register it\n" : "");
+    return code;
+  }
+  auto id = arguments.is_dry_run ? found->id : register_at_level(arguments, *source, registry);
   if (!id)
     return report_candidate(to, arguments, id.error());
   if (is_new)

@@ -57,10 +57,9 @@ int write_scram_user(const user_arguments& arguments, const streams& to, admin_c
     return report_usage(to, {password.error().code,
                              password.error().detail
                                  + (user.password_file.empty() && user.password_env.empty() ? ", or --generate" : "")});
-  auto set = expect_user(client, user.name, arguments.is_new).and_then([&](const auto&) {
-    return write_user(client, user, *password, arguments.is_dry_run);
-  });
-  if (!set)
+  if (auto known = expect_user(client, user.name, arguments.is_new); !known)
+    return report(to, known.error());
+  if (auto set = write_user(client, user, *password, arguments.is_dry_run); !set)
     return report(to, set.error());
   json line{{"user", user.name}, {"ok", true}};
   auto text = (arguments.is_new ? "created user '" : "changed the password of user '") + printable(user.name) + "'\n";

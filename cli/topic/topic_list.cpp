@@ -67,7 +67,7 @@ int list_topics(const topic_arguments& arguments, const streams& to, admin_clien
   auto sizes = arguments.is_detailed ? largest_replicas(client) : replica_sizes{};
   text_table table;
   if (arguments.is_detailed && !arguments.is_json)
-    table.row({"TOPIC", "PARTITIONS", "REPLICAS", "UNDER-REPLICATED", "LEADERLESS", "SIZE"});
+    table.row({"TOPIC", "PARTITIONS", "REPLICAS", "UNDER-REPLICATED", "LEADERLESS", "LOCAL SIZE"});
   for (const auto& topic : *topics) {
     json line{{"topic", topic.name},
               {"id", topic.id.to_string()},

@@ -121,6 +121,8 @@ http_response console_service::serve(const console_request& request) {
   };
   api_call call{request, *arguments, admin, get_stats, fetched_.get()};
   auto body = request.route->handle(call);
+  if (body && arguments->flag("dry_run"))
+    (*body)["dry_run"] = true;
   if (body)
     return json_response(*body);
   const auto& problem = body.error();

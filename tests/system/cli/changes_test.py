@@ -192,6 +192,7 @@ def every_route_has_a_true_dry_run(source):
             check_equal(probe and look(broker, probe), before, f"after the dry run of {route}")
             real = console.request(route, arguments)
             check(dry[0] == real[0] and (dry[0] == 200) == bool(probe), f"{route}: {dry} and {real}")
+            check_equal([dry[1].get("dry_run"), real[1].get("dry_run")], [probe and True, None], route)
             check("dry_run" not in dry[1].get("error", ""), dry)
             if probe:
                 await_change(broker, probe, before)
@@ -210,6 +211,25 @@ def a_dry_run_needs_the_permission_for_the_change(source):
             one for one in lines if broker.run(*words_of(one, broker, source), "--dry-run", code=None).returncode != 1
         ]
         check_equal(passed, [], "the dry runs that pass")
+
+
+@cases.case
+def a_registered_schema_passes_at_any_level(source):
+    with prepared(source) as broker:
+        (broker.folder / "other.avsc").write_text('"string"')
+        for name in "s", "other":
+            broker.run("schema", "register", "s", broker.folder / f"{name}.avsc", "--compatibility", "none")
+        broker.run("schema", "compatibility", "s", "--level", "full")
+        check_contains(broker.run("schema", "register", "s", broker.folder / "s.avsc", "--dry-run").out, "already")
+
+
+@cases.case
+def a_dry_run_fails_without_a_quorum(_):
+    with console_api.three_nodes()[0] as nodes:
+        for member in nodes.members[1:]:
+            member.kill()
+        words = "user create u --generate --dry-run --timeout 1s".split()
+        process.wait_until(lambda: nodes.members[0].run(*words, code=None).returncode == 1, 30, "a refusal")
 
 
 if __name__ == "__main__":
