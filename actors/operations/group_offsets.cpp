@@ -74,7 +74,9 @@ discard_list offset_reset_plan::discards() const {
 
 result<void> delete_group(admin_client& admin, const std::string& group, bool is_dry_run) {
   auto found = check_without_members(admin, group);
-  if (!is_dry_run && (found || found.error() != errc::group_not_empty))
+  if (!found && found.error() == errc::group_not_empty)
+    found.error().detail += " (NON_EMPTY_GROUP)";
+  else if (!is_dry_run)
     return admin.delete_group(group);
   return found.and_then([&](const auto& one) { return offsets_of_group(admin, one); }).and_then([&](const auto&) {
     return check_group_permission(admin, security::acl_operation::remove, group);
