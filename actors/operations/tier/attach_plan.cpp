@@ -70,7 +70,8 @@ private:
     // It would be another history after the next upload. A leader that has yet to compare skips its sequence by itself.
     if (!one_.other && own_.history.is_checked() && own_.history.writer() == cluster_.writer)
       one_.other = std::move(twin);
-    if (own_.sequence == 0 && one_.other && !one_.other->state.has_records())
+    // A history whose records were all deleted is listed too, because its offsets will be used again.
+    if (own_.sequence == 0 && one_.other && one_.other->state.end <= offset{0})
       one_.other.reset();
     return keys.map([](const auto&) {});
   }

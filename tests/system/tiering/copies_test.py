@@ -96,6 +96,21 @@ def an_older_copy_gets_the_newer_records_and_topics():
 
 
 @cases.case
+def attach_names_a_history_whose_records_were_all_deleted():
+    with StoreCluster(new_store()) as brokers:
+        brokers.add_topic("emptied")
+        older = copy_disk(brokers)
+        brokers.run("topic", "alter", "emptied", "-o", "remote.storage.enable=true")
+        write(brokers, range(10), "emptied")
+        brokers.run("topic", "delete-records", "emptied", "--before", "end")
+        verify = ("tier", "verify", "--from", brokers.url, "--topic", "emptied", "--json")
+        process.wait_until(lambda: troupe(*verify).json["clusters"][0]["data_objects"] == 0, 30, "the new head")
+    with older:
+        check_contains(upkeep(older, "attach", "--dry-run"), "emptied/0")
+        attach(older, "disks")
+
+
+@cases.case
 def verify_names_what_an_older_copy_does_not_serve():
     with StoreCluster(new_store()) as brokers:
         write(brokers, range(10), brokers.add_topic("grown", TIERED))
