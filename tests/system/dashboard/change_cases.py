@@ -14,6 +14,12 @@ from report import Cases, check, check_equal, expect
 
 cases = Cases("dashboard")
 PASSWORD = secure_node.PASSWORD
+# Their previews are refused without that request, so only a call of the route is audited.
+UNSENT = {
+    "CreateAcls": ("acls/create", {"principals": "bob", "topics": "t", "producer": True}),
+    "DeleteRecords": ("records/delete", {"name": "t", "offset": 2}),
+    "DeleteTopics": ("topics/delete", {"name": "t"}),
+}
 
 
 class TwoUsers:
@@ -51,6 +57,9 @@ class TwoUsers:
                 if self.viewer.value(refusal):
                     break
             self.viewer.until(refusal)
+            if api in UNSENT:
+                route, arguments = UNSENT[api]
+                console_api.Console(self.broker.admin_port, f"alice:{PASSWORD}").refuses(403, "", route, **arguments)
 
     def change(self, api, where, *steps):
         self.denied(api, where, *steps)
