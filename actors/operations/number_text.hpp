@@ -1,8 +1,11 @@
-// Counts and sizes in messages.
+// The parts of an operation's messages: counts, sizes, errors and progress.
 #pragma once
+
+#include "runtime/base/error.hpp"
 
 #include <concepts>
 #include <cstdint>
+#include <functional>
 #include <string>
 
 namespace troupe::command {
@@ -15,5 +18,17 @@ std::string counted(std::integral auto count, const std::string& noun) {
 }
 /// Three digits and a unit of powers of 1000: "12.3 MB".
 std::string bytes_for_people(double size);
+
+/// The error's detail, or else what its code says.
+inline std::string sentence_of(const error& problem) {
+  return problem.detail.empty() ? problem.message() : problem.detail;
+}
+
+/// Where an operation reports its progress. This base shows nothing.
+class progress_sink {
+public:
+  virtual ~progress_sink() = default;
+  virtual void show(const std::function<std::string()>& /*text*/) {}
+};
 
 } // namespace troupe::command

@@ -1,7 +1,7 @@
 // How a command ends, and where it writes to.
 #pragma once
 
-#include "actors/operations/error_text.hpp"
+#include "actors/operations/number_text.hpp"
 
 #include <iosfwd>
 #include <string>

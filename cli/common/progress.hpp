@@ -1,7 +1,7 @@
 // A line on standard error for what takes longer than a second: only for people, or when it is asked for.
 #pragma once
 
-#include "actors/operations/progress_sink.hpp"
+#include "actors/operations/number_text.hpp"
 #include "cli/common/outcome.hpp"
 
 #include <concepts>

@@ -91,7 +91,7 @@ add_upkeep_command(CLI::App& tier, invocation& chosen, const std::string& name, 
             if (arguments->is_json)
               summary["cluster_id"] = cluster_id_of(admin);
             summary["ok"] = code == exit_done;
-            to.out << (arguments->is_json ? to_line(std::move(summary)) : "");
+            to.out << (arguments->is_json ? to_line(summary) : "");
             return code;
           });
     };

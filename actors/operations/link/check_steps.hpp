@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/operations/link/source_reading.hpp"
-#include "actors/operations/progress_sink.hpp"
+#include "actors/operations/number_text.hpp"
 #include "runtime/metadata/link_state.hpp"
 
 namespace troupe::command {

@@ -1,8 +1,8 @@
 // What `troupe link check` and `troupe link verify` share. Unlike the other subcommands, they connect to the source.
 #pragma once
 
-#include "actors/operations/error_text.hpp"
 #include "actors/operations/moment.hpp"
+#include "actors/operations/number_text.hpp"
 #include "runtime/metadata/link_settings.hpp"
 #include "runtime/wire/describe_configs.hpp"
 #include <troupe/admin.hpp>

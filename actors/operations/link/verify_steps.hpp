@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/operations/link/source_reading.hpp"
-#include "actors/operations/progress_sink.hpp"
+#include "actors/operations/number_text.hpp"
 #include "runtime/mirror/report/overview.hpp"
 
 #include <algorithm>

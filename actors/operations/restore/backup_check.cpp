@@ -1,6 +1,6 @@
 #include "actors/operations/restore/backup_check.hpp"
 
-#include "actors/operations/error_text.hpp"
+#include "actors/operations/number_text.hpp"
 #include "actors/operations/restore/actor_state.hpp"
 #include "runtime/base/io_threads.hpp"
 #include "runtime/metadata/topic_traits.hpp"

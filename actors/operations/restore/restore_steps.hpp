@@ -1,9 +1,8 @@
 // Carries out a restore plan. Every step adds only what the cluster lacks, so a restore can be repeated.
 #pragma once
 
-#include "actors/operations/error_text.hpp"
 #include "actors/operations/moment.hpp"
-#include "actors/operations/progress_sink.hpp"
+#include "actors/operations/number_text.hpp"
 #include "actors/operations/restore/restore_plan.hpp"
 #include <troupe/admin.hpp>
 

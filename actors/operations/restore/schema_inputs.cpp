@@ -1,7 +1,7 @@
 #include "actors/operations/restore/schema_inputs.hpp"
 
-#include "actors/operations/error_text.hpp"
 #include "actors/operations/link/log_reader.hpp"
+#include "actors/operations/number_text.hpp"
 #include "runtime/base/io_threads.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/metadata/topic_name.hpp"

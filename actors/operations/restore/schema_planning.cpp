@@ -1,7 +1,7 @@
 #include "actors/operations/restore/schema_planning.hpp"
 
-#include "actors/operations/error_text.hpp"
 #include "actors/operations/moment.hpp"
+#include "actors/operations/number_text.hpp"
 #include "actors/operations/restore/topic_planning.hpp"
 #include "runtime/metadata/topic_name.hpp"
 

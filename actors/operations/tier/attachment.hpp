@@ -1,7 +1,7 @@
 // Chooses between the history of the disks and that of the object store.
 #pragma once
 
-#include "actors/operations/progress_sink.hpp"
+#include "actors/operations/number_text.hpp"
 #include "actors/operations/tier/attach_plan.hpp"
 #include "actors/operations/tier/newer_metadata.hpp"
 

@@ -1,6 +1,6 @@
 #include "actors/operations/tier/backup_reader.hpp"
 
-#include "actors/operations/error_text.hpp"
+#include "actors/operations/number_text.hpp"
 #include "runtime/base/io_threads.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/strings.hpp"

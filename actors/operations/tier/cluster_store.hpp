@@ -1,8 +1,8 @@
 // For commands that use a running cluster together with its object store.
 #pragma once
 
-#include "actors/operations/error_text.hpp"
 #include "actors/operations/moment.hpp"
+#include "actors/operations/number_text.hpp"
 #include "actors/operations/tier/backup.hpp"
 #include "actors/operations/tier_problems.hpp"
 #include "runtime/object_store/open_store.hpp"

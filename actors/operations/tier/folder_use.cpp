@@ -1,7 +1,7 @@
 #include "actors/operations/tier/folder_use.hpp"
 
 #include "actors/admin_client/tier_admin.hpp"
-#include "actors/operations/error_text.hpp"
+#include "actors/operations/number_text.hpp"
 #include "runtime/base/io_threads.hpp"
 
 namespace troupe::command {

@@ -1,6 +1,6 @@
 #include "actors/operations/tier/partition_check.hpp"
 
-#include "actors/operations/error_text.hpp"
+#include "actors/operations/number_text.hpp"
 #include "runtime/base/io_threads.hpp"
 #include "runtime/object_store/blocking_store.hpp"
 

@@ -1,7 +1,7 @@
 // Checks that the object store has everything that a restore needs.
 #pragma once
 
-#include "actors/operations/progress_sink.hpp"
+#include "actors/operations/number_text.hpp"
 #include "actors/operations/tier/cluster_store.hpp"
 #include "actors/operations/tier/partition_check.hpp"
 
