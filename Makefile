@@ -120,6 +120,7 @@ migration: build ## test cluster links from Apache Kafka, with its clients, Stre
 # CASES selects cases of clients, tiering, dashboard, faults, failover and fuzz by name.
 clients: build ## test unmodified clients from PyPI, npm, Go and Maven; CASES=--sample for a short run
 	@$(install) $(if $(filter --sample,$(CASES)),clients-sample,clients)
+	@$(call programs,relay)
 	@tests/system/clients/run.sh $(CASES)
 
 tiering: build ## test tiered storage with MinIO, SeaweedFS and Garage (with micromamba); CASES=--sample for MinIO alone

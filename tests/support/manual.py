@@ -37,7 +37,7 @@ def commands(page, heading=None):
     """With a heading, only those up to the next one."""
     text = (ROOT / page).read_text()
     if heading:
-        text = re.search(rf"^#+ {re.escape(heading)}$(.*?)(?=^#+ |\Z)", text, re.S | re.M)[1]
+        text = re.search(rf"^#+ {re.escape(heading)}$(.*?)(?=^##+ |\Z)", text, re.S | re.M)[1]
     found = []
     for block in BLOCK.finditer(text):
         if block[1]:

@@ -141,6 +141,7 @@ def users_acls_and_quotas_are_edited(bench):
         users.change("CreateAcls", where, grant, confirm("Add ACLs", "User:boballowreadgroupprefixedbilling"))
         same = ["--principal", "bob", "--consumer", "--prefixed", "--topic", "shop.", "--group", "billing"]
         wanted = broker.command("acl", "add", *same, "--dry-run")
+        check(all(row.pop("dry_run") for row in wanted), wanted)
         expect(lambda: broker.command("acl", "list", "--principal", "bob"), wanted, "the ACLs")
         check_nothing_is_clipped(page)
         page.screenshot("acls")
