@@ -145,7 +145,7 @@ private:
   void on(ticket who, const std::string& id, list_groups& what, moment now, shard_output& out);
   void on(ticket who, const std::string& id, find_coordinator& what, moment now, shard_output& out);
 
-  errc admit_from_link(group_map::const_iterator of, const commit_offsets& what) const;
+  errc admit_from_link(group_map::const_iterator of, const commit_offsets& what, moment now) const;
   void replay_into(group_map::iterator of, const group_record& what, producer_id transaction);
   write_id write(pending_write what);
   void note_deletions(const pending_write& what, shard_output& out) const;

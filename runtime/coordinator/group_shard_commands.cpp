@@ -153,7 +153,7 @@ void group_shard::on(ticket who, const std::string& id, std::shared_ptr<streams_
   ask_if_valid(std::move(valid), who, id, *what, now, out);
 }
 
-errc group_shard::admit_from_link(group_map::const_iterator of, const commit_offsets& what) const {
+errc group_shard::admit_from_link(group_map::const_iterator of, const commit_offsets& what, moment now) const {
   timestamp_ms since{0};
   for (const auto& one : what.offsets) {
     auto mirrored = cluster_->mirrored_since(one.of.topic);
@@ -166,8 +166,15 @@ errc group_shard::admit_from_link(group_map::const_iterator of, const commit_off
   const auto& [members, offsets] = std::tie(of->second.members, of->second.offsets);
   for (const auto& [name, value] : offsets.committed()) // the verdict must not depend on which offsets have changed
     since = std::max(since, cluster_->mirrored_since(name.topic).value_or(since));
+  // A commit that a wrong clock has dated in the future may precede a cut. Keeping it could skip records, whereas
+  // replacing it can only repeat some.
+  constexpr std::int64_t clock_skew_ms = 60'000;
+  auto cut_at = no_timestamp;
+  for (const auto& [name, value] : offsets.committed())
+    cut_at = std::max(cut_at, cluster_->last_cut_time(name.topic, name.partition));
   auto is_own = [&](const auto& one) {
     return one.second.link_version < 0
+           && (cut_at == no_timestamp || one.second.committed_at <= std::max(now.wall, cut_at) + clock_skew_ms)
            && one.second.committed_at >= cluster_->mirrored_since(one.first.topic).value_or(since);
   };
   if (!members.is_deserted() || offsets.has_pending() || std::ranges::any_of(offsets.committed(), is_own))
@@ -179,7 +186,7 @@ errc group_shard::admit_from_link(group_map::const_iterator of, const commit_off
 
 void group_shard::on(ticket who, const std::string& id, commit_offsets& what, moment now, shard_output& out) {
   auto of = groups_.find(id);
-  auto code = what.link_version < 0 ? errc::none : admit_from_link(of, what);
+  auto code = what.link_version < 0 ? errc::none : admit_from_link(of, what, now);
   if (code != errc::none)
     return out.answers.push_back({who, code, commit_offsets_reply{}});
   if (of != groups_.end())

@@ -51,6 +51,16 @@ CAF_TEST(a failback overwrites what was committed before it) {
   CAF_CHECK_EQUAL(copy(7), "none");
 }
 
+CAF_TEST(a failback overwrites a commit that a wrong clock has dated ahead) {
+  cluster().cut = {now().wall + 3'600'000, offset{100}}; // which dates the commit
+  commit("", -1, 20);
+  cluster().mirrors["t"] = now().wall;
+  cluster().cut = {now().wall, offset{10}};
+  CAF_CHECK_EQUAL(copy(7), "none");
+  commit("", -1, 9);
+  CAF_CHECK_EQUAL(copy(8), "group_not_empty");
+}
+
 CAF_TEST(an offset beyond a cut goes back to it and can still be copied) {
   auto prune = [this] { forget([](const auto&, const auto&) { return true; }); };
   commit("", -1, 150);
