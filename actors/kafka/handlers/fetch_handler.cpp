@@ -76,14 +76,12 @@ public:
     if (done_ || reply.tag.part >= parts_.size())
       return;
     auto& part = parts_[reply.tag.part];
-    auto asked = std::exchange(part.asked, 0);
-    if (asked == 0)
+    if (std::exchange(part.asked, 0) == 0)
       return;
     if (reply.idle)
-      context.environment.idle->remember(part.name(), idle_partitions::entry{question_of(part, asked), reply.idle,
-                                                                             reply.high_watermark, reply.last_stable,
-                                                                             reply.log_start, reply.tag,
-                                                                             session_.session_id, part.known});
+      context.environment.idle->remember(
+          part.name(), idle_partitions::entry{question_of(part), reply.idle, reply.high_watermark, reply.last_stable,
+                                              reply.log_start, reply.tag, session_.session_id, part.known});
     --asked_;
     part.answer = std::move(reply);
     if (part.answer.code != errc::none)
@@ -184,6 +182,7 @@ private:
     caf::actor_id asked = 0;            ///< whose reply is due; 0: nobody's
     std::optional<node_id> nearest{};   ///< from whom it should be read
     topic_id source{};                  ///< the topic that was asked
+    const void* actor = nullptr;        ///< the partition's; cheaper to get than its id
 
     topic_partition name() const { return {source, partition_id{wanted->partition}}; }
     bool is_idle() const { return answer.idle && *answer.idle; }
@@ -196,15 +195,15 @@ private:
     ask(context, parts_.size() - 1);
   }
 
-  idle_partitions::question question_of(const part& p, caf::actor_id partition) const {
-    return {partition, p.wanted->fetch_offset, p.wanted->current_leader_epoch, p.wanted->last_fetched_epoch,
+  idle_partitions::question question_of(const part& p) const {
+    return {p.actor, p.wanted->fetch_offset, p.wanted->current_leader_epoch, p.wanted->last_fetched_epoch,
             request_.isolation_level == read_committed};
   }
 
   /// Uses the partition's last reply to this connection, if that still holds.
-  bool reuse_reply(const operation_context& context, std::size_t index, caf::actor_id partition) {
+  bool reuse_reply(const operation_context& context, std::size_t index) {
     auto& p = parts_[index];
-    auto* last = p.asked == 0 ? context.environment.idle->find(p.name(), question_of(p, partition)) : nullptr;
+    auto* last = p.asked == 0 ? context.environment.idle->find(p.name(), question_of(p)) : nullptr;
     if (!last)
       return false;
     last->waiter = context.part(index);
@@ -241,7 +240,8 @@ private:
     }
     part.source = topic.topic->id;
     part.nearest = nearest(context, topic, part.wanted->partition);
-    if (reuse_reply(context, index, (*partition)->id()))
+    part.actor = caf::actor_cast<caf::actor_control_block*>(*partition);
+    if (reuse_reply(context, index))
       return;
     if (std::exchange(part.asked, (*partition)->id()) == 0)
       ++asked_;

@@ -25,6 +25,7 @@ std::uint64_t idle_partitions::watcher_for(const wire::fetch_request& request) {
 
 void idle_partitions::on_view(const metadata::metadata_image& image) {
   watcher_ = 0;
+  share_session.reset();
   auto is_deleted = [&](const auto& one) { return !image.find_topic(one.first.topic); };
   std::erase_if(entries_, is_deleted);
   std::erase_if(shares_, is_deleted);
@@ -32,6 +33,8 @@ void idle_partitions::on_view(const metadata::metadata_image& image) {
 
 partition_news idle_partitions::on_wakeup(const fetch_wakeup& wakeup, fetch_session_cache* sessions) {
   partition_news news{wakeup.partition, wakeup.tag, {}, 0, {}};
+  if (share_session && share_session->fetched.contains(wakeup.partition))
+    share_session->awake.insert(wakeup.partition);
   auto found = entries_.find(wakeup.partition);
   if (found == entries_.end() || *found->second.mark)
     return news;

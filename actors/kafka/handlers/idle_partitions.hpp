@@ -23,7 +23,7 @@ class idle_partitions {
 public:
   /// Everything in a request that an empty reply depends on.
   struct question {
-    caf::actor_id partition = 0;
+    const void* partition = nullptr; ///< its actor, which clears the mark before the address can be reused
     std::int64_t from = 0;
     std::int32_t current_epoch = 0;
     std::int32_t last_epoch = 0;
@@ -53,6 +53,17 @@ public:
   /// Whether the share-partition still has nothing to deliver.
   bool is_drained(const topic_partition& partition, const std::string& group) const;
   void remember(const topic_partition& partition, share_entry what) { shares_[partition] = std::move(what); }
+
+  /// The share session that this connection used last.
+  struct share_watch {
+    std::string group;
+    std::string member;
+    std::int32_t epoch = 0; ///< of its last request
+    std::set<topic_partition> fetched{};
+    std::set<topic_partition> awake{}; ///< the others are drained, and will send a wake-up
+  };
+  /// New metadata resets it, so that routes and ACLs are checked again.
+  std::shared_ptr<share_watch> share_session;
 
   /// For fetch_session_cache::open(). It changes whenever the partitions that were left out need another look.
   std::uint64_t watcher_for(const wire::fetch_request& request);

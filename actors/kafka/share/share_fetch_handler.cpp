@@ -1,5 +1,5 @@
-// ShareFetch and ShareAcknowledge. Each partition gets one request and sends one reply. Once one has records or an
-// error, the others stop waiting.
+// ShareFetch and ShareAcknowledge. Each partition that is not known to be drained gets one request and sends one reply.
+// Once one has records or an error, the others stop waiting.
 #include "actors/kafka/handlers/group_operation.hpp"
 #include "actors/kafka/handlers/idle_partitions.hpp"
 #include "actors/kafka/handlers/leader_hints.hpp"
@@ -95,9 +95,9 @@ public:
       return;
     group_ = request.group_id.value_or("");
     member_ = request.member_id.value_or("");
-    auto used = advance_session(context, request);
     if constexpr (is_fetch)
       fetch_ = budget_of(request, context.environment);
+    auto used = advance_session(context, request);
     if (!used)
       return refuse(context, used.error());
     memory_ = context.environment.budget;
@@ -140,18 +140,22 @@ public:
   }
 
   void on(const operation_context& context, partition_news& news) {
-    auto found = std::ranges::lower_bound(parts_, news.partition, {}, &part::partition);
-    if (!awaits_wakeup_ || found == parts_.end() || found->partition != news.partition
-        || !std::exchange(found->is_drained, false))
+    if (!(awaits_wakeup_ || is_in_head_start_) || !watch_->fetched.contains(news.partition))
       return;
-    ask(context, static_cast<std::size_t>(found - parts_.begin()));
-    if (found->has_news())
+    auto [found, is_new] = indexes_.try_emplace(news.partition, parts_.size());
+    if (is_new)
+      parts_.push_back({.partition = news.partition, .asked = {member_, {}, fetch_}, .got = {}, .is_drained = true});
+    auto& one = parts_[found->second];
+    if (!awaits_wakeup_ || !std::exchange(one.is_drained, false))
+      return;
+    ask(context, found->second);
+    if (one.has_news())
       stop_waiting(context);
     settle(context);
   }
 
   void on(const operation_context& context, request_deadline&) {
-    if (parts_.empty()) { // it was refused
+    if (!watch_) { // it was refused
       due_ = 0;
     } else if (awaits_wakeup_) {
       stop_waiting(context);
@@ -193,8 +197,7 @@ private:
     bool has_news() const { return got.code != errc::none || !got.acquired.empty(); }
   };
 
-  result<share_sessions::partition_map> advance_session(const operation_context& context,
-                                                        const Request& request) const {
+  result<share_sessions::partition_map> advance_session(const operation_context& context, const Request& request) {
     share_sessions::step step{group_, member_, request.share_session_epoch};
     if (group_.empty() || step.member.empty() || group_.size() > INT16_MAX || step.member.size() > UINT8_MAX)
       return fail(errc::invalid_request, "GroupId must have 1 to 32767 bytes, and MemberId 1 to 255");
@@ -209,7 +212,41 @@ private:
           step.forgotten.push_back({topic.topic_id, partition_id{partition}});
     }
     step.exists = [&](const topic_partition& one) { return context.view.image->find_partition(one) != nullptr; };
-    return context.environment.shares->advance(step, context.environment.self);
+    if (auto awake = continue_watch(context, step))
+      return std::move(*awake);
+    auto all = context.environment.shares->advance(step, context.environment.self);
+    if (all)
+      begin_watch(context, step.epoch, *all);
+    return all;
+  }
+
+  void begin_watch(const operation_context& context, std::int32_t epoch, const share_sessions::partition_map& all) {
+    context.environment.idle->share_session = watch_ =
+        std::make_shared<idle_partitions::share_watch>(idle_partitions::share_watch{group_, member_, epoch});
+    for (const auto& [partition, use] : all)
+      if (use != share_sessions::usage::forgotten)
+        watch_->fetched.insert(watch_->fetched.end(), partition);
+    watch_->awake = watch_->fetched;
+  }
+
+  /// The partitions to ask, if the session is as this connection left it. A fetch that does not wait could be answered
+  /// before a wake-up that is already in the mailbox, so it looks at all.
+  std::optional<share_sessions::partition_map> continue_watch(const operation_context& context,
+                                                              const share_sessions::step& step) {
+    const auto& last = context.environment.idle->share_session;
+    if (!last || last->group != group_ || last->member != member_ || std::int64_t{last->epoch} + 1 != step.epoch
+        || (fetch_ && fetch_->wait_ms == 0) || !step.forgotten.empty()
+        || !std::ranges::all_of(step.added, [&](const auto& one) { return last->fetched.contains(one); })
+        || !context.environment.shares->advance_epoch(step, context.environment.self))
+      return std::nullopt;
+    watch_ = last;
+    watch_->epoch = step.epoch;
+    watch_->awake.insert(step.added.begin(), step.added.end());
+    omits_drained_ = fetch_ && watch_->awake.size() < watch_->fetched.size();
+    share_sessions::partition_map awake;
+    for (const auto& partition : watch_->awake)
+      awake.emplace_hint(awake.end(), partition, share_sessions::usage::fetched);
+    return awake;
   }
 
   void refuse(const operation_context& context, const error& why) {
@@ -241,6 +278,7 @@ private:
       one.partition = partition;
       one.asked.member = member_;
       one.acknowledges = !one.asked.acknowledgements.empty();
+      indexes_.emplace_hint(indexes_.end(), partition, parts_.size());
       parts_.push_back(std::move(one));
     }
   }
@@ -258,6 +296,8 @@ private:
     for (std::size_t i = 0; i < parts_.size(); ++i)
       if (auto index = (i + turn_) % parts_.size(); !parts_[index].has_news())
         ask(context, index);
+    if (omits_drained_)
+      await_wakeup(context);
     // Other errors repeat until the client forgets the partition, and would turn its long polls into a busy loop.
     if (std::ranges::any_of(parts_, [](const part& one) {
           return one.has_news() && (one.is_named || one.got.code == errc::not_leader);
@@ -276,8 +316,10 @@ private:
       return take(one, {code, {code, {}}});
     one.is_drained = one.asked.fetch && !one.acknowledges && !one.asked.is_first
                      && context.environment.idle->is_drained(one.partition, group_);
-    if (one.is_drained)
+    if (one.is_drained) {
+      watch_->awake.erase(one.partition);
       return await_wakeup(context);
+    }
     one.is_due = true;
     ++due_;
     auto promise = std::make_shared<share_promise>(context.environment.self, context.part(index));
@@ -317,7 +359,8 @@ private:
     leader_hints leaders;
     std::int64_t lock_ms = 0;
     auto& topics = response_.responses;
-    for (auto& one : parts_) {
+    for (const auto& [partition, index] : indexes_) {
+      auto& one = parts_[index];
       lock_ms = std::max(lock_ms, one.got.lock_ms);
       if (!one.is_named && !(fetch_ && one.has_news()))
         continue;
@@ -340,13 +383,16 @@ private:
   std::string group_;
   std::string member_;
   std::shared_ptr<share::fetch_budget> fetch_;
+  std::shared_ptr<idle_partitions::share_watch> watch_;
   std::vector<part> parts_;
+  std::map<topic_partition, std::size_t> indexes_; ///< in `parts_`
   std::shared_ptr<byte_budget> memory_;
   std::size_t held_bytes_ = 0; ///< count as unsent until the response is written
   std::size_t due_ = 0;
   std::int64_t deadline_ns_ = 0;
   std::size_t turn_ = 0;
   bool is_in_head_start_ = false;
+  bool omits_drained_ = false;
   bool awaits_wakeup_ = false; ///< counts as one in `due_`
   bool has_stopped_waiting_ = false;
   Response response_;

@@ -4,6 +4,8 @@ namespace troupe::kafka {
 
 namespace {
 
+std::int32_t share_epoch_after(std::int32_t epoch) { return epoch == INT32_MAX ? 1 : epoch + 1; }
+
 result<share_sessions::partition_map> after_step(share_sessions::partition_map partitions,
                                                  const share_sessions::step& asked) {
   using usage = share_sessions::usage;
@@ -42,13 +44,23 @@ result<share_sessions::partition_map> share_sessions::advance(const step& asked,
     return partitions;
   auto& known = sessions_[key];
   known.partitions = *partitions;
-  known.next_epoch = asked.epoch == INT32_MAX ? 1 : asked.epoch + 1;
+  known.next_epoch = share_epoch_after(asked.epoch);
   if (opens)
     known.connection = connection.id();
   if (asked.epoch == closing_share_epoch)
     sessions_.erase(key);
   count_->set(std::ssize(sessions_));
   return partitions;
+}
+
+bool share_sessions::advance_epoch(const step& asked, const share_client& connection) {
+  const std::lock_guard lock{mutex_};
+  auto found = sessions_.find({asked.group, asked.member});
+  if (found == sessions_.end() || found->second.connection != connection.id()
+      || found->second.next_epoch != asked.epoch)
+    return false;
+  found->second.next_epoch = share_epoch_after(asked.epoch);
+  return true;
 }
 
 void share_sessions::watch(const share_client& connection) {

@@ -37,6 +37,9 @@ public:
   /// Opens, continues or closes a session, and returns its partitions. After closing, the caller releases the records.
   /// Errors: share_session_not_found, invalid_share_session_epoch, share_session_limit_reached, invalid_request.
   result<partition_map> advance(const step& asked, const share_client& connection);
+  /// Takes a step that changes no partition. False, without effect, unless `connection` opened the session and the
+  /// epoch is its next.
+  bool advance_epoch(const step& asked, const share_client& connection);
 
 private:
   using session_key = std::pair<std::string, std::string>; ///< group and member

@@ -80,17 +80,20 @@ Request share_session::request_with(range_map ranges) {
 }
 
 wire::share_fetch_request share_session::fetch_request() {
-  for (const auto& one : assigned_)
-    finished_.try_emplace(one);
+  std::vector<topic_partition> forgotten;
+  if (!std::exchange(has_sent_assignment_, true)) {
+    for (const auto& one : assigned_)
+      finished_.try_emplace(one);
+    std::ranges::set_difference(std::exchange(fetched_, assigned_), assigned_, std::back_inserter(forgotten));
+  }
   auto request = request_with<wire::share_fetch_request>(std::exchange(finished_, {}));
   request.max_wait_ms = member_.options.fetch_max_wait_ms;
   request.min_bytes = 1;
   request.max_bytes = member_.options.fetch_max_bytes;
   request.max_records = request.batch_size = member_.demand;
   request.share_acquire_mode = record_limit_mode;
-  for (const auto& one : std::exchange(fetched_, assigned_))
-    if (!assigned_.contains(one))
-      share_partitions_of(request.forgotten_topics_data, one.topic).push_back(one.partition.value());
+  for (const auto& one : forgotten)
+    share_partitions_of(request.forgotten_topics_data, one.topic).push_back(one.partition.value());
   return request;
 }
 
@@ -154,6 +157,7 @@ void share_session::on_response(const result<share_member_response>& response, s
   }
   if (what == errc::permission_denied || what == errc::authentication_failed || what == errc::unsupported_version)
     member_.stop(what);
+  has_sent_assignment_ &= what == errc::none; // a broker reports errors at once only for the partitions that are named
   is_acknowledging_ = false;
   retries_.completed(what, now_ms);
 }
@@ -161,6 +165,7 @@ void share_session::on_response(const result<share_member_response>& response, s
 void share_session::reset(std::int32_t epoch) {
   epoch_ = epoch;
   fetched_.clear();
+  has_sent_assignment_ = false;
   for (const auto& [id, one] : std::exchange(held_, {}))
     *one.is_lost = true;
   finished_.clear();

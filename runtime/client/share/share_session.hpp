@@ -18,7 +18,10 @@ public:
   /// `is_stale`: an earlier consumer with this member id may have left a session behind.
   share_session(share_member& member, bool is_stale);
 
-  void set_partitions(std::set<topic_partition> assigned) { assigned_ = std::move(assigned); }
+  void set_partitions(std::set<topic_partition> assigned) {
+    has_sent_assignment_ &= assigned == assigned_;
+    assigned_ = std::move(assigned);
+  }
   /// Marks the locks as lost in the partitions that `broker`, this session's, no longer leads.
   void follow_leaders(node_id broker);
   /// False if the session does not hold the record.
@@ -66,6 +69,7 @@ private:
   std::int64_t renew_interval_ms_ = 0;
   std::int64_t renew_at_ms_ = 0;
   bool is_acknowledging_ = false;
+  bool has_sent_assignment_ = false; ///< later fetches name only the partitions that they acknowledge
 };
 
 } // namespace troupe::client
