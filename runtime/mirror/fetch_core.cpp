@@ -6,6 +6,7 @@
 #include "runtime/metadata/link_queries.hpp"
 
 #include <algorithm>
+#include <unordered_map>
 
 namespace troupe::mirror {
 
@@ -31,6 +32,31 @@ mirror_phase phase_of(const metadata::cluster_link& link, const metadata::topic&
     return mirror_phase::closing;
   return is_copying(link, topic) ? mirror_phase::copying : mirror_phase::paused;
 }
+
+/// Up to version 12 a response names its topics, and later it has their ids.
+class response_parts {
+public:
+  using part = wire::fetch_response::partition_data;
+
+  void add(const wire::fetch_response& response) {
+    for (const auto& topic : response.responses)
+      for (auto& parts = topics_[{topic.topic, topic.topic_id}]; const auto& one : topic.partitions)
+        parts[one.partition_index] = &one;
+  }
+
+  const part* find(const metadata::topic& mirror, partition_id partition) const {
+    auto topic = topics_.find({{}, mirror.mirror->source_topic});
+    if (topic == topics_.end())
+      topic = topics_.find({mirror.name, {}});
+    if (topic == topics_.end())
+      return nullptr;
+    auto found = topic->second.find(partition.value());
+    return found == topic->second.end() ? nullptr : found->second;
+  }
+
+private:
+  std::map<std::pair<std::string_view, topic_id>, std::unordered_map<std::int32_t, const part*>> topics_;
+};
 
 const error missing_from_response{errc::malformed, "the source's response lacks the partition"};
 
@@ -198,7 +224,7 @@ void fetch_core::assign_routes() {
       routes_.refresh();
       continue;
     }
-    sources_[leader].partitions.push_back(name);
+    sources_[leader].partitions.emplace_back(name, &partition);
     if (std::exchange(partition.last_leader, leader) != leader)
       partition.mirror.on_source_moved();
   }
@@ -249,14 +275,12 @@ std::optional<wire::fetch_request> fetch_core::next_fetch(source_broker& source,
   request sent{++round_};
   // The source fills a response in the order of the request, and only its first batch may exceed the limits. So a
   // partition that got no room moves up until it is the first.
-  std::vector<std::tuple<bool, std::uint64_t, topic_partition>> queue;
-  for (const auto& name : source.partitions) {
-    const auto& partition = partitions_.at(name);
-    queue.emplace_back(!partition.is_crowded_out, partition.served_round, name);
-  }
-  std::ranges::sort(queue);
-  for (const auto& [can_wait, served_round, name] : queue) {
-    auto& partition = partitions_.at(name);
+  auto queue = source.partitions;
+  std::ranges::stable_sort(queue, {}, [](const auto& one) {
+    return std::pair{!one.second->is_crowded_out, one.second->served_round};
+  });
+  for (const auto& [name, led] : queue) {
+    auto& partition = *led;
     auto position = partition.mirror.position(now_ms);
     if (partition.mirror.is_copying() && (!position || !partition.mirror.is_checked()))
       fetch.max_wait_ms = short_wait_ms;
@@ -285,39 +309,34 @@ fetch_effects fetch_core::on_fetch(node_id node, const result<wire::fetch_respon
   auto& source = sources_.at(node);
   auto sent = *std::exchange(source.fetch, std::nullopt);
   auto failure = response ? client::broker_error(response->error_code) : response.error();
-  // Up to version 12 a response names its topics, and later it has their ids.
-  std::map<std::tuple<std::string_view, topic_id, std::int32_t>, const wire::fetch_response::partition_data*> parts;
+  response_parts parts;
   if (failure == errc::none) {
     source.throttled_until_ms = now.ms + std::min<std::int64_t>(response->throttle_time_ms, source_throttle_max_ms);
-    for (const auto& topic : response->responses)
-      for (const auto& part : topic.partitions)
-        parts[{topic.topic, topic.topic_id, part.partition_index}] = &part;
+    parts.add(*response);
   }
   auto is_crowded = false;
   for (const auto& name : sent.partitions) {
     auto* partition = find(name, sent.round);
     if (!partition)
       continue;
-    auto part = parts.find({{}, partition->topic->mirror->source_topic, name.partition.value()});
-    if (part == parts.end())
-      part = parts.find({partition->topic->name, {}, name.partition.value()});
-    if (part == parts.end()) {
+    const auto* part = parts.find(*partition->topic, name.partition);
+    if (!part) {
       if (failure != errc::none || response->throttle_time_ms <= 0) // a throttled response is empty
         fail(*partition, failure == errc::none ? missing_from_response : failure, now);
-    } else if (auto why = client::broker_error(part->second->error_code);
+    } else if (auto why = client::broker_error(part->error_code);
                why != errc::none && why != errc::offset_out_of_range
-               && !is_from_lost_epoch(partition->asked, partition->route, part->second->error_code)) {
+               && !is_from_lost_epoch(partition->asked, partition->route, part->error_code)) {
       fail(*partition, why, now);
     } else {
       if (partition->mirror.position(now.ms) == partition->asked)
-        partition->mirror.on_fetch(*part->second, now, is_crowded);
+        partition->mirror.on_fetch(*part, now, is_crowded);
       advance(name, *partition, now, out);
-      auto has_batch = record::batch_cursor{batches_in(*part->second)}.next().has_value();
-      auto is_behind = offset{part->second->high_watermark} > partition->asked.at;
+      auto has_batch = record::batch_cursor{batches_in(*part)}.next().has_value();
+      auto is_behind = offset{part->high_watermark} > partition->asked.at;
       partition->is_crowded_out = is_crowded && is_behind && !has_batch;
       if (is_behind && !partition->is_crowded_out)
         partition->served_round = sent.round;
-      if (auto size_bytes = part->second->records ? part->second->records->size() : 0; size_bytes > 0) {
+      if (auto size_bytes = part->records ? part->records->size() : 0; size_bytes > 0) {
         rate_.pay(static_cast<std::int64_t>(size_bytes), now.ms * ns_per_ms);
         is_crowded = true;
       }
@@ -333,8 +352,8 @@ fetch_effects fetch_core::on_fetch(node_id node, const result<wire::fetch_respon
 std::optional<wire::list_offsets_request> fetch_core::next_lookup(source_broker& source, std::int64_t now_ms) {
   wire::list_offsets_request lookup;
   request sent{++round_};
-  for (const auto& name : source.partitions) {
-    auto& partition = partitions_.at(name);
+  for (const auto& [name, led] : source.partitions) {
+    auto& partition = *led;
     auto timestamp = partition.mirror.lookup(now_ms);
     if (!timestamp)
       continue;

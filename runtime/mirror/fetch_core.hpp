@@ -79,7 +79,7 @@ private:
     std::vector<topic_partition> partitions{};
   };
   struct source_broker {
-    std::vector<topic_partition> partitions{}; ///< ascending
+    std::vector<std::pair<topic_partition, led_partition*>> partitions{}; ///< ascending; rebuilt with `partitions_`
     std::optional<request> fetch{};
     std::optional<request> lookup{};
     std::set<topic_partition> writing{}; ///< what the last response brought; the next fetch waits a moment for them
