@@ -82,7 +82,9 @@ public:
       hosts.emplace_back(node, runtime, network, static_cast<int>(hosts.size()));
     acceptor = runtime.system.spawn(
         [this]() -> caf::behavior { return {[this](const open_stream& request) { connect(request); }}; });
-    connection = remote::connect_in_node(runtime.system, acceptor, security::principal::internal());
+    connection = remote::connect_in_node(runtime.system, acceptor,
+                                         options.user.empty() ? security::principal::internal()
+                                                              : security::principal::of_user(options.user));
     auto access = connection->access();
     access.clock = &runtime.clock;
     access.run_until = std::bind_front(&virtual_runtime::run_until, &runtime);

@@ -24,6 +24,7 @@ struct test_cluster_options {
   application actors{};   ///< every node has these types and the built-in ones
   std::uint64_t seed = 1;
   std::string log_level = "off"; ///< process-wide; empty: unchanged
+  std::string user{};            ///< whose ACLs apply to client(); empty: none do
 };
 
 struct placed_instance : instance_status {
@@ -37,7 +38,7 @@ public:
   ~test_cluster();
 
   /// For producers, jobs and an admin_client, which must not outlive the test_cluster. It reaches every running broker
-  /// whatever links are cut, and passes all ACLs.
+  /// whatever links are cut, and passes all ACLs unless the options name a user.
   const cluster& client() const;
 
   /// Returns once the keys and values are written.

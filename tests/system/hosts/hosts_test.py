@@ -193,6 +193,29 @@ def create_led_by_first(network, topic):
     return next(one["partition"] for one in listed["topics"][0]["partitions"] if one["leader"] == 1)
 
 
+@cases.case
+def full_narrow_links_stay_up_and_fail_over():
+    """Each host sends 20 Mbit/s through a queue of 200 ms, and producers offer far more."""
+    with Network() as network:
+        network.start()
+        partition = create_led_by_first(network, "orders")
+        succeeded(network.troupe("topic", "create", "bench", "-p", 6, "-r", 3))
+        login = ["--command-config", network.files / "client.properties"]
+        network.launch([machines.TROUPE, "bench", "produce", "--seconds", 300, *login], network.folder / "flood")
+
+        def sent_mb(host):
+            return json.loads(host.shell("tc -s -j qdisc show dev eth0"))[0]["bytes"] / 1e6
+
+        for host in network.hosts:
+            host.shell("tc qdisc add dev eth0 root tbf rate 20mbit burst 128k latency 200ms")
+        process.wait_until(lambda: min(map(sent_mb, network.hosts)) > 40, 120, "traffic on every link", 0.5)
+        check(all("it was silent" not in host.log.read_text() for host in network.hosts), "a link was lost")
+        network.hosts[0].kill()
+        began = time.monotonic()
+        succeeded(network.troupe("produce", "orders", "--partition", partition, stdin=b"after\n"))
+        print(f"a new client logged in and wrote to the new leader in {time.monotonic() - began:.1f} s")
+
+
 def check_clients_move(network, partition, writers, reader):
     """Each client has default settings, and knows only the first host when it is isolated."""
     read, first = network.folder / "read", network.hosts[0]

@@ -5,6 +5,7 @@
 #include "runtime/wire/fetch.hpp"
 
 #include <troupe/kafka_request.hpp>
+#include <troupe/security_admin.hpp>
 #include <troupe/test_cluster.hpp>
 #include <troupe/transactional_producer.hpp>
 
@@ -16,6 +17,7 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr std::int32_t partitions = 6;
+constexpr auto with_acls = "authorizer_enable = true\nallow_everyone_if_no_acl_found = true\n[[node]]\ncount = 3";
 
 /// Reads one broker's partitions of "t" on one connection, and looks at the metadata only after an error.
 struct waiting_reader {
@@ -73,7 +75,8 @@ struct waiting_reader {
 };
 
 struct waiting_run {
-  explicit waiting_run(std::uint64_t seed) : random(seed), nodes({.topology = "[[node]]\ncount = 3", .seed = seed}) {
+  explicit waiting_run(std::uint64_t seed)
+      : random(seed), nodes({.topology = with_acls, .seed = seed, .user = "reader"}) {
     for (auto broker : {1, 2, 3})
       for (int kind = 0; kind < 4; ++kind)
         readers.push_back({broker, kind % 2 == 1, kind >= 2, 1'000'000 + readers.size()});
@@ -99,6 +102,17 @@ struct waiting_run {
 
   void end_transactions() { caf::anon_send_exit(std::exchange(transactor, nullptr), caf::exit_reason::kill); }
 
+  /// An ACL for another user ends the access of everyone else.
+  void revoke_for_a_while() {
+    end_transactions();
+    const security_admin acls{admin};
+    revoked_waits += std::ranges::count_if(readers, &waiting_reader::is_waiting);
+    CAF_REQUIRE(acls.create_acls({{.name = "t", .principal = "User:other"}}));
+    nodes.advance(500ms);
+    CAF_REQUIRE(std::ranges::none_of(readers, &waiting_reader::is_waiting));
+    CAF_REQUIRE(acls.delete_acls({security::acl_filter{}}));
+  }
+
   void cause_event() {
     auto kind = random.below(20);
     if (kind == 0) {
@@ -117,6 +131,8 @@ struct waiting_run {
           admin.elect_leaders({{"t", {partition_id{static_cast<std::int32_t>(random.below(partitions))}}}}));
     } else if (kind <= 9) {
       next_transaction();
+    } else if (kind <= 11) {
+      revoke_for_a_while();
     } else {
       nodes.write("t", {{std::to_string(random.next()), "a"}, {std::to_string(random.next()), "b"}});
     }
@@ -148,11 +164,12 @@ struct waiting_run {
   admin_client admin{nodes.client()};
   caf::actor transactor;
   bool saw_open_transaction = false;
+  std::ptrdiff_t revoked_waits = 0;
 };
 
 } // namespace
 
-CAF_TEST(waiting fetches learn of records and commits and new leaders and deleted topics) {
+CAF_TEST(waiting fetches learn of records and commits and new leaders and deleted topics and revoked ACLs) {
   for (std::uint64_t seed = 1; seed <= 4; ++seed) {
     waiting_run run{seed};
     for (int event = 0; event < 60; ++event) {
@@ -161,6 +178,27 @@ CAF_TEST(waiting fetches learn of records and commits and new leaders and delete
       CAF_CHECK(run.nodes.run_until([&] { return run.are_readers_current(); }, 1s));
     }
     CAF_CHECK(run.saw_open_transaction);
+    CAF_CHECK_GREATER(run.revoked_waits, 0);
     run.end_transactions();
+  }
+}
+
+// A share fetch waits for 500 ms, so a record that arrives within 100 ms has woken it.
+CAF_TEST(waiting share fetches learn of records in drained partitions) {
+  for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+    random_source random{seed};
+    testing::test_cluster nodes{{.seed = seed}};
+    admin_client admin{nodes.client()};
+    CAF_REQUIRE(admin.create_topic({"t", 20, 1}));
+    int handled = 0;
+    auto worker = nodes.client().work({"g", {"t"}}, [&](const message&, context&) { ++handled; });
+    nodes.advance(15s);
+    for (int written = 2; written <= 200; written += 2) {
+      if (random.one_in(10))
+        CAF_REQUIRE(admin.create_topic({"other" + std::to_string(written), 1, 1}));
+      nodes.advance(std::chrono::milliseconds{random.below(random.one_in(4) ? 4000 : 5)});
+      nodes.write("t", {{std::to_string(random.next()), "a"}, {std::to_string(random.next()), "b"}});
+      CAF_REQUIRE(nodes.run_until([&] { return handled == written; }, 100ms));
+    }
   }
 }
