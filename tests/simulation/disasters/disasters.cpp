@@ -37,7 +37,10 @@ bool has_left_store(const site& owner, const holding& stored) {
   if (!state || state->tier->sequence == 0)
     return false;
   const auto& tier = *state->tier;
-  return tier.kind == metadata::tier_kind::none
+  // Stopping the copies deletes a backup, and the next one begins empty.
+  auto is_new_backup = tier.kind == metadata::tier_kind::backup && !tier.has_records() && tier.sequence > 1
+                       && owner.drawn.tiering && owner.drawn.tiering->stops_copying;
+  return tier.kind == metadata::tier_kind::none || is_new_backup
          || (tier.kind == metadata::tier_kind::tiered
              && stored.records->lower_bound(tier.end.value()) != stored.records->end());
 }
