@@ -34,7 +34,7 @@ result<void> link_socket::watch(std::shared_ptr<net::event_loop> loop, std::func
 result<std::vector<link_frame>> link_socket::read() {
   std::vector<link_frame> frames;
   std::string invalid;
-  auto decode = [&](std::string_view data) {
+  auto size = stream_.read([&](std::string_view data) {
     while (!data.empty() && invalid.empty()) {
       auto body = frames_.next(data);
       if (body && !*body)
@@ -44,8 +44,7 @@ result<std::vector<link_frame>> link_socket::read() {
       else
         invalid = "the peer sent invalid data: " + frame.error().detail;
     }
-  };
-  auto size = stream_.read(decode, net::stream::read_max_bytes, frames_.free_space());
+  });
   if (!invalid.empty())
     return fail(errc::malformed, invalid);
   if (!size)

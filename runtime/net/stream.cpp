@@ -49,33 +49,20 @@ void stream::close_output() {
   ::shutdown(socket_.get(), SHUT_WR);
 }
 
-result<std::size_t> stream::read(const std::function<void(std::string_view)>& deliver, std::size_t max_bytes,
-                                 std::span<char> first) {
+result<std::size_t> stream::read(const std::function<void(std::string_view)>& deliver, std::size_t max_bytes) {
   // One buffer per thread, so that an idle connection holds none.
   thread_local std::vector<char> buffer(read_max_bytes);
-  max_bytes = std::min(max_bytes, buffer.size());
-  first = first.first(tls_ ? 0 : std::min(first.size(), max_bytes));
-  std::array<iovec, 2> vectors{{{first.data(), first.size()}, {buffer.data(), max_bytes - first.size()}}};
-  msghdr message{};
-  message.msg_iov = vectors.data();
-  message.msg_iovlen = vectors.size();
-  auto received =
-      first.empty() ? ::recv(socket_.get(), buffer.data(), max_bytes, 0) : ::recvmsg(socket_.get(), &message, 0);
+  auto received = ::recv(socket_.get(), buffer.data(), std::min(max_bytes, buffer.size()), 0);
   if (received == 0)
     return fail(errc::end_of_input, "it closed the connection");
   if (received < 0)
     return transferred(received);
-  const auto size = static_cast<std::size_t>(received);
-  if (!first.empty())
-    deliver({first.data(), std::min(size, first.size())});
-  if (size <= first.size())
-    return size;
-  const std::string_view data{buffer.data(), size - first.size()};
+  const std::string_view data{buffer.data(), static_cast<std::size_t>(received)};
   if (!tls_)
     deliver(data);
   else if (auto decrypted = tls_->receive(data, deliver); !decrypted)
     return fail(std::move(decrypted));
-  return size;
+  return data.size();
 }
 
 result<std::size_t> stream::write(std::span<const std::string_view> parts) {

@@ -25,8 +25,7 @@ result<std::optional<bytes>> frame_reader::next(std::string_view& data) {
   auto count = std::min(data.size(), size_ - filled_);
   if (count > 0) {
     grow(filled_ + count);
-    if (auto* to = frame_.mutable_data() + filled_; to != data.data())
-      std::memcpy(to, data.data(), count);
+    std::memcpy(frame_.mutable_data() + filled_, data.data(), count);
     data.remove_prefix(count);
     filled_ += count;
   }

@@ -7,7 +7,6 @@
 #include "runtime/base/limits.hpp"
 
 #include <optional>
-#include <span>
 #include <string_view>
 
 namespace troupe::wire {
@@ -33,11 +32,6 @@ public:
   /// The bytes that are still to come before the current frame is complete; 0 between frames and within a
   /// size.
   std::size_t missing_bytes() const noexcept { return size_ - filled_; }
-  /// Where the next bytes of the current frame belong. next() does not copy those that were read to there.
-  std::span<char> free_space() noexcept {
-    return size_ == 0 || frame_.empty() ? std::span<char>{}
-                                        : std::span{frame_.mutable_data(), frame_.size()}.subspan(filled_);
-  }
   /// The memory held for the frame that is not complete.
   std::size_t held_bytes() const noexcept { return frame_.size(); }
 

@@ -129,8 +129,6 @@ public:
   // --- input ---
   /// Bytes from the client.
   void receive(std::string_view data);
-  /// Bytes that are read to here need no copy in receive().
-  std::span<char> input_space() noexcept { return frames_.free_space(); }
   /// A newer view of topics and partitions.
   void on(const view_update& update);
   /// Time has passed.
