@@ -1,6 +1,7 @@
 #include "actors/remote/broker_peer.hpp"
 
 #include "actors/remote/error_codes.hpp"
+#include "runtime/client/fetch_session.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -17,6 +18,8 @@ constexpr std::int64_t round_ms = 500;
 constexpr std::int64_t last_round_ms = 50;
 constexpr std::size_t round_max_bytes = 1 * limits::mib;
 constexpr std::size_t round_partition_max_bytes = 256 * limits::kib;
+/// A broker has a limited number of fetch sessions, and a smaller round gains little from one.
+constexpr std::size_t session_min_partitions = 16;
 
 } // namespace
 
@@ -92,22 +95,32 @@ void peer_state::begin_rounds() {
     if (free == slots_.end()) {
       if (slots_.size() == waiting_slots_max)
         return;
-      slots_.push_back({open_link(), false});
+      slots_.push_back({open_link(), std::make_shared<client::fetch_session>()});
       free = std::prev(slots_.end());
     }
-    auto slot = static_cast<std::size_t>(free - slots_.begin());
-    begin_round(slot, slot + 1 == waiting_slots_max);
+    free->session->restart();
+    auto round = ++last_round_;
+    send_round(static_cast<std::size_t>(free - slots_.begin()), round, {watches_.begin(round), {}});
   }
 }
 
-void peer_state::begin_round(std::size_t slot, bool is_last) {
-  auto round = ++last_round_;
-  auto wanted = watches_.begin(round);
+/// The last slot has short rounds, so its readers move to any other slot that is free.
+void peer_state::resume_round(std::size_t slot, fetch_watches::round_number round) {
+  auto is_last = slot + 1 == waiting_slots_max;
+  if (is_last && std::ranges::count(slots_, false, &waiting_slot::busy) > 1)
+    return;
+  if (auto changes = watches_.resume(round, is_last))
+    send_round(slot, round, std::move(*changes));
+}
+
+void peer_state::send_round(std::size_t slot, fetch_watches::round_number round, fetch_watches::round_changes changes) {
   slots_[slot].busy = true;
-  auto call = await_call(wanted, is_last ? last_round_ms : round_ms, round_max_bytes, round_partition_max_bytes,
-                         [me = peer_actor{self_}, slot, round](result<wire::fetch_response> answer) {
-                           caf::anon_send(me, round_over{slot, round, std::move(answer)});
-                         });
+  slots_[slot].session->prepare(changes.request, changes.wanted.size() >= session_min_partitions);
+  auto done = [me = peer_actor{self_}, slot, round](result<wire::fetch_response> answer) {
+    caf::anon_send(me, round_over{slot, round, std::move(answer)});
+  };
+  auto call = await_call(changes.wanted, slot + 1 == waiting_slots_max ? last_round_ms : round_ms, round_max_bytes,
+                         round_partition_max_bytes, std::move(done), std::move(changes.request));
   self_->send(slots_[slot].link, link_call{std::move(call)});
 }
 
@@ -115,6 +128,9 @@ void peer_state::on_round(round_over& message) {
   slots_[message.slot].busy = false;
   for (auto& woken : watches_.end(message.round, message.answer))
     self_->send(woken.to, fetch_wakeup{woken.tag});
+  slots_[message.slot].session->on_response(message.answer);
+  if (slots_[message.slot].session->is_open())
+    resume_round(message.slot, message.round);
   begin_rounds();
 }
 

@@ -12,6 +12,10 @@
 
 #include <caf/all.hpp>
 
+namespace troupe::client {
+class fetch_session;
+} // namespace troupe::client
+
 namespace troupe::remote {
 
 /// To the gateway: the broker can be used. Calls go to these two.
@@ -87,6 +91,7 @@ public:
 private:
   struct waiting_slot {
     link_handle link;
+    std::shared_ptr<client::fetch_session> session;
     bool busy = false;
   };
 
@@ -96,7 +101,8 @@ private:
   void stop_monitoring();
   void read(proxied_fetch message);
   void begin_rounds();
-  void begin_round(std::size_t slot, bool is_last);
+  void resume_round(std::size_t slot, fetch_watches::round_number round);
+  void send_round(std::size_t slot, fetch_watches::round_number round, fetch_watches::round_changes changes);
 
   peer_actor::pointer self_;
   peer_settings settings_;

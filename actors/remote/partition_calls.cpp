@@ -2,6 +2,7 @@
 
 #include "actors/remote/error_codes.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/client/fetch_session.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/wire/error_code.hpp"
 #include "runtime/wire/list_offsets.hpp"
@@ -202,17 +203,15 @@ call_ptr fetch_call(const partition_ref& partition, const fetch_request& request
 }
 
 call_ptr await_call(std::span<const awaited_partition> partitions, std::int64_t wait_ms, std::size_t max_bytes,
-                    std::size_t partition_max_bytes, std::function<void(result<wire::fetch_response>)> done) {
-  wire::fetch_request message;
+                    std::size_t partition_max_bytes, std::function<void(result<wire::fetch_response>)> done,
+                    wire::fetch_request message) {
   message.max_wait_ms = static_cast<std::int32_t>(wait_ms);
   message.min_bytes = 1;
   message.max_bytes = static_cast<std::int32_t>(max_bytes);
   for (auto& [name, point, rack] : partitions) {
     message.rack_id = rack;
     message.isolation_level = point.read_committed;
-    if (message.topics.empty() || message.topics.back().topic_id != name->id)
-      message.topics.push_back({name->topic, name->id, {}});
-    message.topics.back().partitions.push_back(wanted(*name, point, partition_max_bytes));
+    client::add_partition(message.topics, name->topic, name->id, wanted(*name, point, partition_max_bytes));
   }
   return make_call<wire::fetch_response>(std::move(message), {call_overhead_bytes + 64 * partitions.size(), wait_ms},
                                          std::move(done));

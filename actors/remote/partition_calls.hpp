@@ -53,9 +53,10 @@ struct awaited_partition {
 };
 
 /// Waits up to `wait_ms` until one of the partitions, each of which is there once, has more. All of them name the same
-/// rack and isolation level.
+/// rack and isolation level. `message` has the fields of a fetch session, if there is one.
 call_ptr await_call(std::span<const awaited_partition> partitions, std::int64_t wait_ms, std::size_t max_bytes,
-                    std::size_t partition_max_bytes, std::function<void(result<wire::fetch_response>)> done);
+                    std::size_t partition_max_bytes, std::function<void(result<wire::fetch_response>)> done,
+                    wire::fetch_request message = {});
 
 /// Where the partition ends for a reader with this isolation level.
 inline offset readable_end(const fetch_reply& reply, bool read_committed) {

@@ -203,4 +203,52 @@ CAF_TEST(a reader that has gone is forgotten with all that was kept for it) {
   CAF_CHECK_EQUAL(watches.kept_bytes(), 30u);
 }
 
+CAF_TEST(a resumed round names only the partitions that have joined or left) {
+  for (std::int32_t i = 0; i < 100; ++i)
+    watch(1, i, 10, 5);
+  watch(1, 8, 11, 7);
+  watches.begin(1);
+  CAF_CHECK_EQUAL(woken(1, records(1, 3, 6, 10)), 1u);
+  auto changes = watches.resume(1, false).value();
+  CAF_CHECK(changes.wanted.empty() && !watches.has_idle());
+  CAF_CHECK(changes.request.forgotten_topics_data.at(0).partitions == std::vector{3});
+  watch(1, 3, 10, 6);
+  CAF_CHECK_EQUAL(woken(1, records(1, 8, 7, 10)), 1u);
+  changes = watches.resume(1, false).value();
+  CAF_CHECK(changes.request.forgotten_topics_data.empty());
+  CAF_REQUIRE_EQUAL(changes.wanted.size(), 2u);
+  CAF_CHECK(changes.wanted[0].point.from == offset{6} && changes.wanted[1].point.from == offset{7});
+  woken(1, nothing());
+  CAF_CHECK_EQUAL(watches.begin(2).size(), 100u); // as after the loss of the session
+  watches.forget(10);
+  CAF_CHECK_EQUAL(woken(2, records(1, 8, 9, 10)), 1u);
+  CAF_CHECK(!watches.resume(2, false) && !watches.has_idle());
+}
+
+CAF_TEST(readers with different isolation levels take turns on one connection) {
+  watch(1, 0, 10, 5);
+  auto committed = request(5);
+  committed.read_committed = true;
+  watches.watch(who(1, 1, 10), partition(1, 1), committed, offset{5});
+  for (fetch_watches::round_number round = 1; round <= 4; ++round) {
+    CAF_CHECK_EQUAL(watches.begin(round).at(0).point.read_committed, round % 2 == 0);
+    woken(round, nothing());
+    CAF_CHECK_EQUAL(watches.resume(round, false).value().request.isolation_level == 1, round % 2 == 0);
+    woken(round, nothing());
+    CAF_CHECK(!watches.resume(round, true));
+  }
+}
+
+CAF_TEST(a round with two topics of one name is not resumed) {
+  watch(1, 0, 10, 5);
+  watches.begin(1);
+  watches.watch(who(2, 0, 10), std::make_shared<const partition_name>("1", id_of(2), 0), request(0), offset{0});
+  woken(1, nothing());
+  CAF_CHECK(!watches.resume(1, false));
+  watches.begin(2);
+  auto by_name = records(0, 0, 8, 10);
+  by_name->responses[0].topic = "1";
+  CAF_CHECK_EQUAL(woken(2, by_name), 2u);
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -202,3 +202,27 @@ CAF_TEST(waiting share fetches learn of records in drained partitions) {
     }
   }
 }
+
+// The same holds for the rounds of the C++ consumer, which keep fetch sessions at this size.
+CAF_TEST(a consumer of many idle partitions learns of each record at once) {
+  for (std::uint64_t seed = 1; seed <= 2; ++seed) {
+    random_source random{seed};
+    testing::test_cluster nodes{{.topology = with_acls, .seed = seed}};
+    admin_client admin{nodes.client()};
+    CAF_REQUIRE(admin.create_topic({"t", 150, 3}));
+    int handled = 0;
+    auto consumer = nodes.client().consume({.topics = {"t"}}, [&](const message&) { ++handled; });
+    nodes.advance(5s);
+    for (int written = 2; written <= 400; written += 2) {
+      if (written % 150 == 0) {
+        auto name = nodes.nodes().at(random.below(3));
+        nodes.kill(name);
+        nodes.start(name);
+        nodes.advance(5s);
+      }
+      nodes.advance(std::chrono::milliseconds{random.below(random.one_in(10) ? 1000 : 5)});
+      nodes.write("t", {{std::to_string(random.next()), "a"}, {std::to_string(random.next()), "b"}});
+      CAF_REQUIRE(nodes.run_until([&] { return handled == written; }, 100ms));
+    }
+  }
+}
