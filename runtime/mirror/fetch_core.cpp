@@ -6,7 +6,6 @@
 #include "runtime/metadata/link_queries.hpp"
 
 #include <algorithm>
-#include <unordered_map>
 
 namespace troupe::mirror {
 
@@ -16,6 +15,7 @@ constexpr std::int64_t fetch_tick_ms = 100;
 constexpr std::int32_t long_wait_ms = 500;
 /// While a partition is left out of a fetch, and for how long the next fetch waits for the appends of the last one.
 constexpr std::int32_t short_wait_ms = 50;
+constexpr std::int64_t confirm_interval_ms = 450; ///< below long_wait_ms, so that each fetch that times out counts
 constexpr std::int64_t fetch_min_bytes = limits::mib;
 constexpr std::int64_t fetch_max_bytes = 16 * limits::mib;
 constexpr std::int64_t source_throttle_max_ms = 60'000;
@@ -32,31 +32,6 @@ mirror_phase phase_of(const metadata::cluster_link& link, const metadata::topic&
     return mirror_phase::closing;
   return is_copying(link, topic) ? mirror_phase::copying : mirror_phase::paused;
 }
-
-/// Up to version 12 a response names its topics, and later it has their ids.
-class response_parts {
-public:
-  using part = wire::fetch_response::partition_data;
-
-  void add(const wire::fetch_response& response) {
-    for (const auto& topic : response.responses)
-      for (auto& parts = topics_[{topic.topic, topic.topic_id}]; const auto& one : topic.partitions)
-        parts[one.partition_index] = &one;
-  }
-
-  const part* find(const metadata::topic& mirror, partition_id partition) const {
-    auto topic = topics_.find({{}, mirror.mirror->source_topic});
-    if (topic == topics_.end())
-      topic = topics_.find({mirror.name, {}});
-    if (topic == topics_.end())
-      return nullptr;
-    auto found = topic->second.find(partition.value());
-    return found == topic->second.end() ? nullptr : found->second;
-  }
-
-private:
-  std::map<std::pair<std::string_view, topic_id>, std::unordered_map<std::int32_t, const part*>> topics_;
-};
 
 const error missing_from_response{errc::malformed, "the source's response lacks the partition"};
 
@@ -83,6 +58,9 @@ fetch_effects fetch_core::on_image(const metadata::metadata_image& image, instan
     if (has_changed || topics_[id] != topic)
       take_topic(image, topic, now, out);
   topics_ = std::move(topics);
+  local_ids_.clear();
+  for (const auto& [id, topic] : topics_)
+    local_ids_[{topic->name, {}}] = local_ids_[{{}, topic->mirror->source_topic}] = id;
   auto own = std::ranges::count_if(partitions_, [](const auto& one) { return one.second.mirror.is_copying(); });
   auto limit = link_ ? link_->settings.bytes_per_second : 0;
   bytes_per_second_ = limit == 0 ? 0 : std::max<std::int64_t>(limit * own / std::max<std::int64_t>(copying, 1), 1);
@@ -128,6 +106,10 @@ void fetch_core::advance(const topic_partition& name, led_partition& partition, 
   }
   if (commit)
     out.commits.push_back({name.topic, name.partition, partition.mirror.epoch(), std::move(*commit)});
+  if (partition.is_idle && !partition.is_caught_up(now.ms)) {
+    partition.is_idle = false;
+    sources_.at(partition.route.leader).active.emplace(name, &partition);
+  }
 }
 
 fetch_effects fetch_core::on_log(const topic_partition& partition, std::uint64_t round, errc code, local_log log,
@@ -212,10 +194,23 @@ fetch_effects fetch_core::on_metadata(const result<wire::metadata_response>& res
   return out;
 }
 
+bool fetch_core::led_partition::is_caught_up(std::int64_t now_ms) const {
+  return unchanged && offset{unchanged->high_watermark} == asked.at && mirror.is_checked()
+         && mirror.position(now_ms) == asked;
+}
+
+void fetch_core::source_broker::restart_session() {
+  session.restart();
+  active = {partitions.begin(), partitions.end()};
+  for (auto& [name, partition] : partitions)
+    partition->is_idle = false;
+}
+
 void fetch_core::assign_routes() {
   for (auto& [node, source] : sources_)
     source.partitions.clear();
   for (auto& [name, partition] : partitions_) {
+    partition.is_idle = false;
     if (!partition.mirror.is_copying())
       continue;
     partition.route = routes_.route_of(*partition.topic, name.partition);
@@ -228,6 +223,8 @@ void fetch_core::assign_routes() {
     if (std::exchange(partition.last_leader, leader) != leader)
       partition.mirror.on_source_moved();
   }
+  for (auto& [node, source] : sources_)
+    source.restart_session();
   std::erase_if(sources_, [](const auto& one) {
     return one.second.partitions.empty() && !one.second.fetch && !one.second.lookup;
   });
@@ -272,10 +269,12 @@ std::optional<wire::fetch_request> fetch_core::next_fetch(source_broker& source,
   fetch.max_wait_ms = long_wait_ms;
   fetch.min_bytes = 1;
   fetch.max_bytes = static_cast<std::int32_t>(max_bytes);
-  request sent{++round_};
+  if (!source.session.is_open())
+    source.session_round = ++round_;
+  request sent{source.session_round};
   // The source fills a response in the order of the request, and only its first batch may exceed the limits. So a
-  // partition that got no room moves up until it is the first.
-  auto queue = source.partitions;
+  // partition that got no room moves up until it is the first. A session would keep its own order.
+  decltype(source.partitions) queue{source.active.begin(), source.active.end()};
   std::ranges::stable_sort(queue, {}, [](const auto& one) {
     return std::pair{!one.second->is_crowded_out, one.second->served_round};
   });
@@ -284,22 +283,30 @@ std::optional<wire::fetch_request> fetch_core::next_fetch(source_broker& source,
     auto position = partition.mirror.position(now_ms);
     if (partition.mirror.is_copying() && (!position || !partition.mirror.is_checked()))
       fetch.max_wait_ms = short_wait_ms;
+    const auto& topic = *partition.topic;
+    auto was_in_session = std::exchange(partition.fetch_round, position ? sent.round : 0) == sent.round;
+    if (!was_in_session)
+      partition.unchanged.reset();
+    else if (!position)
+      client::add_partition(fetch.forgotten_topics_data, topic.name, topic.mirror->source_topic,
+                            name.partition.value());
     if (!position)
       continue;
     partition.asked = *position;
-    if (sent.partitions.empty() || sent.partitions.back().topic != name.topic)
-      fetch.topics.push_back({partition.topic->name, partition.topic->mirror->source_topic, {}});
-    auto& wanted = fetch.topics.back().partitions.emplace_back();
+    wire::fetch_request::fetch_partition wanted;
     wanted.partition = name.partition.value();
     wanted.current_leader_epoch = partition.route.epoch.value();
     wanted.fetch_offset = position->at.value();
     wanted.last_fetched_epoch = position->last_epoch.value();
     wanted.partition_max_bytes = static_cast<std::int32_t>(partition_bytes);
-    partition.source_round = sent.round;
+    client::add_partition(fetch.topics, topic.name, topic.mirror->source_topic, wanted);
     sent.partitions.push_back(name);
   }
-  if (sent.partitions.empty())
+  if (sent.partitions.empty() && source.active.size() == source.partitions.size()) {
+    source.session.restart();
     return std::nullopt;
+  }
+  source.session.prepare(fetch, !std::exchange(source.is_crowded, false));
   source.fetch = std::move(sent);
   return fetch;
 }
@@ -308,51 +315,96 @@ fetch_effects fetch_core::on_fetch(node_id node, const result<wire::fetch_respon
   fetch_effects out;
   auto& source = sources_.at(node);
   auto sent = *std::exchange(source.fetch, std::nullopt);
-  auto failure = response ? client::broker_error(response->error_code) : response.error();
-  response_parts parts;
-  if (failure == errc::none) {
-    source.throttled_until_ms = now.ms + std::min<std::int64_t>(response->throttle_time_ms, source_throttle_max_ms);
-    parts.add(*response);
-  }
-  auto is_crowded = false;
-  for (const auto& name : sent.partitions) {
-    auto* partition = find(name, sent.round);
-    if (!partition)
-      continue;
-    const auto* part = parts.find(*partition->topic, name.partition);
-    if (!part) {
-      if (failure != errc::none || response->throttle_time_ms <= 0) // a throttled response is empty
-        fail(*partition, failure == errc::none ? missing_from_response : failure, now);
-    } else if (auto why = client::broker_error(part->error_code);
-               why != errc::none && why != errc::offset_out_of_range
-               && !is_from_lost_epoch(partition->asked, partition->route, part->error_code)) {
-      fail(*partition, why, now);
-    } else {
-      if (partition->mirror.position(now.ms) == partition->asked)
-        partition->mirror.on_fetch(*part, now, is_crowded);
-      advance(name, *partition, now, out);
-      auto has_batch = record::batch_cursor{batches_in(*part)}.next().has_value();
-      auto is_behind = offset{part->high_watermark} > partition->asked.at;
-      partition->is_crowded_out = is_crowded && is_behind && !has_batch;
-      if (is_behind && !partition->is_crowded_out)
-        partition->served_round = sent.round;
-      if (auto size_bytes = part->records ? part->records->size() : 0; size_bytes > 0) {
-        rate_.pay(static_cast<std::int64_t>(size_bytes), now.ms * ns_per_ms);
-        is_crowded = true;
-      }
-      if (partition->mirror.is_writing())
-        source.writing.insert(name);
-    }
-  }
+  if (source.session.on_response(response))
+    take_response(source, std::move(sent), response, now, out);
+  if (source.is_crowded || !source.session.is_open())
+    source.restart_session();
   source.waits_until_ms = now.ms + short_wait_ms;
   ask_all(now, out);
   return out;
 }
 
+std::map<topic_partition, const fetch_core::response_part*>
+fetch_core::parts_of(const wire::fetch_response& response) const {
+  std::map<topic_partition, const response_part*> parts;
+  for (const auto& topic : response.responses)
+    if (auto id = local_ids_.find({topic.topic, topic.topic_id}); id != local_ids_.end())
+      for (const auto& part : topic.partitions)
+        parts[{id->second, partition_id{part.partition_index}}] = &part;
+  return parts;
+}
+
+void fetch_core::take_response(source_broker& source, request sent, const result<wire::fetch_response>& response,
+                               instant now, fetch_effects& out) {
+  auto failure = response ? client::broker_error(response->error_code) : response.error();
+  std::map<topic_partition, const response_part*> parts;
+  if (failure == errc::none) {
+    source.throttled_until_ms = now.ms + std::min<std::int64_t>(response->throttle_time_ms, source_throttle_max_ms);
+    parts = parts_of(*response);
+  }
+  auto is_crowded = false;
+  if (auto& names = sent.partitions; source.session.is_incremental()) {
+    for (const auto& [name, part] : parts) {
+      names.push_back(name);
+      is_crowded |= !batches_in(*part).empty(); // any partition may have come after this one
+    }
+    if (failure != errc::none || now.ms >= source.confirm_at_ms) {
+      source.confirm_at_ms = now.ms + confirm_interval_ms;
+      std::ranges::transform(source.partitions, std::back_inserter(names), [](const auto& one) { return one.first; });
+    }
+    std::ranges::stable_sort(names);
+    names.erase(std::unique(names.begin(), names.end()), names.end());
+  }
+  ++responses_;
+  for (const auto& name : sent.partitions) {
+    auto* partition = find(name, &led_partition::fetch_round, sent.round);
+    if (!partition)
+      continue;
+    if (auto part = parts.find(name); part != parts.end()) {
+      take_part(*partition, *part->second, is_crowded, now);
+      is_crowded |= !batches_in(*part->second).empty();
+    } else if (failure == errc::none && response->throttle_time_ms > 0 && (parts.empty() || !partition->unchanged)) {
+      continue; // a throttled response is empty
+    } else if (failure == errc::none && partition->unchanged) {
+      take_part(*partition, response_part{*partition->unchanged}, is_crowded, now);
+    } else {
+      fail(*partition, failure == errc::none ? missing_from_response : failure, now);
+    }
+    advance(name, *partition, now, out);
+    source.is_crowded |= partition->is_crowded_out && partition->unchanged;
+    if (partition->mirror.is_writing())
+      source.writing.insert(name);
+    if (source.session.is_open() && !partition->is_idle && partition->is_caught_up(now.ms))
+      partition->is_idle = source.active.erase(name) > 0;
+  }
+}
+
+void fetch_core::take_part(led_partition& partition, const response_part& part, bool is_crowded, instant now) {
+  partition.unchanged.reset();
+  if (auto why = client::broker_error(part.error_code); why == errc::none) {
+    auto& unchanged = partition.unchanged.emplace();
+    unchanged.high_watermark = part.high_watermark;
+    unchanged.last_stable_offset = part.last_stable_offset;
+    unchanged.log_start_offset = part.log_start_offset;
+  } else if (why != errc::offset_out_of_range
+             && !is_from_lost_epoch(partition.asked, partition.route, part.error_code)) {
+    return fail(partition, why, now);
+  }
+  if (partition.mirror.position(now.ms) == partition.asked)
+    partition.mirror.on_fetch(part, now, is_crowded);
+  auto has_batch = record::batch_cursor{batches_in(part)}.next().has_value();
+  auto is_behind = offset{part.high_watermark} > partition.asked.at;
+  partition.is_crowded_out = is_crowded && is_behind && !has_batch;
+  if (is_behind && !partition.is_crowded_out)
+    partition.served_round = responses_;
+  if (auto size_bytes = part.records ? part.records->size() : 0; size_bytes > 0)
+    rate_.pay(static_cast<std::int64_t>(size_bytes), now.ms * ns_per_ms);
+}
+
 std::optional<wire::list_offsets_request> fetch_core::next_lookup(source_broker& source, std::int64_t now_ms) {
   wire::list_offsets_request lookup;
   request sent{++round_};
-  for (const auto& [name, led] : source.partitions) {
+  for (const auto& [name, led] : source.active) {
     auto& partition = *led;
     auto timestamp = partition.mirror.lookup(now_ms);
     if (!timestamp)
@@ -360,7 +412,7 @@ std::optional<wire::list_offsets_request> fetch_core::next_lookup(source_broker&
     if (sent.partitions.empty() || sent.partitions.back().topic != name.topic)
       lookup.topics.push_back({partition.topic->name, {}});
     lookup.topics.back().partitions.push_back({name.partition.value(), partition.route.epoch.value(), *timestamp});
-    partition.source_round = sent.round;
+    partition.lookup_round = sent.round;
     sent.partitions.push_back(name);
   }
   if (sent.partitions.empty())
@@ -378,7 +430,7 @@ fetch_effects fetch_core::on_lookup(node_id node, const result<wire::list_offset
       for (const auto& part : topic.partitions)
         parts[{topic.name, part.partition_index}] = {part.error_code, offset{part.offset}};
   for (const auto& name : sent.partitions) {
-    auto* partition = find(name, sent.round);
+    auto* partition = find(name, &led_partition::lookup_round, sent.round);
     if (!partition)
       continue;
     auto part = parts.find({partition->topic->name, name.partition.value()});
@@ -394,9 +446,10 @@ fetch_effects fetch_core::on_lookup(node_id node, const result<wire::list_offset
   return out;
 }
 
-fetch_core::led_partition* fetch_core::find(const topic_partition& name, std::uint64_t source_round) {
+fetch_core::led_partition* fetch_core::find(const topic_partition& name, std::uint64_t led_partition::*field,
+                                            std::uint64_t round) {
   auto found = partitions_.find(name);
-  return found != partitions_.end() && found->second.source_round == source_round ? &found->second : nullptr;
+  return found != partitions_.end() && found->second.*field == round ? &found->second : nullptr;
 }
 
 void fetch_core::fail(led_partition& partition, const error& why, instant now) {

@@ -1,7 +1,9 @@
 // Copies the mirror partitions of one link that one broker leads, as a pure state machine. It reads the source as an
 // ordinary consumer: one Fetch at a time for each source broker carries all partitions that this one leads there.
+// In a fetch session, a partition that has caught up is idle: no request or response takes time for it.
 #pragma once
 
+#include "runtime/client/fetch_session.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metadata/link_commands.hpp"
 #include "runtime/mirror/link_board.hpp"
@@ -62,16 +64,23 @@ public:
   link_board::partition_reports reports(std::int64_t now_ms);
 
 private:
+  using response_part = wire::fetch_response::partition_data;
+
   struct led_partition {
     partition_mirror mirror;
     metadata::topic_ptr topic;
     source_route route{};
     std::uint64_t write_round = 0;
-    std::uint64_t source_round = 0; ///< of its last request to the source
+    std::uint64_t lookup_round = 0;
+    std::uint64_t fetch_round = 0; ///< of the full fetch whose session it is in; 0: none
     fetch_position asked{};
+    std::optional<response_part> unchanged{}; ///< what it means if an incremental response leaves the partition out
+    bool is_idle = false;
     node_id last_leader = metadata::no_leader; ///< at the source
-    std::uint64_t served_round = 0;            ///< of the last fetch that had room for its records
+    std::uint64_t served_round = 0;            ///< the number of the last response that had room for its records
     bool is_crowded_out = false;               ///< the source has records for it, and the last response had no room
+
+    bool is_caught_up(std::int64_t now_ms) const;
   };
   /// The partitions of a request in flight.
   struct request {
@@ -80,11 +89,18 @@ private:
   };
   struct source_broker {
     std::vector<std::pair<topic_partition, led_partition*>> partitions{}; ///< ascending; rebuilt with `partitions_`
+    std::map<topic_partition, led_partition*> active{};                   ///< those that are not idle
+    client::fetch_session session{};
+    std::uint64_t session_round = 0;
+    std::int64_t confirm_at_ms = 0; ///< when a response next tells the idle partitions that they are still current
+    bool is_crowded = false;        ///< the last response crowded a partition out
     std::optional<request> fetch{};
     std::optional<request> lookup{};
     std::set<topic_partition> writing{}; ///< what the last response brought; the next fetch waits a moment for them
     std::int64_t waits_until_ms = 0;
     std::int64_t throttled_until_ms = 0;
+
+    void restart_session();
   };
 
   void take_topic(const metadata::metadata_image& image, const metadata::topic_ptr& topic, instant now,
@@ -97,12 +113,18 @@ private:
   std::optional<wire::fetch_request> next_fetch(source_broker& source, std::int64_t now_ms);
   std::optional<wire::list_offsets_request> next_lookup(source_broker& source, std::int64_t now_ms);
   void ask_all(instant now, fetch_effects& out);
-  led_partition* find(const topic_partition& name, std::uint64_t source_round);
+  std::map<topic_partition, const response_part*> parts_of(const wire::fetch_response& response) const;
+  void take_response(source_broker& source, request sent, const result<wire::fetch_response>& response, instant now,
+                     fetch_effects& out);
+  void take_part(led_partition& partition, const response_part& part, bool is_crowded, instant now);
+  led_partition* find(const topic_partition& name, std::uint64_t led_partition::*field, std::uint64_t round);
   void fail(led_partition& partition, const error& why, instant now);
 
   fetch_core_settings settings_;
   std::shared_ptr<const metadata::cluster_link> link_;
   std::map<topic_id, metadata::topic_ptr> topics_;
+  /// Up to version 12 a response names its topics, and later it has their ids at the source.
+  std::map<std::pair<std::string, topic_id>, topic_id> local_ids_;
   std::map<topic_partition, led_partition> partitions_;
   std::map<std::uint64_t, topic_partition> reads_; ///< by round
   std::map<node_id, source_broker> sources_;
@@ -110,6 +132,7 @@ private:
   replication::token_bucket rate_;
   std::int64_t bytes_per_second_ = 0; ///< this broker's share; 0: no limit
   std::uint64_t round_ = 0;
+  std::uint64_t responses_ = 0;
   std::int64_t tick_at_ms_ = 0;
   std::int64_t wake_at_ms_ = INT64_MAX; ///< of a fetch that has to wait
 };
