@@ -76,15 +76,15 @@ private:
   void change(tier_mode mode) {
     mode_ = mode;
     note(mode == tier_mode::on ? "enables tiering" : mode == tier_mode::off ? "disables tiering" : "stops copying");
-    for (const auto& where : world_.known.live_places())
-      if (mode == tier_mode::off && where.topic != doomed_topic) {
-        world_.known.facts(where).is_deleted_from = true;
-        world_.records.deleting(world_.drawn.name, where, INT64_MAX, std::nullopt);
-      }
     configure(0);
   }
 
   void configure(std::size_t index) {
+    for (const auto& where : world_.known.live_places()) // at each step, since topics may still be being created
+      if (mode_ == tier_mode::off && where.topic != doomed_topic) {
+        world_.known.facts(where).is_deleted_from = true;
+        world_.records.deleting(world_.drawn.name, where, INT64_MAX, std::nullopt);
+      }
     constexpr std::int8_t topic_resource = 2;
     const auto& topics = world_.drawn.topics;
     if (index == topics.size()) {
