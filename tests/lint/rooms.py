@@ -20,7 +20,7 @@ ROOMS = {
     "runtime/client": ["runtime/base", "runtime/record", "runtime/wire", "runtime/metadata:image",
                        "runtime/metadata:topic_name"],
     "runtime/mirror": ["runtime/base", "runtime/metrics", "runtime/client:broker_errors", "runtime/metadata", "runtime/record",
-                       "runtime/replication:token_bucket", "runtime/security", "runtime/wire"],
+                       "runtime/client:fetch_session", "runtime/replication:token_bucket", "runtime/security", "runtime/wire"],
     "actors/mirror": ["actors/interface", "actors/remote", "actors/scheduler", "actors/supervision", "runtime/base",
                       "runtime/client", "runtime/metadata", "runtime/mirror", "runtime/security", "runtime/wire"],
     "runtime/raft": ["runtime/base"],

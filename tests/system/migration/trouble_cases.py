@@ -3,6 +3,7 @@
 import shutil
 
 import process
+from commands import BINARY
 from kafka_sources import Source
 from linking import Destination, bounds, check_same_records, numbered, records, values, write
 from record_cases import COMPACTED, compact
@@ -178,3 +179,18 @@ def new_topics_partitions_and_configs_follow(kafka):
         )
         check("2000000" in target.run("topic", "describe", "grows-first").text, "max.message.bytes follows")
         check_equal(link.differences(), [], "what `link verify` finds")
+
+
+@cases.case
+def idle_partitions_wake_a_link_and_a_consumer_in_fetch_sessions(kafka):
+    kafka.create_topic("sparse", 100)
+    with Destination() as target:
+        link = target.link(kafka, "sparse")
+        read = target.folder / "read"
+        consumer = process.launch([BINARY, "consume", "sparse", "-b", kafka.address, "--from-beginning"], read)
+        for count in range(1, 31):
+            write(kafka, "sparse", ["key:awake"], partition=count * 35 % 100)
+            expect(lambda: read.read_text().count("awake"), count, "records at the consumer")
+        consumer.kill()
+        link.catch_up()
+        check_equal(check_same_records(kafka, target, "sparse"), (30, 30), "records in the mirror")
