@@ -53,6 +53,18 @@ CAF_TEST(below the minimum it stands still) {
   CAF_CHECK(report.failed());
 }
 
+CAF_TEST(a late response does not lower what was committed) {
+  says(7, 900);
+  hears(metadata.in_sync({node_id{1}}, {node_id{2}}), 1'000);
+  says(5, 2'000);
+  says(7, 3'000);
+  says(7, 4'000);
+  CAF_CHECK(!report.failed());
+  says(8, 5'000);
+  says(8, 6'000);
+  CAF_CHECK(report.failed());
+}
+
 CAF_TEST(a leader may know of a newer state than its node) {
   auto alone = metadata.in_sync({node_id{1}}, {node_id{2}});
   hears(alone, 1'000);

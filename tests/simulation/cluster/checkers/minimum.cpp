@@ -6,6 +6,7 @@
 
 #include <map>
 #include <optional>
+#include <tuple>
 #include <utility>
 
 namespace troupe::simulation::cluster {
@@ -44,6 +45,9 @@ public:
   }
 
   void on(const high_watermark_known& event) override {
+    // A response that had to wait for the disk carries an older high watermark.
+    auto& highest = highest_[{event.node, event.where, event.epoch}];
+    highest = std::max(highest, event.high_watermark);
     auto found = below_.find({event.node, event.where});
     if (!event.leads || found == below_.end() || !is_newest(event.where, found->second.epoch))
       return;
@@ -51,7 +55,7 @@ public:
     if (event.epoch != known.led_in || event.at_ms - known.since_ms < settle_ms)
       return;
     if (!known.high_watermark)
-      known.high_watermark = event.high_watermark;
+      known.high_watermark = highest;
     else if (event.high_watermark > *known.high_watermark && !known.moved_at_ms)
       known.moved_at_ms = event.at_ms;
     else if (known.moved_at_ms && event.at_ms - *known.moved_at_ms >= settle_ms)
@@ -65,7 +69,7 @@ private:
     metadata::partition_epoch epoch{-1}; ///< of a state below the minimum; -1: it is in none
     leader_epoch led_in = no_leader_epoch;
     std::int64_t since_ms = 0;
-    std::optional<std::int64_t> high_watermark = {}; ///< the first one that was told when that had settled
+    std::optional<std::int64_t> high_watermark = {}; ///< the highest that had been told when that had settled
     std::optional<std::int64_t> moved_at_ms = {};    ///< when another one was told
   };
 
@@ -78,6 +82,7 @@ private:
 
   metadata::image_ptr newest_ = metadata::metadata_image::empty();
   std::map<std::pair<node_id, place>, standing> below_;
+  std::map<std::tuple<node_id, place, leader_epoch>, std::int64_t> highest_;
 };
 
 } // namespace
