@@ -82,6 +82,23 @@ CAF_TEST(a record that is named as lost need not be readable but keeps its copy)
   CAF_CHECK(says("has lost its last copy"));
 }
 
+CAF_TEST(a mirror follows a named gap only at the start of its source) {
+  for (auto [gap, keeps] : {std::pair{0, false}, {0, true}, {1, false}}) {
+    one_record run;
+    run.records.acknowledged({"A", where, 1, "l", "w"});
+    if (keeps)
+      run.records.keep_deleted_in("B");
+    object_records log{{0, {"k", "v"}}, {1, {"l", "w"}}};
+    run.records.check_copies({in("A", log), in("B", log)}, "");
+    auto lost = [at = gap](const place&, std::int64_t offset) { return offset == at; };
+    run.records.name_as_lost("A", lost);
+    run.records.name_gap("A", lost);
+    log.erase(gap);
+    run.records.check_readable({in("A", log), in("B", log)});
+    CAF_CHECK_EQUAL(run.report.failed(), gap > 0 || keeps);
+  }
+}
+
 CAF_TEST(another history names only what reached the store after the disaster) {
   for (const bool is_late : {true, false}) {
     one_record run;

@@ -223,7 +223,13 @@ void conservation::check_readable(const census& read, const std::optional<std::s
       if (const auto* found = at_offset(*one, record.offset);
           is_owed && found && one->cluster == record.cluster && one->is_safe && !is_same(record, *found))
         wrong(record, "now stands for another record");
-    is_owed |= !cluster && !std::ranges::includes(record.named_in, record.safe_in);
+    // A gap at the start of a log moves that start, and a mirror follows unless it keeps deleted records.
+    auto has_older = [&](const holding* one) {
+      return one->cluster == record.cluster && one->records->begin() != one->records->lower_bound(record.offset);
+    };
+    auto is_followed = is_gap(record.cluster, record.where, record.offset) && std::ranges::none_of(here, has_older)
+                       && !(keeper_ && record.safe_in.contains(*keeper_));
+    is_owed |= !cluster && !is_followed && !std::ranges::includes(record.named_in, record.safe_in);
     if (is_owed && std::ranges::none_of(here, [&](const holding* one) { return has_copy(*one, record); })
         && !is_removed(record, !cluster))
       wrong(record, "is not readable, and no command has named it as lost");
