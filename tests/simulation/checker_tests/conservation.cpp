@@ -142,4 +142,14 @@ CAF_TEST(a cached record needs a copy once its own cluster has synced it) {
   }
 }
 
+CAF_TEST(a cached record whose only synced copy is wiped must stay readable) {
+  records.acknowledged({"A", where, 1, "k2", "v", 0, false, true});
+  records.check_copies({in("A"), in("A", {{1, {"k2", "v"}}}, false)}, "");
+  records.disk_wiped("A");
+  records.check_copies({in("A")}, "");
+  CAF_CHECK(!report.failed());
+  records.check_readable({in("A")});
+  CAF_CHECK(says("is not readable"));
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -140,6 +140,7 @@ observations site::watch(int node) {
   };
   watched.wiped = [this, id](bool is_empty) {
     disks.wiped(id);
+    stage_.records.disk_wiped(drawn.name);
     if (store_checks)
       store_checks->wiped(id, is_empty);
     cluster_checks.on(node_wiped{id, is_empty});

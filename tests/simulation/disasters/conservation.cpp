@@ -93,6 +93,11 @@ void conservation::for_each_record(const census& found, const std::function<void
   }
 }
 
+void conservation::disk_wiped(const std::string& cluster) {
+  for_each_record(
+      {}, [&](tracked& record, const holdings&) { record.had_copy &= !record.is_cached || record.cluster != cluster; });
+}
+
 void conservation::lose(const std::string& cluster, const census& left, const selection& among) {
   for_each_record(left, [&](tracked& record, const holdings& here) {
     auto is_safe = [&](const holding* one) {

@@ -73,6 +73,8 @@ public:
 
   /// Write caching may have lost what is not safe yet.
   void caches_lost(const std::string& cluster) { caches_lost_ms_[cluster] = now_ms_(); }
+  /// It may have had the only synced copy of records that the other replicas still cache. They must stay readable.
+  void disk_wiped(const std::string& cluster);
   /// Of the selected records, the cluster owes only those that are safe in `left`.
   void lose(const std::string& cluster, const census& left, const selection& among);
   /// A command has said that the cluster discards them, except those that are safe in `left`.
