@@ -17,7 +17,8 @@ enum class metadata_level : std::int16_t {
   release_0_3 = 9,   ///< records and stored values that 0.2.0 cannot read
   release_0_4 = 10,  ///< records and stored values that 0.3.0 cannot read
   release_0_5 = 11,  ///< records and stored values that 0.4.0 cannot read
-  latest = release_0_5,
+  release_0_6 = 12,  ///< records and stored values that 0.5.0 cannot read
+  latest = release_0_6,
 };
 
 /// Ends the error message for anything that needs a higher level than the cluster's.
