@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build install run test test-rest test-all timing demo tutorial-test deb deb-test dist dist-test arm64 deploy-test rollout object-stores tiering ecosystem migration clients dashboard screenshots faults failover hosts simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build install run test test-rest test-slow test-all release-check timing demo tutorial-test deb deb-test dist dist-test arm64 deploy-test rollout object-stores tiering ecosystem migration clients dashboard screenshots faults failover hosts simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
 
 # No job may reach the cluster of the developer's current profile.
 export TROUPE_PROFILE := none
@@ -47,13 +47,22 @@ test: ## run the quick tests: units, virtual time, code rules, a few seeds, and 
 
 # Most of these tests wait more than they compute.
 TEST_JOBS ?= $(shell echo $$((2 * $(JOBS))))
-test-rest: ## build everything and run the tests that `make test` leaves out; EXCEPT=regex skips some
+test-rest: ## build everything and run the tests that `make test` leaves out, except the slowest; EXCEPT=regex skips some
 	@$(install) test
 	@$(call programs,all)
-	@ctest --preset release -j $(TEST_JOBS) -LE '^quick$$' $(if $(EXCEPT),-E '$(EXCEPT)')
+	@ctest --preset release -j $(TEST_JOBS) -LE '^(quick|slow)$$' $(if $(EXCEPT),-E '$(EXCEPT)')
 
-test-all: test ## run both test and test-rest
+test-slow: ## run the slowest tests: the installed package, the older releases' programs and long seeded runs
+	@$(install) test
+	@$(call programs,all)
+	@ctest --preset release -j $(TEST_JOBS) -L '^slow$$'
+
+test-all: test ## run test, test-rest and test-slow
 	@$(MAKE) test-rest
+	@$(MAKE) test-slow
+
+release-check: ## run the checks that CI leaves out because they seldom fail: test-slow, the packages, the chart, S3 servers and fuzzing
+	@.ci/run --release
 
 timing: ## check the tests' upper bounds on wall time; needs an idle machine
 	@$(install) test
@@ -218,7 +227,6 @@ format-check: ## fail where clang-format would change something
 
 lint: ## run clang-tidy, ruff, mypy and shellcheck on the files added since the first release
 	@$(install) lint
-	@$(call configure,release)
 	@JOBS=$(JOBS) python3 scripts/lint.py
 
 clean: ## remove build/

@@ -182,3 +182,8 @@ endfunction()
 function(troupe_timing)
   set_property(TEST ${ARGN} APPEND PROPERTY LABELS timing)
 endfunction()
+
+# Moves tests from `make test-rest`, which CI runs, to `make test-slow`, which `make release-check` runs.
+function(troupe_slow)
+  set_property(TEST ${ARGN} APPEND PROPERTY LABELS slow)
+endfunction()

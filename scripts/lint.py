@@ -1,7 +1,7 @@
 """`make lint`: clang-tidy, ruff, mypy, shellcheck, go vet, tsc and eslint on the files that the first release did not
 have.
 
-Needs the git history and a configured build/release. clang-tidy's results are cached by content.
+Needs the git history. clang-tidy's results are cached by content.
 """
 
 import functools
@@ -17,6 +17,7 @@ from pathlib import Path
 FIRST_RELEASE = "b089012"
 PYTHON_TOOLS = ["ruff==0.12.0", "mypy==1.16.1", "pytest==8.4.1"]  # pytest for the types of the wheel's plugin
 CLANG_TIDY = "clang-tidy-22"
+IDLE_PRIORITY = ["chrt", "--idle", "0"]
 FLAGS = [
     "-std=c++20",
     "-w",
@@ -30,6 +31,7 @@ FLAGS = [
 ]
 WORK = Path("build/lint")
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "troupe-lint"
+CONFIGURED = WORK / "configured"  # apart from build/release, so that other jobs can build meanwhile
 GENERATED = WORK / "generated"
 WEB_TOOLS = Path("scripts/web_lint")
 THIRD_PARTY = [
@@ -81,7 +83,7 @@ def includes_of(path: str) -> set[str]:
 def translation_units(new: list[str]) -> list[str]:
     """The build's source groups without their exempt sources, then one unit for each new file that they miss."""
     units = []
-    for entry in json.loads(Path("build/release/compile_commands.json").read_text()):
+    for entry in json.loads((CONFIGURED / "compile_commands.json").read_text()):
         if re.search(r"-\d+\.cpp$", entry["file"]):
             group = Path(entry["file"]).read_text()
             unit = INCLUDE.sub(lambda line: "" if line[1].endswith(".cpp") and line[1] not in new else line[0], group)
@@ -114,6 +116,7 @@ def tidy(unit: str, new: list[str]) -> bool:
     source.write_text(unit)
     done = subprocess.run(
         [
+            *IDLE_PRIORITY,
             CLANG_TIDY,
             "--quiet",
             checked,
@@ -121,7 +124,7 @@ def tidy(unit: str, new: list[str]) -> bool:
             "--",
             *FLAGS,
             f"-isystem{GENERATED}",
-            "-isystembuild/release/forwarding",
+            f"-isystem{CONFIGURED}/forwarding",
         ],
         capture_output=True,
         text=True,
@@ -168,6 +171,7 @@ def main() -> int:
         sys.exit(f"lint: commit {FIRST_RELEASE} is missing: run `git fetch --unshallow`")
     for directory in (WORK, CACHE):
         directory.mkdir(parents=True, exist_ok=True)
+    output("cmake", "--preset", "release", "-B", str(CONFIGURED), "--log-level=WARNING")
     new, tools = new_files(), python_tools()
     python = [path for path in new if path.endswith(".py") or re.match(rb"#!.*python", Path(path).read_bytes())]
     shell = [
@@ -189,7 +193,7 @@ def main() -> int:
             for path in new
             if path.endswith("/go.mod")
         ),
-        "released members": passes([sys.executable, "-B"], ["scripts/released_members.py"]),
+        "released members": passes([sys.executable, "-B", "scripts/released_members.py"], [str(CONFIGURED)]),
         **lint_console(),
     }
     generate_protobuf_classes()

@@ -1,8 +1,8 @@
 """Fails if a public class, member or function of a header that a release installed is no longer declared, or if an
 internal header that no release had becomes installed.
 
-It compares names, and the number of a function's parameters, as ctags finds them. Needs the git history and a
-configured build/release.
+It compares names, and the number of a function's parameters, as ctags finds them. Needs the git history. The
+argument is a configured build folder, by default build/release.
 """
 
 import json
@@ -100,10 +100,10 @@ def released_declarations(root: Path, release: str) -> list[Declaration]:
         return declarations(Path(folder), [path for path in paths if Path(folder, path).is_file()])
 
 
-def newly_installed(root: Path) -> list[str]:
+def newly_installed(root: Path, build: str) -> list[str]:
     """Internal headers, except those that replace a moved one."""
     with tempfile.TemporaryDirectory() as folder:
-        places = [f"-Dsource={root}", f"-Dforwarding={root}/build/release/forwarding", f"-Ddestination={folder}"]
+        places = [f"-Dsource={root}", f"-Dforwarding={root / build}/forwarding", f"-Ddestination={folder}"]
         subprocess.check_output(["cmake", *places, "-P", "cmake/install_headers.cmake"], cwd=root)
         installed = {str(path.relative_to(folder)) for path in Path(folder).glob("*/**/*.hpp")}
     moved = set((root / "cmake/moved_headers.txt").read_text().split())
@@ -118,7 +118,7 @@ def main() -> int:
     gone = [one for released in releases for one in missing(released, current)]
     for one in gone:
         print(f"{one.path}: {one.scope}::{one.name} was released, and is gone or has fewer parameters")
-    added = newly_installed(root)
+    added = newly_installed(root, sys.argv[1] if sys.argv[1:] else "build/release")
     for header in added:
         print(f"{header}: this internal header would be installed; include it only from files that are not")
     return 1 if gone or added or not all(releases) else 0

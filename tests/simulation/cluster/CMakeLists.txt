@@ -40,8 +40,9 @@ function(add_simulation_test name)
 endfunction()
 add_simulation_test(simulation_cluster/first-seeds --seeds 1-4 --seconds 20)
 troupe_quick(simulation_cluster/first-seeds NEEDS simulation-cluster)
-add_simulation_test(simulation_cluster/combined --seeds 5-60 --seconds 20)
-set_tests_properties(simulation_cluster/combined PROPERTIES COST 300) # starts early
+add_simulation_test(simulation_cluster/combined --seeds 5-24 --seconds 20)
+add_simulation_test(simulation_cluster/more-seeds --seeds 25-60 --seconds 20)
+set_tests_properties(simulation_cluster/combined simulation_cluster/more-seeds PROPERTIES COST 300) # they start early
 add_simulation_test(simulation_cluster/same-seed-same-run --seeds 1-10 --seconds 10 --twice)
 add_simulation_test(simulation_cluster/seeds --only --seeds 1-50 --seconds 60)
 add_simulation_test(simulation_cluster/thirty-brokers --only --brokers 30 --seeds 1-2 --seconds 15)
@@ -50,7 +51,10 @@ add_simulation_test(simulation_healing/seeds --only --healing --seeds 1-15 --sec
 add_simulation_test(simulation_links/seeds --only --links --seeds 1-12 --seconds 10)
 foreach(feature caching queues tiering transactions)
   add_simulation_test(simulation_${feature}/seeds --only --${feature} --seeds 1-20 --seconds 30)
+  troupe_slow(simulation_${feature}/seeds)
 endforeach()
+troupe_slow(simulation_cluster/more-seeds simulation_cluster/seeds simulation_cluster/thirty-brokers simulation_healing/seeds
+  simulation_links/seeds)
 foreach(folder . healing ../disasters ../links ../queues ../tiering ../tiering/backups ../transactions ../write_caching)
   get_filename_component(path ${folder} ABSOLUTE)
   get_filename_component(room ${path} NAME)

@@ -17,3 +17,4 @@ add_test(NAME package/tutorial COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/tu
   -DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER} -DCMAKE_PREFIX_PATH=${CMAKE_CURRENT_BINARY_DIR}/prefix)
 set_tests_properties(package/tutorial PROPERTIES TIMEOUT 600 LABELS house FIXTURES_REQUIRED installed
   RESOURCE_LOCK default-ports)
+troupe_slow(package/outside package/tutorial)

@@ -11,3 +11,4 @@ set_tests_properties(release/data release/surface PROPERTIES TIMEOUT 900 COST 20
 set_tests_properties(release/package PROPERTIES FIXTURES_REQUIRED installed LABELS house TIMEOUT 2400 COST 300)
 # This example and event_sourcing have all of troupe's commands, and the types of the actors whose state is in the fixtures.
 set_property(TEST release/data APPEND PROPERTY ENVIRONMENT "TROUPE_BIN=$<TARGET_FILE:example-count_orders>")
+troupe_slow(release/package)
