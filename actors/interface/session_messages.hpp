@@ -43,6 +43,7 @@ struct append_reply {
   offset log_start = no_offset;
   std::string message;
   std::vector<refused_record> refused;
+  bool has_new_producer = false; ///< the partition did not know the producer of this batch
 };
 
 /// True while the same request would get the same empty reply. Any thread may read it.
@@ -151,6 +152,7 @@ struct append_request {
   bool transaction_v2 = false;
   /// Built by a coordinator: it may be a marker, or a transactional batch without sequence numbers.
   bool from_coordinator = false;
+  bool from_heavy_user = false; ///< see memory::producer_pool::admits()
 };
 
 /// For all partitions of one request together: how much more may be read from disk.
@@ -182,6 +184,9 @@ struct fetch_request {
   bool is_counted = true; ///< in the partition's traffic metrics
   /// The reply waits for records that must be downloaded. Otherwise it is empty, and a fetch_wakeup follows.
   bool awaits_download = false;
+  /// Despite `at_least_one`, a first batch that exceeds `max_bytes` or the allowance is not loaded from a segment. The
+  /// reply is then empty, with `from_disk` and `has_more` set.
+  bool defers_oversized_batch = false;
 };
 
 struct list_offset_request {

@@ -68,6 +68,9 @@ private:
       if (settings_.driver)
         step_back_in_quorum();
       settings_.check_certificates();
+      settings_.check_producers();
+      if (const auto* own = own_broker(); own && settings_.check_listeners)
+        settings_.check_listeners(*image_, *own);
       observe_later();
     });
   }

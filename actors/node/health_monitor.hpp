@@ -44,6 +44,8 @@ struct health_monitor_settings {
   broker_lease_ptr lease = std::make_shared<broker_lease>();
   std::shared_ptr<directory_board> directories{}; ///< may be null if there is one disk
   std::function<void()> check_certificates = [] {};
+  std::function<void()> check_producers = [] {};
+  std::function<void(const metadata::metadata_image&, const metadata::broker& own)> check_listeners{}; ///< may be null
 };
 
 caf::actor spawn_health_monitor(caf::actor_system& system, health_monitor_settings settings);

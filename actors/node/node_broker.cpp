@@ -134,6 +134,7 @@ partition_manager_settings partition_settings_of(const node_parts& parts, const 
   environment.catching_up = parts.ports.pools->catching_up;
   environment.catching_up_slowly = parts.ports.pools->catching_up_slowly;
   environment.streaming = parts.ports.pools->streaming;
+  environment.producers = shared.budget->producers;
   environment.self = node_id{parts.options.node_id};
   environment.gate = cluster.gate;
   environment.cached = parts.cached;

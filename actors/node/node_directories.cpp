@@ -157,6 +157,8 @@ storage_metrics_ptr report_recovery(const storage::data_directory& directory, co
     spdlog::error("storage: {}", damage);
   if (report.rebuilt)
     spdlog::warn("storage: the checkpoint of {} was damaged; it was rebuilt from the segments", path);
+  if (!report.damaged_checkpoint.empty())
+    spdlog::warn("storage: {}; the checkpoint is restored from its copy", report.damaged_checkpoint);
   if (!report.direct)
     spdlog::warn("storage: the file system of {} has no direct I/O: writes go through the page cache, synced", path);
   spdlog::info("storage: {}: {} batches from {} MiB of journal", path, report.replayed_batches,

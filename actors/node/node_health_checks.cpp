@@ -4,6 +4,8 @@
 #include "actors/node/health_monitor.hpp"
 #include "actors/supervision/tree.hpp"
 #include "config/node/data_directories.hpp"
+#include "config/node/missing_listeners.hpp"
+#include "runtime/memory/producer_pool.hpp"
 #include "runtime/metrics/warning_board.hpp"
 #include "runtime/storage/directories/set_aside.hpp"
 
@@ -101,6 +103,36 @@ std::function<void()> certificate_check(const node_parts& parts, const node_shar
   };
 }
 
+auto listener_check(const node_parts& parts) {
+  return [board = parts.watch.warnings, clock = parts.ports.clock](const metadata::metadata_image& image,
+                                                                   const metadata::broker& own) {
+    config::listener_census census;
+    image.for_each_broker([&](const metadata::broker& one) {
+      if (!one.fenced || one.node == own.node)
+        census.add_broker(one.endpoints);
+    });
+    auto text = census.warning_for(own.endpoints);
+    if (!text.empty() && board->post("listeners", text, clock->monotonic_ns() / ns_per_ms))
+      spdlog::warn("node: {}", text);
+  };
+}
+
+std::function<void()> producer_check(const node_parts& parts, const node_shared& shared) {
+  constexpr std::int64_t log_interval_ms = 600'000;
+  return [pool = shared.budget->producers, board = parts.watch.warnings, clock = parts.ports.clock,
+          log_at_ms = std::int64_t{0}]() mutable {
+    auto text = pool->warning();
+    if (text.empty())
+      return;
+    auto now_ms = clock->monotonic_ns() / ns_per_ms;
+    board->post("memory", text, now_ms);
+    if (now_ms >= log_at_ms) {
+      log_at_ms = now_ms + log_interval_ms;
+      spdlog::warn("health_monitor: {}", text);
+    }
+  };
+}
+
 } // namespace
 
 node_ports with_watched_disks(node_ports ports, const config::node_options& options) {
@@ -146,8 +178,10 @@ void start_health_checks(caf::actor_system& system, supervision::supervisor& roo
                                    cluster.cache,
                                    cluster.controller};
   settings.directories = parts.directories;
+  settings.check_producers = producer_check(parts, shared);
   settings.check_certificates = certificate_check(parts, shared);
   if (cluster.gate) {
+    settings.check_listeners = listener_check(parts);
     settings.lease = shared.lease;
     settings.driver = cluster.driver;
     settings.search = caf::actor_cast<controller_access_actor>(cluster.controller);

@@ -2,6 +2,7 @@
 
 #include "actors/kafka/server/session.hpp"
 #include "actors/tier/tier_service.hpp"
+#include "runtime/memory/producer_pool.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -28,6 +29,7 @@ std::shared_ptr<kafka::byte_budget> client_budget_of(const memory::memory_plan& 
   budget->requests = std::make_shared<kafka::request_memory>(static_cast<std::size_t>(plan.request_bytes));
   budget->limit = 2 * static_cast<std::size_t>(plan.request_bytes); // also counts requests that need no admission
   budget->unsent_limit = static_cast<std::size_t>(plan.response_bytes) / 2;
+  budget->producers = std::make_shared<memory::producer_pool>(plan.producer_bytes);
   return budget;
 }
 
@@ -42,6 +44,19 @@ unflushed_budget::observer write_throttle(std::shared_ptr<kafka::byte_budget> cl
     clients->requests->set_paused(now == write_pressure::wait);
     disk->unflushable_since_ns = now == write_pressure::refuse ? clock.monotonic_ns() : 0;
   };
+}
+
+void collect_producers(const memory::producer_pool& pool, metrics::sink& to) {
+  to.gauge("troupe_producer_states", "Idempotent producers that replicas remember, counted once for each replica.",
+           static_cast<double>(pool.producers()));
+  to.counter("troupe_producer_evictions_total", "Idle producers that a replica forgot early to free memory.",
+             static_cast<double>(pool.evictions));
+  to.counter("troupe_producer_refusals_total", "Batches of new producers that were refused for lack of memory.",
+             static_cast<double>(pool.refusals));
+  if (to.family("troupe_producer_recent_states", metrics::family_kind::gauge,
+                "Producers that were recently new to a partition led here, for the 16 users with the most."))
+    for (const auto& [user, count] : pool.users())
+      to.sample({{"user", user}}, static_cast<double>(count));
 }
 
 } // namespace
@@ -59,6 +74,7 @@ void node_memory::limit(node_sizes& sizes) const {
   if (sizes.reading.cache_bytes == node_sizes{}.reading.cache_bytes)
     sizes.reading.cache_bytes = read_bytes;
   sizes.segments.last_blocks_bytes = std::min(sizes.segments.last_blocks_bytes, read_bytes / 2);
+  sizes.log.packs_producers = true;
   auto spool_files = static_cast<std::size_t>(plan.unflushed_bytes) / sizes.spool.file_bytes;
   sizes.spool.files_max = std::min(sizes.spool.files_max, std::max<std::size_t>(spool_files, 2));
   sizes.compaction.memory_bytes = static_cast<std::size_t>(plan.cleaner_bytes);
@@ -73,6 +89,7 @@ void node_memory::collect(const tier_resources* tier, metrics::sink& to) const {
   if (to.family("troupe_memory_pool_bytes", metrics::family_kind::gauge, "Memory in use, by pool.")) {
     sample("cache", cache->used_bytes());
     sample("unflushed", unflushed->used_bytes());
+    sample("producers", clients->producers->used_bytes());
     sample("requests", requests.used_bytes());
     sample("responses", clients->unsent.load());
     sample("replication", catching_up->total_bytes() + catching_up_slowly->total_bytes() + streaming->total_bytes());
@@ -84,6 +101,7 @@ void node_memory::collect(const tier_resources* tier, metrics::sink& to) const {
   if (to.family("troupe_memory_pool_limit_bytes", metrics::family_kind::gauge, "The current limit of each pool.")) {
     sample("cache", cache->current_limit_bytes());
     sample("unflushed", plan.unflushed_bytes);
+    sample("producers", plan.producer_bytes);
     sample("requests", plan.request_bytes);
     sample("responses", plan.response_bytes);
     sample("replication", plan.replication_bytes);
@@ -94,6 +112,7 @@ void node_memory::collect(const tier_resources* tier, metrics::sink& to) const {
       sample("downloads", plan.download_bytes);
     }
   }
+  collect_producers(*clients->producers, to);
   to.gauge("troupe_memory_waiting_requests", "Requests that are waiting for memory.",
            static_cast<double>(requests.waiting()));
   to.counter("troupe_memory_request_waits_total", "Requests that had to wait for memory.",

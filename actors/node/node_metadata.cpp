@@ -12,6 +12,7 @@
 #include "runtime/base/random.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/metrics/warning_board.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -94,6 +95,10 @@ result<metadata_actors> start_metadata_actors(caf::actor_system& system, supervi
   if (parts.options.is_controller() || parts.options.is_spare_controller)
     parts.raft->voter_rack = parts.options.rack;
   follow_session_timeout(parts.raft->config.election_ticks, parts.options);
+  parts.raft->warn = [board = parts.watch.warnings, clock = parts.ports.clock](const std::string& text) {
+    if (board->post("quorum", text, clock->monotonic_ns() / ns_per_ms))
+      spdlog::warn("node: {}", text);
+  };
   parts.raft->monitor = std::make_shared<quorum_metrics>();
   parts.watch.registry->add([quorum = parts.raft->monitor](metrics::sink& to) { quorum->collect(to); });
   auto driver = root.adopt(tree::raft_driver,
@@ -158,6 +163,8 @@ void meta_file_writer::store_level(metadata::metadata_level level) {
     stored_level_ = level;
   else
     spdlog::warn("node: cannot record metadata.version {} in the data directory: {}", number, stored.error().message());
+  if (stored_level_ >= metadata::metadata_level::release_0_6)
+    *parts_->ports.sizes.segments.incremental_checkpoints = true;
 }
 
 } // namespace troupe

@@ -1,6 +1,6 @@
 file(GLOB_RECURSE features RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS features/*.cpp)
 troupe_library(actors/partition EXCEPT ${features}
-  DEPENDS runtime/directories actors/interface actors/storage actors/tier actors/supervision actors/scheduler runtime/base runtime/record runtime/registry runtime/replication runtime/storage runtime/metadata runtime/metrics runtime/tier
+  DEPENDS runtime/directories actors/interface actors/storage actors/tier actors/supervision actors/scheduler runtime/base runtime/memory runtime/record runtime/registry runtime/replication runtime/storage runtime/metadata runtime/metrics runtime/tier
   LINK spdlog::spdlog)
 
 # The features are grouped apart, so that a change to one of them does not rebuild the core.

@@ -47,8 +47,11 @@ void partition_state::play(const partition_role& role) {
     leave_role();
     replica_.sync(); // another replica may have failed
   }
+  auto tier_start = [this] { return std::pair{context_.tier().kind, context_.tier().start}; };
+  auto start_before = tier_start();
   context_.role = role;
-  reads_.end_idle(); // the metadata may move the log start
+  if (tier_start() != start_before)
+    reads_.announce_change();
   features_.join_wanted(parts());
   context_.counters->moved_away.set(context_.is_replica() ? 0 : 1);
   replica_.assignment_changed();
@@ -207,17 +210,18 @@ void partition_state::tell_size(const partition_size_request& request) {
 void partition_state::tell_producers(const active_producers_request& request) {
   active_producers_reply reply;
   reply.tag = request.tag;
-  for (auto& [id, producer] : log().producers().producers()) {
+  log().producers().for_each([&](const storage::producer_memory& producer) {
+    auto id = producer.id;
     auto& known = reply.producers.emplace_back(active_producer{id, producer.epoch});
     known.last_timestamp = producer.last_used;
     known.coordinator_epoch = producer.coordinator_epoch;
     if (auto* open = log().transactions().find_open(id))
       known.transaction_start = open->first;
     if (producer.batches.empty())
-      continue;
+      return;
     known.last_sequence = producer.batches.back().last_sequence;
     known.last_timestamp = producer.batches.back().timestamp;
-  }
+  });
   for (auto& [id, open] : log().transactions().open())
     if (!log().producers().find(id)) // a truncation took all batches that were remembered
       reply.producers.push_back({id, open.epoch, -1, no_timestamp, -1, open.first});
@@ -341,8 +345,10 @@ void partition_state::flushed(flush_done& message) {
     reads_.end_idle();
     if (leader_)
       leader_->log_start_moved();
-    if (follower_)
+    if (follower_) {
       follower_->log_start_moved();
+      reads_.wake_all();
+    }
   }
   if (!message.outcome)
     repair_.on_flush_failure(message.outcome.error());

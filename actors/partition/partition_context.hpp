@@ -29,6 +29,9 @@ class mirror_appends;
 class schema_id_source;
 struct mirror_request;
 struct tier_service;
+namespace memory {
+class producer_pool;
+}
 namespace tier {
 struct manifest;
 struct remote_log;
@@ -68,6 +71,7 @@ struct partition_environment {
   std::shared_ptr<catch_up_window> streaming = std::make_shared<catch_up_window>();
   /// Whether metadata.version allows streamed replication. Set by the partition manager.
   std::shared_ptr<std::atomic<bool>> allows_streams = std::make_shared<std::atomic<bool>>(false);
+  std::shared_ptr<memory::producer_pool> producers = {}; ///< null: their number has no limit
 };
 
 /// Written only by the partition actor. Its components hold a const reference.
@@ -92,6 +96,7 @@ struct partition_context {
 
   timestamp_ms wall() const { return environment.clock->wall(); }
   timestamp_ms expiry_wall() const { return environment.clock->expiry_wall(); }
+  timestamp_ms latest_wall() const { return environment.clock->latest_wall(); }
   std::int64_t now_ns() const { return environment.clock->monotonic_ns(); }
   std::int64_t now_ms() const { return now_ns() / ns_per_ms; }
 

@@ -6,6 +6,7 @@
 #include "actors/scheduler/loop_jobs.hpp"
 #include "runtime/storage/journal/journal_format.hpp"
 #include "runtime/storage/log/partition_recovery.hpp"
+#include "runtime/storage/segment/segment_store.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -35,6 +36,8 @@ constexpr std::uint64_t left_at_part = 8;
 constexpr auto left_after = 1s;
 constexpr auto left_after_for_each_partition = 5ms;
 constexpr auto committed_after = 100ms;
+/// A file is also left when the checkpoint has to list so many removed partitions because of it.
+constexpr std::uint64_t left_at_removals = 256;
 /// Filling ahead writes the journal's blocks twice. Among large groups it serves too few writes to pay for that.
 constexpr int fill_after_small_groups = 16;
 /// How many of the newest entries of a group are looked through for one of the same partition.
@@ -63,6 +66,7 @@ void disk_state::start(std::shared_ptr<storage::journal> journal, storage::file_
   files_ = files;
   directory_ = std::move(directory);
   metrics_ = std::move(metrics);
+  last_removal_ = storage::segment_store::first_removal;
   metrics_->journal_files_limit.set(static_cast<std::int64_t>(journal_->options().files_max));
   metrics_->journal_file_bytes.set(static_cast<std::int64_t>(journal_->options().file_size_bytes));
   count_files();
@@ -207,6 +211,7 @@ void disk_state::commit() {
   wake_when_idle();
   if (journal_->pressure())
     ask_for_flushes();
+  release_removals();
   keep_starts_short(end);
   fill_next_group();
   groups_until_fill_ = size_bytes > small_bytes ? fill_after_small_groups : std::max(groups_until_fill_ - 1, 0);
@@ -224,8 +229,9 @@ void disk_state::prepare_for_small_groups() {
 // Only while flushing keeps up: a file that is left early is room that the journal may need.
 void disk_state::keep_starts_short(caf::actor_clock::time_point now) {
   auto& options = journal_->options();
-  if (now < leave_at_ || journal_->newest_file_bytes() < enough_bytes(options)
-      || journal_->ledger().files() * 4 > options.files_max)
+  auto holds_enough = journal_->newest_file_bytes() >= enough_bytes(options)
+                      || last_removal_ - metrics_->released_removal > left_at_removals;
+  if (now < leave_at_ || !holds_enough || journal_->ledger().files() * 4 > options.files_max)
     return;
   leave_at_ = now + std::max<caf::timespan>(left_after, members_.size() * left_after_for_each_partition);
   if (auto left = wait_for_disk([this] { return journal_->begin_next_file(); });
@@ -315,7 +321,19 @@ void disk_state::forget(const partitions_forgotten& message) {
     journal_->forget(partition);
     members_.erase(partition);
   }
+  last_removal_ = std::max(last_removal_, message.removal);
   release();
+}
+
+// The checkpoint lists a removed partition for as long as a start could find entries of it in the journal.
+void disk_state::release_removals() {
+  if (held_removal_ && journal_->has_released(held_removal_->second)
+      && wait_for_disk([this] { return files_->sync_directory(journal_->options().directory); }))
+    metrics_->released_removal = std::exchange(held_removal_, std::nullopt)->first;
+  auto newest = journal_->ledger().newest();
+  if (last_removal_ > metrics_->released_removal && journal_->pending_entries() == 0
+      && (!held_removal_ || held_removal_->second == newest))
+    held_removal_ = {last_removal_, newest};
 }
 
 void disk_state::drop_waiting(const topic_partition& partition) {
@@ -332,6 +350,7 @@ void disk_state::release() {
       die(recycled.error());
     return;
   }
+  release_removals();
   if (*recycled > 0 && full_)
     commit();
   else if (*recycled > 0 && journal_->pressure())

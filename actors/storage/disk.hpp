@@ -14,6 +14,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <unordered_map>
 #include <vector>
 
@@ -78,6 +79,7 @@ private:
   void room_again();
   void drop_waiting(const topic_partition& partition);
   void release();
+  void release_removals();
   void ask_for_flushes();
   void keep_starts_short(caf::actor_clock::time_point now);
   void die(const error& why);
@@ -103,6 +105,9 @@ private:
   bool idle_armed_ = false;
   bool active_ = false; ///< since the last idle check
   bool is_broken_ = false;
+  std::uint64_t last_removal_ = 0; ///< see partitions_forgotten
+  /// A removal, and the last journal file that may have entries of its partitions or those of earlier ones.
+  std::optional<std::pair<std::uint64_t, storage::journal_file_number>> held_removal_;
 };
 
 /// With a thread of its own; but what is small and comes while there is little to do is written on the thread of

@@ -249,6 +249,7 @@ struct segments_synced {
 /// These partitions were deleted.
 struct partitions_forgotten {
   std::vector<topic_partition> partitions;
+  std::uint64_t removal = 0; ///< for the disk: segment_store::last_removal()
 };
 
 /// Says who is to be told when the journal wants a partition to flush, before its first append.

@@ -162,6 +162,7 @@ void flusher_state::count(const std::vector<storage::flush_request>& orders,
 
 void flusher_state::write_checkpoint() {
   auto begin = self_->clock().now();
+  segments_->forget_removals(metrics_->released_removal);
   auto written = segments_->write_checkpoint();
   auto end = self_->clock().now();
   if (!written && !storage::may_pass(written.error())) {
@@ -178,6 +179,8 @@ void flusher_state::write_checkpoint() {
 
 void flusher_state::tell_checkpoint() {
   metrics_->checkpoints.add_alone();
+  metrics_->checkpoint_bytes.set(static_cast<std::int64_t>(segments_->checkpoint_bytes()));
+  removed_.removal = segments_->last_removal();
   if (!synced_.ends.empty())
     self_->send(disk_, std::exchange(synced_, {}));
   if (!removed_.partitions.empty()) // before a partition that was adopted again can append

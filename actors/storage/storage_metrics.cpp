@@ -61,6 +61,8 @@ void storage_metrics::collect(const cache_budget& cache, metrics::sink& to) cons
              "Segment files that retention, compaction or a deletion of records removed.",
              of(&storage_metrics::removed_segments));
   to.counter("troupe_checkpoints_total", "Checkpoints of what is in segments.", of(&storage_metrics::checkpoints));
+  to.gauge("troupe_checkpoint_bytes", "Size of the checkpoint files that were last written, without their copies.",
+           of(&storage_metrics::checkpoint_bytes));
   to.counter("troupe_compactions_total", "Times that the log of a partition was compacted.",
              of(&storage_metrics::compactions));
   to.counter("troupe_compaction_read_bytes_total", "Bytes that compaction read; it reads what is new twice.",

@@ -6,6 +6,7 @@
 #include "runtime/metrics/registry.hpp"
 #include "runtime/storage/scheduling/io_scheduler.hpp"
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -58,6 +59,9 @@ struct storage_metrics {
   std::function<void(const error&)> on_fatal_error = [](const error&) {};
   /// Of the node's extra data directories; collect() adds them.
   std::vector<std::shared_ptr<const storage_metrics>> others = {};
+  metrics::gauge checkpoint_bytes; ///< by the flusher
+  /// Set by the disk actor for segment_store::forget_removals().
+  std::atomic<std::uint64_t> released_removal{0};
 
   void collect(const cache_budget& cache, metrics::sink& to) const;
 };

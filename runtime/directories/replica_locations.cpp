@@ -145,6 +145,12 @@ void replica_locations::erase(const topic_partition& name) {
   replicas_.erase(name);
 }
 
+void replica_locations::forget(const topic_partition& name) {
+  erase(name);
+  for (auto& one : directories_)
+    one.retired.erase(name);
+}
+
 void replica_locations::set_stale(const topic_partition& name, std::size_t index, bool is_stale) {
   auto& in = directories_[index];
   in.retired.insert(name);

@@ -98,6 +98,8 @@ public:
   void refuse_move(const topic_partition& name);
   void set_progress(const topic_partition& name, std::uint64_t copied_bytes, offset copied_end);
   void erase(const topic_partition& name);
+  /// Like erase(), for a partition of a deleted topic, which cannot return to any directory.
+  void forget(const topic_partition& name);
 
   void set_stale(const topic_partition& name, std::size_t index, bool is_stale);
   /// The online directories with a stale log of it, which the caller removes.

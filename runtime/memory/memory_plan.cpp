@@ -43,6 +43,7 @@ memory_plan plan_memory(const memory_settings& settings, const process_limits& p
   // A sixth is left for code, metadata, actors and the allocator.
   auto rest = budget - budget / 6 - plan.request_bytes - plan.response_bytes - plan.replication_bytes - plan.read_bytes
               - plan.cleaner_bytes - plan.upload_bytes - plan.download_bytes;
+  plan.producer_bytes = std::clamp(rest - plan.unflushed_bytes, budget / 8, budget / 3);
   if (settings.cache_bytes == 0)
     rest = std::min(rest, default_log_max_bytes);
   plan.log_bytes = std::max(rest, plan.unflushed_bytes);

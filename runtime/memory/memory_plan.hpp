@@ -28,6 +28,7 @@ struct memory_plan {
   std::int64_t unflushed_bytes = 0; ///< within log_bytes
   std::int64_t upload_bytes = 0;    ///< objects on their way to the object store
   std::int64_t download_bytes = 0;  ///< the cache of what is read from there
+  std::int64_t producer_bytes = 0;  ///< the state of idempotent producers; the cache yields to it
 };
 
 memory_plan plan_memory(const memory_settings& settings, const process_limits& process);

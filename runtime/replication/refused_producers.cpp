@@ -1,5 +1,7 @@
 #include "runtime/replication/refused_producers.hpp"
 
+#include <algorithm>
+
 namespace troupe::replication {
 
 void refused_producers::refused(const producer_batch& batch, errc why, std::int64_t now_ms) {
@@ -34,6 +36,25 @@ void refused_producers::taken(const producer_batch& batch) {
   if (found != noted_.end() && batch.epoch >= found->second.epoch
       && !(batch.epoch == found->second.epoch && comes_before(batch.base_sequence, found->second.base_sequence)))
     noted_.erase(found);
+}
+
+bool producer_admission::admit(const producer_batch& batch, bool has_room, std::int64_t now_ms) {
+  auto has_unnoted = now_ms <= unnoted_until_ms_;
+  if (refused_.reason_for(batch, now_ms) != errc::none
+      || (has_unnoted && batch.base_sequence > 0 && batch.producer >= lowest_unnoted_
+          && batch.producer <= highest_unnoted_))
+    return false;
+  if (has_room) {
+    refused_.taken(batch);
+    return true;
+  }
+  refused_.refused(batch, errc::busy, now_ms);
+  if (!refused_.contains(batch.producer)) {
+    lowest_unnoted_ = has_unnoted ? std::min(lowest_unnoted_, batch.producer) : batch.producer;
+    highest_unnoted_ = has_unnoted ? std::max(highest_unnoted_, batch.producer) : batch.producer;
+    unnoted_until_ms_ = now_ms + refused_producers::remembered_ms;
+  }
+  return false;
 }
 
 } // namespace troupe::replication

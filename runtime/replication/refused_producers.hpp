@@ -32,6 +32,7 @@ public:
   static constexpr std::int64_t remembered_ms = 120'000;
 
   bool empty() const noexcept { return noted_.empty(); }
+  bool contains(producer_id producer) const { return noted_.contains(producer); }
   /// The batch could have been appended, and was refused with `why`.
   void refused(const producer_batch& batch, errc why, std::int64_t now_ms);
   /// What the batch is to be refused with because an earlier one of its producer was; none: nothing of the kind.
@@ -48,6 +49,21 @@ private:
   };
 
   std::map<producer_id, note> noted_;
+};
+
+/// Decides on the batches of producers that a partition does not know. Such a producer may begin at any sequence, so
+/// once a batch is refused for lack of memory, those behind it must not get in first.
+class producer_admission {
+public:
+  /// Whether the batch is to be appended.
+  bool admit(const producer_batch& batch, bool has_room, std::int64_t now_ms);
+
+private:
+  refused_producers refused_;
+  /// If too many were refused to note each one, producers in this range of ids must begin at sequence 0 for a while.
+  producer_id lowest_unnoted_;
+  producer_id highest_unnoted_;
+  std::int64_t unnoted_until_ms_ = INT64_MIN;
 };
 
 } // namespace troupe::replication

@@ -3,10 +3,14 @@
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/cursor.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/storage/checkpoint_entries.hpp"
+#include "runtime/storage/checkpoint_fields.hpp"
 
 #include <algorithm>
 
 namespace troupe::storage {
+
+using namespace checkpoint_fields;
 
 namespace {
 
@@ -20,17 +24,38 @@ constexpr std::uint32_t before_settled = 2;             // it does not know what
 constexpr std::uint32_t before_compaction = 1;          // nor revisions of segments, and no compaction
 constexpr std::size_t checkpoint_size_position = 8 + 4; // behind magic and version
 constexpr std::size_t checkpoint_checksum_position = checkpoint_size_position + 8; // it covers all but itself
-constexpr std::size_t checkpoint_header_size = checkpoint_checksum_position + 4;
-constexpr std::size_t checkpoint_max_bytes = 64 * limits::gib; // whatever was written can be read
+constexpr std::size_t checkpoint_max_bytes = 64 * limits::gib;                     // whatever was written can be read
 
-template <class Id>
-void put(write_cursor& out, Id id) {
-  out.number(id.value());
+/// A count of elements that have at least `element_size` bytes each: never more than there can be.
+std::size_t get_count(read_cursor& in, std::size_t element_size) {
+  auto count = in.number<std::uint32_t>();
+  if (count > in.remaining() / element_size)
+    in.fail();
+  return in.ok() ? count : 0;
 }
 
-template <class Id>
-Id get(read_cursor& in) {
-  return Id{in.number<typename Id::rep>()};
+std::uint32_t get_revision(read_cursor& in, std::uint32_t version) {
+  return version == before_compaction ? 0 : in.number<std::uint32_t>();
+}
+
+} // namespace
+
+namespace checkpoint_fields {
+
+// The checksum takes the body first, so that an append can continue it.
+std::string incremental_header(std::uint64_t body_bytes, std::uint32_t body_checksum) {
+  std::vector<char> raw;
+  write_cursor out{raw};
+  out.put(checkpoint_magic);
+  out.number(incremental_version);
+  out.number(body_bytes);
+  out.number(crc32c({raw.data(), raw.size()}, body_checksum));
+  return {raw.begin(), raw.end()};
+}
+
+bool is_incremental(std::string_view file) {
+  read_cursor in{file};
+  return in.take(checkpoint_magic.size()) == checkpoint_magic && in.number<std::uint32_t>() == incremental_version;
 }
 
 void put_name(write_cursor& out, const topic_partition& name) {
@@ -46,14 +71,6 @@ topic_partition get_name(read_cursor& in) {
   return name;
 }
 
-/// A count of elements that have at least `element_size` bytes each: never more than there can be.
-std::size_t get_count(read_cursor& in, std::size_t element_size) {
-  auto count = in.number<std::uint32_t>();
-  if (count > in.remaining() / element_size)
-    in.fail();
-  return in.ok() ? count : 0;
-}
-
 void put_segments(write_cursor& out, const std::vector<segment_info>& segments) {
   out.number(static_cast<std::uint32_t>(segments.size()));
   for (auto& s : segments) {
@@ -64,10 +81,6 @@ void put_segments(write_cursor& out, const std::vector<segment_info>& segments) 
     put(out, s.max_timestamp.batch);
     out.number(s.revision);
   }
-}
-
-std::uint32_t get_revision(read_cursor& in, std::uint32_t version) {
-  return version == before_compaction ? 0 : in.number<std::uint32_t>();
 }
 
 std::vector<segment_info> get_segments(read_cursor& in, std::uint32_t version) {
@@ -99,6 +112,27 @@ std::vector<epoch_start> get_epochs(read_cursor& in) {
   }
   return epochs;
 }
+
+void put_compacted(write_cursor& out, const std::vector<compaction_mark>& marks) {
+  out.number(static_cast<std::uint32_t>(marks.size()));
+  for (auto& mark : marks) {
+    put(out, mark.end);
+    put(out, mark.at);
+  }
+}
+
+std::vector<compaction_mark> get_compacted(read_cursor& in) {
+  std::vector<compaction_mark> marks(get_count(in, 16));
+  for (auto& mark : marks) {
+    mark.end = get<offset>(in);
+    mark.at = get<timestamp_ms>(in);
+  }
+  return marks;
+}
+
+} // namespace checkpoint_fields
+
+namespace {
 
 void put_producers(write_cursor& out, const std::vector<producer_memory>& producers) {
   out.number(static_cast<std::uint32_t>(producers.size()));
@@ -135,23 +169,6 @@ std::vector<producer_memory> get_producers(read_cursor& in) {
   return producers;
 }
 
-void put_compacted(write_cursor& out, const std::vector<compaction_mark>& marks) {
-  out.number(static_cast<std::uint32_t>(marks.size()));
-  for (auto& mark : marks) {
-    put(out, mark.end);
-    put(out, mark.at);
-  }
-}
-
-std::vector<compaction_mark> get_compacted(read_cursor& in) {
-  std::vector<compaction_mark> marks(get_count(in, 16));
-  for (auto& mark : marks) {
-    mark.end = get<offset>(in);
-    mark.at = get<timestamp_ms>(in);
-  }
-  return marks;
-}
-
 void get_partition(read_cursor& in, std::uint32_t version, checkpoint& out) {
   auto name = get_name(in);
   auto has_transactions = (name.partition.value() & transactions_flag) != 0;
@@ -176,6 +193,47 @@ void get_partition(read_cursor& in, std::uint32_t version, checkpoint& out) {
 
 std::uint32_t checksum_of_checkpoint(std::string_view file) {
   return crc32c(file.substr(checkpoint_header_size), crc32c(file.substr(0, checkpoint_checksum_position)));
+}
+
+/// What follows the body is an append that did not complete.
+result<checkpoint> decode_incremental(std::string_view file, const topic_partition* only) {
+  read_cursor in{file.substr(checkpoint_size_position)};
+  auto size = in.number<std::uint64_t>();
+  in.take(sizeof(std::uint32_t));
+  auto body = in.take(size);
+  if (!in.ok())
+    return fail(errc::corrupt, "the file is shorter than the size at " + std::to_string(checkpoint_size_position));
+  if (!file.starts_with(incremental_header(size, crc32c(body))))
+    return fail(errc::corrupt, "checksum mismatch at " + std::to_string(checkpoint_checksum_position));
+  return decode_checkpoint_entries(body, only);
+}
+
+/// Reads the header before it asks for the size, because the flusher may be appending.
+result<std::string> read_checkpoint_bytes(file_system& fs, const std::string& path) {
+  auto opened = fs.open(path, {});
+  if (!opened)
+    return fail(std::move(opened));
+  std::string content;
+  auto read_up_to = [&](std::uint64_t end) {
+    auto from = content.size();
+    content.resize(std::clamp<std::size_t>(end, from, checkpoint_max_bytes));
+    return (*opened)->read_at(from, content.data() + from, content.size() - from).map([&](std::size_t got) {
+      content.resize(from + got);
+    });
+  };
+  return read_up_to(checkpoint_header_size).and_then([&] { return (*opened)->size(); }).and_then(read_up_to).map([&] {
+    return std::move(content);
+  });
+}
+
+result<loaded_checkpoint> load_checkpoint_file(file_system& fs, const std::string& path, const topic_partition* only) {
+  auto content = read_checkpoint_bytes(fs, path);
+  if (!content)
+    return fail(std::move(content));
+  auto decoded = is_incremental(*content) ? decode_incremental(*content, only) : decode_checkpoint(*content);
+  if (!decoded)
+    return fail(decoded.error().code, path + ": " + decoded.error().detail);
+  return loaded_checkpoint{std::move(*decoded), path, content->substr(0, checkpoint_header_size)};
 }
 
 } // namespace
@@ -230,6 +288,8 @@ std::string encode_checkpoint(const std::map<topic_partition, std::string>& part
 }
 
 result<checkpoint> decode_checkpoint(std::string_view file) {
+  if (is_incremental(file))
+    return decode_incremental(file, nullptr);
   read_cursor in{file};
   auto magic = in.take(checkpoint_magic.size());
   auto version = in.number<std::uint32_t>();
@@ -241,7 +301,7 @@ result<checkpoint> decode_checkpoint(std::string_view file) {
     return fail(errc::corrupt, "checksum mismatch at " + std::to_string(checkpoint_checksum_position));
   if (version < before_compaction || version > checkpoint_version)
     return fail(errc::wrong_format, "it has format " + std::to_string(version) + ", this program knows "
-                                        + std::to_string(checkpoint_version));
+                                        + std::to_string(incremental_version));
   checkpoint out;
   for (auto count = get_count(in, 48); count > 0 && in.ok(); --count)
     get_partition(in, version, out);
@@ -269,13 +329,23 @@ result<void> write_checkpoint_file(file_system& fs, const std::string& directory
 }
 
 result<checkpoint> read_checkpoint_file(file_system& fs, const std::string& path) {
-  auto content = read_file(fs, path, checkpoint_max_bytes);
-  if (!content)
-    return fail(std::move(content));
-  auto decoded = decode_checkpoint(*content);
-  if (!decoded)
-    return fail(decoded.error().code, path + ": " + decoded.error().detail);
-  return decoded;
+  return load_checkpoint_file(fs, path, nullptr).map([](loaded_checkpoint&& found) { return std::move(found.state); });
+}
+
+result<loaded_checkpoint> load_checkpoint(file_system& fs, const std::string& directory, const topic_partition* only) {
+  auto first = load_checkpoint_file(fs, checkpoint_path(directory), only);
+  auto is_missing = !first && first.error() == errc::not_found;
+  if (first || !(is_missing || first.error() == errc::corrupt || first.error() == errc::io_error))
+    return first;
+  auto second = load_checkpoint_file(fs, old_checkpoint_path(directory), only);
+  if (!second && second.error() == errc::not_found && is_missing) // the flusher replaces one after the other
+    return load_checkpoint_file(fs, checkpoint_path(directory), only);
+  if (is_missing || (!second && second.error() != errc::not_found && second.error() != errc::corrupt))
+    return second;
+  if (!second || !is_incremental(second->header)) // in the older formats it is the previous checkpoint
+    return first;
+  second->damage = first.error().message();
+  return second;
 }
 
 } // namespace troupe::storage

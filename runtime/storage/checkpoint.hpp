@@ -1,5 +1,5 @@
-// The checkpoint: one small file per data directory that says what is in the segments of every partition, replaced as
-// a whole. Its grammar is in docs/formats.md.
+// The checkpoint of a data directory says what is in the segments of every partition. Versions 1 to 4 are replaced as a
+// whole, and version 5 is appended to. Their grammar is in docs/formats.md.
 #pragma once
 
 #include "runtime/base/error.hpp"
@@ -40,7 +40,7 @@ std::string encode_checkpoint(const std::map<topic_partition, std::string>& part
 /// errc::wrong_format: another version. errc::corrupt: damaged; the detail says at which position.
 result<checkpoint> decode_checkpoint(std::string_view file);
 
-/// "<directory>/checkpoint", and the one before it: "<directory>/checkpoint.old".
+/// "<directory>/checkpoint", and its copy, or before version 5 its predecessor: "<directory>/checkpoint.old".
 std::string checkpoint_path(const std::string& directory);
 std::string old_checkpoint_path(const std::string& directory);
 
@@ -48,5 +48,17 @@ std::string old_checkpoint_path(const std::string& directory);
 result<void> write_checkpoint_file(file_system& fs, const std::string& directory, std::string_view content);
 /// errc::not_found, errc::wrong_format, errc::corrupt (the detail names the file).
 result<checkpoint> read_checkpoint_file(file_system& fs, const std::string& path);
+
+struct loaded_checkpoint {
+  checkpoint state;
+  std::string path;
+  std::string header;      ///< identifies the content
+  std::string damage = {}; ///< what is wrong with the first file, if its copy was read for that reason
+};
+
+/// Reads whichever file of the directory is current, also while the flusher writes. With `only`, other partitions may
+/// be left out. Errors: as read_checkpoint_file().
+result<loaded_checkpoint> load_checkpoint(file_system& fs, const std::string& directory,
+                                          const topic_partition* only = nullptr);
 
 } // namespace troupe::storage

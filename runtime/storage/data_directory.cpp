@@ -1,5 +1,7 @@
 #include "runtime/storage/data_directory.hpp"
 
+#include "runtime/storage/checkpoint_fields.hpp"
+#include "runtime/storage/checkpoint_writer.hpp"
 #include "runtime/storage/journal/journal_replay.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 #include "runtime/storage/segment/segment_scan.hpp"
@@ -46,7 +48,7 @@ public:
       : fs_(fs), options_(options), out_(out) {}
 
   result<void> run() {
-    if (auto loaded = load_checkpoint(); !loaded)
+    if (auto loaded = find_checkpoint(); !loaded)
       return loaded;
     partitions_.reserve(known_.partitions.size());
     for (auto& [name, state] : known_.partitions)
@@ -61,7 +63,11 @@ public:
     out_.removed = known_.removed;
     auto segment_options = options_.segments;
     segment_options.directory = options_.path;
+    if (is_incremental_) // the older format would leave an outdated copy
+      segment_options.incremental_checkpoints = std::make_shared<std::atomic<bool>>(true);
     out_.segments = std::make_unique<segment_store>(fs_, std::move(segment_options), known_);
+    if (lacks_copy_)
+      out_.segments->request_checkpoint();
     hand_over();
     if (auto noted = note_damage(); !noted)
       return noted;
@@ -98,13 +104,14 @@ private:
     return sentences.empty() ? result<void>{} : write_file_atomically(fs_, path, sentences);
   }
 
-  /// The newest checkpoint; the one before it if the machine stopped just when they were exchanged; or, if the newest
-  /// is damaged, what the segments themselves say.
-  result<void> load_checkpoint() {
-    auto newest = read_checkpoint_file(fs_, checkpoint_path(options_.path));
+  /// The current checkpoint or, if no file has it, what the segments themselves say.
+  result<void> find_checkpoint() {
+    auto newest = load_checkpoint(fs_, options_.path);
     if (newest) {
-      known_ = std::move(*newest);
-      return {};
+      known_ = std::move(newest->state);
+      out_.report.damaged_checkpoint = newest->damage;
+      is_incremental_ = checkpoint_fields::is_incremental(newest->header);
+      return settle_checkpoint(fs_, options_.path, *newest).map([this](bool lacks_copy) { lacks_copy_ = lacks_copy; });
     }
     if (newest.error().code != errc::not_found && newest.error().code != errc::corrupt)
       return fail(std::move(newest));
@@ -112,17 +119,13 @@ private:
     if (!old && old.error().code != errc::not_found && old.error().code != errc::corrupt)
       return fail(std::move(old));
     auto is_missing = newest.error().code == errc::not_found;
-    if (is_missing && old) {
-      known_ = std::move(*old);
-      return {};
-    }
     auto topics = fs_.exists(options_.path + "/topics");
     if (!topics)
       return fail(std::move(topics));
     if (is_missing && !*topics) // a new directory: from now on a missing checkpoint is a lost one
       return write_checkpoint_file(fs_, options_.path, encode_checkpoint({}, {}, {}));
     report(newest.error().message() + "; the checkpoint is rebuilt from the segments");
-    if (!old && old.error().code != errc::not_found)
+    if (!old && old.error().code != errc::not_found && old.error().detail != newest.error().detail)
       report(old.error().message());
     return rebuild(old ? &*old : nullptr);
   }
@@ -303,6 +306,8 @@ private:
   std::set<topic_partition> unflushed_;                      // those that the checkpoint does not have
   std::set<topic_partition> flushed_;                        // those whose segments go on behind the checkpoint
   bool is_extended_ = false;
+  bool is_incremental_ = false;
+  bool lacks_copy_ = false;
   std::pair<const topic_partition, replayed>* last_ = nullptr;
   std::set<topic_partition> removed_seen_;
   std::set<topic_partition> in_journal_;

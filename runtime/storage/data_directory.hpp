@@ -85,8 +85,9 @@ struct recovery_report {
   bool damage_untold = false;      ///< an earlier life found some, and nobody called forget_damage() since
   bool rebuilt = false;            ///< the checkpoint was lost and rebuilt from the segments
   std::uint64_t journal_bytes = 0;
-  std::uint64_t replayed_batches = 0; ///< from the journal, those that were not in segments
-  bool direct = true;                 ///< the file system has direct I/O
+  std::uint64_t replayed_batches = 0;  ///< from the journal, those that were not in segments
+  bool direct = true;                  ///< the file system has direct I/O
+  std::string damaged_checkpoint = {}; ///< what was wrong with a checkpoint file whose copy is intact: nothing is lost
 };
 
 /// An open data directory: the journal goes to its writer, the segment store to the flusher, and a share of the lock to

@@ -100,10 +100,10 @@ result<known_directory> look_at(file_system& fs, const std::string& directory, c
   auto older = read_checkpoint_file(fs, old_checkpoint_path(directory));
   if (!older && older.error().code == errc::corrupt)
     report({"checkpoint.old", 0, older.error().message()});
-  if (!newest && newest.error().code == errc::not_found)
-    newest = std::move(older);
-  else if (!newest && newest.error().code == errc::corrupt)
+  if (!newest && newest.error().code == errc::corrupt)
     report({"checkpoint", 0, newest.error().message()});
+  if (!newest && (newest.error().code == errc::not_found || newest.error().code == errc::corrupt))
+    newest = load_checkpoint(fs, directory).map([](loaded_checkpoint&& found) { return std::move(found.state); });
   if (!newest && newest.error().code != errc::not_found && newest.error().code != errc::corrupt)
     return fail(std::move(newest));
   if (newest) {

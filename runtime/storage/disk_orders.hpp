@@ -34,6 +34,14 @@ struct finished_segment {
   std::uint64_t size_bytes = 0;
 };
 
+/// The parts of a partition_checkpoint that grow with the number of clients, as a difference from the last request
+/// that succeeded.
+struct checkpoint_changes {
+  std::optional<offset> from = {}; ///< the flushed_end of that request; empty: these changes start from nothing
+  producer_changes producers = {};
+  offset first_abort{0}; ///< stored aborts with a marker below it are forgotten
+};
+
 /// Writes batches behind the end of one segment, or removes segments, or both.
 /// Order: write, sync, only then `checkpoint` counts; only once the checkpoint file is durable, remove files.
 struct flush_request {
@@ -54,6 +62,8 @@ struct flush_request {
   /// If set: a directory on the same disk with the files that `checkpoint` names. It replaces all of the partition.
   std::string adopted_from = {};
   bool is_cached = false; ///< the partition appends with append_cached()
+  /// If set, `checkpoint` has no producers, and only the aborted transactions with a marker from `changes->from` on.
+  std::optional<checkpoint_changes> changes = {};
 };
 
 struct flush_result {

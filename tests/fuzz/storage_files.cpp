@@ -3,11 +3,13 @@
 #include "runtime/base/checksum_trailer.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/cursor.hpp"
+#include "runtime/simulated/simulated_file_system.hpp"
 #include "runtime/storage/checkpoint.hpp"
+#include "runtime/storage/checkpoint_fields.hpp"
 #include "runtime/storage/data_directory.hpp"
 #include "runtime/storage/journal/journal_format.hpp"
 #include "runtime/storage/scan/scan_state.hpp"
-#include "runtime/storage/segment/index_file.hpp"
+#include "runtime/storage/segment/index_search.hpp"
 #include "runtime/storage/spool/spool_format.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
@@ -27,7 +29,7 @@ std::string encode_whole(const checkpoint& c) {
 
 void check_checkpoint(std::string_view file) {
   auto found = decode_checkpoint(file);
-  if (!found)
+  if (!found || checkpoint_fields::is_incremental(file)) // storage_checkpoint.cpp encodes that version
     return;
   auto again = decode_checkpoint(encode_whole(*found));
   CHECK(again && *again == *found);
@@ -78,6 +80,21 @@ void check_index(std::string_view file, std::uint64_t segment_size) {
   }
   auto again = decode_index(written, segment_size);
   CHECK(again.entries == found.entries && again.damage.empty());
+}
+
+/// The file is repeated until a search needs several steps.
+void check_index_search(std::string file, std::uint64_t segment_size) {
+  while (!file.empty() && file.size() < 3 * block_size_bytes)
+    file += file;
+  test::simulated_file_system disk;
+  disk.plant_file("index", file);
+  auto precedes = [](const index_entry& entry) { return entry.base <= offset{0}; };
+  std::uint64_t read_bytes = 0;
+  if (auto found = search_index(disk, "index", {{offset{0}}, segment_size}, precedes, read_bytes))
+    CHECK(precedes(found->first) && found->first.position <= segment_size && found->end <= segment_size);
+  CHECK(truncate_index(disk, "index", segment_size).has_value());
+  for (const auto& entry : decode_index(disk.content("index").value_or(""), UINT64_MAX).entries)
+    CHECK(entry.position < segment_size);
 }
 
 std::string index_around(std::string_view content) {
@@ -144,6 +161,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   case 2: {
     auto segment_size = in.number<std::uint64_t>();
     check_index(in.rest(), segment_size);
+    check_index_search(index_around(in.rest()), segment_size);
     check_index(index_around(in.rest()), segment_size);
     break;
   }

@@ -51,7 +51,7 @@ ROOMS = {
                        "runtime/replication", "runtime/storage", "runtime/metadata", "runtime/metrics"],
     "actors/tier": ["actors/interface", "actors/scheduler", "actors/storage", "runtime/base", "runtime/memory", "runtime/metadata",
                     "runtime/metrics", "runtime/object_store:object_store", "runtime/tier"],
-    "actors/partition": ["runtime/registry", "runtime/mirror:local_log", "actors/tier", "runtime/tier", "runtime/directories", "actors/storage", "actors/interface", "actors/scheduler", "runtime/base", "runtime/record", "runtime/replication",
+    "actors/partition": ["runtime/registry", "runtime/memory", "runtime/mirror:local_log", "actors/tier", "runtime/tier", "runtime/directories", "actors/storage", "actors/interface", "actors/scheduler", "runtime/base", "runtime/record", "runtime/replication",
                          "runtime/storage", "runtime/metadata", "runtime/metrics", "actors/supervision"],
     "actors/coordinator": ["actors/scheduler", "actors/interface", "runtime/base", "runtime/record", "runtime/coordinator",
                            "runtime/metadata", "runtime/metrics", "actors/supervision"],

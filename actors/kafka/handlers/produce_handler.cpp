@@ -2,6 +2,7 @@
 #include "actors/kafka/handlers/leader_hints.hpp"
 #include "actors/kafka/handlers/topic_lookup.hpp"
 #include "actors/kafka/server/handlers.hpp"
+#include "runtime/memory/producer_pool.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/wire/error_code.hpp"
 #include "runtime/wire/produce.hpp"
@@ -21,6 +22,11 @@ constexpr wire::api_version zstd_since = 7;
 constexpr wire::api_version produce_abortable_since = 11; ///< KIP-890
 constexpr wire::api_version produce_adds_partition_since = 12;
 
+/// Clients without a login differ only by their address.
+std::string producing_user(const security::principal& client) {
+  return client.name == security::principal{}.name ? client.name + " at " + client.host : client.name;
+}
+
 class produce_operation final : public operation {
 public:
   explicit produce_operation(std::int16_t acks) : acks_(acks) {}
@@ -29,6 +35,8 @@ public:
     knows_abortable_ = header.version >= produce_abortable_since;
     transactional_id_ = std::move(request.transactional_id).value_or("");
     by_id_ = header.version >= topic_ids_since;
+    if (const auto& pool = context.environment.budget->producers; pool && pool->idle_limit_ms())
+      is_heavy_user_ = pool->is_heavy(producing_user(context.environment.principal));
     deadline_ns_ = context.environment.clock->monotonic_ns() + std::max(request.timeout_ms, 0) * ns_per_ms;
     response_.responses.reserve(request.topic_data.size());
     for (auto& topic : request.topic_data) {
@@ -45,6 +53,8 @@ public:
   }
 
   void on(const operation_context& context, append_reply& reply) {
+    if (const auto& pool = context.environment.budget->producers; pool && reply.has_new_producer)
+      pool->count_new_producer(producing_user(context.environment.principal));
     if (reply.tag.part >= parts_.size() || !settle(parts_[reply.tag.part]))
       return;
     auto& part = parts_[reply.tag.part];
@@ -145,7 +155,9 @@ private:
                                               no_leader_epoch,
                                               {},
                                               transactional_id_,
-                                              version >= produce_adds_partition_since});
+                                              version >= produce_adds_partition_since,
+                                              false,
+                                              is_heavy_user_});
   }
 
   void refuse(const operation_context& context, const asked_part& p, errc code, std::string message) {
@@ -167,6 +179,7 @@ private:
   std::size_t waiting_ = 0;
   std::vector<asked_part> parts_;
   bool by_id_ = false;
+  bool is_heavy_user_ = false;
   bool knows_abortable_ = false;
   std::string transactional_id_;
   std::int64_t deadline_ns_ = 0;

@@ -28,6 +28,10 @@
 #include <string_view>
 #include <vector>
 
+namespace troupe::memory {
+class producer_pool;
+}
+
 namespace troupe::mirror {
 class link_board;
 }
@@ -63,7 +67,8 @@ struct byte_budget {
   std::size_t limit = limits::inflight_max_bytes;
   std::atomic<std::size_t> unsent{0};
   std::size_t unsent_limit = all_unsent_max_bytes;
-  std::shared_ptr<request_memory> requests = {}; ///< null: no request waits for admission
+  std::shared_ptr<request_memory> requests = {};         ///< null: no request waits for admission
+  std::shared_ptr<memory::producer_pool> producers = {}; ///< null: new producers are not counted by user
 
   /// Fetch returns little then: enough for a reader to get on, too little for many that do not read.
   bool is_tight() const noexcept { return unsent.load(std::memory_order_relaxed) >= unsent_limit; }
@@ -131,8 +136,14 @@ public:
   void receive(std::string_view data);
   /// A newer view of topics and partitions.
   void on(const view_update& update);
+  /// Whether a request may be waiting for any change to the metadata, and not only for a partition or a group.
+  bool awaits_metadata() const;
+  /// The next call must bring a view again.
+  void release_view() { view_ = nullptr; }
   /// Time has passed.
   void tick();
+  /// For how long after the last byte neither tick() nor overdue() has anything to do, unless there is another input.
+  std::int64_t rest_ns() const;
   /// A reply to one of its operations.
   template <class Reply>
   requires requires(Reply& reply) { reply.tag.request; }
@@ -224,6 +235,7 @@ private:
   result<operation_ptr> start(wire::request_frame& request, std::uint64_t number);
   void follow_authenticator();
   void follow_isolation();
+  bool may_send_away() const;
   void fill_outbox(std::size_t min_bytes);
   void resume_parked();
   void on_reloaded(fetch_reply& reply);
@@ -241,6 +253,7 @@ private:
 
   session_environment environment_;
   view_ptr view_;
+  view_versions fetched_versions_; ///< of the last view that fetches have looked at
   std::unique_ptr<idle_partitions> idle_;
   wire::frame_reader frames_;
   request_admission admission_;
@@ -258,6 +271,8 @@ private:
   std::size_t accounted_bytes_ = 0; ///< in the budget's `unsent`
   std::string failure_;
   std::unique_ptr<authenticator> sasl_;
+  std::optional<std::int64_t> opened_isolated_ns_; ///< if the node was isolated when the client connected
+  bool has_used_partitions_ = false;
   bool revoked_ = false;
   bool got_invalid_request_ = false;
   std::size_t mutes_ = 0;  ///< quota delays that have not ended

@@ -4,6 +4,7 @@
 #include "runtime/base/check.hpp"
 #include "runtime/base/compact_bytes.hpp"
 #include "runtime/base/limits.hpp"
+#include "runtime/memory/producer_pool.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/storage/log/batch_facts.hpp"
 #include "runtime/storage/log/transaction_checks.hpp"
@@ -83,15 +84,14 @@ errc leader_appends::validate(append_request& request, append_reply& reply) {
 bool leader_appends::skips_some(const storage::batch_facts& batch) const {
   if (batch.producer == no_producer_id || batch.control || batch.base_sequence <= 0)
     return false;
-  auto& all = log().producers().producers();
-  auto known = all.find(batch.producer);
-  if (known == all.end() || batch.producer_epoch > known->second.epoch)
+  const auto* known = log().producers().find(batch.producer);
+  if (!known || batch.producer_epoch > known->epoch)
     return true;
-  if (batch.producer_epoch < known->second.epoch)
+  if (batch.producer_epoch < known->epoch)
     return false;
-  if (known->second.batches.empty()) // only a marker is known
+  if (known->batches.empty()) // only a marker is known
     return batch.part == storage::transaction_part::records;
-  return replication::comes_before(known->second.batches.back().last_sequence, batch.base_sequence - 1);
+  return replication::comes_before(known->batches.back().last_sequence, batch.base_sequence - 1);
 }
 
 /// What stands before the batch may yet come: it was refused here, or is on its way back from the leader of before, who
@@ -109,6 +109,30 @@ errc leader_appends::reason_to_wait(const storage::batch_facts& batch, const pro
 bool leader_appends::may_be_deposed() const {
   return context_.is_replicated() && context_.environment.lease
          && !context_.environment.lease->holds(context_.now_ns());
+}
+
+/// Whether the node has room for a new batch and its producer. If not, `reply` gets an error that clients retry.
+bool leader_appends::admit(const append_request& request, const storage::batch_facts& batch, append_reply& reply) {
+  if (!replica_.has_room()) {
+    reply.code = errc::no_space;
+    reply.message = "the disk of node " + std::to_string(context_.environment.self.value()) + " is full";
+    refused_.refused(batch_of(batch), reply.code, context_.now_ms());
+    return false;
+  }
+  const auto& pool = context_.environment.producers;
+  if (!pool || batch.producer == no_producer_id || request.from_coordinator
+      || log().producers().contains(batch.producer))
+    return true;
+  // A producer that continues a sequence is not new, but was evicted.
+  auto has_room = pool->admits(request.from_heavy_user && batch.base_sequence <= 0);
+  reply.has_new_producer = admission_.admit(batch_of(batch), has_room, context_.now_ms());
+  if (reply.has_new_producer)
+    return true;
+  ++pool->refusals;
+  reply.code = errc::not_enough_replicas;
+  reply.message = "node " + std::to_string(context_.environment.self.value())
+                  + " has no memory for another idempotent producer: reuse producers, or raise memory_bytes";
+  return false;
 }
 
 leader_appends::outcome leader_appends::append_valid(append_request& request, append_reply reply) {
@@ -134,10 +158,7 @@ leader_appends::outcome leader_appends::append_valid(append_request& request, ap
   if (*original)
     return {.effects = acknowledge_duplicate(request, std::move(reply), **original)};
   // Only now: what is there already must be acknowledged, or its producer may forget what to send again.
-  if (!replica_.has_room()) {
-    reply.code = errc::no_space;
-    reply.message = "the disk of node " + std::to_string(context_.environment.self.value()) + " is full";
-    refused_.refused(batch_of(facts), reply.code, context_.now_ms());
+  if (!admit(request, facts, reply)) {
     refuse(request, std::move(reply));
     return {};
   }

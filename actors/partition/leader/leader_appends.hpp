@@ -52,6 +52,7 @@ private:
   bool may_be_deposed() const;
   bool skips_some(const storage::batch_facts& batch) const;
   errc reason_to_wait(const storage::batch_facts& batch, const producer_verdict& verdict) const;
+  bool admit(const append_request& request, const storage::batch_facts& batch, append_reply& reply);
   outcome append_valid(append_request& request, append_reply reply);
   replication::effects acknowledge_duplicate(append_request& request, append_reply reply,
                                              const storage::remembered_batch& original);
@@ -63,6 +64,7 @@ private:
   replication::leader_core& core_;
   std::int64_t young_until_ms_; ///< what was sent to the leader of before may still come
   replication::refused_producers refused_;
+  replication::producer_admission admission_;
   std::vector<parked_append> parked_; ///< by token; free places are in free_parked_
   std::vector<replication::token> free_parked_;
 };

@@ -1,5 +1,7 @@
 #include "actors/partition/log/local_replica.hpp"
 
+#include "runtime/memory/producer_pool.hpp"
+
 #include <algorithm>
 
 #include <spdlog/spdlog.h>
@@ -18,6 +20,8 @@ constexpr std::uint64_t batch_overhead_bytes = 256;
 local_replica::~local_replica() {
   if (memory_)
     context_.environment.cache->leave(memory_);
+  if (pooled_producers_ > 0)
+    context_.environment.producers->add(-pooled_producers_, -pooled_bytes_);
 }
 
 void local_replica::open(storage::recovered_partition recovered) {
@@ -27,6 +31,7 @@ void local_replica::open(storage::recovered_partition recovered) {
   high_watermark_ = begins_at.value_or(std::clamp(settled, log_->log_start(), log_->log_end()));
   log_->settle(high_watermark_);
   is_new_ = log_->log_start() == log_->log_end();
+  account_for_producers();
   unflushed_.emplace(context_.environment.cache->unflushed(), context_.self->address());
   if (is_standalone_)
     open_standalone();
@@ -86,6 +91,9 @@ void local_replica::append_exposed(bytes&& batch, const storage::batch_facts& fa
     log_->append(std::move(batch), facts, now);
   }
   account_for_unflushed();
+  account_for_producers();
+  if (pooled_producers_ > next_eviction_at_) // a replica that catches up adds them faster than housekeeping comes
+    evict_producers();
 }
 
 void local_replica::mark_durable(offset end) {
@@ -225,6 +233,8 @@ std::string_view local_replica::deletion_cause() const {
 void local_replica::schedule_housekeeping(const housekeep& message) {
   if (message.expire)
     log_->expire_producers(context_.expiry_wall());
+  log_->pack_producers();
+  evict_producers();
   if (context_.options.remote_storage)
     log_->seal_expired(context_.wall());
   if (retention_ == retention_check::failed || (message.expire && retention_ != retention_check::flushing))
@@ -236,6 +246,7 @@ void local_replica::run_housekeeping(bool leads) {
   delete_if_due();
   compact_if_due();
   flush_if_due();
+  send_order(log_->store_producers());
 }
 
 void local_replica::check_retention(bool leads) {
@@ -280,14 +291,13 @@ void local_replica::compact_if_due() {
 }
 
 void local_replica::on_compacted(segment_compacted& message) {
-  auto now = context_.expiry_wall();
   if (message.segment) {
     if (auto end = message.segment->compacted_end; end != no_offset)
       context_.log_event(partition_event::compacted, fmt::format("compacted the log below offset {}", end.value()));
-    log_->add_compacted(std::move(*message.segment), now);
+    log_->add_compacted(std::move(*message.segment), context_.latest_wall());
     return;
   }
-  log_->compaction_failed(message.round, now);
+  log_->compaction_failed(message.round, context_.expiry_wall());
   // Retention may have removed the segment first. The supervisor logs a failure of the log cleaner itself.
   if (const auto& why = message.segment.error(); why != errc::not_found && why != errc::shutting_down)
     spdlog::warn("log_cleaner: failed to compact partition {}: {}", context_.label(), why.message());
@@ -311,6 +321,28 @@ void local_replica::account_for_unflushed() {
   for (const auto& address : unflushed_->hold(static_cast<std::int64_t>(footprint), flush_failed_ || !has_room_))
     if (auto holder = caf::actor_cast<partition_internal>(address))
       context_.self->send(holder, flush_now{});
+}
+
+void local_replica::account_for_producers() {
+  if (const auto& pool = context_.environment.producers) {
+    auto count = std::ssize(log_->producers());
+    auto size_bytes = static_cast<std::int64_t>(log_->producers().memory_bytes());
+    pool->add(count - std::exchange(pooled_producers_, count), size_bytes - std::exchange(pooled_bytes_, size_bytes));
+  }
+}
+
+// A replica that copies a log cannot refuse producers, and all of them look new to it.
+void local_replica::evict_producers() {
+  const auto& pool = context_.environment.producers;
+  if (auto idle_ms = pool ? pool->idle_limit_ms() : std::nullopt) {
+    auto is_copying = std::ranges::count(context_.role.state.isr, context_.environment.self) == 0
+                      || !context_.options.mirror_link.empty();
+    auto before = log_->producers().size();
+    log_->evict_producers(context_.expiry_wall(), *idle_ms, is_copying && !pool->admits(true));
+    pool->evictions += before - log_->producers().size();
+  }
+  account_for_producers();
+  next_eviction_at_ = pooled_producers_ + pooled_producers_ / 8;
 }
 
 // Every partition pays into one account; when it is overdrawn, whoever was not used for longest gives back. A

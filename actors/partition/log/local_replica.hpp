@@ -141,6 +141,8 @@ private:
   void expire_if_due(bool leads);
   void compact_if_due();
   void account_for_unflushed();
+  void account_for_producers();
+  void evict_producers();
   std::uint64_t cache_footprint() const;
 
   const partition_context& context_;
@@ -155,6 +157,9 @@ private:
   bool has_room_ = true;                 ///< in the journal
   cache_budget::share_ptr memory_;
   std::optional<unflushed_budget::account> unflushed_;
+  std::int64_t pooled_producers_ = 0; ///< what the producer pool counts for this replica
+  std::int64_t pooled_bytes_ = 0;
+  std::int64_t next_eviction_at_ = 0; ///< a number of producers
   bool flush_failed_ = false;
   bool ordered_deletion_ = false;
   offset flush_until_; ///< flushing goes on, whatever is due, until here

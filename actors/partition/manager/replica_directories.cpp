@@ -288,7 +288,7 @@ caf::actor_id replica_directories::forget(const topic_partition& name, removals&
     into[home].partitions.push_back(name);
   for (auto index : all->take_stale(name))
     into[index].partitions.push_back(name);
-  all->erase(name);
+  all->forget(name);
   if (!all->is_stored(all->version()) && finished_.empty()) {
     finished_.insert(name);
     self_->send(self_, directories_changed{});
@@ -324,7 +324,7 @@ std::set<topic_partition> replica_directories::leftovers() const {
 
 void replica_directories::remove(removals logs) {
   for (auto& [index, gone] : logs) {
-    gone.aside.time = clock_->wall();
+    gone.aside.time = clock_->latest_wall();
     self_->send(settings_.actors[index].flusher, std::move(gone));
   }
 }

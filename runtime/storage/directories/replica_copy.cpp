@@ -34,12 +34,10 @@ result<std::uint64_t> replica_copy::step(std::size_t size_bytes) {
 }
 
 result<void> replica_copy::begin_pass() {
-  auto known = read_checkpoint_file(fs_, checkpoint_path(options_.source));
-  if (!known && known.error() == errc::not_found) // the flusher is exchanging them
-    known = read_checkpoint_file(fs_, old_checkpoint_path(options_.source));
+  auto known = load_checkpoint(fs_, options_.source, &options_.partition);
   if (!known)
     return fail(std::move(known));
-  return aim_at(known->partitions[options_.partition]);
+  return aim_at(known->state.partitions[options_.partition]);
 }
 
 result<void> replica_copy::aim_at(const partition_checkpoint& wanted) {
@@ -151,7 +149,9 @@ result<partition_checkpoint> replica_copy::finish(recovered_partition source, co
 result<partition_checkpoint> replica_copy::write_tail(recovered_partition source, const log_options& options,
                                                       timestamp_ms now) {
   auto state = source.checkpoint;
-  partition_log log{options_.partition, options, std::move(source)};
+  auto with_whole_states = options;
+  with_whole_states.incremental_checkpoints = nullptr;
+  partition_log log{options_.partition, with_whole_states, std::move(source)};
   log.settle(std::clamp(state.settled, log.log_start(), log.log_end()));
   segment_store_options staged;
   staged.directory = options_.staging;

@@ -142,6 +142,8 @@ public:
   void forget(const topic_partition& partition);
   /// Recycles the files that are needed no more; how many.
   result<std::size_t> release();
+  /// Whether that file and all older ones have been recycled or removed.
+  bool has_released(journal_file_number number) const noexcept { return strays_.empty() && number < ledger_.oldest(); }
   /// More than half of the files are in use: partitions had better flush.
   bool pressure() const noexcept;
   /// Who must flush so that the oldest file can be recycled.

@@ -3,9 +3,11 @@
 
 #include "runtime/base/limits.hpp"
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <limits>
+#include <memory>
 
 namespace troupe::storage {
 
@@ -30,6 +32,9 @@ struct log_options {
   std::function<bool()> prefers_bypass = {};
   std::uint64_t small_straight_bytes = 12 * limits::kib;
   std::uint64_t cached_straight_bytes = 64 * limits::kib; ///< likewise after append_cached(): no producer waits
+  bool packs_producers = false;                           ///< see producer_state
+  /// Once this is true, flush requests carry flush_request::changes. It never becomes false again. May be null.
+  std::shared_ptr<std::atomic<bool>> incremental_checkpoints = {};
 };
 
 } // namespace troupe::storage

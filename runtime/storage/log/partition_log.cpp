@@ -28,7 +28,7 @@ partition_log::partition_log(topic_partition name, const log_options& options, r
       stored_settled_(recovered.checkpoint.settled), log_end_(flushed_end_), handed_end_(flushed_end_),
       segments_(std::move(recovered.checkpoint.segments)), segments_size_bytes_(total_size(segments_)),
       tail_(flushed_end_), epochs_(std::move(recovered.checkpoint.epochs)),
-      producers_(std::move(recovered.checkpoint.producers)),
+      producers_(std::move(recovered.checkpoint.producers), options.packs_producers),
       transactions_(std::move(recovered.checkpoint.transactions)),
       compacted_(std::move(recovered.checkpoint.compacted)) {
   cut_compacted(flushed_end_);
@@ -138,6 +138,7 @@ void partition_log::forget_transactions() {
 
 void partition_log::restore_transactions(transaction_index rebuilt) {
   transactions_ = std::move(rebuilt);
+  must_report_whole_ = true;
   forget_transactions();
 }
 

@@ -202,7 +202,12 @@ public:
   /// Where the log would start under other limits, after a pending deletion. A pending eviction does not count.
   offset retained_start(retention_limits limits, timestamp_ms now, offset high_watermark) const noexcept;
   /// Forgets idempotent producers that were silent for too long; whoever leads.
-  void expire_producers(timestamp_ms now) { producers_.expire(now, options_.producer_expiration_ms, transactions_); }
+  void expire_producers(timestamp_ms now) { evict_producers(now, options_.producer_expiration_ms, false); }
+  /// The same after `idle_ms`. With `by_timestamp`, also those whose last batch has a timestamp as old as that.
+  void evict_producers(timestamp_ms now, std::int64_t idle_ms, bool by_timestamp);
+  /// Removes forgotten producers from the checkpoint of a log that has nothing to flush.
+  std::optional<flush_request> store_producers();
+  void pack_producers() { producers_.pack_all(); }
   /// The part of it that `delete_records_before` or `evict_copy` asked for.
   std::optional<flush_request> next_deletion(offset high_watermark);
   /// The answer to either. A failed order is simply given again by the next call; nothing is lost. True: some segments
@@ -268,6 +273,7 @@ private:
     offset replaced_end{0}; // memory below may hold what compaction removed
     timestamp_ms compacted_at = no_timestamp;
     std::vector<compaction_mark> compacted = {};
+    bool was_whole = false; // its changes started from nothing
   };
 
   /// A compaction that was ordered.
@@ -290,7 +296,12 @@ private:
   void take_batch(flush_request& order, const tail_batch& batch, std::uint64_t& index_gap_bytes) const;
   flush_request place_order(flush_request order, offset log_start, std::uint64_t index_gap_bytes, timestamp_ms now);
   flush_request order_checkpoint();
+  void describe_log(partition_checkpoint& out) const;
   void complete_checkpoint(partition_checkpoint& out) const;
+  checkpoint_changes complete_with_changes(partition_checkpoint& out);
+  bool reports_changes() const noexcept {
+    return options_.incremental_checkpoints && *options_.incremental_checkpoints;
+  }
   std::optional<flush_request> order_removal(std::size_t segments);
   std::size_t removable(retention_limits limits, timestamp_ms now, offset limit) const noexcept;
   void rest_from_compaction(timestamp_ms now) noexcept;
@@ -329,6 +340,8 @@ private:
   transaction_index transactions_;
   std::optional<outstanding_order> outstanding_;
   bool is_cutting_ = false;
+  bool must_report_whole_ = true;        // the flusher may have a state that the tracked changes do not start from
+  bool has_forgotten_producers_ = false; // since the last order
   std::uint64_t compaction_round_ = 0;
   timestamp_ms compaction_rests_until_ = no_timestamp;
   std::vector<compaction_mark> compacted_;

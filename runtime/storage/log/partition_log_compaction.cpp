@@ -30,12 +30,11 @@ std::optional<compaction_order> partition_log::next_compaction(timestamp_ms now,
   order.tombstones_end = plan->tombstones_end;
   for (std::size_t i = 0; i < plan->segments; ++i)
     order.segments.push_back(extent(i));
-  for (auto& [id, producer] : producers_.producers()) {
-    order.active_producers.push_back(id);
+  producers_.for_each([&](const producer_memory& producer) {
+    order.active_producers.push_back(producer.id);
     for (auto& batch : producer.batches)
       order.remembered.push_back(batch.base);
-  }
-  std::sort(order.active_producers.begin(), order.active_producers.end());
+  });
   std::sort(order.remembered.begin(), order.remembered.end());
   order.aborted = transactions_.aborted();
   order.has_markers = transactions_.is_used();

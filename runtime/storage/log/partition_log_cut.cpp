@@ -28,7 +28,7 @@ std::optional<segment_cut> partition_log::truncate(offset end) {
   order.checkpoint.flushed_end = flushed_end_;
   order.checkpoint.segments = segments_;
   complete_checkpoint(order.checkpoint);
-  is_cutting_ = true;
+  is_cutting_ = must_report_whole_ = true;
   return order;
 }
 
@@ -81,7 +81,8 @@ flush_request partition_log::begin_with(offset start, log_origin origin) {
   compacted_.clear();
   tail_ = log_tail{start};
   epochs_ = epoch_cache{std::move(origin.epochs)};
-  producers_ = producer_state{std::move(origin.producers)};
+  producers_ = producer_state{std::move(origin.producers), options_.packs_producers};
+  must_report_whole_ = true;
   transactions_ = std::move(origin.transactions);
   segments_.clear();
   segments_size_bytes_ = 0;

@@ -131,16 +131,20 @@ flush_request partition_log::place_order(flush_request order, offset log_start, 
                                          timestamp_ms now) {
   order.partition = name_;
   order.checkpoint.log_start = log_start;
-  complete_checkpoint(order.checkpoint);
+  if (reports_changes())
+    order.changes = complete_with_changes(order.checkpoint);
+  else
+    complete_checkpoint(order.checkpoint);
   outstanding_ =
       outstanding_order{order.checkpoint.flushed_end, log_start, order.checkpoint.segments, index_gap_bytes, now};
   outstanding_->compacted = compacted_;
+  outstanding_->was_whole = order.changes && !order.changes->from;
   outstanding_->removes = !order.removed.empty();
   return order;
 }
 
 // Epochs are kept as far back as the segments reach.
-void partition_log::complete_checkpoint(partition_checkpoint& out) const {
+void partition_log::describe_log(partition_checkpoint& out) const {
   auto epochs = epochs_;
   if (!out.segments.empty())
     epochs.truncate_front(out.segments.front().base);
@@ -148,10 +152,23 @@ void partition_log::complete_checkpoint(partition_checkpoint& out) const {
     if (e.start < out.flushed_end)
       out.epochs.push_back(e);
   out.settled = std::min(settled_end_, out.flushed_end);
+  out.compacted = compacted_;
+}
+
+checkpoint_changes partition_log::complete_with_changes(partition_checkpoint& out) {
+  describe_log(out);
+  auto from = must_report_whole_ ? std::nullopt : std::optional{flushed_end_};
+  must_report_whole_ = has_forgotten_producers_ = false;
+  out.transactions = from ? transactions_.between(*from, out.flushed_end) : transactions_.as_of(out.flushed_end);
+  out.transactions.forget_commits_below(out.settled);
+  return {from, producers_.report_changes(from, out.flushed_end, out.settled), transactions_.first_abort()};
+}
+
+void partition_log::complete_checkpoint(partition_checkpoint& out) const {
+  describe_log(out);
   out.producers = producers_.snapshot(out.flushed_end);
   for (auto& producer : out.producers)
     forget_old_batches(producer, out.settled);
-  out.compacted = compacted_;
   out.transactions = transactions_.as_of(out.flushed_end);
   out.transactions.forget_commits_below(out.settled);
 }
@@ -161,11 +178,13 @@ bool partition_log::on_flushed(const result<flush_result>& done) {
   auto order = std::move(*outstanding_);
   outstanding_.reset();
   flush_failed_ = !done;
+  must_report_whole_ |= !done && order.was_whole;
   if (!done && order.replaced_end > offset{0})
     rest_from_compaction(order.compacted_at);
   if (!done)
     return false;
   CHECK(done->partition == name_ && done->flushed_end == order.end, "the answer belongs to the order");
+  producers_.confirm_changes();
   segments_ = std::move(order.segments);
   segments_size_bytes_ = 0;
   for (auto& s : segments_)
@@ -197,6 +216,17 @@ std::optional<flush_request> partition_log::store_settled() {
     return std::nullopt;
   stored_settled_ = settled;
   return order_checkpoint();
+}
+
+void partition_log::evict_producers(timestamp_ms now, std::int64_t idle_ms, bool by_timestamp) {
+  has_forgotten_producers_ |= producers_.expire(now, idle_ms, transactions_) > 0;
+  if (by_timestamp)
+    has_forgotten_producers_ |= producers_.expire_by_timestamp(now - idle_ms, transactions_) > 0;
+}
+
+std::optional<flush_request> partition_log::store_producers() {
+  auto is_due = has_forgotten_producers_ && reports_changes() && tail_.unflushed_bytes() == 0;
+  return is_due ? repeat_flushed() : std::nullopt;
 }
 
 flush_request partition_log::order_checkpoint() {

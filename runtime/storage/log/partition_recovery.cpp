@@ -9,13 +9,11 @@ namespace troupe::storage {
 result<recovered_partition> recover_partition(file_system& fs, const std::string& directory,
                                               const journal_options& options, const topic_partition& name,
                                               const std::function<void(const std::string&)>& report) {
-  auto known = read_checkpoint_file(fs, checkpoint_path(directory));
-  if (!known && known.error() == errc::not_found) // the machine stopped once while they were exchanged
-    known = read_checkpoint_file(fs, old_checkpoint_path(directory));
+  auto known = load_checkpoint(fs, directory, &name);
   if (!known)
     return fail(std::move(known));
   recovered_partition found;
-  if (auto state = known->partitions.find(name); state != known->partitions.end())
+  if (auto state = known->state.partitions.find(name); state != known->state.partitions.end())
     found.checkpoint = std::move(state->second);
   read_append_times(fs, directory, name, found.checkpoint);
   // What was flushed is in the checkpoint: nothing in the journal says more of it.

@@ -3,8 +3,20 @@
 #include "runtime/record/transactional_producer_id.hpp"
 
 #include <algorithm>
+#include <limits>
 
 namespace troupe::storage {
+
+namespace {
+
+void copy_transactions(const finished_transactions& source, offset from, finished_transactions& target) {
+  source.for_each_from(from, [&](const finished_transaction& one) {
+    target.push_back(one);
+    return true;
+  });
+}
+
+} // namespace
 
 void transaction_index::begin(producer_id producer, open_transaction transaction) {
   auto [known, is_new] = open_.try_emplace(producer, transaction);
@@ -30,12 +42,35 @@ void transaction_index::append(const batch_facts& batch) {
   open_starts_.erase(open_starts_.find(first));
 }
 
-transaction_index transaction_index::as_of(offset end) const {
+transaction_index transaction_index::as_of(offset end) const { return rewound(aborted_, end); }
+
+transaction_index transaction_index::between(offset from, offset end) const {
+  finished_transactions recent;
+  copy_transactions(aborted_, from, recent);
+  return rewound(std::move(recent), end);
+}
+
+void transaction_index::advance_to(transaction_index later) {
+  copy_transactions(later.aborted_, offset{0}, aborted_);
+  later.aborted_ = std::move(aborted_);
+  *this = std::move(later);
+}
+
+offset transaction_index::first_abort() const {
+  offset marker{std::numeric_limits<std::int64_t>::max()};
+  aborted_.for_each_from(offset{0}, [&](const finished_transaction& oldest) {
+    marker = oldest.marker;
+    return false;
+  });
+  return marker;
+}
+
+transaction_index transaction_index::rewound(finished_transactions aborted, offset end) const {
   transaction_index earlier;
   if (!is_used_)
     return earlier;
   earlier.is_used_ = true;
-  earlier.aborted_ = aborted_;
+  earlier.aborted_ = std::move(aborted);
   earlier.committed_ = committed_;
   if (gap_ && *gap_ < end)
     earlier.gap_ = gap_;

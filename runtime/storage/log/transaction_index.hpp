@@ -23,6 +23,12 @@ public:
   void append(const batch_facts& batch);
   /// The index of the log below `end`: transactions that end later are open in it.
   [[nodiscard]] transaction_index as_of(offset end) const;
+  /// The same without the aborts whose markers lie below `from`, at a cost that does not depend on their number.
+  [[nodiscard]] transaction_index between(offset from, offset end) const;
+  /// Reverses between(): becomes `later`, and keeps its own aborts before those of `later`.
+  void advance_to(transaction_index later);
+  /// The marker of the oldest abort that is not forgotten; the largest offset if there is none.
+  offset first_abort() const;
 
   /// Markers below `end` are committed and flushed, so their transactions will not reopen.
   void forget_commits_below(offset end) { committed_.erase_below(std::min(end, gap_.value_or(end))); }
@@ -51,6 +57,7 @@ public:
 
 private:
   void begin(producer_id producer, open_transaction transaction);
+  transaction_index rewound(finished_transactions aborted, offset end) const;
 
   std::map<producer_id, open_transaction> open_;
   std::multiset<offset> open_starts_;

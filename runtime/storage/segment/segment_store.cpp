@@ -1,7 +1,8 @@
 #include "runtime/storage/segment/segment_store.hpp"
 
 #include "runtime/base/check.hpp"
-#include "runtime/storage/segment/index_file.hpp"
+#include "runtime/storage/checkpoint_writer.hpp"
+#include "runtime/storage/segment/index_search.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 
 #include <algorithm>
@@ -15,10 +16,13 @@ bool writes_to_segment(const flush_request& request) { return request.creates_se
 } // namespace
 
 segment_store::segment_store(file_system& fs, segment_store_options options, const checkpoint& known)
-    : fs_(fs), options_(std::move(options)), removed_(known.removed), doomed_(known.removed), garbage_(known.garbage) {
+    : fs_(fs), options_(std::move(options)), checkpoint_(std::make_unique<checkpoint_writer>(fs, options_)),
+      doomed_(known.removed), garbage_(known.garbage) {
   CHECK(options_.open_files_max > 0 && is_whole_blocks(options_.write_size_bytes) && options_.write_size_bytes > 0);
+  for (const auto& name : known.removed)
+    removed_.emplace(name, first_removal);
   for (auto& [name, state] : known.partitions) {
-    encoded_.emplace_hint(encoded_.end(), name, encode_partition(name, state));
+    checkpoint_->update(name, state);
     for (auto& segment : state.segments)
       garbage_.erase({name, segment.name()});
   }
@@ -222,7 +226,7 @@ result<void> segment_store::trim_index(const flush_request& request) {
   if (kept != blocks_.end() && kept->second.name == request.segment && kept->second.end == request.position)
     return {}; // written by this store
   auto path = index_path(options_.directory, request.partition, request.segment);
-  auto trimmed = cut_index(path, request.position) ? result<void>{} : fs_.remove(path);
+  auto trimmed = truncate_index(fs_, path, request.position) ? result<void>{} : fs_.remove(path);
   return !trimmed && trimmed.error() == errc::not_found ? result<void>{} : trimmed;
 }
 
@@ -310,7 +314,7 @@ void segment_store::finish(const topic_partition& partition, const finished_segm
 }
 
 void segment_store::note(const flush_request& request) {
-  encoded_[request.partition] = encode_partition(request.partition, request.checkpoint);
+  checkpoint_->update(request.partition, request.checkpoint, request.changes);
   dirty_ = true;
   if (!request.adopted_from.empty()) {
     removed_.erase(request.partition);

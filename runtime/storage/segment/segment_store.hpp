@@ -16,6 +16,7 @@
 #include "runtime/storage/scheduling/io_scheduler.hpp"
 #include "runtime/storage/segment/write_queue.hpp"
 
+#include <atomic>
 #include <cstdint>
 #include <list>
 #include <map>
@@ -29,6 +30,8 @@
 
 namespace troupe::storage {
 
+class checkpoint_writer;
+
 struct segment_store_options {
   std::string directory; ///< the data directory; must be locked by this process
   std::size_t open_files_max = 512;
@@ -39,6 +42,10 @@ struct segment_store_options {
   std::size_t removals_max = 16; ///< files of segments that are removed in one go: each may take some milliseconds
   std::uint64_t disk_reserve_bytes = 0; ///< left free on the disk
   io_scheduler_ptr scheduler = std::make_shared<io_scheduler>();
+  /// Once this is true, the checkpoint has the format that releases before 0.6.0 cannot read. May be null.
+  std::shared_ptr<std::atomic<bool>> incremental_checkpoints = {};
+  /// Such a file is rewritten when it is larger than twice its live entries by this much.
+  std::uint64_t checkpoint_slack_bytes = 256 * limits::kib;
 };
 
 class segment_store {
@@ -66,6 +73,12 @@ public:
   /// Deletes a partition: its files go once the checkpoint is durable. Flushes that come for it later are refused with
   /// errc::unknown_topic_or_partition, unless they adopt a log for it.
   void remove_partition(const topic_partition& partition);
+  /// Removals are numbered. Those that the store was constructed with share the first number.
+  static constexpr std::uint64_t first_removal = 1;
+  std::uint64_t last_removal() const noexcept { return last_removal_; }
+  /// The journal has no entry left of the partitions up to that removal, and no flush for them is in flight.
+  /// Checkpoints omit them once their files are gone.
+  void forget_removals(std::uint64_t last) noexcept { forgotten_removal_ = last; }
 
   /// Durable on success. Then removes some of the files that no partition refers to any more; a failure to remove is
   /// not an error: it is tried again after the next checkpoint.
@@ -74,7 +87,9 @@ public:
   bool remove_garbage();
   /// Whether there is something that the checkpoint file does not say yet.
   bool has_news() const noexcept { return dirty_; }
-  /// That, or files are left to be removed.
+  /// Makes has_news() true.
+  void request_checkpoint() noexcept { dirty_ = true; }
+  /// has_news(), or files are left to be removed.
   bool checkpoint_due() const noexcept {
     return dirty_ || !removable_segments_.empty() || !removable_partitions_.empty();
   }
@@ -84,6 +99,8 @@ public:
 
   /// The bytes written to segments so far, padding included.
   std::uint64_t written_bytes() const noexcept { return written_bytes_; }
+  /// The size of the last checkpoint that this store has written.
+  std::uint64_t checkpoint_bytes() const noexcept;
 
 private:
   struct open_segment {
@@ -124,7 +141,6 @@ private:
   result<void> name_compacted(const topic_partition& partition, segment_name name, touched& out);
   void find_leftovers(const topic_partition& partition);
   void trim_cuts();
-  result<void> cut_index(const std::string& path, std::uint64_t segment_size);
   result<void> trim_index(const flush_request& request);
   result<offset> cut_last(const segment_cut& request, segment_info& last, offset last_end);
   void note(const flush_request& request);
@@ -139,8 +155,10 @@ private:
 
   file_system& fs_;
   segment_store_options options_;
-  std::map<topic_partition, std::string> encoded_; ///< the checkpoint's content
-  std::set<topic_partition> removed_;
+  std::unique_ptr<checkpoint_writer> checkpoint_;
+  std::map<topic_partition, std::uint64_t> removed_; ///< with the number of the removal
+  std::uint64_t last_removal_ = first_removal;
+  std::uint64_t forgotten_removal_ = 0;
   std::set<topic_partition> doomed_; ///< removed_ whose files are not gone yet
   std::set<segment_garbage> garbage_;
   std::vector<segment_garbage> removable_segments_;   ///< of garbage_: the checkpoint on disk says so

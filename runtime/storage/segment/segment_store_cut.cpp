@@ -1,5 +1,6 @@
 // The part of the segment store that takes the end of a partition away.
-#include "runtime/storage/segment/index_file.hpp"
+#include "runtime/storage/checkpoint_writer.hpp"
+#include "runtime/storage/segment/index_search.hpp"
 #include "runtime/storage/segment/salvaging_source.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 #include "runtime/storage/segment/segment_store.hpp"
@@ -12,7 +13,48 @@ namespace troupe::storage {
 
 namespace {
 
-constexpr std::size_t cut_chunk_bytes = 4 * limits::mib;
+constexpr std::size_t cut_chunk_bytes = 64 * limits::kib;
+
+/// Finds out from the index what a walk from the start of a segment would.
+struct indexed_segment {
+  file_system& fs;
+  std::string index;
+  segment_source& source;
+  const std::vector<epoch_start>& epochs;
+  segment_extent extent;
+
+  /// The last entry that satisfies `precedes`, or the start of the segment if that entry or its batch is damaged.
+  index_entry find(const index_predicate& precedes) const {
+    const index_entry first{extent.base, 0, no_timestamp};
+    std::uint64_t read_bytes = 0;
+    auto found = search_index(fs, index, {first, extent.size_bytes}, precedes, read_bytes);
+    if (!found)
+      return first;
+    auto walk = walk_from(found->first);
+    auto batch = walk.next();
+    return batch && *batch && !walk.damaged() && (*batch)->view.base_offset() == found->first.base ? found->first
+                                                                                                   : first;
+  }
+
+  /// The index has the largest timestamp before an entry, but not its batch.
+  timestamp_position max_timestamp_before(const index_entry& end) const {
+    if (end.max_timestamp == no_timestamp)
+      return {};
+    auto walk = walk_from(find([&](const index_entry& entry) { return entry.max_timestamp < end.max_timestamp; }));
+    while (walk.position() < end.position) {
+      auto batch = walk.next();
+      if (!batch || !*batch || walk.damaged())
+        break;
+      if ((*batch)->view.max_timestamp() == end.max_timestamp)
+        return {end.max_timestamp, (*batch)->view.base_offset()};
+    }
+    return unknown_max_timestamp;
+  }
+
+  segment_walk walk_from(const index_entry& start) const {
+    return {source, epochs, start.position, start.base, extent.end};
+  }
+};
 
 } // namespace
 
@@ -39,7 +81,7 @@ result<segment_cut_result> segment_store::cut(const segment_cut& request) {
   after.log_start = std::min(after.log_start, after.flushed_end);
   after.settled = std::min(after.settled, after.flushed_end);
   after.transactions = after.transactions.as_of(after.flushed_end);
-  encoded_[request.partition] = encode_partition(request.partition, after);
+  checkpoint_->update(request.partition, after);
   dirty_ = true;
   if (!after.segments.empty())
     cuts_[request.partition] = after.segments.back();
@@ -65,10 +107,19 @@ result<offset> segment_store::cut_last(const segment_cut& request, segment_info&
   auto log = fs_.open(path, {});
   if (!log && log.error() != errc::not_found)
     return fail(std::move(log));
-  segment_info kept{last.base, 0, last.first_timestamp, {}, last.revision, last.appended_at};
   salvaging_source from{log ? log->get() : nullptr, cut_chunk_bytes, last.size_bytes};
-  segment_walk walk{from, request.checkpoint.epochs, 0, last.base, last_end};
-  auto end = last.base;
+  const indexed_segment segment{fs_,
+                                index_path(options_.directory, request.partition, last.name()),
+                                from,
+                                request.checkpoint.epochs,
+                                {last.base, last_end, last.size_bytes}};
+  auto start = segment.find(
+      [&](const index_entry& entry) { return entry.base < request.end && entry.max_timestamp != unknown_timestamp; });
+  auto kept = last;
+  kept.size_bytes = start.position;
+  kept.max_timestamp = segment.max_timestamp_before(start);
+  auto walk = segment.walk_from(start);
+  auto end = start.base;
   while (true) {
     auto next = walk.next();
     if (!next)
@@ -95,28 +146,10 @@ result<offset> segment_store::cut_last(const segment_cut& request, segment_info&
     kept.first_timestamp = no_timestamp;
   else if (last.max_timestamp.batch < end) // which may have rotted
     kept.max_timestamp = last.max_timestamp;
-  if (auto cut = cut_index(index_path(options_.directory, request.partition, last.name()), kept.size_bytes); !cut)
+  if (auto cut = truncate_index(fs_, segment.index, kept.size_bytes); !cut)
     return fail(std::move(cut));
   last = kept;
   return end;
-}
-
-result<void> segment_store::cut_index(const std::string& path, std::uint64_t segment_size) {
-  // The log cleaner runs on another thread. At the start of a run it removes the partition's temporary files.
-  auto replace = [&](std::string_view content) {
-    auto written = write_file_atomically(fs_, path, content);
-    return !written && written.error() == errc::not_found ? write_file_atomically(fs_, path, content) : written;
-  };
-  auto index = read_file(fs_, path, index_max_bytes);
-  if (!index && index.error() == errc::io_error) // the next read or check rebuilds it
-    return replace({});
-  if (!index)
-    return index.error() == errc::not_found ? result<void>{} : fail(std::move(index));
-  std::string kept;
-  for (auto& entry : decode_index(*index, segment_size).entries)
-    encode_index_entry(entry, kept);
-  auto cut = kept.size() == index->size() ? result<void>{} : replace(kept);
-  return !cut && cut.error() == errc::no_space ? replace({}) : cut;
 }
 
 } // namespace troupe::storage

@@ -1,4 +1,5 @@
 // The part of the segment store that removes files, and the checkpoint that must be durable before.
+#include "runtime/storage/checkpoint_writer.hpp"
 #include "runtime/storage/directories/set_aside.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 #include "runtime/storage/segment/segment_store.hpp"
@@ -20,9 +21,9 @@ result<std::string> segment_store::set_aside(const aside_request& request) {
 void segment_store::remove_partition(const topic_partition& partition) {
   close_partition(partition);
   forget_block(partition);
-  encoded_.erase(partition);
+  checkpoint_->erase(partition);
   directories_.erase(partition);
-  removed_.insert(partition);
+  removed_[partition] = ++last_removal_;
   doomed_.insert(partition);
   std::erase_if(garbage_, [&](const segment_garbage& g) { return g.partition == partition; });
   cuts_.erase(partition);
@@ -45,8 +46,13 @@ result<void> segment_store::adopt(const flush_request& request, touched& out) {
 
 result<void> segment_store::write_checkpoint() {
   settle_removals();
-  auto content = encode_checkpoint(encoded_, removed_, garbage_);
-  if (auto written = write_checkpoint_file(fs_, options_.directory, content); !written)
+  std::erase_if(removed_, [this](const auto& one) {
+    return one.second <= forgotten_removal_ && !doomed_.contains(one.first) && !emptied_.contains(one.first.topic);
+  });
+  std::set<topic_partition> removed;
+  for (const auto& one : removed_)
+    removed.insert(removed.end(), one.first);
+  if (auto written = checkpoint_->write(removed, garbage_); !written)
     return written;
   dirty_ = false;
   removable_segments_.assign(garbage_.begin(), garbage_.end());
@@ -55,6 +61,8 @@ result<void> segment_store::write_checkpoint() {
   remove_garbage();
   return {};
 }
+
+std::uint64_t segment_store::checkpoint_bytes() const noexcept { return checkpoint_->size_bytes(); }
 
 bool segment_store::remove_garbage() {
   for (auto left = options_.removals_max; left > 0;) {
@@ -102,11 +110,12 @@ void segment_store::settle_removals() {
   else
     for (auto& path : directories)
       is_settled = is_gone(fs_.sync_directory(path)) && is_settled;
-  if (is_settled)
+  if (is_settled) {
     for (auto& garbage : unlinked_)
       garbage_.erase(garbage);
+    emptied_.clear();
+  }
   unlinked_.clear();
-  emptied_.clear();
 }
 
 /// The files of a partition that is gone, one after the other: true once hardly any is left.

@@ -30,6 +30,7 @@ void draw_sizes(plan& drawn, config::node_options& node, random_source& random) 
   sizes.reading.open_segments_max = static_cast<std::size_t>(between(random, 1, 6));
   sizes.segments.open_files_max = static_cast<std::size_t>(between(random, 1, 6));
   sizes.segments.preallocate_max_bytes = static_cast<std::uint64_t>(between(random, 0, 4) * block_bytes);
+  sizes.segments.checkpoint_slack_bytes = sizes.log.flush_bytes / 4; // so that runs rewrite the checkpoint
 }
 
 config::node_options draw_node(plan& drawn, random_source& random) {

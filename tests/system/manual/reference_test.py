@@ -32,16 +32,16 @@ SECTIONS = {
     "Transactions": "transaction open_transactions oldest_open_",
     "Placed actors": "placed_actor_",
     "Schema registry": "schema_registry_",
-    "Storage": "disk_ journal_ flush segment_ removed_ checkpoints_ compact recovery_ data_directory_",
+    "Storage": "disk_ journal_ flush segment_ removed_ checkpoint compact recovery_ data_directory_",
     "Object store": "tier_",
     "Cluster links": "link_",
     "Corruption": "corrupt scan_",
-    "Memory": "memory_ cache_",
+    "Memory": "memory_ cache_ producer_",
     "Peers": "peer_",
     "Other": "",
 }
 # The labels of metrics that have no sample in a healthy cluster.
-UNSAMPLED = {"troupe_actor_restarts_total": ["supervisor", "actor"]}
+UNSAMPLED = {"troupe_actor_restarts_total": ["supervisor", "actor"], "troupe_producer_recent_states": ["user"]}
 
 
 @dataclasses.dataclass

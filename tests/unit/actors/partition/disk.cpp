@@ -112,6 +112,25 @@ CAF_TEST(a journal that breaks while nobody writes ends the disk at once) {
   CAF_CHECK(has_ended());
 }
 
+CAF_TEST(removed partitions are released only with the last journal file that has their entries) {
+  hand_over(100);
+  caf::anon_send(one, partitions_forgotten{{some}, 1'000});
+  sched.run();
+  some.partition = partition_id{1};
+  hand_over(100);
+  for (int round = 0; round < 2; ++round) { // so many removals make the journal leave its file
+    sched.advance_time(std::chrono::seconds{2});
+    hand_over(100);
+    sched.run();
+  }
+  CAF_CHECK_LESS(metrics->released_removal.load(), 1'000u);
+  caf::anon_send(one, segments_synced{{{some, offset{next}}}});
+  sched.run();
+  CAF_CHECK_EQUAL(metrics->released_removal.load(), 1'000u);
+  some = {};
+  CAF_CHECK_EQUAL(recall().first, 0);
+}
+
 CAF_TEST(a journal that breaks says so once) {
   test::captured_log log;
   files.fail_always("open", "/journal/", errc::io_error); // the next file

@@ -169,3 +169,13 @@ CAF_TEST(as many durable batches stay remembered as ever however many follow tha
   append(state, batch(all, all), 0, offset{all + 1});
   CAF_CHECK_EQUAL(state.producers().begin()->second.batches.size(), limits::producer_batches_remembered);
 }
+
+CAF_TEST(a producer that wrote just before a crash does not count as idle since its checkpoint) {
+  producer_state state{{{producer_id{1}, producer_epoch{0}, timestamp_ms{5}, {}}}, true};
+  batch_facts recovered;
+  recovered.producer = producer_id{1};
+  recovered.producer_epoch = producer_epoch{0};
+  state.update(recovered, no_timestamp, offset{0});
+  CAF_CHECK_EQUAL(state.expire(timestamp_ms{1'000}, 100, {}), 0u);
+  CAF_CHECK_EQUAL(state.expire(timestamp_ms{1'101}, 100, {}), 1u);
+}

@@ -1,0 +1,55 @@
+// The memory that the replicas of a node use to remember idempotent producers. See docs/design/memory.md.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+
+namespace troupe::memory {
+
+/// Thread-safe. A producer counts once for each replica that remembers it.
+class producer_pool {
+public:
+  /// The longest default delivery timeout of a Kafka client, librdkafka's five minutes, and time for the last request.
+  static constexpr std::int64_t idle_min_ms = 360'000;
+  static constexpr std::size_t users_max = 16;
+
+  explicit producer_pool(std::int64_t limit_bytes) : limit_bytes_(limit_bytes) {}
+
+  /// Either number may be negative.
+  void add(std::int64_t producers, std::int64_t size_bytes);
+  std::int64_t producers() const noexcept { return producers_; }
+  std::int64_t used_bytes() const noexcept { return used_bytes_; }
+
+  /// After how long an idle producer is to be evicted. Empty while there is room; it falls as the pool fills.
+  std::optional<std::int64_t> idle_limit_ms() const;
+  /// Whether a partition may accept a producer that it does not know. Heavy users leave the last tenth to the others.
+  bool admits(bool is_heavy_user) const noexcept;
+
+  /// A partition has accepted a new producer of this user.
+  void count_new_producer(const std::string& user);
+  /// Whether the user has recently added at least half as many producers as any other.
+  bool is_heavy(const std::string& user) const;
+  /// The users that have recently added most producers, with a lower bound of their number.
+  std::map<std::string, std::int64_t> users() const;
+  /// For the operator. Empty while there is room.
+  std::string warning() const;
+
+  std::atomic<std::uint64_t> evictions{0};
+  std::atomic<std::uint64_t> refusals{0};
+
+private:
+  double fill() const noexcept { return static_cast<double>(used_bytes_) / static_cast<double>(limit_bytes_); }
+
+  const std::int64_t limit_bytes_;
+  std::atomic<std::int64_t> producers_{0};
+  std::atomic<std::int64_t> used_bytes_{0};
+  mutable std::mutex mutex_; ///< guards all that follows
+  std::map<std::string, std::int64_t> users_;
+  std::int64_t counted_ = 0;
+};
+
+} // namespace troupe::memory
