@@ -8,6 +8,7 @@ import stored_features
 import stored_groups
 import stored_services
 import stored_state
+import stored_work
 from report import Cases, check_equal, main
 
 cases = Cases("release-data")
@@ -73,6 +74,8 @@ def opens_whole(name, release):
 for version in released.RELEASES:
     for fixture in released.DATA_FIXTURES:
         cases.add(f"{version}/{fixture}", functools.partial(opens_whole, fixture, version))
+    if version >= released.FIFTH:
+        cases.add(f"{version}/{stored_work.FIXTURE}", functools.partial(stored_work.check_restored, version))
 
 if __name__ == "__main__":
     main(cases)

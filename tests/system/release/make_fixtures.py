@@ -1,10 +1,11 @@
 """Records the fixtures in data/RELEASE from that release. Run it when a fixture must cover more, never to make a test
 pass.
 
-  tests/system/upgrade/build_release.sh 0.4.0
-  make -C build/released/0.4.0 install PREFIX="$PWD/build/released/0.4.0/prefix"
-  TROUPE_BIN="$(realpath build/released/0.4.0/program)" PYTHONPATH=tests/support \\
-    python3 tests/system/release/make_fixtures.py 0.4.0 build/released/0.4.0 [part of a fixture's name ...]
+  tests/system/upgrade/build_release.sh 0.5.0
+  make -C build/released/0.5.0 install PREFIX="$PWD/build/released/0.5.0/prefix"
+  cmake --build build/released/0.5.0/build/release --target example-tickets
+  TROUPE_BIN="$(realpath build/released/0.5.0/program)" PYTHONPATH=tests/support \\
+    python3 tests/system/release/make_fixtures.py 0.5.0 build/released/0.5.0 [part of a fixture's name ...]
 """
 
 import functools
@@ -20,6 +21,7 @@ import stored_features
 import stored_groups
 import stored_services
 import stored_state
+import stored_work
 import surface
 from report import Cases, check, check_equal
 
@@ -31,6 +33,8 @@ os.environ["TROUPE_TEST_PORTS"] = "30000-30999"
 
 
 def pack(name, folder, paths):
+    for file in (file for path in paths for file in path.rglob("*.journal")):
+        subprocess.run(["fallocate", "--dig-holes", file], check=True)
     subprocess.run(
         [
             "tar",
@@ -88,8 +92,6 @@ def data_directories(name):
             check_equal(broker.stop(), 0, "exit code")
     for one in nodes:  # leaving the block has killed them
         check(not stored_state.in_segments(one, b"number 7"), "the last records must be in the journal alone")
-    for file in broker.folder.rglob("*.journal"):
-        subprocess.run(["fallocate", "--dig-holes", file], check=True)
     pack(
         name,
         broker.folder,
@@ -104,6 +106,8 @@ def data_directories(name):
 
 for fixture in released.DATA_FIXTURES:
     fixtures.add(fixture, functools.partial(data_directories, fixture))
+if RELEASE >= released.FIFTH:
+    fixtures.add(stored_work.FIXTURE, lambda: pack(stored_work.FIXTURE, *stored_work.populate(SOURCE)))
 fixtures.add(
     "sources", lambda: pack("sources", SOURCE, [*sorted(SOURCE.glob("examples/*.*")), SOURCE / "config/topologies"])
 )

@@ -21,6 +21,7 @@ LATER_EXAMPLES = {
     released.SECOND: ("count_orders", "event_sourcing", "message_queue", "microservices"),
     released.THIRD: ("client_actors", "shop", "typed_records"),
     released.FOURTH: ("transfers",),
+    released.FIFTH: ("sensors", "tickets", "tickets_test"),
 }
 cases = Cases("release-package")
 

@@ -228,6 +228,25 @@ FOURTH_OFFLINE = (
     "profile delete local --json",
     "profile use missing",
 )
+# Since 0.5.0.
+FIFTH_ONLINE = (
+    "topic list ord* --long",
+    "group list --long",
+    "group reset-offsets audit --topic orders --to end",
+    "group offsets audit",
+    "group reset-offsets audit --shift-by -1 --dry-run",
+    "group reset-offsets second --to-group audit",
+    "group delete-offsets second --topic orders --dry-run",
+    "group delete audit --dry-run",
+    "group config audit --config share.auto.offset.reset=earliest --dry-run",
+    "topic alter orders -o retention.ms=2d --dry-run",
+    "user create carol --generate --dry-run",
+    "quota set --user carol producer_byte_rate=1MiB --dry-run",
+    "actor pause copier --dry-run",
+    "cluster elect-leaders --dry-run",
+    "tier attach --from STORE --dry-run",
+)
+FIFTH_ON_FILES = ("log set-aside data-2 --json", "log set-aside data-2 --free --dry-run --json")
 REGISTRY_ROUTES = (
     "/subjects",
     "/subjects/orders-value/versions",
@@ -311,6 +330,9 @@ def command_line(release):
     if release >= released.FOURTH:
         for line in FOURTH_OFFLINE:
             yield from outcome(line, line, folder, {"XDG_CONFIG_HOME": str(folder), "TROUPE_PROFILE": ""})
+    if release >= released.FIFTH:
+        for line in FIFTH_ON_FILES:
+            yield from outcome(line, line, released.unpack("open-work", release))
     folder = released.unpack("single-killed", release)
     for line in ON_FILES:
         yield from outcome(line, line, folder)
@@ -424,6 +446,8 @@ def running_cluster(release):
         if release >= released.FOURTH:
             yield from commands(FOURTH_ONLINE)
             brokers.await_settled()
+        if release >= released.FIFTH:
+            yield from commands(FIFTH_ONLINE)
         consumer.kill()
         yield from commands(MEMBERSHIP, flag="")
         for member in brokers.members:

@@ -8,7 +8,8 @@ case ${1:-} in
   0.2.0) commit=ae242ff4cb8e03a1cbd30cac79b7381fd7167b03 target=example-count_orders program=examples/count_orders ;;
   0.3.0) commit=e3acb34745084e9d955087c1432b799ab02c3e9b target=example-event_sourcing program=examples/event_sourcing ;;
   0.4.0) commit=10ef482724f3e55b4058de222f0c0fcd803f4310 target=example-event_sourcing program=examples/event_sourcing ;;
-  *) echo "usage: $0 0.1.0|0.2.0|0.3.0|0.4.0" >&2; exit 2 ;;
+  0.5.0) commit=f9fb7d114151b3cd83ea2d30b082384ebaaa57a5 target=example-event_sourcing program=examples/event_sourcing ;;
+  *) echo "usage: $0 0.1.0|0.2.0|0.3.0|0.4.0|0.5.0" >&2; exit 2 ;;
 esac
 source=build/released/$1
 if [ "$(cat "$source/commit" 2> /dev/null)" != "$commit" ]; then
