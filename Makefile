@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build install run test test-rest test-slow test-all release-check timing demo tutorial-test deb deb-test dist dist-test arm64 deploy-test rollout object-stores tiering ecosystem migration clients dashboard screenshots faults failover hosts simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build install run test test-rest test-slow test-all release-check timing demo tutorial-test deb deb-test dist dist-test arm64 deploy-test rollout object-stores tiering ecosystem migration clients dashboard screenshots faults failover hosts growth simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
 
 # No job may reach the cluster of the developer's current profile.
 export TROUPE_PROFILE := none
@@ -161,6 +161,11 @@ failover: build ## test a cluster under crashes, pauses, power failures and netw
 	@$(call programs,tests/system/faults/all)
 	@tests/system/faults/run.sh $(or $(CASES),failover cluster)
 
+growth: ## measure a small load beside each kind of state at two sizes; CASES=groups for one, TROUPE_BIN for another binary
+	@$(install) test
+	@$(if $(TROUPE_BIN),,$(call programs,troupe example-count_orders example-shop))
+	@PYTHONPATH=tests/support python3 -B tests/support/sandbox.py python3 -B tests/system/growth/growth.py $(CASES)
+
 upgrade: build ## test a rolling upgrade from each release, back and forward again, under load; CASES=0.2.0 for one
 	@$(install) upgrade
 	@$(call programs,faults-writer faults-verifier example-count_orders example-event_sourcing)
@@ -175,7 +180,8 @@ VIRTUAL_SECONDS ?= 20
 simulation = build/release/tests/simulation/cluster/simulation-cluster --seeds $(SEEDS) --seconds $(VIRTUAL_SECONDS) -j $(JOBS)
 simulate: ## simulate a combination of features, faults and disasters for each seed in SEEDS (1-1000, new, new:300), with faults for VIRTUAL_SECONDS
 	@$(install) test
-	@$(call programs,simulation-cluster)
+	@$(call programs,simulation-cluster test-ordinary_days)
+	@$(if $(filter 1-1000 new,$(SEEDS)),TROUPE_SEEDS=300) build/release/tests/simulation/ordinary_days/test-ordinary_days -n -r 3600
 	@$(simulation) $(if $(filter 1-1000 new,$(SEEDS)),--coverage)
 	@$(simulation) --only --memory 30000
 	@$(simulation) --only --brokers 30
@@ -204,18 +210,26 @@ compare: build ## benchmark against Apache Kafka; rewrites docs/performance.md
 	@$(call programs,tests/bench/all)
 	@tests/bench/run.sh
 
-# Builds and tests a preset. CASES names test programs: CASES='net raft' stands for test-net and test-raft.
+# Builds and tests a preset. The second argument names test programs: 'net raft' stands for test-net and test-raft.
 sanitized = $(call configure,$(1)); \
-  cmake --build --preset $(1) -j $(JOBS) $(if $(CASES),--target $(CASES:%=test-%)); \
-  ctest --preset $(1) -j $(JOBS) $(if $(CASES),-L "^test-($$(tr ' ' '|' <<< '$(CASES)'))$$")
+  cmake --build --preset $(1) -j $(JOBS) $(if $(2),--target $(2:%=test-%)); \
+  ctest --preset $(1) -j $(JOBS) $(if $(2),-L "^test-($$(tr ' ' '|' <<< '$(2)'))$$",$(3))
 
 sanitize: ## run the tests, except long simulations, with the address and undefined-behaviour sanitizers; CASES='raft wire' for some
 	@$(install) sanitize
-	@$(call sanitized,asan)
+	@$(call sanitized,asan,$(CASES))
 
-tsan: ## run the tests of runtime/ with the thread sanitizer; CASES=net for some
+tsan: ## run the tests of runtime/, and three nodes under load, with the thread sanitizer; CASES='net cluster' for some
 	@$(install) sanitize
-	@$(call sanitized,tsan)
+	@PYTHONPATH=tests/support python3 -B tests/system/races/build_caf.py
+ifneq ($(CASES),cluster)
+	@$(call sanitized,tsan,$(filter-out cluster,$(CASES)),-L runtime)
+endif
+ifneq ($(filter cluster,$(or $(CASES),cluster)),)
+	@$(call programs,faults-writer faults-verifier)
+	@$(call configure,tsan); cmake --build --preset tsan -j $(JOBS) --target example-count_orders
+	@tests/system/races/run.sh
+endif
 
 format: ## run clang-format on every C++ file
 	@$(install) format

@@ -41,7 +41,7 @@ packages_of() {
     faults) echo "${tests[@]}" gcc kcat iproute2 openssl e2fsprogs xfsprogs ;;
     hosts) echo "${build[@]}" python3 kcat iproute2 util-linux nftables dnsmasq-base libfaketime ;;
     fuzz) echo "${tests[@]}" clang-19 libclang-rt-19-dev ;;
-    sanitize) echo "$(packages_of test) $(packages_of fuzz)" llvm-19 ;;
+    sanitize) echo "$(packages_of test) $(packages_of fuzz)" llvm-19 python3-venv ;;
     compat) echo "${tests[@]}" dpkg-dev rapidjson-dev npm default-jdk-headless maven openssl ;;
     compare) echo "${tests[@]}" default-jdk-headless maven gnuplot-nox kcat wrk ;;
     profile) echo "${tests[@]}" linux-perf ;;

@@ -2,10 +2,10 @@
 package."""
 
 import os
-import pathlib
 import re
 
 import node
+import packages
 import process
 import sandbox
 
@@ -25,35 +25,7 @@ def must(argv, deadline_s, cwd=None, log=None):
 
 
 def debian_source(folder):
-    """Debian's source package, by lists of our own: the system's stay as they are."""
-    lists = folder / "lists"
-    (lists / "partial").mkdir(parents=True, exist_ok=True)
-    text = ""
-    for path in (pathlib.Path("/etc/apt/sources.list"), *pathlib.Path("/etc/apt/sources.list.d").glob("*")):
-        if path.suffix == ".sources" and "debian" in path.name:
-            (folder / "debian.sources").write_text(
-                re.sub(r"^Types:.*$", "Types: deb-src", path.read_text(), flags=re.M)
-            )
-        elif path.suffix == ".list" and path.exists():
-            text += "".join(
-                re.sub(r"^deb ", "deb-src ", line) + "\n" for line in path.read_text().splitlines() if "debian" in line
-            )
-    (folder / "sources.list").write_text(text)
-    options = [
-        "-o",
-        f"Dir::Etc::SourceList={folder / 'sources.list'}",
-        "-o",
-        f"Dir::State::Lists={lists}",
-        "-o",
-        f"Dir::Etc::SourceParts={folder}",
-        "-o",
-        "APT::Sandbox::User=root",
-    ]
-    sandbox.outside(must, ["apt-get", *options, "-qq", "update"], 300)
-    sandbox.outside(
-        must, ["apt-get", *options, "-qq", "source", "--download-only", "librdkafka=2.0.2-1"], 300, cwd=folder
-    )
-    return next(folder.glob("librdkafka_*.orig.tar.*")), 1
+    return packages.debian_source("librdkafka=2.0.2-1", folder), 1
 
 
 def npm_source(folder, version):
