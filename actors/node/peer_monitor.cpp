@@ -18,6 +18,8 @@ constexpr std::int64_t probe_round_trip_max_ms = monitoring::clock_tolerance_ms 
 constexpr std::int64_t lost_in_silence_ms = 1'000;
 /// In observations. A node that has just started or resumed reconnects within this time.
 constexpr int isolated_after = 3;
+/// Clocks that are set together seem to differ until the next probes.
+constexpr std::int64_t clock_report_after_ms = 2'500;
 
 struct peer_monitor_settings {
   node_id self;
@@ -39,31 +41,44 @@ public:
     self_->send(settings_.cluster.cache, metadata_subscription{caf::actor_cast<metadata_subscriber>(self_)});
     if (settings_.cluster.gate)
       self_->send(settings_.cluster.gate, peer_subscription{peer_service::probe, caf::actor_cast<peer_client>(self_)});
+    ask_for_members();
     observe_later();
     return {
-        [this](const metadata_update& m) { image_ = m.image; },
+        [this](const metadata_update& m) {
+          image_ = m.image;
+          compare_clocks();
+        },
         [this](const peer_status& m) { on_status(m); },
         [this](const peer_received& m) { on_probe(m); },
         [this](const quorum_view& m) {
           members_ = m.nodes;
           awaits_members_ = false;
+          compare_clocks();
         },
     };
   }
 
 private:
   std::int64_t now_ms() const { return settings_.clock->monotonic_ns() / ns_per_ms; }
+  std::int64_t since_boot_ms() const { return settings_.clock->machine().since_boot_ms(); }
 
   void observe_later() {
     supervision::run_after(self_, std::chrono::milliseconds{monitoring::observation_interval_ms}, [this] {
-      if (++observations_ % monitoring::observations_per_second == 0)
+      if (++observations_ % monitoring::observations_per_second == 0) {
+        ask_for_members();
         for (auto node : peers_.nodes())
-          send(node, {.sent_ms = now_ms()});
-      publish(settings_.clock->compare(settings_.self, origins_));
+          send(node, {.sent_ms = since_boot_ms()});
+      }
+      report_clocks(compare_clocks());
       if (settings_.cluster.gate)
         publish(find_isolation());
       observe_later();
     });
+  }
+
+  void ask_for_members() {
+    if (settings_.cluster.gate && !std::exchange(awaits_members_, true))
+      caf::anon_send(settings_.cluster.driver, quorum_question{{}, caf::actor_cast<quorum_client>(self_)});
   }
 
   void send(node_id to, const monitoring::peer_probe& probe) {
@@ -77,7 +92,7 @@ private:
       fell_silent_[status.node] = status.silent_ms >= lost_in_silence_ms;
     is_stopped_[status.node] = status.refused && !fell_silent_[status.node];
     origins_.erase(status.node);
-    send(status.node, {.sent_ms = now_ms()});
+    send(status.node, {.sent_ms = since_boot_ms()});
   }
 
   void on_probe(const peer_received& message) {
@@ -91,32 +106,54 @@ private:
     }
     fenced_in_ = std::max(fenced_in_, probe->fenced_in);
     // The first reading of a peer counts at once, because a starting node is about to get its roles.
-    if (now_ms() - probe->sent_ms <= probe_round_trip_max_ms
-        && origins_.insert_or_assign(message.from, probe->wall_ms - (probe->sent_ms + now_ms()) / 2).second)
-      publish(settings_.clock->compare(settings_.self, origins_));
+    if (since_boot_ms() - probe->sent_ms <= probe_round_trip_max_ms
+        && origins_.insert_or_assign(message.from, probe->wall_ms - (probe->sent_ms + since_boot_ms()) / 2).second)
+      compare_clocks();
   }
 
   // --- clocks ---
 
-  /// A broker's wrong clock is a sickness, which the whole cluster knows. Every other case is a warning.
-  void publish(const monitoring::clock_verdict& verdict) const {
-    using monitoring::clock_error_text;
+  /// Workers have no vote.
+  bool has_vote(node_id node) const {
+    return image_->find_broker(node)
+           || std::ranges::any_of(members_, [node](auto& one) { return one.votes && one.node == node; });
+  }
+
+  bool compare_clocks() const {
+    std::vector<std::int64_t> votes;
+    for (auto [node, origin] : origins_)
+      if (has_vote(node))
+        votes.push_back(origin);
+    return settings_.clock->compare(votes, has_vote(settings_.self));
+  }
+
+  /// A broker that a majority outvotes is sick, which the whole cluster knows. Every other difference is a warning.
+  void report_clocks(bool has_majority) {
+    using namespace monitoring;
+    const auto& clock = *settings_.clock;
+    std::map<node_id, std::int64_t> ahead{{settings_.self, clock.machine().wall() - clock.wall()}};
+    for (auto [node, origin] : origins_)
+      ahead[node] = origin + since_boot_ms() - clock.wall().value();
+    std::erase_if(ahead, [](auto one) { return clocks_agree(one.second, 0); });
+    const auto held_ms = clock.wall() - clock.expiry_wall();
+    if (ahead.empty() && clocks_agree(held_ms, 0))
+      clocks_agreed_ms_ = now_ms();
+    if (now_ms() - clocks_agreed_ms_ < clock_report_after_ms)
+      return settings_.health->set_clock_error({});
     std::string own_error;
-    for (auto [node, ahead_ms] : verdict.ahead_ms) {
-      auto subject = fmt::format("clock of node {}", node.value());
-      auto error = clock_error_text(ahead_ms);
-      if (!verdict.is_confirmed)
-        warn(subject, error + " of another node's, and no majority agrees with either: expiry uses the earlier time");
-      else if (!image_->find_broker(node) || image_->level() < metadata::metadata_level::release_0_5)
-        warn(subject, error + ", so the node uses the time of the majority");
+    for (auto [node, ahead_ms] : ahead)
+      if (!has_majority || !image_->find_broker(node) || image_->level() < metadata::metadata_level::release_0_5)
+        warn(fmt::format("clock of node {}", node.value()),
+             clock_error_text(ahead_ms)
+                 + (has_majority ? ", so the node uses the time of the majority"
+                                 : " compared with another node, and no majority decides which is right"));
       else if (node == settings_.self)
-        own_error = error;
-    }
+        own_error = clock_error_text(ahead_ms);
     settings_.health->set_clock_error(std::move(own_error));
-    if (verdict.jump_ms != 0)
-      warn("clock", clock_error_text(verdict.jump_ms)
-                        + " after a jump, so expiry uses the earlier time; a restart accepts the new time and deletes "
-                          "what has expired by it, so correct a wrong clock first");
+    if (ahead.empty())
+      warn("clock", clock_error_text(held_ms)
+                        + " after a jump, so expiry uses the earlier time for as long again; a restart accepts the new "
+                          "time and deletes what has expired by it, so correct a wrong clock first");
   }
 
   void warn(const std::string& subject, const std::string& text) const {
@@ -130,8 +167,6 @@ private:
 
   /// Whether the voters that this node does not reach could form a quorum.
   bool may_miss_quorum() {
-    if (!std::exchange(awaits_members_, true))
-      caf::anon_send(settings_.cluster.driver, quorum_question{{}, caf::actor_cast<quorum_client>(self_)});
     auto missed = std::ranges::count_if(members_, [this](auto& one) { return one.votes && is_unreachable(one.node); });
     return 2 * missed > std::ranges::count(members_, true, &raft::member_progress::votes);
   }
@@ -167,7 +202,8 @@ private:
   peer_monitor_settings settings_;
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   connected_peers peers_;
-  monitoring::clock_origins origins_; ///< of connected peers
+  std::map<node_id, std::int64_t> origins_; ///< of the clocks of connected peers
+  std::int64_t clocks_agreed_ms_ = 0;
   std::map<node_id, bool> fell_silent_;
   std::map<node_id, bool> is_stopped_; ///< its host is up, and its process is not
   std::vector<raft::member_progress> members_;

@@ -17,8 +17,12 @@ public:
   virtual timestamp_ms wall() const = 0;
   /// The time by which data expires. It is earlier than wall() while the wall clock is in doubt.
   virtual timestamp_ms expiry_wall() const { return wall(); }
+  /// For a mark that a later deletion counts from. It is later than wall() while the wall clock is in doubt.
+  virtual timestamp_ms latest_wall() const { return wall(); }
   /// Never goes back; only differences have a meaning.
   virtual std::int64_t monotonic_ns() const = 0;
+  /// Like monotonic_ns(), but it also counts the time for which the machine was suspended.
+  virtual std::int64_t since_boot_ms() const { return monotonic_ns() / ns_per_ms; }
 };
 
 /// The machine's clocks.
@@ -26,6 +30,7 @@ class system_clock final : public clock_port {
 public:
   timestamp_ms wall() const override;
   std::int64_t monotonic_ns() const override;
+  std::int64_t since_boot_ms() const override;
 };
 
 } // namespace troupe

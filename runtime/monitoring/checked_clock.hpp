@@ -1,57 +1,52 @@
-// A node's wall clock, checked against its monotonic clock and the wall clocks of its peers.
+// A node's wall clock, checked against the time since boot and the wall clocks of the brokers and controllers.
 //
-// A wall clock is described by its origin: the time that it would have shown when this node's monotonic clock was zero.
-// An origin changes only when its clock is set or drifts.
+// A wall clock is described by its origin: the time that it would have shown when this node's machine booted. An origin
+// changes when its clock is set or drifts, but not when the machine sleeps.
 #pragma once
 
 #include "runtime/base/clock.hpp"
 
+#include <algorithm>
 #include <atomic>
-#include <map>
 #include <string>
+#include <vector>
 
 namespace troupe::monitoring {
 
 /// Clocks that differ by no more than this agree.
 constexpr std::int64_t clock_tolerance_ms = 60'000;
 
-using clock_origins = std::map<node_id, std::int64_t>;
-
-struct clock_verdict {
-  /// A majority has agreed on the time. Otherwise it is unknown which clock is right.
-  bool is_confirmed = false;
-  /// How far each clock that disagrees is ahead: of the agreed time, or else of the earliest one.
-  std::map<node_id, std::int64_t> ahead_ms;
-  /// How far this node's clock has moved without a confirmation.
-  std::int64_t jump_ms = 0;
-};
+inline bool clocks_agree(std::int64_t a, std::int64_t b) { return std::abs(a - b) <= clock_tolerance_ms; }
 
 /// "8 days ahead", "5 minutes behind"
 std::string clock_error_text(std::int64_t ahead_ms);
 
-/// Shows the machine's time while that is plausible. A jump takes no effect before the next compare(). While it is
-/// unknown which time is right, wall() is the latest candidate and expiry_wall() the earliest.
+/// wall() is the machine's time, unless other nodes outvote it. The machine's time always lies between expiry_wall()
+/// and latest_wall(), so this clock can only delay a deletion.
 class checked_clock final : public clock_port {
 public:
   explicit checked_clock(const clock_port& machine) : machine_(machine) {}
 
-  timestamp_ms wall() const override { return read(latest_); }
-  timestamp_ms expiry_wall() const override { return read(earliest_); }
+  timestamp_ms wall() const override { return has_support_ ? read(agreed_) : machine_.wall(); }
+  timestamp_ms expiry_wall() const override { return std::min(machine_.wall(), read(earliest_)); }
+  timestamp_ms latest_wall() const override { return std::max(machine_.wall(), read(latest_)); }
   std::int64_t monotonic_ns() const override { return machine_.monotonic_ns(); }
   const clock_port& machine() const { return machine_; }
 
-  /// Only one thread may call this. Any thread may read the time.
-  clock_verdict compare(node_id self, clock_origins peers);
+  /// Takes the origins of the peers that have a vote, and returns whether a majority agrees. Only one thread may call
+  /// this. Any thread may read the time.
+  bool compare(const std::vector<std::int64_t>& votes, bool has_own_vote);
 
 private:
-  std::int64_t own_origin() const;
+  std::int64_t own_origin() const { return machine_.wall().value() - machine_.since_boot_ms(); }
   timestamp_ms read(std::int64_t origin) const;
 
   const clock_port& machine_;
-  std::int64_t trusted_ = own_origin();
-  bool is_confirmed_ = false;
-  std::atomic<std::int64_t> earliest_{trusted_};
-  std::atomic<std::int64_t> latest_{trusted_};
+  std::atomic<std::int64_t> agreed_{own_origin()}; ///< by the last majority, or else this clock's own before a jump
+  std::atomic<bool> has_support_{false};           ///< a peer still shows that time
+  std::atomic<std::int64_t> earliest_{agreed_.load()};
+  std::atomic<std::int64_t> latest_{agreed_.load()};
+  std::int64_t checked_ms_ = machine_.since_boot_ms(); ///< when it last had a peer or no doubt
 };
 
 } // namespace troupe::monitoring

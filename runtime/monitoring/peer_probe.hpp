@@ -9,7 +9,7 @@ namespace troupe::monitoring {
 /// The fields are encoded in this order, big-endian.
 struct peer_probe {
   bool is_response = false;
-  std::int64_t sent_ms = 0; ///< on the requester's monotonic clock; the response repeats it
+  std::int64_t sent_ms = 0; ///< since the requester's boot; the response repeats it
   std::int64_t wall_ms = 0; ///< of the responder's machine
   /// The version of the responder's metadata if the requester is fenced in it, or 0.
   std::uint64_t fenced_in = 0;

@@ -62,7 +62,7 @@ void topic_purge::update(metadata::image_ptr image, const metadata::metadata_del
   image_->retired_topics().for_each([&](const topic_id& id, bool) { topics_.try_emplace(id, deleted_topic{soon_ms}); });
   for (const auto& gone : delta.removed_topics)
     if (auto topic = topics_.find(gone->id); topic != topics_.end())
-      topic->second.deleted_at = ports_.clock.wall();
+      topic->second.deleted_at = ports_.clock.latest_wall();
   if (topics_.size() > known) // the new one may have used the objects of others
     for (auto& [id, one] : topics_)
       one.due_ms = one.has_expired ? std::min(one.due_ms, soon_ms) : one.due_ms;
@@ -124,7 +124,7 @@ bool topic_purge::await_expiry(const job_ptr& work, deleted_topic& topic) {
   }
   if (heads.empty())
     return false;
-  auto now = ports_.clock.wall();
+  auto now = ports_.clock.latest_wall();
   if (stored_at == no_timestamp || topic.deleted_at > stored_at) {
     ports_.store.put(deletion_key(work->folder, topic.deleted_at == no_timestamp ? now : topic.deleted_at),
                      {bytes::copy_of("troupe\n")}, pacer_.then<void>([this] { pacer_.clear(); }));

@@ -67,6 +67,10 @@ std::string explain(const batch_limits& most) {
   return text;
 }
 
+std::int64_t widened(std::int64_t limit_ms, std::int64_t doubt_ms) {
+  return limit_ms + std::clamp<std::int64_t>(doubt_ms, 0, INT64_MAX - limit_ms);
+}
+
 record::validation_rules rules_of(const metadata::topic_options& topic, const append_request& request,
                                   timestamp_ms now) {
   record::validation_rules rules;
@@ -121,6 +125,13 @@ errc validate_append(const partition_context& context, std::uint64_t segment_byt
   record::decompression_budget budget{most.decompressed_bytes};
   std::vector<record::record_error> refused;
   auto valid = record::validate_batch(request.batch.view(), rules, budget, &refused);
+  if (!valid && valid.error() == errc::invalid_timestamp) { // it may be right by another of the clocks in doubt
+    rules.timestamp_before_max_ms = widened(rules.timestamp_before_max_ms, rules.now - context.expiry_wall());
+    rules.timestamp_after_max_ms = widened(rules.timestamp_after_max_ms, context.latest_wall() - rules.now);
+    budget = record::decompression_budget{most.decompressed_bytes};
+    refused.clear();
+    valid = record::validate_batch(request.batch.view(), rules, budget, &refused);
+  }
   if (!valid) {
     reply.message = valid.error().message();
     if (valid.error() == errc::too_large && topic_allows)

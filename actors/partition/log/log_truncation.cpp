@@ -94,8 +94,9 @@ bool log_truncation::begin_setting_aside() {
       fmt::format("{}, offsets {} to {}: {}", context_.label(), kept.from.value(), log().log_end().value() - 1, why);
   cutting_->where = cutting::step::setting_aside;
   cutting_->journal_end = no_offset;
-  context_.self->send(context_.environment.flusher,
-                      cut_order{{}, context_.self, storage::aside_request{context_.wall(), reason, {std::move(kept)}}});
+  context_.self->send(
+      context_.environment.flusher,
+      cut_order{{}, context_.self, storage::aside_request{context_.latest_wall(), reason, {std::move(kept)}}});
   return true;
 }
 
