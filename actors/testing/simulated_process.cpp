@@ -1,5 +1,7 @@
 #include "actors/testing/simulated_process.hpp"
 
+#include "runtime/metrics/warning_board.hpp"
+
 namespace troupe::testing {
 
 config::node_options on_small_disk(config::node_options node) {
@@ -43,6 +45,14 @@ result<void> simulated_process::start(const config::node_options& options, test:
     then(why);
   };
   told_->schemas = opened->watch.schemas;
+  told_->warnings = [board = opened->watch.warnings, health = opened->watch.health, clock = ports.clock] {
+    auto all = board->messages(clock->monotonic_ns() / ns_per_ms);
+    if (auto sickness = health->sickness())
+      all.push_back("sick: " + sickness.detail);
+    if (health->isolated())
+      all.emplace_back("isolated");
+    return all;
+  };
   auto parts = std::make_shared<node_parts>(std::move(*opened));
   jobs_.as(number_, [&] { root_ = jobs_.scheduler().system().spawn(node_supervisor, std::move(parts), noting); });
   return {};

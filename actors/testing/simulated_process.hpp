@@ -31,6 +31,8 @@ public:
   const node_access* access() const { return told_->access ? &*told_->access : nullptr; }
   /// Null unless it runs with the schema registry.
   const std::shared_ptr<registry::gateway>& schemas() const { return told_->schemas; }
+  /// Its own sickness, isolation and warnings. Empty while it is down.
+  std::vector<std::string> warnings() const { return told_->warnings ? told_->warnings() : std::vector<std::string>{}; }
   /// Set once it has ended; empty after an orderly stop.
   const std::optional<std::string>& end_reason() const { return told_->end_reason; }
 
@@ -39,6 +41,7 @@ private:
     std::optional<node_access> access;
     std::optional<std::string> end_reason;
     std::shared_ptr<registry::gateway> schemas{};
+    std::function<std::vector<std::string>()> warnings{};
   };
 
   simulated::job_pool& jobs_;

@@ -44,10 +44,21 @@ config::topology read_topology(const test_cluster_options& options) {
   return std::move(*read);
 }
 
+struct host_clock final : clock_port {
+  explicit host_clock(const clock_port& of_runtime) : base(of_runtime) {}
+  timestamp_ms wall() const override { return base.wall() + stepped_ms + slept_ms; }
+  std::int64_t monotonic_ns() const override { return base.monotonic_ns(); }
+  std::int64_t since_boot_ms() const override { return base.since_boot_ms() + slept_ms; }
+
+  const clock_port& base;
+  std::int64_t stepped_ms = 0;
+  std::int64_t slept_ms = 0;
+};
+
 struct simulated_host {
   simulated_host(const config::node_options& given, virtual_runtime& runtime, simulated::simulated_network& network,
                  int index)
-      : options(on_small_disk(given)), number(index), disk(runtime.random.next()),
+      : options(on_small_disk(given)), number(index), clock(runtime.clock), disk(runtime.random.next()),
         process(runtime.jobs, index, &network) {
     for (auto count : {&config::node_options::offsets_topic_num_partitions,
                        &config::node_options::transaction_state_log_num_partitions})
@@ -59,6 +70,7 @@ struct simulated_host {
 
   config::node_options options;
   int number;
+  host_clock clock;
   test::simulated_file_system disk;
   simulated_process process;
   std::shared_ptr<const application> types; ///< null: those of the cluster
@@ -238,7 +250,19 @@ bool test_cluster::run_until(const std::function<bool()>& done, std::chrono::mil
   return true;
 }
 
+void test_cluster::step_clock(std::string_view node, std::chrono::milliseconds by) {
+  parts_->host(node).clock.stepped_ms += by.count();
+}
+
+void test_cluster::suspend(std::string_view node, std::chrono::milliseconds time) {
+  parts_->host(node).clock.slept_ms += time.count();
+}
+
 // --- faults ---
+
+std::vector<std::string> test_cluster::warnings(std::string_view node) const {
+  return parts_->host(node).process.warnings();
+}
 
 std::vector<std::string> test_cluster::nodes() const {
   std::vector<std::string> names;
@@ -270,7 +294,7 @@ void test_cluster::start(std::string_view node) {
     return;
   kill(node);
   auto& host = parts_->host(node);
-  node_ports ports{nullptr, &parts_->runtime.clock, parts_->runtime.random.next()};
+  node_ports ports{nullptr, &host.clock, parts_->runtime.random.next()};
   ports.actor_types = host.types ? host.types : parts_->types;
   ports.object_store = parts_->runtime.store.open();
   host.actor_states->disown();

@@ -65,11 +65,17 @@ public:
   bool run_until(const std::function<bool()>& done, std::chrono::milliseconds limit = std::chrono::minutes{1});
   /// Since an arbitrary start.
   std::chrono::milliseconds now() const;
+  /// Sets a node's wall clock forward or back, as NTP does. It stays so through restarts.
+  void step_clock(std::string_view node, std::chrono::milliseconds by);
+  /// The node's machine has just slept: its wall clock advances, and its timeouts do not.
+  void suspend(std::string_view node, std::chrono::milliseconds time);
 
   // --- faults; nodes go by their names ---
 
   std::vector<std::string> nodes() const;
   bool is_running(std::string_view node) const;
+  /// What the node reports about itself and its peers' clocks; empty if all is well.
+  std::vector<std::string> warnings(std::string_view node) const;
   /// As kill -9.
   void kill(std::string_view node);
   /// Also loses or tears what was not synced.
