@@ -15,6 +15,8 @@ namespace {
 constexpr std::int64_t acquisition_idle_ms = 60'000;
 /// Sessions ask at least this often, which keeps the actor alive and lets the core check its ownership.
 constexpr std::int64_t drained_max_ms = 15'000;
+/// Sessions whose last turn is remembered. The oldest connections are forgotten first.
+constexpr std::size_t turns_max = 1'024;
 constexpr std::int64_t letter_warning_interval_ms = 60'000;
 /// Tells the core to retry letters that this actor has not sent. No partition replies with this code.
 constexpr errc letters_withheld = errc::invalid_config;
@@ -116,8 +118,11 @@ private:
     if (!out.is_drained || now().ms >= drained_until_ms_)
       wake_sessions();
     for (auto& [who, outcome] : out.replies)
-      if (auto promise = std::move(promises_.extract(who).mapped()))
+      if (auto promise = std::move(promises_.extract(who).mapped())) {
+        if (!outcome.acquired.empty())
+          note_turn(promise->client().id());
         promise->keep(std::move(outcome), out.is_drained ? mark_drained(promise->client()) : nullptr);
+      }
     if (drained_)
       out.due_ms = std::min(out.due_ms, drained_until_ms_);
     if (now().ms < idle_at_ms_)
@@ -136,10 +141,23 @@ private:
     return drained_;
   }
 
+  void note_turn(caf::actor_id session) {
+    if (!turns_.contains(session) && turns_.size() == turns_max)
+      turns_.erase(turns_.begin());
+    turns_[session] = ++last_turn_;
+  }
+
+  /// The first session to ask gets the records, so the one that has had none for the longest is woken first. Among
+  /// those that never had any, each partition begins with another.
   void wake_sessions() {
     if (auto mark = std::exchange(drained_, nullptr))
       *mark = false;
-    for (const auto& [id, address] : std::exchange(sessions_, {}))
+    std::map<std::pair<std::uint64_t, std::size_t>, caf::actor_addr> in_turn;
+    auto place = static_cast<std::size_t>(settings_.of.partition.partition.value());
+    for (const auto& [id, address] : sessions_)
+      in_turn[{turns_.contains(id) ? turns_.at(id) : 0, place++ % sessions_.size()}] = address;
+    sessions_.clear();
+    for (const auto& [turn, address] : in_turn)
       caf::anon_send(caf::actor_cast<partition_client>(address), fetch_wakeup{{UINT64_MAX, 0}, settings_.of.partition});
   }
 
@@ -187,6 +205,8 @@ private:
   std::shared_ptr<std::atomic<bool>> drained_;
   std::int64_t drained_until_ms_ = 0;
   std::map<caf::actor_id, caf::actor_addr> sessions_; ///< that have got `drained_`
+  std::map<caf::actor_id, std::uint64_t> turns_;      ///< in which each session last got records
+  std::uint64_t last_turn_ = 0;
   std::uint64_t requests_ = 0;
   std::int64_t idle_at_ms_ = 0;
   std::int64_t next_warning_ms_ = 0;

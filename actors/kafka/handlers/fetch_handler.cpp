@@ -79,9 +79,10 @@ public:
     if (std::exchange(part.asked, 0) == 0)
       return;
     if (reply.idle)
-      context.environment.idle->remember(
-          part.name(), idle_partitions::entry{question_of(part), reply.idle, reply.high_watermark, reply.last_stable,
-                                              reply.log_start, reply.tag, session_.session_id, part.known});
+      context.environment.idle->remember(part.name(),
+                                         idle_partitions::entry{question_of(part), reply.idle, reply.high_watermark,
+                                                                reply.last_stable, reply.log_start, reply.tag,
+                                                                session_.session_id, part.known, session_.watcher});
     --asked_;
     part.answer = std::move(reply);
     if (part.answer.code != errc::none)
@@ -115,7 +116,10 @@ public:
     if (done_)
       return;
     for (auto& part : parts_) {
-      auto [partition, code] = find_replica(context, topic_of(context, part), part.wanted->partition);
+      auto topic = topic_of(context, part);
+      auto [partition, code] = find_replica(context, topic, part.wanted->partition);
+      if (code == errc::none && !part.nearest)
+        part.nearest = nearest(context, topic, part.wanted->partition);
       if (code == errc::none && (part.asked == 0 || part.asked == (*partition)->id()))
         continue;
       refuse(context, part, code == errc::none ? errc::not_leader : code);
@@ -126,7 +130,7 @@ public:
       if (auto& one = parts_[i]; one.asked == 0 && one.answer.code == errc::none && one.answer.idle && !one.is_idle())
         ask(context, i);
     if (session_.watcher != 0)
-      for (auto& one : sessions_->resume_all(session_.session_id))
+      for (auto& one : sessions_->resume_all(session_.session_id, session_.watcher))
         resume(context, std::move(one));
     settle(context);
   }
@@ -183,6 +187,7 @@ private:
     std::optional<node_id> nearest{};   ///< from whom it should be read
     topic_id source{};                  ///< the topic that was asked
     const void* actor = nullptr;        ///< the partition's; cheaper to get than its id
+    bool opens_response = false;        ///< no earlier part has records, so its first batch is sent whatever its size
 
     topic_partition name() const { return {source, partition_id{wanted->partition}}; }
     bool is_idle() const { return answer.idle && *answer.idle; }
@@ -209,6 +214,7 @@ private:
     last->waiter = context.part(index);
     last->session_id = session_.session_id;
     last->in_session = p.known;
+    last->watcher = session_.watcher;
     p.answer.high_watermark = last->high_watermark;
     p.answer.last_stable = last->last_stable;
     p.answer.log_start = last->log_start;
@@ -254,9 +260,20 @@ private:
                        leader_epoch{part.wanted->current_leader_epoch},
                        static_cast<std::uint32_t>(std::max(max_bytes, 0)), !part.nearest,
                        part.nearest ? 0 : wake_below(), context.environment.self, says_rack(),
-                       leader_epoch{part.wanted->last_fetched_epoch}, from_disk_, std::string{},
-                       [memory = memory_] { return memory->is_tight(); }, request_.isolation_level == read_committed,
-                       [memory = memory_] { return memory->disk_bytes(); }, !context.environment.principal.is_console});
+                       leader_epoch{part.wanted->last_fetched_epoch}, part.opens_response ? nullptr : from_disk_,
+                       std::string{}, [memory = memory_] { return memory->is_tight(); },
+                       request_.isolation_level == read_committed, [memory = memory_] { return memory->disk_bytes(); },
+                       !context.environment.principal.is_console, false, index > 0 && !part.opens_response});
+  }
+
+  /// Only the first batch of a response may exceed the limits, so no other such batch is read from disk. Returns
+  /// whether a reply is due.
+  bool ask_for_deferred_batch(const operation_context& context) {
+    for (std::size_t i = 0; i < parts_.size() && parts_[i].answer.size_bytes == 0 && asked_ == 0; ++i)
+      if (auto& one = parts_[i]; i > 0 && one.answer.from_disk && one.answer.has_more && !one.nearest
+                                 && one.answer.code == errc::none && !std::exchange(one.opens_response, true))
+        ask(context, i);
+    return asked_ > 0;
   }
 
   /// Only clients that say their rack know that a follower may answer.
@@ -269,13 +286,18 @@ private:
                        : find_partition(context.view, topic, partition);
   }
 
-  /// Whom the client should ask instead of the leader, which is here.
+  /// The replica that the client should ask instead of this one. An error would not send older librdkafka releases
+  /// back to the leader.
   std::optional<node_id> nearest(const operation_context& context, const topic_match& topic,
                                  std::int32_t partition) const {
     auto* state = topic.topic->find_partition(partition_id{partition});
-    if (!says_rack() || !state || state->leader != context.environment.options->self)
+    if (!says_rack() || !state || state->leader == metadata::no_leader)
       return std::nullopt;
-    return nearest_replica(*context.view.image, *state, request_.rack_id, *context.environment.options);
+    const auto& here = *context.environment.options;
+    if (state->leader == here.self)
+      return nearest_replica(*context.view.image, *state, request_.rack_id, here);
+    auto is_behind = std::ranges::count(state->isr, here.self) == 0 || context.environment.health->is_stale;
+    return is_behind ? std::optional{state->leader} : std::nullopt;
   }
 
   static bool diverges(const part& p) { return p.answer.diverging_end != no_offset; }
@@ -303,7 +325,7 @@ private:
 
   /// Done, or waiting for wake-ups and the client's deadline.
   void settle(const operation_context& context) {
-    if (done_ || asked_ > 0)
+    if (done_ || asked_ > 0 || ask_for_deferred_batch(context))
       return;
     std::size_t found = 0;
     bool is_due = false;
@@ -403,8 +425,9 @@ result<operation_ptr> handle_fetch(const operation_context& context, const wire:
     return fail(std::move(request));
   session_plan session;
   if (auto& sessions = context.environment.fetch_sessions)
-    session = sessions->open(*request, header.version >= topic_ids_since, context.environment.clock->monotonic_ns(),
-                             context.environment.idle->watcher_for(*request));
+    session =
+        sessions->open(*request, header.version >= topic_ids_since, context.environment.clock->monotonic_ns(),
+                       context.environment.health->is_stale ? 0 : context.environment.idle->watcher_for(*request));
   else if (request->session_id != 0)
     session.code = wire::error_code::fetch_session_id_not_found;
   if (session.code != wire::error_code::none) {

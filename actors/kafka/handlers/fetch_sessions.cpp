@@ -281,19 +281,22 @@ void fetch_session_cache::settle(const session_plan& plan, std::span<session_ans
   }
 }
 
-std::optional<session_partition> fetch_session_cache::resume(std::int32_t session_id,
-                                                             session_partition::memory& known) {
+std::optional<session_partition> fetch_session_cache::resume(std::int32_t session_id, session_partition::memory& known,
+                                                             std::optional<std::uint64_t> watcher) {
   const std::lock_guard guard{mutex_};
-  if (!known.is_idle)
+  if (!known.is_idle || (watcher && watcher != sessions_.at(session_id)->watcher))
     return std::nullopt;
   sessions_.at(session_id)->set_idle(known, false);
   return *known.place;
 }
 
-std::vector<session_partition> fetch_session_cache::resume_all(std::int32_t session_id) {
+std::vector<session_partition> fetch_session_cache::resume_all(std::int32_t session_id,
+                                                               std::optional<std::uint64_t> watcher) {
   const std::lock_guard guard{mutex_};
   auto found = sessions_.find(session_id);
-  return found == sessions_.end() ? std::vector<session_partition>{} : found->second->resume_all();
+  if (found == sessions_.end() || (watcher && watcher != found->second->watcher))
+    return {};
+  return found->second->resume_all();
 }
 
 } // namespace troupe::kafka

@@ -68,10 +68,11 @@ public:
   /// Begins, continues or ends the session that the request names. `by_id`: its version names topics by id.
   /// `watcher` identifies whoever is woken by the session's idle partitions. With 0 or a new one, the plan has all.
   session_plan open(const wire::fetch_request& request, bool by_id, std::int64_t now_ns, std::uint64_t watcher = 0);
-  /// Returns the partition if it was idle.
-  std::optional<session_partition> resume(std::int32_t session_id, session_partition::memory& known);
+  /// Returns the partition if it was idle. A `watcher` that the session no longer has resumes nothing.
+  std::optional<session_partition> resume(std::int32_t session_id, session_partition::memory& known,
+                                          std::optional<std::uint64_t> watcher = {});
   /// Returns those that were idle.
-  std::vector<session_partition> resume_all(std::int32_t session_id);
+  std::vector<session_partition> resume_all(std::int32_t session_id, std::optional<std::uint64_t> watcher = {});
   /// Fills in is_news, and remembers what the client is told. Partitions with records move to the end of their
   /// session, so that each has its turn when not all fit into one response.
   void settle(const session_plan& plan, std::span<session_answer> answers);

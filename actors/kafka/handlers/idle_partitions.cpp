@@ -41,7 +41,7 @@ partition_news idle_partitions::on_wakeup(const fetch_wakeup& wakeup, fetch_sess
   news.waiter = found->second.waiter;
   news.session_id = found->second.session_id;
   if (sessions && found->second.in_session)
-    news.resumed = sessions->resume(news.session_id, *found->second.in_session);
+    news.resumed = sessions->resume(news.session_id, *found->second.in_session, found->second.watcher);
   entries_.erase(found);
   return news;
 }

@@ -40,6 +40,7 @@ public:
     request_tag waiter;
     std::int32_t session_id = 0;
     std::shared_ptr<session_partition::memory> in_session;
+    std::uint64_t watcher = 0; ///< of the fetch that last relied on it
   };
   struct share_entry {
     std::string group;

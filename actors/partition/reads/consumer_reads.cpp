@@ -113,6 +113,13 @@ void consumer_reads::end_idle() {
     *mark = false;
 }
 
+void consumer_reads::announce_change() {
+  end_idle();
+  for (const auto& [id, client] : waiting_)
+    if (client.reply_to)
+      context_.self->send(client.reply_to, fetch_wakeup{client.tag, context_.name});
+}
+
 void consumer_reads::wake(replication::token who) {
   end_idle();
   auto& client = waiting_.at(who);

@@ -23,6 +23,8 @@ public:
 
   /// Earlier empty replies no longer hold. Must precede the acknowledgement of whatever has changed.
   void end_idle();
+  /// For a change that the role does not announce: also wakes the clients that rely on those replies.
+  void announce_change();
   void wake(replication::token who);
   void wake_all();
   /// The client has terminated. `leader` is null unless this replica leads.

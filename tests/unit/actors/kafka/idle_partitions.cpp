@@ -102,3 +102,21 @@ CAF_TEST(a revoked ACL ends the wait for idle partitions) {
     CAF_CHECK_EQUAL(refused.back().error_code, wire::number(wire::error_code::topic_authorization_failed));
   }
 }
+
+CAF_TEST(the former connection of a fetch session does not take its wakeups) {
+  idle_consumer consumer{true};
+  consumer.time_out();
+  auto former = std::make_unique<kafka::session>(consumer.session->environment(), consumer.view());
+  std::swap(former, consumer.session);
+  consumer.send(consumer.request, 11);
+  CAF_REQUIRE_EQUAL(consumer.serve(), 100u);
+  consumer.time_out();
+  consumer.send(consumer.request, 11);
+  for (const auto& mark : consumer.marks)
+    *mark = false;
+  for (int connection = 0; connection < 2; ++connection) {
+    std::swap(former, consumer.session);
+    consumer.wake(7);
+  }
+  CAF_CHECK_EQUAL(consumer.serve(), 1u);
+}

@@ -3,6 +3,7 @@
 
 #include "runtime/wire/error_code.hpp"
 #include "runtime/wire/fetch.hpp"
+#include "runtime/wire/metadata.hpp"
 
 using namespace troupe;
 using wire::fetch_response;
@@ -113,6 +114,56 @@ CAF_TEST(nobody is sent to a replica that is fenced) {
   register_node(2, "b", true);
   show_routes();
   CAF_CHECK_EQUAL(preferred(0, "b"), -1);
+}
+
+CAF_TEST(a follower that is stale or out of sync sends its clients to the leader) {
+  auto health = std::const_pointer_cast<node_health>(session->environment().health);
+  health->is_stale = true;
+  CAF_CHECK_EQUAL(preferred(1, "a"), 2);
+  health->is_stale = false;
+  fetch_reply empty;
+  empty.tag = ask(1, "a").value().tag;
+  session->on(empty);
+  CAF_REQUIRE(!has_answer());
+  register_node(1, "a", true);
+  show_routes();
+  CAF_CHECK_EQUAL(take<fetch_response>().responses.at(0).partitions.at(0).preferred_read_replica, 2);
+  CAF_CHECK_EQUAL(preferred(1, "a"), 2);
+}
+
+CAF_TEST(a client that returns to a partition that is not in doubt is seldom disconnected) {
+  metadata::new_topic alone;
+  alone.name = "alone";
+  alone.assignments.push_back({partition_id{0}, {node_id{1}}});
+  decide(metadata::create_topics{{std::move(alone)}, false});
+  const auto environment = session->environment();
+  std::const_pointer_cast<node_health>(environment.health)
+      ->set_isolated(std::make_shared<isolation>(isolation{false, {node_id{3}}}));
+  auto seconds_until_closed = [this] {
+    int seconds = 0;
+    for (; seconds < 60; ++seconds, clock.now_ns += 1'000 * ns_per_ms) {
+      wire::metadata_request request;
+      request.topics.emplace().push_back({{}, "t"});
+      send(request, 9);
+      request_deadline over{{session->requests() - 1, 0}};
+      session->on(over);
+      take<wire::metadata_response>();
+      if (session->failed())
+        break;
+    }
+    return seconds;
+  };
+  show();
+  CAF_CHECK_EQUAL(seconds_until_closed(), 0);
+  for (auto fetches : {false, true}) {
+    session = std::make_unique<kafka::session>(environment, std::make_shared<broker_view>());
+    show();
+    if (fetches) {
+      ask(0, "");
+      take<fetch_response>();
+    }
+    CAF_CHECK_EQUAL(seconds_until_closed(), fetches ? 15 : 1);
+  }
 }
 
 CAF_TEST(a leader without a rack keeps everybody) {

@@ -203,7 +203,48 @@ CAF_TEST(waiting share fetches learn of records in drained partitions) {
   }
 }
 
-// The same holds for the rounds of the C++ consumer, which keep fetch sessions at this size.
+CAF_TEST(waiting queue workers take turns) {
+  testing::test_cluster nodes;
+  CAF_REQUIRE(admin_client{nodes.client()}.create_topic({"t", 1, 1}));
+  std::array<int, 4> handled{};
+  std::vector<job> workers;
+  for (auto& count : handled)
+    workers.push_back(nodes.client().work({"g", {"t"}}, [&count](const message&, context&) { ++count; }));
+  nodes.advance(15s);
+  for (int written = 0; written < 40; ++written) {
+    nodes.write("t", {{"key", "job"}});
+    nodes.advance(900ms);
+  }
+  for (auto count : handled)
+    CAF_CHECK_GREATER_OR_EQUAL(count, 8);
+}
+
+CAF_TEST(a fetch session at a follower learns of a new log start) {
+  testing::test_cluster nodes{{.topology = "[[node]]\ncount = 2"}};
+  admin_client admin{nodes.client()};
+  CAF_REQUIRE(admin.create_topic({.name = "t", .replicas = {{1, 2}}}));
+  nodes.write("t", {{"a", "1"}, {"b", "2"}});
+  nodes.advance(2s);
+  wire::fetch_request request;
+  request.max_wait_ms = 500;
+  request.min_bytes = 1;
+  request.rack_id = "zone";
+  request.topics.push_back({"t", {}, {{0, -1, 2, -1, -1, 1'000'000, {}}}});
+  std::int64_t log_start = -1;
+  for (request.session_epoch = 0; request.session_epoch < 8; ++request.session_epoch) {
+    if (request.session_epoch == 4)
+      CAF_REQUIRE(admin.delete_records("t", {{partition_id{0}, offset{1}}}));
+    auto response = client::call<wire::fetch_response>(nodes.client().access(), client::destination::broker(node_id{2}),
+                                                       request, {30'000, 12, false, 1'000'000});
+    request.session_id = response.value().session_id;
+    request.topics.clear();
+    for (const auto& topic : response->responses)
+      log_start = topic.partitions.at(0).log_start_offset;
+  }
+  CAF_CHECK_EQUAL(log_start, 1);
+}
+
+// The rounds of the C++ consumer also wait for 500 ms. They keep fetch sessions at this size.
 CAF_TEST(a consumer of many idle partitions learns of each record at once) {
   for (std::uint64_t seed = 1; seed <= 2; ++seed) {
     random_source random{seed};
