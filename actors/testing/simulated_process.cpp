@@ -45,15 +45,20 @@ result<void> simulated_process::start(const config::node_options& options, test:
     then(why);
   };
   told_->schemas = opened->watch.schemas;
-  told_->warnings = [board = opened->watch.warnings, health = opened->watch.health, clock = ports.clock] {
-    auto all = board->messages(clock->monotonic_ns() / ns_per_ms);
-    if (auto sickness = health->sickness())
+  auto parts = std::make_shared<node_parts>(std::move(*opened));
+  told_->warnings = [weak = std::weak_ptr{parts}] {
+    auto node = weak.lock();
+    if (!node)
+      return std::vector<std::string>{"the node has restarted all its actors after a failure"};
+    if (!node->watch.warnings)
+      return std::vector<std::string>{};
+    auto all = node->watch.warnings->messages(node->ports.clock->monotonic_ns() / ns_per_ms);
+    if (auto sickness = node->watch.health->sickness())
       all.push_back("sick: " + sickness.detail);
-    if (health->isolated())
+    if (node->watch.health->isolated())
       all.emplace_back("isolated");
     return all;
   };
-  auto parts = std::make_shared<node_parts>(std::move(*opened));
   jobs_.as(number_, [&] { root_ = jobs_.scheduler().system().spawn(node_supervisor, std::move(parts), noting); });
   return {};
 }

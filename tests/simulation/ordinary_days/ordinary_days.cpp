@@ -4,6 +4,7 @@
 #include "runtime/base/random.hpp"
 #include "tests/support/seeds.hpp"
 
+#include <troupe/cluster_access.hpp>
 #include <troupe/test_cluster.hpp>
 
 #include "caf/test/unit_test.hpp"

@@ -12,9 +12,10 @@ namespace {
 
 /// Nodes 1, 2 and 3 in the racks a, b and c; the session is on node 1. A partition that answers as it is told.
 struct fixture : kafka_node {
-  fixture() {
-    for (auto [id, rack] : {std::pair{1, "a"}, std::pair{2, "b"}, std::pair{3, "c"}})
-      register_node(id, rack, false);
+  explicit fixture(std::optional<std::string> own_rack = "a") {
+    register_node(1, std::move(own_rack), false);
+    register_node(2, "b", false);
+    register_node(3, "c", false);
     metadata::new_topic wanted;
     wanted.name = "t";
     wanted.assignments.push_back({partition_id{0}, {node_id{1}, node_id{2}, node_id{3}}});
@@ -166,11 +167,7 @@ CAF_TEST(a client that returns to a partition that is not in doubt is seldom dis
   }
 }
 
-CAF_TEST(a leader without a rack keeps everybody) {
-  register_node(1, {}, false);
-  show_routes();
-  CAF_CHECK_EQUAL(preferred(0, "b"), -1);
-}
+CAF_TEST(a leader without a rack keeps everybody) { CAF_CHECK_EQUAL(fixture{std::nullopt}.preferred(0, "b"), -1); }
 
 CAF_TEST(a follower is asked for clients that say their rack only) {
   auto asked = ask(1, "a");
