@@ -23,6 +23,17 @@ using topic_routes = std::shared_ptr<const std::vector<partition_actor>>;
 using route_map = metadata::persistent_map<topic_id, topic_routes>;
 using route_editor = route_map::editor;
 
+/// Tells cheaply what differs between two views of one broker.
+struct view_versions {
+  /// Rises with each change to the metadata, except for the progress of uploads and mirrors. 0: it is not tracked.
+  std::uint64_t layout = 0;
+  std::uint64_t lost_routes = 0; ///< rises when a replica here stops, changes its role or may have left the ISR
+
+  bool is_same_as(const view_versions& other) const {
+    return layout != 0 && layout == other.layout && lost_routes == other.lost_routes;
+  }
+};
+
 struct broker_view {
   metadata::image_ptr image = metadata::metadata_image::empty();
   route_map routes; ///< a copy costs nothing
@@ -36,14 +47,18 @@ struct broker_view {
   /// Set by a session while its node is isolated.
   std::shared_ptr<const isolation> isolated{};
 
+  view_versions versions{};
+
   /// Clients must neither use this partition here, nor be told its leader.
   bool is_in_doubt(const metadata::partition& state) const { return isolated && isolated->affects(state); }
 
-  void set_routes(const topic_id& topic, topic_routes to) { route_editor{routes}.set(topic, std::move(to)); }
-  void set_followers(const topic_id& topic, topic_routes to) { route_editor{followers}.set(topic, std::move(to)); }
+  /// Returns the previous image.
+  metadata::image_ptr set_image(metadata::image_ptr next, metadata::metadata_delta delta);
+  void set_routes(const topic_id& topic, topic_routes to) { replace(routes, topic, std::move(to)); }
+  void set_followers(const topic_id& topic, topic_routes to) { replace(followers, topic, std::move(to)); }
   void erase_routes(const topic_id& topic) {
-    route_editor{routes}.erase(topic);
-    route_editor{followers}.erase(topic);
+    replace(routes, topic, nullptr);
+    replace(followers, topic, nullptr);
   }
 
   /// Null if the partition is not led here.
@@ -56,6 +71,7 @@ struct broker_view {
   }
 
 private:
+  void replace(route_map& in, const topic_id& topic, topic_routes to);
   static const partition_actor* find(const route_map& in, const topic_id& topic, std::int32_t partition) {
     auto* found = in.find(topic);
     if (!found || partition < 0 || static_cast<std::size_t>(partition) >= (*found)->size())
@@ -72,7 +88,7 @@ inline partition_admin_actor admin_of(const partition_actor& partition) {
 
 using view_ptr = std::shared_ptr<const broker_view>;
 
-/// Pushes a newer view to a listener, and by it to every session.
+/// Pushes a newer view to a listener, and by it to the sessions that it concerns.
 struct view_update {
   view_ptr view;
 };

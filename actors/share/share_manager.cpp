@@ -102,8 +102,10 @@ private:
   }
 
   void on(const view_update& update) {
-    view_ = update.view;
+    auto before = std::exchange(view_, update.view);
     router_->set_view(view_);
+    if (view_->versions.is_same_as(before->versions))
+      return;
     for (auto next = children_.begin(); next != children_.end();) {
       auto at = next++;
       const auto& [of, one] = *at;

@@ -1,5 +1,6 @@
 #include "actors/kafka/native/native_connection.hpp"
 
+#include "actors/kafka/server/latest_view.hpp"
 #include "actors/kafka/server/session_behavior.hpp"
 
 #include <deque>
@@ -16,15 +17,20 @@ public:
   explicit native_connection_state(caf::event_based_actor* self) : self_(self) {}
   ~native_connection_state() { self_->demonitor(client_.address()); }
 
-  caf::behavior start(session_environment environment, view_ptr view, const caf::actor& client) {
+  caf::behavior start(session_environment environment, view_ptr view, const caf::actor& client,
+                      std::shared_ptr<const latest_view> latest) {
     client_ = client;
     environment.self = caf::actor_cast<session_client>(self_);
     session_.emplace(std::move(environment), std::move(view));
+    auto takes_views_from_messages = latest->version() == 0;
+    view_.emplace(*session_, std::move(latest));
     self_->monitor(client_);
     self_->set_down_handler([this](caf::down_msg&) { self_->quit(); });
     self_->send(client_, stream_frame{stream_frame::kind::opened});
-    auto deliver = [this](auto& message) {
-      session_->on(message);
+    auto deliver = [this, takes_views_from_messages](auto& message) {
+      view_->update();
+      if (!std::is_same_v<std::decay_t<decltype(message)>, view_update> || takes_views_from_messages)
+        session_->on(message);
       pump();
     };
     return session_handlers(
@@ -37,12 +43,14 @@ private:
   void on_frame(stream_frame& frame) {
     if (frame.what == stream_frame::kind::closed)
       return self_->quit();
+    view_->update();
     input_.push_back(std::move(frame.data));
     pump();
   }
 
   void on_tick() {
     is_ticking_ = false;
+    view_->update();
     session_->tick();
     pump();
   }
@@ -61,6 +69,9 @@ private:
     } else if ((!session_->idle() || !input_.empty()) && !std::exchange(is_ticking_, true)) {
       self_->delayed_send(self_, tick_interval, caf::tick_atom::value);
     }
+    view_->watch();
+    if (!is_ticking_)
+      view_->release();
   }
 
   // Responses need no window: a client reserves memory for a fetch before it sends it.
@@ -75,6 +86,7 @@ private:
   caf::event_based_actor* self_;
   caf::actor client_;
   std::optional<session> session_;
+  std::optional<view_follower> view_;
   std::deque<bytes> input_; ///< bounded by the client's window
   std::uint32_t owed_bytes_ = 0;
   bool is_ticking_ = false;
@@ -84,8 +96,15 @@ private:
 
 caf::actor spawn_native_connection(caf::actor_system& system, session_environment environment, view_ptr view,
                                    const caf::actor& client) {
-  return system.spawn(
-      [=](caf::stateful_actor<native_connection_state>* self) { return self->state.start(environment, view, client); });
+  return spawn_native_connection(system, std::move(environment), std::move(view), client,
+                                 std::make_shared<latest_view>());
+}
+
+caf::actor spawn_native_connection(caf::actor_system& system, session_environment environment, view_ptr view,
+                                   const caf::actor& client, std::shared_ptr<const latest_view> latest) {
+  return system.spawn([=](caf::stateful_actor<native_connection_state>* self) {
+    return self->state.start(environment, view, client, latest);
+  });
 }
 
 } // namespace troupe::kafka

@@ -2,6 +2,7 @@
 
 #include "actors/interface/connected_peers.hpp"
 #include "actors/kafka/native/native_connection.hpp"
+#include "actors/kafka/server/latest_view.hpp"
 #include "runtime/client/stream_head.hpp"
 
 #include <algorithm>
@@ -61,6 +62,7 @@ private:
     broker.sessions.options = std::move(options);
     self_->monitor(broker.views);
     self_->send(broker.views, view_subscription{caf::actor_cast<view_subscriber>(self_)});
+    latest_->set(broker.view);
     broker_ = std::move(broker);
   }
 
@@ -71,8 +73,9 @@ private:
   }
 
   void on_view(const view_update& update) {
-    if (broker_)
-      broker_->view = update.view;
+    latest_->set(update.view);
+    if (!broker_ || !interrupts_requests(*std::exchange(broker_->view, update.view), *update.view))
+      return;
     for (auto& [id, connection] : connections_)
       self_->send(connection, update);
   }
@@ -87,7 +90,7 @@ private:
     environment.client_address = who.host;
     if (who.is_console)
       environment.metrics = kafka_metrics::unwatched();
-    auto connection = spawn_native_connection(self_->system(), std::move(environment), broker_->view, client);
+    auto connection = spawn_native_connection(self_->system(), std::move(environment), broker_->view, client, latest_);
     self_->monitor(connection);
     return connections_[connection.id()] = connection;
   }
@@ -197,6 +200,7 @@ private:
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   std::optional<serve_streams> broker_;
   std::map<caf::actor_id, caf::actor> connections_;
+  std::shared_ptr<latest_view> latest_ = std::make_shared<latest_view>();
   connected_peers peers_;
   std::map<stream_key, stream_end> ends_; ///< of streams that cross a peer link
   std::map<caf::actor_id, stream_key> keys_;

@@ -1,6 +1,7 @@
 #include "actors/kafka/server/client_network.hpp"
 
 #include "actors/interface/threads.hpp"
+#include "actors/kafka/server/login_queue.hpp"
 
 #include <algorithm>
 
@@ -9,6 +10,8 @@ namespace troupe::kafka {
 namespace {
 
 constexpr std::size_t default_network_threads_max = 16;
+/// Each connection has a fixed login thread, so a single turn for each thread would leave some of them idle.
+constexpr std::size_t turns_per_login_thread = 4;
 
 } // namespace
 
@@ -23,6 +26,7 @@ client_network::client_network(caf::actor_system& system, std::size_t network_th
 
 result<std::shared_ptr<client_network>> client_network::start(caf::actor_system& system, thread_counts counts) {
   std::shared_ptr<client_network> network{new client_network{system, counts.network}};
+  network->logins_ = std::make_shared<login_queue>(turns_per_login_thread * std::max<std::size_t>(counts.login, 1));
   return network->resize(0).and_then([&] { return network->login_.resize(counts.login); }).map([&] {
     network->accept_loop_ = network->network_.assign();
     return network;

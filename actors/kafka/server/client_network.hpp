@@ -11,6 +11,8 @@
 
 namespace troupe::kafka {
 
+class login_queue;
+
 struct thread_counts {
   std::size_t network = 1;
   /// For TLS handshakes and SASL exchanges, whose cryptography would delay the clients of a network thread.
@@ -43,6 +45,7 @@ public:
   result<ticket> admit(const std::string& host, std::size_t total_max, std::size_t host_max);
 
   const std::shared_ptr<net::event_loop>& accept_loop() const { return accept_loop_; }
+  login_queue& logins() { return *logins_; }
   login_failure_log& failed_logins() { return failed_logins_; }
   invalid_request_log& invalid_requests() { return invalid_requests_; }
 
@@ -54,6 +57,7 @@ private:
   loop_threads network_;
   loop_threads login_;
   std::shared_ptr<net::event_loop> accept_loop_;
+  std::shared_ptr<login_queue> logins_;
   login_failure_log failed_logins_;
   invalid_request_log invalid_requests_;
   std::mutex mutex_;

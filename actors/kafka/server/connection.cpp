@@ -2,6 +2,7 @@
 
 #include "actors/kafka/server/client_network.hpp"
 #include "actors/kafka/server/latest_view.hpp"
+#include "actors/kafka/server/login_queue.hpp"
 #include "actors/kafka/server/session_behavior.hpp"
 #include "actors/scheduler/pinned_actor.hpp"
 #include "actors/security/node_security.hpp"
@@ -11,6 +12,7 @@
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <spdlog/spdlog.h>
 
 namespace troupe::kafka {
@@ -20,6 +22,11 @@ namespace {
 /// A connection reads and writes about this much before the thread's other connections get their turn.
 constexpr std::size_t turn_bytes = 1 * limits::mib;
 constexpr std::size_t login_read_bytes = 4 * limits::kib;
+/// A login takes fewer than ten turns, or one for each read of a large token. A client that needs more than this queues
+/// like a new one, and its waiting counts towards its timeout.
+constexpr int login_turns_max = 32;
+/// After waiting this long for a turn, the client may have given up.
+constexpr std::int64_t long_login_wait_ns = 1'000 * ns_per_ms;
 /// The kernel's default is up to 4 MiB, with which a few hundred clients that do not read fill its memory for all of
 /// TCP.
 constexpr int kernel_unsent_max_bytes = 128 * limits::kib;
@@ -28,10 +35,12 @@ constexpr auto budget_retry_interval = std::chrono::milliseconds{10};
 
 class client_connection {
 public:
-  client_connection(pinned_actor* self, connection_setup setup, std::shared_ptr<const latest_view> latest)
-      : self_(self), keep_alive_(self->ctrl()), setup_(std::move(setup)), latest_(std::move(latest)),
+  client_connection(pinned_actor* self, connection_sleep& sleep, connection_setup setup,
+                    std::shared_ptr<const latest_view> latest)
+      : self_(self), keep_alive_(self->ctrl()), sleep_(sleep), setup_(std::move(setup)),
         stream_(std::move(setup_.client.socket), setup_.tls ? setup_.tls->accepting() : nullptr),
-        session_(own_environment(), setup_.view), awaits_tls_(setup_.tls != nullptr), last_moved_ns_(session_.now_ns()),
+        session_(own_environment(), std::move(setup_.view)), view_(session_, std::move(latest)),
+        awaits_tls_(setup_.tls != nullptr), last_moved_ns_(session_.now_ns()),
         login_deadline_ns_(last_moved_ns_ + (setup_.login_timeout_ms + setup_.delay_ms) * ns_per_ms) {
     stream_.limit_unsent(kernel_unsent_max_bytes);
     if (setup_.sasl)
@@ -42,32 +51,40 @@ public:
                                             node().clock->wall());
   }
 
+  ~client_connection() {
+    if (login_turn_)
+      node().metrics->logins_waiting.add(-1);
+  }
+
   caf::behavior start() {
     self_->set_exit_handler([this](caf::exit_msg&) { close("the node is shutting down"); });
     self_->set_down_handler([this](caf::down_msg&) { close("the listener stopped"); });
     auto listener = caf::actor_cast<caf::actor>(setup_.listener);
     auto watch = net::socket_watch::create(setup_.ticket->network, stream_.descriptor(), socket_callback());
-    if (!watch || !listener) {
+    if (!watch || (setup_.listener && !listener)) {
       close(watch ? "the listener stopped" : watch.error().detail);
       return {};
     }
     watch_ = std::move(*watch);
-    self_->monitor(listener);
+    if (listener)
+      self_->monitor(listener);
     if (setup_.delay_ms > 0)
       pause(std::chrono::milliseconds{setup_.delay_ms});
     pump();
     return session_handlers(
         [this](auto& message) {
+          wake();
           if constexpr (std::is_same_v<std::decay_t<decltype(message)>, view_update>)
-            follow_view();
+            node().metrics->connection_wakeups.add();
           else
             session_.on(message);
           pump_after_mailbox();
         },
         [this](caf::get_atom) { on_readable(); }, [this](caf::put_atom) { clear_and_pump(awaits_writable_); },
-        [this](caf::flush_atom) { clear_and_pump(pump_is_due_); },
+        [this](caf::flush_atom) { clear_and_pump(pump_is_due_); }, [this](caf::ok_atom) { on_login_turn(); },
         [this](connection_resume) { clear_and_pump(paused_); }, [this](connection_tick) { on_tick(); },
         [this](connection_drain) {
+          wake();
           draining_ = true;
           pump();
         });
@@ -99,7 +116,56 @@ private:
     return !closed_ && !paused_ && !draining_ && session_.unsent() < session_.unsent_limit() && session_.wants_input();
   }
 
+  /// Precedes any use of the session. The listener publishes a view before it looks at `is_idle`, so none is missed.
+  void wake() {
+    if (sleep_.until_ns != 0) {
+      sleep_.until_ns = 0;
+      sleep_.is_idle = false;
+    }
+    view_.update();
+  }
+
+  void sleep_if_quiet() {
+    auto rest_ns = std::min(session_.rest_ns(), INT64_MAX - last_moved_ns_);
+    if (rest_ns == 0 || closed_)
+      return;
+    sleep_.until_ns = std::min(last_moved_ns_ + rest_ns, login_deadline_ns());
+    sleep_.is_idle = session_.idle();
+    view_.release();
+  }
+
+  /// The time that a client waits for the node does not count.
+  std::int64_t login_deadline_ns() const {
+    return login_turn_ && login_turns_ < login_turns_max ? INT64_MAX : login_deadline_ns_;
+  }
+
   void on_readable() {
+    if (login_deadline_ns_ == INT64_MAX) // a re-authentication does not wait for new clients either
+      return read();
+    node().metrics->logins_waiting.add(1);
+    queued_ns_ = session_.now_ns();
+    self_->use_login_thread(true);
+    // A message that arrived while the actor still runs here would be handled on the network thread.
+    auto on_turn = [address = self_->address()] {
+      after_round([address] { caf::anon_send(caf::actor_cast<caf::actor>(address), caf::ok_atom::value); });
+    };
+    login_turn_ = setup_.network->logins().enter(login_turns_ > 0 && login_turns_ < login_turns_max, on_turn);
+  }
+
+  void on_login_turn() {
+    const auto turn = std::exchange(login_turn_, nullptr);
+    node().metrics->logins_waiting.add(-1);
+    auto waited_ns = session_.now_ns() - queued_ns_;
+    if (login_turns_++ < login_turns_max && login_deadline_ns_ != INT64_MAX)
+      login_deadline_ns_ += waited_ns;
+    if (pollfd hangup{stream_.descriptor(), POLLRDHUP, 0}; waited_ns > long_login_wait_ns && ::poll(&hangup, 1, 0) > 0)
+      close("it closed the connection while it waited to log in");
+    else
+      read();
+  }
+
+  void read() {
+    wake();
     awaits_readable_ = false;
     for (std::size_t total = 0; total < turn_bytes && may_read();) {
       auto size = stream_.read([this](std::string_view data) { receive(data); },
@@ -131,14 +197,8 @@ private:
       ::setsockopt(stream_.descriptor(), IPPROTO_TCP, TCP_QUICKACK, &on, sizeof on);
   }
 
-  void follow_view() {
-    auto view = latest_->get();
-    if (std::exchange(setup_.view, view) != view)
-      session_.on(view_update{std::move(view)});
-  }
-
   void receive(std::string_view data) {
-    follow_view();
+    view_.update();
     finish_tls();
     if (entry_->received_bytes.value() == 0)
       starts_like_tls_ = data.starts_with("\x16\x03");
@@ -194,13 +254,15 @@ private:
   void pump() {
     if (closed_)
       return;
-    self_->use_login_thread(is_logging_in());
+    // Input must reach the login queue from the network thread. A busy login thread would be a second queue before it.
+    self_->use_login_thread(login_turn_ || (is_logging_in() && login_deadline_ns_ == INT64_MAX));
     if (!is_logging_in())
       login_deadline_ns_ = INT64_MAX;
     if (!session_.failure().empty())
       report_session_failure();
     if (!session_.is_revoked())
       write();
+    view_.watch();
     entry_->requests.set(static_cast<std::int64_t>(session_.requests()));
     entry_->waiting_requests.set(static_cast<std::int64_t>(session_.waiting_requests()));
     entry_->unsent_bytes.set(static_cast<std::int64_t>(session_.unsent()));
@@ -223,12 +285,15 @@ private:
 
   /// Lets the responses to all replies in the mailbox leave in one write.
   void pump_after_mailbox() {
+    if (!session_.has_output())
+      view_.watch();
     if ((session_.has_output() || !awaits_readable_ || !session_.failure().empty())
         && !std::exchange(pump_is_due_, true))
       self_->send(self_, caf::flush_atom::value);
   }
 
   void clear_and_pump(bool& flag) {
+    wake();
     flag = false;
     pump();
   }
@@ -239,15 +304,18 @@ private:
   }
 
   void on_tick() {
+    node().metrics->connection_wakeups.add();
+    wake();
     session_.tick();
     auto now_ns = session_.now_ns();
     if (awaits_writable_)
       session_.release_if_stalled(now_ns - last_written_ns_);
-    if (now_ns > login_deadline_ns_)
+    if (now_ns > login_deadline_ns())
       reject(awaits_tls_ ? "the TLS handshake timed out" : "the SASL exchange timed out");
-    else if (auto why = session_.overdue(now_ns - last_moved_ns_, session_.unsent() > 0); !why.empty())
+    else if (auto why = session_.overdue(now_ns - last_moved_ns_, session_.unsent() > 0); !why.empty() && !login_turn_)
       close(why);
     pump();
+    sleep_if_quiet();
   }
 
   void reject(const std::string& cause) {
@@ -287,15 +355,19 @@ private:
 
   pinned_actor* self_;
   caf::strong_actor_ptr keep_alive_; ///< so that the actor always terminates on one of its own threads
+  connection_sleep& sleep_;
   connection_setup setup_;
-  std::shared_ptr<const latest_view> latest_;
   net::stream stream_;
   std::unique_ptr<net::socket_watch> watch_;
   session session_;
+  view_follower view_;
   metrics::connection_table::entry entry_;
   bool awaits_tls_;
   std::int64_t last_moved_ns_; ///< the last byte, in or out
   std::int64_t login_deadline_ns_;
+  login_queue::ticket login_turn_; ///< while it waits for one
+  std::int64_t queued_ns_ = 0;
+  int login_turns_ = 0;
   std::int64_t last_written_ns_ = 0;
   bool pipelines_ = false; ///< has had several requests in flight
   bool awaits_readable_ = false;
@@ -313,13 +385,15 @@ class connection_actor final : public pinned_actor {
 public:
   connection_actor(caf::actor_config& config, connection_setup setup, std::shared_ptr<const latest_view> latest)
       : pinned_actor(config, setup.ticket->network, setup.ticket->login),
-        state_(std::make_unique<client_connection>(this, std::move(setup), std::move(latest))) {}
+        state_(std::make_unique<client_connection>(this, sleep_, std::move(setup), std::move(latest))) {}
 
   const char* name() const override { return "connection"; }
   caf::behavior make_behavior() override { return state_->start(); }
   void on_exit() override { state_.reset(); }
+  const connection_sleep& sleep() const { return sleep_; }
 
 private:
+  connection_sleep sleep_;
   std::unique_ptr<client_connection> state_;
 };
 
@@ -328,6 +402,10 @@ private:
 caf::actor spawn_connection(caf::actor_system& system, connection_setup setup,
                             std::shared_ptr<const latest_view> latest) {
   return system.spawn<connection_actor>(std::move(setup), std::move(latest));
+}
+
+const connection_sleep& sleep_of(const caf::actor& connection) {
+  return caf::actor_cast<connection_actor*>(connection)->sleep();
 }
 
 } // namespace troupe::kafka

@@ -29,12 +29,20 @@ struct connection_setup {
   std::int32_t delay_ms = 0; ///< before the first read, for the connection rate quota
   session_environment environment;
   view_ptr view;
-  caf::actor_addr listener;
+  caf::actor_addr listener; ///< if set, the connection ends with it
 };
 
-/// The connection ends with its listener.
 caf::actor spawn_connection(caf::actor_system& system, connection_setup setup,
                             std::shared_ptr<const latest_view> latest);
+
+/// What a connection with nothing to do need not be sent. Any message ends its sleep.
+struct connection_sleep {
+  std::atomic<std::int64_t> until_ns{0}; ///< it needs no connection_tick before then
+  std::atomic<bool> is_idle{false};      ///< it has no request that a view_update could end
+};
+
+/// For a result of spawn_connection(), on any thread.
+const connection_sleep& sleep_of(const caf::actor& connection);
 
 } // namespace troupe::kafka
 

@@ -113,9 +113,16 @@ void accept(listener_actor* self, net::accepted_socket client, const std::shared
     return;
   }
   auto child = spawn_connection(self->system(),
-                                {std::move(client), state.settings.network, std::move(*ticket), state.tls,
-                                 state.settings.sasl, state.settings.login_timeout_ms,
-                                 charge_connections(state, host, 1), state.environment, state.view, self->address()},
+                                {std::move(client),
+                                 state.settings.network,
+                                 std::move(*ticket),
+                                 state.tls,
+                                 state.settings.sasl,
+                                 state.settings.login_timeout_ms,
+                                 charge_connections(state, host, 1),
+                                 state.environment,
+                                 state.view,
+                                 {}},
                                 latest);
   self->monitor(child);
   state.connections.insert(std::move(child));
@@ -148,12 +155,6 @@ void accept_waiting(listener_actor* self, const std::shared_ptr<latest_view>& la
   state.watch->wait(net::socket_event::readable);
 }
 
-template <class Message>
-void tell_all(listener_actor* self, const Message& message) {
-  for (auto& child : self->state.connections)
-    self->send(child, message);
-}
-
 void end_if_drained(listener_actor* self) {
   if (self->state.draining && self->state.connections.empty())
     self->quit(caf::exit_reason::user_shutdown);
@@ -165,22 +166,42 @@ void drain(listener_actor* self) {
     return;
   state.watch = nullptr;
   state.socket = net::unique_socket{};
-  tell_all(self, connection_drain{});
+  for (const auto& child : state.connections)
+    self->send(child, connection_drain{});
   self->delayed_send(self, drain_time, drain_over{});
   end_if_drained(self);
 }
 
-void close_connections(listener_actor* self) {
-  for (auto& child : self->state.connections)
-    self->send_exit(child, caf::exit_reason::user_shutdown);
+void close_connections(const listener_state& state) {
+  for (const auto& child : state.connections)
+    caf::anon_send_exit(child, caf::exit_reason::user_shutdown);
 }
 
-void end_now(listener_actor* self) {
-  close_connections(self);
-  self->quit(caf::exit_reason::user_shutdown);
+void publish_view(listener_actor* self, latest_view& latest, const view_update& update) {
+  auto& state = self->state;
+  latest.set(update.view);
+  auto before = std::exchange(state.view, update.view);
+  state.security_changed |= &before->image->security() != &state.view->image->security();
+  if (state.isolated || interrupts_requests(*before, *state.view))
+    for (const auto& child : state.connections)
+      if (!sleep_of(child).is_idle)
+        self->send(child, update);
+}
+
+/// Sleeping connections are woken if their user may have been deleted, or their partitions may be in doubt.
+void tick_connections(listener_actor* self) {
+  auto& state = self->state;
+  auto was_isolated = std::exchange(state.isolated, state.environment.health->isolated());
+  auto wakes_all = std::exchange(state.security_changed, false) || was_isolated != state.isolated;
+  auto now_ns = state.environment.clock->monotonic_ns();
+  for (const auto& child : state.connections)
+    if (wakes_all || sleep_of(child).until_ns <= now_ns)
+      self->send(child, connection_tick{});
 }
 
 } // namespace
+
+listener_state::~listener_state() { close_connections(*this); }
 
 caf::behavior kafka_listener(listener_actor* self, listener_settings settings, session_environment environment) {
   if (!settings.shared_limits)
@@ -202,18 +223,14 @@ caf::behavior kafka_listener(listener_actor* self, listener_settings settings, s
           return caf::make_error(caf::sec::cannot_open_port, port.error().detail);
         return *port;
       },
-      [self](drain_over) { end_now(self); },
-      [self, latest](const view_update& update) {
-        latest->set(update.view);
-        self->state.view = update.view;
-        tell_all(self, update);
-      },
-      [self](connection_tick tick) {
+      [self](drain_over) { self->quit(caf::exit_reason::user_shutdown); },
+      [self, latest](const view_update& update) { publish_view(self, *latest, update); },
+      [self](connection_tick) {
         if (self->state.tls)
           reload_certificates(*self->state.tls, "kafka_listener");
-        tell_all(self, tick);
+        tick_connections(self);
         if (self->state.environment.health->is_stale) // clients would wait here for a leader that has been replaced
-          close_connections(self);
+          close_connections(self->state);
         self->delayed_send(self, tick_interval, connection_tick{});
       },
   };

@@ -36,6 +36,8 @@ struct listener_state {
   static inline const char* name = "kafka_listener";
 
   listener_state() = default; // no aggregate: CAF would pass itself as the first member
+  /// Closes the connections. They do not monitor the listener, since CAF takes linear time to remove a monitor.
+  ~listener_state();
 
   listener_settings settings;
   session_environment environment;
@@ -48,6 +50,8 @@ struct listener_state {
   std::unique_ptr<net::socket_watch> watch; ///< null unless it listens
   bool out_of_descriptors = false;
   bool draining = false;
+  bool security_changed = false;             ///< since the last tick
+  std::shared_ptr<const isolation> isolated; ///< at the last tick
 };
 
 using listener_actor = caf::stateful_actor<listener_state>;

@@ -53,6 +53,10 @@ void kafka_metrics::collect(const byte_budget& budget, metrics::sink& to) const 
              "Logins by SASL or client certificate, including re-authentications.", count(authentications));
   to.counter("troupe_kafka_authentication_failures_total", "Connections closed because TLS or SASL failed.",
              count(authentication_failures));
+  to.gauge("troupe_kafka_logins_waiting", "Connections whose TLS handshake or SASL exchange waits for a login thread.",
+           static_cast<double>(logins_waiting.value()));
+  to.counter("troupe_kafka_connection_wakeups_total", "Times that new metadata or a timeout check woke a connection.",
+             count(connection_wakeups));
   to.counter("troupe_kafka_requests_throttled_total", "Times that a client quota muted a connection.",
              count(requests_throttled));
   to.gauge("troupe_kafka_waiting_request_bytes", "Bytes of in-flight requests.",

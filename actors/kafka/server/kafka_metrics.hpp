@@ -41,6 +41,8 @@ public:
   metrics::counter authentications;
   metrics::counter authentication_failures;
   metrics::counter requests_throttled;
+  metrics::gauge logins_waiting;
+  metrics::counter connection_wakeups;
 
   void collect(const byte_budget& budget, metrics::sink& to) const;
 

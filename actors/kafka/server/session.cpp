@@ -30,6 +30,11 @@ constexpr std::size_t congested_read_bytes = 4 * limits::kib;
 /// Ready responses are collected for one write until they reach this size.
 constexpr std::size_t coalesced_bytes = 32 * limits::kib;
 
+std::int64_t idle_max_ns_of(const session_options& options) {
+  auto max_ms = options.idle_max_ms;
+  return max_ms < 0 || max_ms > INT64_MAX / ns_per_ms ? INT64_MAX : max_ms * ns_per_ms;
+}
+
 std::string describe(const wire::request_header& header) {
   return std::string{wire::info(header.key).name} + " version " + std::to_string(header.version);
 }
@@ -73,6 +78,8 @@ session::session(session_environment environment, view_ptr view)
           caf::anon_send(self, request_deadline{{admitted_tag, 0}});
       }) {
   environment_.idle = idle_.get();
+  if (environment_.health->isolated())
+    opened_isolated_ns_ = now_ns();
 }
 
 session::~session() {
@@ -249,6 +256,8 @@ result<operation_ptr> session::start(wire::request_frame& request, std::uint64_t
     return sasl_->authenticate(context, request.body.view());
   if (sasl_ && !sasl_->admits(header.key, now_ns()))
     return fail(errc::authentication_failed);
+  has_used_partitions_ |= header.key == wire::api_key::produce || header.key == wire::api_key::fetch
+                          || header.key == wire::api_key::share_fetch;
   const request_meter meter{context, header};
   environment_.fetch_quota_bytes = meter.fetch_max_bytes();
   auto work = row->authorize(context, header, request.body, row->handle);
@@ -264,15 +273,35 @@ void session::on(const view_update& update) {
     own->isolated = std::move(isolated);
     view_ = std::move(own);
   }
-  idle_->on_view(*view_->image);
+  auto versions = view_->isolated ? view_versions{} : view_->versions;
+  auto concerns_fetches = !std::exchange(fetched_versions_, versions).is_same_as(versions);
+  if (concerns_fetches)
+    idle_->on_view(*view_->image);
   if (sasl_ && !sasl_->is_still_valid(*view_->image)) {
     revoked_ = true;
     follow_authenticator();
   }
   for (auto request = first_request_; request < first_request_ + slots_.size(); ++request) {
-    find(request)->on_view(context_of(request));
+    if (concerns_fetches || slots_[request - first_request_].header.key != wire::api_key::fetch)
+      find(request)->on_view(context_of(request));
     check_finished(request);
   }
+}
+
+bool session::awaits_metadata() const {
+  return std::ranges::any_of(slots_, [](const slot& one) {
+    using enum wire::api_key;
+    auto key = one.header.key;
+    return key != produce && key != fetch && key != share_fetch && key != join_group && key != sync_group;
+  });
+}
+
+// A Fetch has a timer of its own.
+std::int64_t session::rest_ns() const {
+  if (frames_.missing_bytes() > 0 || unsent() > 0 || has_output()
+      || std::ranges::any_of(slots_, [](const slot& one) { return one.header.key != wire::api_key::fetch; }))
+    return 0;
+  return slots_.empty() ? idle_max_ns_of(*environment_.options) : INT64_MAX;
 }
 
 void session::wake(const fetch_wakeup& wakeup) {
@@ -286,6 +315,22 @@ void session::wake(const fetch_wakeup& wakeup) {
 void session::follow_isolation() {
   if (environment_.health->isolated() != view_->isolated)
     on(view_update{view_});
+}
+
+// A client that comes back may need a partition that is not in doubt. Frequent disconnections would raise its reconnect
+// backoff, which is at most 10 s by default, and stall that partition too.
+bool session::may_send_away() const {
+  const std::int64_t patience_ms = has_used_partitions_ ? 15'000 : 1'000;
+  if (!opened_isolated_ns_ || now_ns() - *opened_isolated_ns_ >= patience_ms * ns_per_ms)
+    return true;
+  auto is_served = [this](const auto& one) {
+    return one.leader == environment_.options->self && !view_->is_in_doubt(one);
+  };
+  bool serves_any = false;
+  view_->image->for_each_topic([&](const metadata::topic& topic) {
+    serves_any = serves_any || std::any_of(topic.partitions.begin(), topic.partitions.end(), is_served);
+  });
+  return !serves_any;
 }
 
 void session::tick() {
@@ -302,7 +347,7 @@ void session::check_finished(std::uint64_t request) {
   auto* work = find(request);
   if (work && work->done()) {
     slots_[request - first_request_].reservation = {}; // the client may be slow to take the response
-    if (auto why = work->close_reason(); !why.empty())
+    if (auto why = work->close_reason(); !why.empty() && (why != isolated_close_reason || may_send_away()))
       refuse(std::move(why));
   }
   give_turns();
@@ -387,8 +432,7 @@ bool session::waits_for_others() const noexcept {
 
 std::string session::overdue(std::int64_t quiet_ns, bool has_unsent) const {
   // An application may well work for minutes before it asks its client for more.
-  auto idle_max_ms = environment_.options->idle_max_ms;
-  auto idle_max_ns = idle_max_ms < 0 || idle_max_ms > INT64_MAX / ns_per_ms ? INT64_MAX : idle_max_ms * ns_per_ms;
+  auto idle_max_ns = idle_max_ns_of(*environment_.options);
   if (has_unsent && quiet_ns > (environment_.budget->is_tight() ? stall_ns : std::max(stall_ns, idle_max_ns)))
     return "the client is not reading its responses";
   if (mutes_ == 0 && frame_started_ns_ != 0 && now_ns() - frame_started_ns_ > stall_ns)

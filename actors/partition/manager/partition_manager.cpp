@@ -51,7 +51,7 @@ replica_directories::manager_calls partition_manager_state::calls_for_directorie
 void partition_manager_state::update(const metadata_update& update) {
   if (update.image->version() < settings_.plays_from)
     return;
-  auto before = std::exchange(next_.image, update.image);
+  auto before = next_.set_image(update.image, *update.delta);
   *settings_.environment.large_batches = update.image->level() >= metadata::metadata_level::large_batches;
   *settings_.environment.expires_markers = update.image->level() >= metadata::metadata_level::release_0_3;
   if (!plays_ || update.delta->everything || update.delta->broker_configs)

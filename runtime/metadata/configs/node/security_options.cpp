@@ -70,8 +70,10 @@ constexpr node_row security_rows[] = {
     node_row{"connections_max_reauth_ms", duration, &node_options::connections_max_reauth_ms, 0, int32_max, "",
              "SASL clients must re-authenticate within this time; with 0, only when their token expires.",
              broker_view{.access = read_only, .type = option_type::int64}},
-    node_row{"connection_authentication_timeout_ms", duration, &node_options::connection_authentication_timeout_ms, 100,
-             60 * 60 * 1000, "", "Time limit for a client's TLS handshake and SASL exchange together."},
+    node_row{
+        "connection_authentication_timeout_ms", duration, &node_options::connection_authentication_timeout_ms, 100,
+        60 * 60 * 1000, "",
+        "Time limit for a client's TLS handshake and SASL exchange together. Waiting for the node does not count."},
     node_row{"connection_failed_authentication_delay_ms", duration,
              &node_options::connection_failed_authentication_delay_ms, 0, 60 * 1000, "",
              "Delay before a failed SASL authentication is reported to the client."},
