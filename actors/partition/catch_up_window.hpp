@@ -7,6 +7,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -29,53 +30,38 @@ public:
     ~charge() { *allowance += spent_bytes; }
   };
 
+  enum class priority : std::uint8_t { internal_topic, other_topic };
+
+  /// A replica's place in the queue for a node, and then its reserved share. Releasing it gives up either.
+  struct turn {
+    std::int64_t position = 0;
+    std::atomic<bool> is_granted{false};
+    share reserved;
+  };
+
   /// Beyond `total_max_bytes` for all nodes together, each gets one response at a time.
   explicit catch_up_window(std::int64_t size_bytes = 64 * limits::mib, std::int64_t allowance_bytes = 256 * limits::mib,
-                           std::int64_t total_max_bytes = INT64_MAX)
-      : size_bytes_(size_bytes), allowance_bytes_(allowance_bytes), total_max_bytes_(total_max_bytes) {}
+                           std::int64_t total_max_bytes = INT64_MAX);
 
-  std::shared_ptr<charge> open_charge(node_id to) {
-    auto made = std::make_shared<charge>();
-    made->allowance = counter_in(allowances_, to, allowance_bytes_);
-    return made;
-  }
+  std::shared_ptr<charge> open_charge(node_id to);
 
-  std::int64_t on_its_way(node_id to) { return *of(to); }
-  std::int64_t total_bytes() const { return *total_; }
-  bool is_full(node_id to) { return on_its_way(to) >= (*total_ < total_max_bytes_ ? size_bytes_ : 1); }
+  std::int64_t on_its_way(node_id to);
+  std::int64_t total_bytes() const;
+  bool is_full(node_id to);
 
   /// Never refused: whoever asks first whether it is full exceeds it by what others take in the same moment.
-  share take(node_id to, std::size_t taken_bytes) {
-    auto size_bytes = static_cast<std::int64_t>(taken_bytes);
-    auto taken = of(to);
-    *taken += size_bytes;
-    *total_ += size_bytes;
-    return {taken.get(), [taken, total = total_, size_bytes](void*) {
-              *taken -= size_bytes;
-              *total -= size_bytes;
-            }};
-  }
+  share take(node_id to, std::size_t taken_bytes);
+
+  /// Reserves `size_bytes` once the window has room. Within a priority, replicas get equal numbers of bytes (start-time
+  /// fair queuing): `position` is that of the replica's last turn plus the bytes sent since, and the lowest goes first.
+  /// If the turn is not granted at once, this calls `make_wake`. Its result is called once, on any thread, when the
+  /// turn is due, even if it has been given up.
+  std::shared_ptr<const turn> request_turn(node_id to, priority rank, std::int64_t position, std::int64_t size_bytes,
+                                           const std::function<std::function<void()>()>& make_wake);
 
 private:
-  using counter = std::shared_ptr<std::atomic<std::int64_t>>;
-
-  counter of(node_id node) { return counter_in(counters_, node, 0); }
-
-  counter counter_in(std::map<node_id, counter>& all, node_id node, std::int64_t initial) {
-    std::lock_guard lock{mutex_};
-    auto& known = all[node];
-    if (!known)
-      known = std::make_shared<std::atomic<std::int64_t>>(initial);
-    return known;
-  }
-
-  const std::int64_t size_bytes_;
-  const std::int64_t allowance_bytes_;
-  const std::int64_t total_max_bytes_;
-  const counter total_ = std::make_shared<std::atomic<std::int64_t>>(0);
-  std::mutex mutex_;
-  std::map<node_id, counter> counters_;
-  std::map<node_id, counter> allowances_;
+  struct state;
+  std::shared_ptr<state> state_;
 };
 
 } // namespace troupe

@@ -104,8 +104,8 @@ class leader_core {
 public:
   /// So long what has acks=all waits below the minimum, be it appended or not.
   static constexpr std::int64_t minimum_patience_ms = 1'000;
-  /// How often to look whether there is room for a follower that waits for it.
-  static constexpr std::int64_t room_pause_ms = 200;
+  /// How often to look whether there is room for a follower that waits for it, in case its window has changed.
+  static constexpr std::int64_t room_pause_ms = 2'000;
 
   explicit leader_core(leader_start start);
 

@@ -1,6 +1,8 @@
 #include "actors/partition/leader/follower_feed.hpp"
 
 #include "actors/partition/log/replica_read.hpp"
+#include "actors/scheduler/actor_callback.hpp"
+#include "runtime/metadata/topic_traits.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -75,6 +77,42 @@ bool follower_feed::send(const replication::follower_answer& answer) {
                       peer_send{answer.to, peer_service::replication, replication::encode(message), std::move(records),
                                 context_.name, answer.code == replication::replica_code::marks});
   return message.continues;
+}
+
+void follower_feed::release(node_id follower) {
+  if (auto sent = on_their_way_.extract(follower); sent && turns_.contains(follower))
+    turns_[follower].position += sent.mapped()->spent_bytes;
+  streamed_.erase(follower);
+}
+
+bool follower_feed::take_turn(node_id follower, std::function<void()> on_turn) {
+  using enum catch_up_window::priority;
+  auto& window = way_to(follower);
+  auto& turn = turns_[follower];
+  if (turn.window != &window)
+    turn = {&window, 0, nullptr, false};
+  if (!on_turn_)
+    on_turn_ = std::make_shared<std::function<void()>>(std::move(on_turn));
+  if (!turn.ticket) {
+    auto handler = [weak = std::weak_ptr{on_turn_}](std::int64_t) {
+      if (auto alive = weak.lock())
+        (*alive)();
+    };
+    auto traits = metadata::traits_of(context_.topic_name);
+    auto rank = traits.is_internal || traits.is_backed_up_first ? internal_topic : other_topic;
+    turn.ticket = window.request_turn(follower, rank, turn.position, replication::catch_up_max_bytes, [&] {
+      return [callback = actor_callback{context_.self, handler}] { callback.call(std::int64_t{0}); };
+    });
+    turn.position = turn.ticket->position + std::int64_t{streamed_cost_bytes};
+  }
+  return turn.is_taken = turn.ticket->is_granted;
+}
+
+void follower_feed::end_turns() {
+  std::erase_if(turns_, [this](const auto& entry) { return !core_.may_hold(entry.first); });
+  for (auto& [follower, turn] : turns_)
+    if (std::exchange(turn.is_taken, false))
+      turn.ticket = nullptr;
 }
 
 void follower_feed::acknowledge(node_id follower, offset end) {

@@ -16,21 +16,35 @@ public:
   /// Returns whether the stream continues.
   bool send(const replication::follower_answer& answer);
   /// The last response is no longer in flight: the follower has fetched again, or its connection has changed.
-  void release(node_id follower) {
-    on_their_way_.erase(follower);
-    streamed_.erase(follower);
-  }
+  void release(node_id follower);
   void acknowledge(node_id follower, offset end);
   bool has_room(node_id follower) const { return !way_to(follower).is_full(follower); }
 
+  /// For a follower that is behind: returns whether it may be sent records now. Otherwise it waits in the window's
+  /// queue, and the partition's actor runs `on_turn` when it is time to call this again.
+  bool take_turn(node_id follower, std::function<void()> on_turn);
+  bool awaits_turn(node_id follower) const { return turns_.contains(follower) && turns_.at(follower).ticket; }
+  /// Call this after the responses were sent. It passes on the turns that were taken or are no longer needed.
+  void end_turns();
+
 private:
+  struct follower_turn {
+    const catch_up_window* window = nullptr;
+    std::int64_t position = 0;
+    std::shared_ptr<const catch_up_window::turn> ticket;
+    bool is_taken = false;
+  };
+
   catch_up_window& way_to(node_id follower) const;
   const storage::partition_log& log() const { return replica_.log(); }
 
   const partition_context& context_;
   const local_replica& replica_;
   const replication::leader_core& core_;
-  std::map<node_id, catch_up_window::share> on_their_way_; ///< to replicas that are behind, until they ask again
+  std::map<node_id, follower_turn> turns_;
+  std::shared_ptr<std::function<void()>> on_turn_; ///< a wake-up may arrive after the leadership has ended
+  /// To replicas that are behind, until they ask again.
+  std::map<node_id, std::shared_ptr<catch_up_window::charge>> on_their_way_;
   std::map<node_id, std::vector<std::pair<offset, catch_up_window::share>>> streamed_; ///< with their end offsets
 };
 

@@ -222,15 +222,15 @@ void leader_role::on_fetch(const replication::replica_fetch& fetch) {
   auto effects = core_.fetched(fetch, end_of(log(), fetch.last_epoch), context_.now_ms());
   publish_metrics();
   carry_out(effects);
+  feed_.end_turns();
   answer_deletions();
   replica_.flush_if_due();
   timer_.set(core_.next_tick_ms());
 }
 
-/// A replica that is behind waits as long as others like it fill the way to its node.
+/// A replica that is behind takes turns with the others of its node.
 void leader_role::look_for_room(node_id follower) {
-  if (core_.may_hold(follower))
-    core_.set_room(follower, feed_.has_room(follower));
+  core_.set_room(follower, !core_.may_hold(follower) || feed_.take_turn(follower, [this] { on_alarm(); }));
 }
 
 void leader_role::answer_replica(const replication::follower_answer& answer) {
@@ -291,8 +291,10 @@ void leader_role::on_proposal(const isr_answered& message) {
 
 void leader_role::on_alarm() {
   for (auto node : context_.role.state.replicas)
-    look_for_room(node);
+    if (core_.is_parked(node) || feed_.awaits_turn(node))
+      look_for_room(node);
   carry_out(core_.tick(context_.now_ms()));
+  feed_.end_turns();
   append_held();
   timer_.set(core_.next_tick_ms());
 }

@@ -94,6 +94,19 @@ CAF_TEST(a replica that is behind waits for room on the way to its node) {
   CAF_CHECK_EQUAL(w.catching_up->on_its_way(node_id{2}), 0); // all was given back
 }
 
+CAF_TEST(a replica catches up beside others that refill the window at once) {
+  workshop w{2};
+  fill(w);
+  auto others = w.catching_up->take(node_id{2}, 64 * limits::mib);
+  w.reassign({1, 2});
+  for (int round = 0; round < 20; ++round) {
+    w.pass(50ms);
+    others = nullptr;
+    others = w.catching_up->take(node_id{2}, 64 * limits::mib);
+  }
+  CAF_CHECK_EQUAL(w.isr(), "1 2");
+}
+
 CAF_TEST(replicas that throttle themselves and others do not wait for each other) {
   workshop w{2};
   w.set_broker_option(2, "follower.replication.throttled.rate", "400000");
