@@ -18,8 +18,8 @@ constexpr std::int64_t probe_round_trip_max_ms = monitoring::clock_tolerance_ms 
 constexpr std::int64_t lost_in_silence_ms = 1'000;
 /// In observations. A node that has just started or resumed reconnects within this time.
 constexpr int isolated_after = 3;
-/// Clocks that are set together seem to differ until the next probes.
-constexpr std::int64_t clock_report_after_ms = 2'500;
+/// In observations. Clocks that are set together seem to differ until the next probes.
+constexpr int clock_report_after = 10;
 
 struct peer_monitor_settings {
   node_id self;
@@ -137,8 +137,8 @@ private:
     std::erase_if(ahead, [](auto one) { return clocks_agree(one.second, 0); });
     const auto held_ms = clock.wall() - clock.expiry_wall();
     if (ahead.empty() && clocks_agree(held_ms, 0))
-      clocks_agreed_ms_ = now_ms();
-    if (now_ms() - clocks_agreed_ms_ < clock_report_after_ms)
+      clocks_agreed_at_ = observations_;
+    if (observations_ - clocks_agreed_at_ < clock_report_after)
       return settings_.health->set_clock_error({});
     std::string own_error;
     for (auto [node, ahead_ms] : ahead)
@@ -203,7 +203,7 @@ private:
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   connected_peers peers_;
   std::map<node_id, std::int64_t> origins_; ///< of the clocks of connected peers
-  std::int64_t clocks_agreed_ms_ = 0;
+  std::int64_t clocks_agreed_at_ = 0;
   std::map<node_id, bool> fell_silent_;
   std::map<node_id, bool> is_stopped_; ///< its host is up, and its process is not
   std::vector<raft::member_progress> members_;
