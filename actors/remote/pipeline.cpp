@@ -36,7 +36,8 @@ void pipeline::drain(std::vector<char>& out, std::size_t max_bytes, std::int64_t
   if (std::exchange(asks_, false)) {
     wire::append_request({wire::api_key::api_versions, versions_version, next_correlation_id_, options_.client_id},
                          wire::api_versions_request{}, out);
-    expected_.push_back({nullptr, versions_version, next_correlation_id_++, 0, now_ns});
+    expected_.push_back({nullptr, versions_version, next_correlation_id_, 0, now_ns});
+    next_correlation_id_ = correlation_id_after(next_correlation_id_);
   }
   if (ready_ && login_)
     write(std::exchange(login_, nullptr), out, now_ns);
@@ -65,7 +66,7 @@ void pipeline::write(call_ptr call, std::vector<char>& out, std::int64_t now_ns,
     expected_.push_back({std::move(call), chosen, next_correlation_id_, size, now_ns});
   else
     held_bytes_ -= size;
-  ++next_correlation_id_;
+  next_correlation_id_ = correlation_id_after(next_correlation_id_);
   last_moved_ns_ = now_ns;
 }
 

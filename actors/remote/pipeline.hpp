@@ -30,6 +30,9 @@ struct pipeline_options {
   std::shared_ptr<const link_security> security{}; ///< applied by the link; null: plaintext
 };
 
+/// Correlation ids wrap to 0, as in Kafka's clients.
+constexpr std::int32_t correlation_id_after(std::int32_t id) noexcept { return id == INT32_MAX ? 0 : id + 1; }
+
 class pipeline {
 public:
   /// Begins by asking for the versions that the node has: calls wait until then.

@@ -218,4 +218,9 @@ CAF_TEST(a call beyond the request limit is refused without being sent) {
   CAF_CHECK_EQUAL(settled, outcomes{"1:too_large"});
 }
 
+CAF_TEST(correlation ids wrap) {
+  CAF_CHECK_EQUAL(correlation_id_after(INT32_MAX - 1), INT32_MAX);
+  CAF_CHECK_EQUAL(correlation_id_after(INT32_MAX), 0);
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
