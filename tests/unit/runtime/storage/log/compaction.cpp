@@ -3,6 +3,7 @@
 
 #include "runtime/base/cursor.hpp"
 #include "runtime/storage/compaction/compaction.hpp"
+#include "runtime/storage/compaction/sip_hash.hpp"
 #include "runtime/storage/log/batch_facts.hpp"
 #include "tests/unit/runtime/storage/log/keyed_log.hpp"
 
@@ -181,7 +182,7 @@ CAF_TEST(records without a key go and a committed transaction supersedes older o
 }
 
 CAF_TEST(the table of keys is bounded and takes one in any case) {
-  key_table keys{1'000, 7};
+  key_table keys{1, 7};
   CAF_CHECK(keys.put(std::string(5'000, 'x'), offset{1}));
   CAF_CHECK(!keys.put("y", offset{2}));
   CAF_CHECK(keys.put(std::string(5'000, 'x'), offset{3}));
@@ -189,9 +190,19 @@ CAF_TEST(the table of keys is bounded and takes one in any case) {
   CAF_CHECK(keys.find("y") == no_offset);
   key_table many{limits::mib, 7};
   int count = 0;
-  while (many.put("key " + std::to_string(count), offset{count}))
+  while (many.put(std::string(36, 'k') + std::to_string(count), offset{count}))
     ++count;
-  CAF_CHECK(count > 10'000 && count < 20'000);
+  CAF_CHECK(count > (1 << 20) / 28 && count < (1 << 20) / 24);
   for (int i = 0; i < count; ++i)
-    CAF_REQUIRE_EQUAL(many.find("key " + std::to_string(i)).value(), i);
+    CAF_REQUIRE_EQUAL(many.find(std::string(36, 'k') + std::to_string(i)).value(), i);
+}
+
+CAF_TEST(the hash of keys agrees with the SipHash of OpenSSL) {
+  using words = std::array<std::uint64_t, 2>;
+  auto hash = [](std::size_t size) {
+    return sip_hash({0x0706050403020100, 0x0f0e0d0c0b0a0908}, {"\0\1\2\3\4\5\6\7\10\11\12\13\14\15\16", size});
+  };
+  CAF_CHECK(hash(0) == (words{0xe6a825ba047f81a3, 0x930255c71472f66d}));
+  CAF_CHECK(hash(8) == (words{0x61f55862baa9623b, 0xb49714f364e2830f}));
+  CAF_CHECK(hash(15) == (words{0x11a8b03399e99354, 0xd9c3cf970fec087e}));
 }
