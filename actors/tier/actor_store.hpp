@@ -37,6 +37,10 @@ public:
   void list(std::string folder, objects::completion<std::vector<objects::listed_object>> done) override {
     store_.list(std::move(folder), in_actor(std::move(done)));
   }
+  void list_matching(std::string folder, objects::key_filter matches,
+                     objects::completion<std::vector<objects::listed_object>> done) override {
+    store_.list_matching(std::move(folder), std::move(matches), in_actor(std::move(done)));
+  }
   void list_folders(std::string folder, objects::completion<std::vector<std::string>> done) override {
     store_.list_folders(std::move(folder), in_actor(std::move(done)));
   }

@@ -35,8 +35,12 @@ public:
   }
 
   void list(std::string folder, completion<std::vector<listed_object>> done) override {
+    list_matching(std::move(folder), nullptr, std::move(done));
+  }
+
+  void list_matching(std::string folder, key_filter matches, completion<std::vector<listed_object>> done) override {
     call(readers_, 0, std::move(done),
-         [folder](auto& directory, const auto& step) { return directory.list(folder, step); });
+         [folder, matches](auto& directory, const auto& step) { return directory.list(folder, step, matches); });
   }
 
   void list_folders(std::string folder, completion<std::vector<std::string>> done) override {

@@ -152,8 +152,8 @@ result<bytes> object_directory::get(const std::string& key, std::optional<byte_r
       .map([&] { return content; });
 }
 
-result<object_directory::folder_content> object_directory::read_folder(const std::string& folder,
-                                                                       const progress& step) const {
+result<object_directory::folder_content> object_directory::read_folder(const std::string& folder, const progress& step,
+                                                                       const key_filter& matches) const {
   folder_content content;
   std::error_code code;
   for (fs::directory_iterator entry{path_of(folder), code}; !code && entry != end(entry); entry.increment(code)) {
@@ -165,6 +165,8 @@ result<object_directory::folder_content> object_directory::read_folder(const std
     std::error_code entry_code;
     if (entry->is_directory(entry_code))
       content.folders.push_back(name);
+    else if (matches && !matches(folder + name))
+      continue;
     else if (auto size = entry->file_size(entry_code); !entry_code)
       content.objects.push_back({folder + name, size});
     else if (!is_absent(entry_code))
@@ -176,24 +178,25 @@ result<object_directory::folder_content> object_directory::read_folder(const std
 }
 
 result<void> object_directory::collect(const std::string& folder, std::size_t enough, std::vector<listed_object>& found,
-                                       const progress& step) const {
-  auto content = read_folder(folder, step);
+                                       const progress& step, const key_filter& matches) const {
+  auto content = read_folder(folder, step, matches);
   if (!content)
     return fail(std::move(content));
   std::ranges::move(content->objects, std::back_inserter(found));
   for (const auto& name : content->folders) {
     if (found.size() >= enough)
       break;
-    if (auto below = collect(folder + name + '/', enough, found, step); !below)
+    if (auto below = collect(folder + name + '/', enough, found, step, matches); !below)
       return below;
   }
   return {};
 }
 
-result<std::vector<listed_object>> object_directory::list(const std::string& folder, const progress& step) const {
+result<std::vector<listed_object>> object_directory::list(const std::string& folder, const progress& step,
+                                                          const key_filter& matches) const {
   std::vector<listed_object> found;
   auto listed = check_folder(folder).and_then([&] { return check_parent(); }).and_then([&] {
-    return collect(folder, found.max_size(), found, step);
+    return collect(folder, found.max_size(), found, step, matches);
   });
   if (!listed)
     return fail(std::move(listed));

@@ -18,7 +18,8 @@ public:
 
   result<void> put(const std::string& key, const std::vector<bytes>& content);
   result<bytes> get(const std::string& key, std::optional<byte_range> range) const;
-  result<std::vector<listed_object>> list(const std::string& folder, const progress& step) const;
+  result<std::vector<listed_object>> list(const std::string& folder, const progress& step,
+                                          const key_filter& matches = {}) const;
   result<std::vector<std::string>> list_folders(const std::string& folder, const progress& step) const;
   result<void> remove(const std::vector<std::string>& keys, const progress& step) const;
 
@@ -32,10 +33,11 @@ private:
   result<void> check_parent() const;
   result<void> prepare_uploads();
   result<void> publish(const std::string& upload, const std::string& key) const;
-  result<folder_content> read_folder(const std::string& folder, const progress& step) const;
+  result<folder_content> read_folder(const std::string& folder, const progress& step,
+                                     const key_filter& matches = {}) const;
   /// Stops early once `found` has `enough` objects.
   result<void> collect(const std::string& folder, std::size_t enough, std::vector<listed_object>& found,
-                       const progress& step) const;
+                       const progress& step, const key_filter& matches = {}) const;
 
   std::string root_;
   std::atomic<bool> was_used_;

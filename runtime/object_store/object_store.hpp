@@ -24,6 +24,9 @@ struct listed_object {
   friend auto operator<=>(const listed_object&, const listed_object&) = default;
 };
 
+/// May be called on any thread. A null filter matches every key.
+using key_filter = std::function<bool(const std::string& key)>;
+
 template <class T>
 using completion = std::function<void(result<T>)>;
 
@@ -48,6 +51,15 @@ public:
   virtual void list_folders(std::string folder, completion<std::vector<std::string>> done) = 0;
   /// Missing objects are no error. After an error, any of the objects may remain.
   virtual void remove(std::vector<std::string> keys, completion<void> done) = 0;
+  /// The part of list() that `matches`. The S3 and directory stores drop the other keys as they read them.
+  virtual void list_matching(std::string folder, key_filter matches, completion<std::vector<listed_object>> done) {
+    list(std::move(folder),
+         [matches = std::move(matches), done = std::move(done)](result<std::vector<listed_object>> found) {
+           if (found && matches)
+             std::erase_if(*found, [&](const listed_object& one) { return !matches(one.key); });
+           done(std::move(found));
+         });
+  }
 };
 
 } // namespace troupe::objects

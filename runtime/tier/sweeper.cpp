@@ -11,6 +11,10 @@ namespace {
 constexpr std::size_t keys_per_removal = 1'000;
 /// More than a partition discards within the pause if it uploads once per interval.
 constexpr std::size_t gathered_keys_max = 64;
+/// For all partitions of a node together.
+constexpr long concurrent_searches_max = 4;
+
+std::size_t hash_of_key(const std::string& key) { return std::hash<std::string>{}(key); }
 
 /// Each removal needs a listing, which costs as much as a write. An interval of seconds puts promptness before cost.
 std::int64_t removal_pause_ms(const tier_options& options) {
@@ -23,8 +27,19 @@ struct sweeper::search {
   metadata::tier_state state;
   std::string head;
   std::vector<std::string> folders;
-  std::set<std::string> referenced;
+  manifest_ptr listed;
+  /// The hashes of the keys that the state leads to, sorted before the listing. A collision only spares an orphan.
+  std::vector<std::size_t> referenced;
 };
+
+template <class T, class Next>
+objects::completion<T> sweeper::search_step(Next next) {
+  return [this, finish = pacer_.then<T>(std::move(next))](result<T> outcome) {
+    if (!outcome)
+      search_permit_.reset();
+    finish(std::move(outcome));
+  };
+}
 
 // Another topic of this cluster removes its own objects, and after its deletion the topic_purge does.
 bool sweeper::may_remove_from(const std::string& key) const {
@@ -62,7 +77,7 @@ std::int64_t sweeper::removal_ms() const {
 std::int64_t sweeper::due_ms() const {
   if (failed_removals_ > 0 && !garbage_.empty())
     return pacer_.earliest_ms(removal_ms());
-  return pacer_.earliest_ms(owes_search_ ? 0 : std::min(search_at_ms_, removal_ms()));
+  return pacer_.earliest_ms(std::min(std::max(owes_search_ ? 0 : search_at_ms_, permit_retry_ms_), removal_ms()));
 }
 
 void sweeper::advance(const metadata::tier_state& state, const std::string& head, const manifest_ptr& listed) {
@@ -73,18 +88,38 @@ void sweeper::advance(const metadata::tier_state& state, const std::string& head
     others_.refresh(pacer_.then<void>([this] { remove_due(); }));
     return;
   }
+  search_permit_ = ports_.board.take_search_permit(concurrent_searches_max);
+  if (!search_permit_) { // the pause differs by partition, so that those that started together spread out
+    auto pause_ms = static_cast<std::size_t>(ports_.options.grace_ms() / 64);
+    permit_retry_ms_ = now_ms + static_cast<std::int64_t>(pause_ms + hash_of_key(folder_) % pause_ms);
+    return;
+  }
   owes_search_ = true;
   if (now_ms >= search_at_ms_)
     search_at_ms_ = now_ms + ports_.options.sweep_interval_ms();
-  load_all_parts(ports_.store, listed, pacer_.then<part_list>([=, this](const part_list& parts) {
-    auto current = std::make_shared<search>(search{state, head, {folder_}, {state.manifest}});
-    for (const auto& one : parts)
-      current->referenced.insert(listed->key_of(one));
-    for (const auto& folder : listed->folders)
-      if (folder != folder_ && may_remove_from(folder))
-        current->folders.push_back(folder);
-    list_folder(current, 0);
-  }));
+  auto current = std::make_shared<search>(search{state, head, {folder_}, listed, {hash_of_key(state.manifest)}});
+  for (const auto& folder : listed->folders)
+    if (folder != folder_ && may_remove_from(folder))
+      current->folders.push_back(folder);
+  load_references(current, 0);
+}
+
+/// Goes through the manifest's parts from `index` on, with one page in memory at a time.
+void sweeper::load_references(const std::shared_ptr<search>& current, std::size_t index) {
+  const auto& listed = *current->listed;
+  for (; index < listed.parts.size(); ++index) {
+    current->referenced.push_back(hash_of_key(listed.key_of(listed.parts[index])));
+    if (!listed.parts[index].is_page)
+      continue;
+    auto take = search_step<part_list>([this, current, index](const part_list& page) {
+      for (const auto& one : page)
+        current->referenced.push_back(hash_of_key(current->listed->key_of(one)));
+      load_references(current, index + 1);
+    });
+    return load_page(ports_.store, listed, listed.parts[index], std::move(take));
+  }
+  std::ranges::sort(current->referenced);
+  list_folder(current, 0);
 }
 
 void sweeper::remove_due() {
@@ -111,23 +146,29 @@ void sweeper::remove_due() {
 void sweeper::list_folder(const std::shared_ptr<search>& current, std::size_t index) {
   if (index == current->folders.size()) {
     owes_search_ = false;
+    search_permit_.reset();
     pacer_.clear();
     return;
   }
-  ports_.store.list(current->folders[index], pacer_.then<listing>([this, current, index](const listing& found) {
+  auto is_unreferenced = [current](const std::string& key) {
+    return !std::ranges::binary_search(current->referenced, hash_of_key(key));
+  };
+  auto take = search_step<listing>([this, current, index](const listing& found) {
     for (const auto& one : found)
       if (is_orphan(*current, current->folders[index], one.key))
         discard(one.key);
     list_folder(current, index + 1);
-  }));
+  });
+  ports_.store.list_matching(current->folders[index], is_unreferenced, std::move(take));
 }
 
+/// For a key that the state does not lead to.
 bool sweeper::is_orphan(const search& current, const std::string& folder, const std::string& key) const {
   const auto& state = current.state;
   if (auto head = head_name_of(folder, key))
     return folder != folder_ || (is_own(state, *head) && key < current.head);
   auto id = id_of(folder, key);
-  if (!id || current.referenced.contains(key) || others_.need(key))
+  if (!id || others_.need(key))
     return false;
   auto is_deposed =
       state.history.writer() != no_writer && writer_of(*id) == state.history.writer() && id->epoch < epoch_;

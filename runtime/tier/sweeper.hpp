@@ -39,6 +39,10 @@ private:
   bool may_remove_from(const std::string& key) const;
   std::int64_t removal_ms() const;
   void remove_due();
+  void load_references(const std::shared_ptr<search>& current, std::size_t index);
+  /// Like step_pacer::then(), but a failure ends the search.
+  template <class T, class Next>
+  objects::completion<T> search_step(Next next);
   void list_folder(const std::shared_ptr<search>& current, std::size_t index);
   bool is_orphan(const search& current, const std::string& folder, const std::string& key) const;
 
@@ -50,6 +54,8 @@ private:
   std::int64_t search_at_ms_;
   bool owes_search_ = false;                  ///< one has begun and not succeeded
   std::optional<std::int64_t> removed_at_ms_; ///< of the last attempt
+  std::shared_ptr<const void> search_permit_;
+  std::int64_t permit_retry_ms_ = 0;
   int failed_removals_ = 0;
   std::deque<garbage> garbage_;
   step_pacer pacer_{ports_};

@@ -5,6 +5,7 @@
 #include "runtime/metrics/registry.hpp"
 
 #include <map>
+#include <memory>
 #include <mutex>
 #include <utility>
 
@@ -90,12 +91,19 @@ public:
     return problems_;
   }
 
+  /// A search for orphans runs while it holds a permit. Returns null if `permits_max` are held.
+  std::shared_ptr<const void> take_search_permit(long permits_max) {
+    const std::lock_guard lock{mutex_};
+    return search_permit_.use_count() > permits_max ? nullptr : search_permit_;
+  }
+
 private:
   mutable std::mutex mutex_;
   std::map<topic_partition, partition_report> partitions_;
   std::map<topic_partition, std::pair<leader_epoch, std::uint64_t>> undecided_;
   problems problems_;
   std::string warning_;
+  std::shared_ptr<const void> search_permit_ = std::make_shared<char>();
 };
 
 } // namespace troupe::tier

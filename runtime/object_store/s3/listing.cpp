@@ -16,6 +16,7 @@ struct bucket_listing {
   s3_client& client;
   std::string folder;
   bool is_delimited = false;
+  key_filter matches{};
   std::map<std::string, std::uint64_t> sizes{};
   std::set<std::string> folders{};
   std::set<std::string> tokens{};
@@ -27,8 +28,9 @@ struct bucket_listing {
     if (!page.next_token.empty() && (!tokens.insert(page.next_token).second || tokens.size() >= pages_max))
       return fail(errc::malformed, "the listing does not end");
     for (const auto& object : page.objects)
-      if (object.key.starts_with(start) && is_valid_key(object.key.substr(prefix.size())))
-        sizes[object.key.substr(prefix.size())] = object.size_bytes;
+      if (object.key.starts_with(start))
+        if (auto key = object.key.substr(prefix.size()); is_valid_key(key) && (!matches || matches(key)))
+          sizes[key] = object.size_bytes;
     for (const auto& common : page.common_prefixes)
       if (common.starts_with(start) && common.ends_with('/'))
         if (auto name = common.substr(start.size(), common.size() - start.size() - 1); is_plain_name(name))
@@ -61,8 +63,9 @@ void read_pages(const std::shared_ptr<bucket_listing>& listing, completion<void>
 
 } // namespace
 
-void list_bucket_objects(s3_client& client, std::string folder, completion<std::vector<listed_object>> done) {
-  auto listing = std::make_shared<bucket_listing>(bucket_listing{client, std::move(folder)});
+void list_bucket_objects(s3_client& client, std::string folder, key_filter matches,
+                         completion<std::vector<listed_object>> done) {
+  auto listing = std::make_shared<bucket_listing>(bucket_listing{client, std::move(folder), false, std::move(matches)});
   read_pages(listing, [listing, done = std::move(done)](result<void> outcome) {
     std::vector<listed_object> objects;
     objects.reserve(listing->sizes.size());

@@ -70,8 +70,12 @@ public:
   }
 
   void list(std::string folder, completion<std::vector<listed_object>> done) override {
+    list_matching(std::move(folder), nullptr, std::move(done));
+  }
+
+  void list_matching(std::string folder, key_filter matches, completion<std::vector<listed_object>> done) override {
     if (!refuse(check_folder(folder), done))
-      list_bucket_objects(client_, std::move(folder), std::move(done));
+      list_bucket_objects(client_, std::move(folder), std::move(matches), std::move(done));
   }
 
   void list_folders(std::string folder, completion<std::vector<std::string>> done) override {

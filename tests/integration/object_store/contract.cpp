@@ -75,6 +75,20 @@ void check_listings(blocking_store& store) {
   CHECK_OK(store.remove(keys));
 }
 
+void check_filter(objects::object_store& store, blocking_store& calls) {
+  const name_list keys{"m/1", "m/2", "m/deep/1", "m/deep/2", "n/2"};
+  for (const auto& key : keys)
+    CHECK_OK(calls.put(key, {bytes::copy_of(key)}));
+  using listing = std::vector<objects::listed_object>;
+  auto found = std::make_shared<std::promise<listing>>();
+  auto outcome = found->get_future();
+  store.list_matching(
+      "m/", [](const std::string& key) { return key.starts_with("m/") && key.ends_with('2'); },
+      [found](const result<listing>& listed) { found->set_value(listed.value_or(listing{})); });
+  CAF_CHECK(outcome.get() == (listing{{"m/2", 3}, {"m/deep/2", 8}}));
+  CHECK_OK(calls.remove(keys));
+}
+
 void check_implied_folders(blocking_store& store) {
   for (const auto* key : {"f/a/1", "f/b/c/1"})
     CHECK_OK(store.put(key, {}));
@@ -134,6 +148,7 @@ void check_contract(objects::object_store& store, folders kind) {
   CHECK_OK(objects::check_store(store));
   check_reads(calls);
   check_listings(calls);
+  check_filter(store, calls);
   check_invalid_keys(calls);
   check_many(store, calls);
   CAF_CHECK_EQUAL(keys_below(calls, ""), name_list{});

@@ -295,4 +295,25 @@ CAF_TEST(a pending eviction deletes no record whether or not the store is down) 
   CAF_CHECK(log.log_start() == state().end);
 }
 
+CAF_TEST(a search for orphans waits for a permit and returns it even if it fails) {
+  write(600);
+  settle();
+  auto orphan = object_key(folder(), {1, leader_epoch{0}, nonce_of(state().history.writer(), 7)}, data_suffix);
+  bucket.store(orphan, bytes::copy_of("abandoned"));
+  std::vector<std::shared_ptr<const void>> others;
+  while (auto permit = board.take_search_permit(4))
+    others.push_back(permit);
+  CAF_REQUIRE_EQUAL(others.size(), 4u);
+  auto gets = bucket.counters().gets;
+  settle();
+  CAF_CHECK(bucket.counters().gets == gets && keys().contains(orphan));
+  others.pop_back();
+  bucket.faults.is_down = true;
+  pass(5'000);
+  CAF_CHECK(bucket.counters().gets > gets && board.take_search_permit(4));
+  bucket.faults = {};
+  settle();
+  CAF_CHECK(keys() == reachable() && board.take_search_permit(4));
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
