@@ -60,13 +60,25 @@ std::vector<finished_transaction> finished_transactions::block::entries() const 
   return read_finished(in);
 }
 
+const std::vector<finished_transactions::block>& finished_transactions::blocks() const {
+  static const std::vector<block> none;
+  return blocks_ ? *blocks_ : none;
+}
+
+// use_count() alone does not synchronize with a thread that has just dropped its copy. Releasing `held` does.
+std::vector<finished_transactions::block>& finished_transactions::own_blocks() {
+  if (auto held = blocks_; held.use_count() != 2)
+    blocks_ = std::make_shared<std::vector<block>>(blocks());
+  return *blocks_;
+}
+
 // Sealing only the older half keeps lookups near the log end free of decoding.
 void finished_transactions::push_back(const finished_transaction& newest) {
   newest_.push_back(newest);
   if (newest_.size() < 2 * transactions_per_block)
     return;
   auto half = newest_.begin() + transactions_per_block;
-  blocks_.push_back(block::of({newest_.begin(), half}));
+  own_blocks().push_back(block::of({newest_.begin(), half}));
   newest_.erase(newest_.begin(), half);
 }
 
@@ -75,7 +87,7 @@ void finished_transactions::for_each_from(offset from,
   auto visit_all = [&](const std::vector<finished_transaction>& entries) {
     return std::all_of(marker_at_or_above(entries, from), entries.end(), std::cref(visit));
   };
-  for (auto i = std::ranges::lower_bound(blocks_, from, {}, &block::last_marker); i != blocks_.end(); ++i)
+  for (auto i = std::ranges::lower_bound(blocks(), from, {}, &block::last_marker); i != blocks().end(); ++i)
     if (!visit_all(i->entries()))
       return;
   visit_all(newest_);
@@ -93,11 +105,12 @@ std::vector<record::aborted_transaction> finished_transactions::overlapping(offs
 }
 
 std::vector<finished_transaction> finished_transactions::take_from(offset from) {
-  auto first = std::ranges::lower_bound(blocks_, from, {}, &block::last_marker);
+  auto first = std::ranges::lower_bound(blocks(), from, {}, &block::last_marker);
   std::vector<finished_transaction> taken;
-  for (auto i = first; i != blocks_.end(); ++i)
+  for (auto i = first; i != blocks().end(); ++i)
     std::ranges::copy(i->entries(), std::back_inserter(taken));
-  blocks_.erase(first, blocks_.end());
+  if (auto kept = static_cast<std::size_t>(first - blocks().begin()); kept < blocks().size())
+    own_blocks().resize(kept);
   std::ranges::copy(newest_, std::back_inserter(taken));
   auto kept_end = marker_at_or_above(taken, from);
   newest_.assign(taken.begin(), kept_end);
@@ -107,16 +120,19 @@ std::vector<finished_transaction> finished_transactions::take_from(offset from) 
 
 void finished_transactions::erase_below(offset end) {
   newest_.erase(newest_.begin(), marker_at_or_above(newest_, end));
-  blocks_.erase(blocks_.begin(), std::ranges::lower_bound(blocks_, end, {}, &block::last_marker));
-  if (blocks_.empty() || blocks_.front().first_marker >= end)
+  if (blocks().empty() || blocks().front().first_marker >= end)
     return;
-  auto entries = blocks_.front().entries();
-  blocks_.front() = block::of({marker_at_or_above(entries, end), entries.end()});
+  auto& own = own_blocks();
+  own.erase(own.begin(), std::ranges::lower_bound(own, end, {}, &block::last_marker));
+  if (own.empty() || own.front().first_marker >= end)
+    return;
+  auto entries = own.front().entries();
+  own.front() = block::of({marker_at_or_above(entries, end), entries.end()});
 }
 
 void finished_transactions::encode(write_cursor& out) const {
-  out.uvarint(static_cast<std::uint32_t>(blocks_.size()));
-  for (auto& one : blocks_)
+  out.uvarint(static_cast<std::uint32_t>(blocks().size()));
+  for (auto& one : blocks())
     out.put(one.encoded.view());
   write_finished(out, newest_);
 }
@@ -128,7 +144,7 @@ finished_transactions finished_transactions::decode(read_cursor& in) {
     if (entries.empty())
       in.fail();
     else
-      list.blocks_.push_back(block::of(entries));
+      list.own_blocks().push_back(block::of(entries));
   }
   list.newest_ = read_finished(in);
   return list;

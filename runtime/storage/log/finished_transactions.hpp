@@ -1,5 +1,5 @@
-// A list of finished transactions, in the order of their markers. It is copied into every checkpoint, so all but the
-// newest entries are kept in encoded blocks that copies share.
+// A list of finished transactions, in the order of their markers. It is copied for checkpoints and for reads from
+// disk, so all but the newest entries are kept in a list of encoded blocks that copies share.
 #pragma once
 
 #include "runtime/base/bytes.hpp"
@@ -7,6 +7,7 @@
 #include "runtime/record/transaction_marker.hpp"
 
 #include <functional>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -38,7 +39,9 @@ public:
   /// Fails the cursor on invalid input.
   static finished_transactions decode(read_cursor& in);
 
-  friend bool operator==(const finished_transactions&, const finished_transactions&) = default;
+  friend bool operator==(const finished_transactions& a, const finished_transactions& b) {
+    return a.newest_ == b.newest_ && (a.blocks_ == b.blocks_ || a.blocks() == b.blocks());
+  }
 
 private:
   struct block {
@@ -51,7 +54,11 @@ private:
     friend bool operator==(const block&, const block&) = default;
   };
 
-  std::vector<block> blocks_;
+  const std::vector<block>& blocks() const;
+  /// Copies the list first if it is shared.
+  std::vector<block>& own_blocks();
+
+  std::shared_ptr<std::vector<block>> blocks_; ///< null: none
   std::vector<finished_transaction> newest_;
 };
 
