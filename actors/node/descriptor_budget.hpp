@@ -29,7 +29,7 @@ inline descriptor_budget divide_descriptors(std::size_t limit, const config::nod
   };
   descriptor_budget budget;
   budget.written_segments = share(16, 512);
-  budget.read_segments = share(16, 256);
+  budget.read_segments = std::max(share(16, 256), share(64, 4'096));
   budget.admin_connections = share(16, 64);
   budget.peer_handshakes = share(32, 128);
   budget.registry_connections = options.has_schema_registry() ? share(8, 1'024) : 0;

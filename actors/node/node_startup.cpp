@@ -39,7 +39,9 @@ result<void> budget_descriptors(const config::node_options& options, node_ports&
   auto& budget = ports.descriptors = divide_descriptors(limit.rlim_cur, options, threads.network + threads.login);
   auto& sizes = ports.sizes;
   sizes.segments.open_files_max = std::min(sizes.segments.open_files_max, budget.written_segments);
-  sizes.reading.open_segments_max = std::min(sizes.reading.open_segments_max, budget.read_segments);
+  auto& read_segments = sizes.reading.open_segments_max;
+  if (read_segments == node_sizes{}.reading.open_segments_max || read_segments > budget.read_segments)
+    read_segments = budget.read_segments;
   if (!options.is_broker())
     return {};
   if (budget.client_connections == 0)

@@ -164,6 +164,14 @@ public:
     return done;
   }
 
+  void prefetch(std::uint64_t position, std::size_t size) const override {
+    for (std::size_t done = 0; done < size;) {
+      slice next{scheduler_, scheduler_.acquire(size - done)};
+      plain_->prefetch(position + done, next.size);
+      done += next.size;
+    }
+  }
+
   result<void> sync() override { return plain_->sync(); }
   result<void> allocate(std::uint64_t size) override { return plain_->allocate(size); }
   result<void> truncate(std::uint64_t size) override { return plain_->truncate(size); }

@@ -2,6 +2,7 @@
 
 #include "actors/scheduler/actor_status.hpp"
 #include "runtime/base/compact_bytes.hpp"
+#include "runtime/storage/segment/range_source.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -16,6 +17,37 @@ constexpr auto repeat_after = std::chrono::seconds{10};
 
 // A segment that retention removed meanwhile: the client asks again and is told where the log begins.
 errc seen_by_clients(const error& what) { return what == errc::not_found ? errc::offset_not_available : what.code; }
+
+/// A fetch reserves its likely size before it is read, so that concurrent readers load no more than the response holds.
+class allowance_claim {
+public:
+  explicit allowance_claim(const read_order& order) : allowance_(order.allowance) {
+    if (!allowance_)
+      return;
+    std::uint64_t likely_bytes = 0;
+    for (const auto& extent : order.read.segments)
+      likely_bytes += storage::estimated_bytes(extent, order.read.from, order.read.limit);
+    if (order.fetch)
+      reserved_bytes_ = static_cast<std::int64_t>(std::min<std::uint64_t>(likely_bytes, order.read.max_bytes));
+    auto left = allowance_->fetch_sub(reserved_bytes_);
+    if (order.fetch || left <= 0)
+      room_bytes_ = static_cast<std::size_t>(std::max<std::int64_t>(left, 0));
+  }
+  allowance_claim(const allowance_claim&) = delete;
+  allowance_claim& operator=(const allowance_claim&) = delete;
+  ~allowance_claim() { settle(0); }
+
+  std::size_t room_bytes() const { return room_bytes_; }
+  void settle(std::size_t used_bytes) {
+    if (auto allowance = std::exchange(allowance_, nullptr))
+      *allowance += reserved_bytes_ - static_cast<std::int64_t>(used_bytes);
+  }
+
+private:
+  disk_allowance allowance_;
+  std::int64_t reserved_bytes_ = 0;
+  std::size_t room_bytes_ = SIZE_MAX;
+};
 
 } // namespace
 
@@ -71,27 +103,34 @@ bool reader_state::try_read(read_order& order, bool may_be_large) {
   auto room = order.fetch && order.fetch->response_room ? order.fetch->response_room() : SIZE_MAX;
   order.read.max_bytes = std::min(order.read.max_bytes, room);
   order.reply.has_more = room > 0; // otherwise the fetch waits before it is retried
-  if (room == 0 || (order.allowance && order.allowance->load(std::memory_order_relaxed) <= 0)) {
+  allowance_claim claim{order};
+  if (room == 0 || claim.room_bytes() == 0) {
     self_->send(order.reply_to, std::move(order.reply));
     return true;
   }
   auto is_tight = order.fetch && order.fetch->is_memory_tight && order.fetch->is_memory_tight();
+  auto defers = order.fetch && order.fetch->defers_oversized_batch;
   auto read = order.read;
+  read.max_bytes = std::min(read.max_bytes, claim.room_bytes());
+  if (defers)
+    read.first_batch_max_bytes = 0;
   if (is_tight || !may_be_large)
     read.first_batch_max_bytes = std::min(read.first_batch_max_bytes, limits::batch_max_bytes);
   auto found = segments_->read(read);
-  if (!may_be_large && read.at_least_one && found && found->batches.empty() && found->next < read.limit)
+  if (!may_be_large && !defers && read.at_least_one && found && found->batches.empty() && found->next < read.limit)
     return false;
   metrics_->segment_reads.add();
   tell_of_rot(order.owner);
   if (found && found->batches.empty() && found->next > order.read.from && order.fetch) {
+    claim.settle(0);
     resume_fetch(order, found->next);
     return true;
   }
   if (found) {
-    order.reply.has_more = !is_tight || !found->batches.empty(); // otherwise the fetch waits before it is retried
-    if (order.allowance)
-      order.allowance->fetch_sub(static_cast<std::int64_t>(found->size_bytes), std::memory_order_relaxed);
+    order.reply.has_more = defers || !is_tight || !found->batches.empty(); // otherwise the fetch waits before a retry
+    // Room that a batch did not fit into is not offered to each of the other partitions in turn.
+    auto is_blocked = read.max_bytes < order.read.max_bytes || (defers && !is_tight && found->batches.empty());
+    claim.settle(std::max(found->size_bytes, is_blocked && found->next < read.limit ? read.max_bytes : 0));
     order.reply.batches = std::move(found->batches);
     compact(order.reply.batches);
     order.reply.size_bytes = found->size_bytes;

@@ -1,6 +1,6 @@
 // Stands in front of the reader for everybody who reads: passes orders on, and when the reader dies starts another one
 // and hands it what was not done yet. The order that the reader died of is answered with an error, not tried again.
-// With several readers, each partition belongs to one, which keeps its orders in sequence and its chunks in one cache.
+// With several readers, each partition belongs to one, which keeps its orders in sequence and knows where they ended.
 #pragma once
 
 #include "actors/storage/reader.hpp"

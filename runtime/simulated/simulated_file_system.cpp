@@ -86,6 +86,7 @@ public:
     auto got = static_cast<std::size_t>(end > position ? end - position : 0);
     if (auto bad = got > 0 ? node_->content.get(position, to, got) : std::nullopt)
       return fs_.failed({outcome::failure, errc::io_error}, "read", path_ + " at " + std::to_string(*bad));
+    fs_.read_bytes_ += got;
     return got;
   }
 

@@ -91,6 +91,7 @@ public:
 
   // --- looking ---
   std::uint64_t operations() const noexcept { return operations_; }
+  std::uint64_t read_bytes() const noexcept { return read_bytes_; }
   /// Each has lost the unsynced content of its file.
   std::uint64_t failed_syncs() const noexcept { return failed_syncs_; }
   /// A hash over every operation with its arguments and outcome.
@@ -151,6 +152,7 @@ private:
   std::uint64_t generation_ = 1;
   std::uint64_t boot_ = 1;
   std::uint64_t failed_syncs_ = 0;
+  std::uint64_t read_bytes_ = 0;
   std::optional<std::uint64_t> crash_at_;
   mutable std::uint64_t operations_ = 0;
   mutable std::uint64_t trace_ = 0xcbf29ce484222325ull;

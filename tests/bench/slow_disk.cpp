@@ -76,12 +76,15 @@ extern "C" ssize_t pwrite(int fd, const void* data, size_t size, off_t at) {
   return delayed(static_cast<long>(size), waits ? 1 : 0, SYS_pwrite64, fd, data, size, at);
 }
 
+/// Also pays for what the thread has prefetched, since a prefetch ends with a read.
 extern "C" ssize_t pread(int fd, void* data, size_t size, off_t at) {
   auto begin = steady_clock::now();
-  auto before = bytes_read_from_disk();
+  thread_local long paid_bytes = 0;
   auto returned = ::syscall(SYS_pread64, fd, data, size, at);
-  if (auto missed = bytes_read_from_disk() - before; missed > 0 && returned >= 0)
+  if (auto missed = bytes_read_from_disk() - paid_bytes; missed > 0 && returned >= 0) {
+    paid_bytes += missed;
     std::this_thread::sleep_until(modelled.enqueue(begin, missed, 1));
+  }
   return returned;
 }
 

@@ -52,6 +52,8 @@ public:
   /// Whether direct I/O was asked for and the file system has it.
   virtual bool is_direct() const noexcept = 0;
   virtual const std::string& path() const noexcept = 0;
+  /// Loads a range into the page cache without copying it, and waits for the device. Errors are left to later reads.
+  virtual void prefetch(std::uint64_t /*position*/, std::size_t /*size*/) const {}
 };
 
 /// Holds a lock on a file until destroyed.

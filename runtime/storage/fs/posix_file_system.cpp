@@ -20,6 +20,7 @@
 #include <sys/stat.h>
 #include <sys/statfs.h>
 #include <sys/statvfs.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 namespace troupe::storage {
@@ -129,6 +130,20 @@ public:
         break;
     }
     return got;
+  }
+
+  void prefetch(std::uint64_t position, std::size_t size) const override {
+    constexpr std::size_t advice_bytes = 128 * limits::kib; // Linux may ignore what exceeds its default read-ahead
+    if (direct_ || size == 0)
+      return;
+    char byte = 0;
+    const iovec probe{&byte, 1};
+    if (::preadv2(fd_.get(), &probe, 1, static_cast<off_t>(position + size / 2), RWF_NOWAIT) == 1)
+      return; // the range is probably cached
+    for (std::size_t done = 0; done < size; done += advice_bytes)
+      static_cast<void>(::posix_fadvise(fd_.get(), static_cast<off_t>(position + done),
+                                        static_cast<off_t>(std::min(advice_bytes, size - done)), POSIX_FADV_WILLNEED));
+    static_cast<void>(read_at(position + size - 1, &byte, 1));
   }
 
   result<void> sync() override {

@@ -59,6 +59,9 @@ public:
   result<std::size_t> read_at(std::uint64_t position, char* to, std::size_t size) const override {
     return place_.timed([&] { return plain_->read_at(position, to, size); }, false, size);
   }
+  void prefetch(std::uint64_t position, std::size_t size) const override {
+    place_.timed([&] { plain_->prefetch(position, size); }, false, size);
+  }
   // Never repeated: after a failed sync, what was written counts as lost.
   result<void> sync() override {
     return place_.timed([&] { return plain_->sync(); });

@@ -1,5 +1,7 @@
 // A bounded cache of file chunks. What a sequential reader has passed goes first, so that one that reads a whole
 // topic does not push out what others come back to. Pure.
+//
+// A node does not use it. It remains for programs that were written against releases up to 0.5.0.
 #pragma once
 
 #include "runtime/base/bytes.hpp"

@@ -3,6 +3,9 @@
 #include "runtime/base/check.hpp"
 #include "runtime/storage/fs/aligned_buffer.hpp"
 #include "runtime/storage/log/consumer_view.hpp"
+#include "runtime/storage/segment/index_search.hpp"
+#include "runtime/storage/segment/range_source.hpp"
+#include "runtime/storage/segment/read_history.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 #include "runtime/storage/segment/segment_verification.hpp"
 #include "runtime/storage/segment/segment_walk.hpp"
@@ -18,10 +21,8 @@ constexpr std::uint64_t index_spacing_bytes = 32 * limits::kib;
 /// How many chunks a segment may have between two index entries.
 constexpr std::uint64_t gap_chunks_max = 32;
 
-constexpr std::uint64_t block_floor(std::uint64_t position) { return position - position % block_size_bytes; }
-
 /// Whether a batch in [begin, end) begins too far from `begin`. One large batch needs no entries inside it.
-bool is_gap_too_long(chunk_source& source, std::uint64_t begin, std::uint64_t end, std::size_t chunk_size) {
+bool is_gap_too_long(segment_source& source, std::uint64_t begin, std::uint64_t end, std::size_t chunk_size) {
   auto reach = begin + gap_chunks_max * chunk_size;
   if (end <= reach)
     return false;
@@ -39,6 +40,27 @@ std::size_t room_for_next(const segment_read& order, const segment_batches& out)
   if (out.size_bytes == 0 && order.at_least_one)
     return std::max(order.max_bytes, order.first_batch_max_bytes);
   return order.max_bytes - std::min(order.max_bytes, out.size_bytes);
+}
+
+/// A batch is not loaded only to find that it does not fit. The first one is, unless it is large: its size may be
+/// corrupt, or it may be hidden.
+bool is_worth_loading(std::size_t size, const segment_read& order, const segment_batches& out) {
+  auto first_max = out.size_bytes == 0 ? std::min(order.first_batch_max_bytes, limits::batch_max_bytes) : 0;
+  return size <= std::max({room_for_next(order, out), first_max, limits::batch_header_size_bytes});
+}
+
+/// How many more bytes of a segment the read can return, apart from a first batch of any size.
+std::uint64_t bytes_left(const segment_read& order, const segment_extent& extent, const segment_batches& out) {
+  return std::min<std::uint64_t>(order.max_bytes - std::min(order.max_bytes, out.size_bytes), extent.size_bytes);
+}
+
+/// The read ends at most one batch before it is full, unless it reaches its limit first.
+std::uint64_t likely_bytes(const segment_read& order, const segment_extent& extent, const segment_batches& out,
+                           std::uint64_t largest_batch_bytes) {
+  auto left = bytes_left(order, extent, out);
+  if (largest_batch_bytes > left / 32) // a smaller batch costs less than another system call
+    left -= std::min(left, largest_batch_bytes);
+  return order.limit < extent.end ? std::min(left, estimated_bytes(extent, out.next, order.limit)) : left;
 }
 
 std::vector<index_entry> thinned(const std::vector<index_entry>& entries) {
@@ -61,58 +83,20 @@ bool lacks_entries(chunk_source& source, const std::vector<index_entry>& entries
 
 struct segment_reader::open_segment {
   segment_key key;
-  std::uint64_t number; // of the open file, for the cache
   std::unique_ptr<file> log;
-  std::vector<index_entry> index;  // thinned
-  std::uint64_t indexed_bytes = 0; // the segment's size when the index was loaded
-  std::uint64_t last_read_at = 0;  // walked_bytes_ after the last read; 0: none
-  std::uint64_t ahead_next = 0;    // the position of the next batch to read ahead
-  std::uint64_t ahead_end = 0;     // no batch that begins here or later is read ahead; 0: nothing is
-  std::uint64_t ahead_limit = 0;   // nor one that ends after this
-  std::uint64_t size_bytes = 0;    // as of the last read
-};
+  std::vector<index_entry> index;  // thinned; loaded only if the file could not be searched
+  std::uint64_t indexed_bytes = 0; // the segment's size when the index was loaded; 0: it is not
 
-/// Begins at any block, so that a batch lies in one chunk and is served without a copy.
-struct segment_reader::chunk {
-  std::uint64_t begin = 0;
-  bytes data;
-
-  bool contains(std::uint64_t position, std::size_t size) const {
-    return position >= begin && position + size <= begin + data.size();
+  void unload_index() {
+    index = std::vector<index_entry>{};
+    indexed_bytes = 0;
   }
-};
-
-class segment_reader::source final : public segment_source {
-public:
-  enum class purpose : std::uint8_t { serve, read_ahead };
-
-  source(segment_reader& reader, open_segment& segment, std::uint64_t size, purpose why = purpose::serve)
-      : segment_source(size), reader_(reader), segment_(segment), purpose_(why) {}
-
-  result<bytes> range(std::uint64_t position, std::size_t size) override {
-    CHECK(position <= this->size() && size <= this->size() - position, "nothing is read beyond a segment's end");
-    if (!current_.contains(position, size)) {
-      auto found = reader_.chunk_with(segment_, position, size, this->size(), current_);
-      if (!found)
-        return fail(std::move(found));
-      current_ = std::move(*found);
-      if (purpose_ == purpose::serve && current_.begin > 0 && position - current_.begin < block_size_bytes)
-        if (auto previous = reader_.cache_.covering(segment_.number, current_.begin - 1))
-          reader_.cache_.passed(*previous);
-    }
-    return current_.data.slice(position - current_.begin, size);
-  }
-
-private:
-  segment_reader& reader_;
-  open_segment& segment_;
-  purpose purpose_;
-  chunk current_;
 };
 
 segment_reader::segment_reader(file_system& fs, segment_reader_options options,
                                std::function<void(const std::string&)> on_damage)
-    : fs_(fs), options_(std::move(options)), on_damage_(std::move(on_damage)), cache_(options_.cache_bytes) {
+    : fs_(fs), options_(std::move(options)), on_damage_(std::move(on_damage)),
+      history_(std::make_unique<read_history>(options_.cache_bytes, options_.chunk_size_bytes)) {
   CHECK(options_.chunk_size_bytes > 0 && is_whole_blocks(options_.chunk_size_bytes), "chunks are whole blocks");
   CHECK(options_.open_segments_max > 0);
 }
@@ -125,7 +109,7 @@ void segment_reader::report(const std::string& sentence) const {
 }
 
 result<segment_reader::open_segment*> segment_reader::open(const topic_partition& partition,
-                                                           const segment_extent& extent, offset from) {
+                                                           const segment_extent& extent) {
   segment_key key{partition, extent.name()};
   if (auto known = by_key_.find(key); known != by_key_.end()) {
     open_.splice(open_.begin(), open_, known->second);
@@ -134,21 +118,40 @@ result<segment_reader::open_segment*> segment_reader::open(const topic_partition
     if (!log)
       return fail(std::move(log));
     if (open_.size() >= options_.open_segments_max) {
-      cache_.erase_file(open_.back().number);
       by_key_.erase(open_.back().key);
       open_.pop_back();
     }
-    open_.push_front({key, next_file_++, options_.scheduler->in_background(std::move(*log)), {}, 0});
+    open_.push_front({key, options_.scheduler->in_background(std::move(*log)), {}, 0});
     by_key_[key] = open_.begin();
   }
-  auto& segment = open_.front();
-  // A segment that is written to has grown: what its index did not say yet is walked over, up to a chunk of it.
-  auto is_indexed = !segment.index.empty() && from < segment.index.back().base;
-  if (segment.indexed_bytes == 0
-      || (!is_indexed && extent.size_bytes > segment.indexed_bytes + options_.chunk_size_bytes))
+  return &open_.front();
+}
+
+std::uint64_t segment_reader::cached_bytes() const noexcept {
+  auto total = history_->size_bytes();
+  for (const auto& segment : open_)
+    total += segment.index.capacity() * sizeof(index_entry);
+  return total;
+}
+
+/// The last index entry that satisfies `precedes`. The whole index is loaded only if the search meets a fault.
+result<index_entry> segment_reader::find_start(open_segment& segment, const segment_extent& extent,
+                                               range_source& source, const index_predicate& precedes) {
+  const index_range whole{{extent.base, 0, no_timestamp}, extent.size_bytes};
+  if (extent.size_bytes > segment.indexed_bytes + options_.chunk_size_bytes)
+    segment.unload_index();
+  if (segment.indexed_bytes == 0) {
+    auto path = index_path(options_.directory, segment.key.first, extent.name());
+    auto found = search_index(fs_, path, whole, precedes, read_bytes_);
+    if (found && !is_gap_too_long(source, found->first.position, found->end, options_.chunk_size_bytes)
+        && source.agrees_with(found->first))
+      return found->first;
+    if (cached_bytes() > options_.cache_bytes / 2)
+      std::ranges::for_each(open_, &open_segment::unload_index);
     if (auto loaded = load_index(segment, extent); !loaded)
       return fail(std::move(loaded));
-  return &segment;
+  }
+  return search_index(segment.index, whole, precedes).first;
 }
 
 result<void> segment_reader::load_index(open_segment& segment, const segment_extent& extent) {
@@ -156,6 +159,7 @@ result<void> segment_reader::load_index(open_segment& segment, const segment_ext
   auto file = read_file(fs_, path, index_max_bytes);
   if (!file && file.error() != errc::not_found && file.error() != errc::io_error)
     return fail(std::move(file));
+  read_bytes_ += file ? file->size() : 0;
   auto decoded = decode_index(file ? std::string_view{*file} : std::string_view{}, extent.size_bytes);
   for (auto& damage : decoded.damage)
     report(path + " at " + std::to_string(damage.position) + ": " + damage.sentence + "; the index is rebuilt");
@@ -231,68 +235,17 @@ result<std::vector<index_entry>> segment_reader::make_index(const file& log, con
   return entries;
 }
 
-/// A new chunk has room for a whole number of batches of the size that is asked for, and for the next header. Its start
-/// is taken from the chunk before it, so no block is read twice and little is copied.
-result<segment_reader::chunk> segment_reader::chunk_with(open_segment& segment, std::uint64_t position,
-                                                         std::size_t size, std::uint64_t size_bytes,
-                                                         const chunk& current) {
-  auto key = cache_.covering(segment.number, position);
-  auto partial = key ? chunk{key->number, cache_.find(*key).value_or(bytes{})} : current;
-  if (partial.contains(position, size))
-    return partial;
-  auto begin = block_floor(position);
-  auto end = begin + options_.chunk_size_bytes;
-  if (size > limits::batch_header_size_bytes || end < position + size)
-    end = whole_blocks(position + std::max(size, options_.chunk_size_bytes / size * size)
-                       + limits::batch_header_size_bytes);
-  auto known = partial.contains(position, 1) ? partial.data.view().substr(begin - partial.begin) : std::string_view{};
-  known = known.substr(0, block_floor(known.size()));
-  auto read = read_blocks(*segment.log, begin, end, size_bytes, known);
-  if (!read)
-    return fail(std::move(read));
-  read_bytes_ += read->size() - known.size();
-  cache_.put({segment.number, begin}, *read);
-  return chunk{begin, std::move(*read)};
-}
-
-/// From a segment's second read on, expects another one like [begin, end). Read-ahead gets half of the cache, and each
-/// segment a part of that in proportion to its share of the reads, so chunks are not evicted before they are used.
-void segment_reader::plan_read_ahead(open_segment& segment, std::uint64_t begin, std::uint64_t end,
-                                     std::uint64_t size_bytes) {
-  if (end <= begin)
-    return;
-  auto chunk_size = options_.chunk_size_bytes;
-  walked_bytes_ += std::max<std::uint64_t>(end - begin, chunk_size);
-  auto previous = std::exchange(segment.last_read_at, walked_bytes_);
-  auto share = previous == 0 ? 0 : (end - begin) * (options_.cache_bytes / 2) / (walked_bytes_ - previous);
-  segment.size_bytes = size_bytes;
-  segment.ahead_next = end;
-  segment.ahead_end = share == 0 ? 0 : end + (end - begin);
-  segment.ahead_limit = end + std::min(share, options_.cache_bytes / 2);
-}
-
-// Like a read, it ends with the header that follows its last batch. The sizes in the headers are not verified yet.
 bool segment_reader::read_ahead() {
-  auto segment = std::find_if(open_.rbegin(), open_.rend(), [](auto& one) { return one.ahead_end > 0; });
-  if (segment == open_.rend())
-    return false;
-  source from{*this, *segment, segment->size_bytes, source::purpose::read_ahead};
-  auto& next = segment->ahead_next;
-  for (auto before = read_bytes_; read_bytes_ == before;) {
-    auto size = from.batch_size_at(next);
-    if (size == 0 || next >= segment->ahead_end || next + size > segment->ahead_limit || !from.range(next, size)) {
-      segment->ahead_end = 0;
-      break;
-    }
-    next += size;
-  }
-  return true;
+  auto step = history_->take_prefetch();
+  if (auto segment = step ? by_key_.find(step->segment) : by_key_.end(); step && segment != by_key_.end())
+    segment->second->log->prefetch(step->begin, step->end - step->begin);
+  return step.has_value();
 }
 
 void segment_reader::forget(const topic_partition& partition) {
+  history_->forget(partition);
   auto it = by_key_.lower_bound({partition, segment_name{}});
   while (it != by_key_.end() && it->first.first == partition) {
-    cache_.erase_file(it->second->number);
     open_.erase(it->second);
     it = by_key_.erase(it);
   }
@@ -323,58 +276,75 @@ result<void> segment_reader::read_segment(const segment_read& order, const segme
     out.next = std::max(out.next, extent.end);
     return {};
   }
-  auto segment = open(order.partition, extent, out.next);
-  if (!segment)
-    return fail(std::move(segment));
-  source from{*this, **segment, extent.size_bytes};
-  auto start = index_floor((*segment)->index, extent.base, out.next);
-  segment_walk walk{from, order.epochs, start.position, start.base, extent.end};
-  bytes run; // batches that were checked in the same memory become one slice: it is not read again
-  auto flush_run = [&] {
-    if (!run.empty())
-      out.batches.push_back(std::exchange(run, {}));
-  };
-  while (out.next < order.limit) {
-    auto room = room_for_next(order, out);
-    // A batch is not loaded only to find that it does not fit. The first one is, unless it is large: its size may be
-    // corrupt, or it may be hidden.
-    auto worth_loading = std::max(room, out.size_bytes > 0 ? limits::batch_header_size_bytes : limits::batch_max_bytes);
-    if (walk.expected() >= out.next && from.size() > worth_loading
-        && from.batch_size_at(walk.position()) > worth_loading)
-      break;
+  auto opened = open(order.partition, extent);
+  if (!opened)
+    return fail(std::move(opened));
+  auto& segment = **opened;
+  range_source source{*segment.log, extent.size_bytes, options_.chunk_size_bytes, read_bytes_};
+  auto cursor = history_->find(segment.key, out.next);
+  result<index_entry> start = index_entry{out.next, cursor ? cursor->position : 0};
+  if (cursor) {
+    auto end = cursor->position + bytes_left(order, extent, out);
+    // A reader that is never idle still turns small fetches into large requests to the disk.
+    if (auto step = history_->take_prefetch({segment.key, cursor->position, end}))
+      segment.log->prefetch(step->begin, step->end - step->begin);
+    source.expect(cursor->position + likely_bytes(order, extent, out, cursor->largest_batch_bytes), end);
+  }
+  if (!cursor || !source.agrees_with(*start)) {
+    start = find_start(segment, extent, source, [&](const index_entry& entry) { return entry.base <= out.next; });
+    if (!start)
+      return fail(std::move(start));
+    cursor = read_history::cursor{start->position};
+  }
+  auto next = take_batches(order, extent, segment, source, *start, cursor->largest_batch_bytes, out);
+  if (!next)
+    return fail(std::move(next));
+  history_->advance(segment.key, *cursor, *next, extent.size_bytes);
+  return {};
+}
+
+/// Adds batches to `out` until it is full, and returns the first one that it has not taken.
+result<index_entry> segment_reader::take_batches(const segment_read& order, const segment_extent& extent,
+                                                 const open_segment& segment, range_source& source,
+                                                 const index_entry& start, std::size_t& largest_batch_bytes,
+                                                 segment_batches& out) {
+  segment_walk walk{source, order.epochs, start.position, start.base, extent.end};
+  while (true) {
+    const index_entry next{walk.expected(), walk.position()};
+    if (out.next >= order.limit)
+      return next;
+    if (next.base >= out.next) {
+      auto size = source.batch_size_at(next.position);
+      largest_batch_bytes = std::max(largest_batch_bytes, size);
+      if (!is_worth_loading(size, order, out))
+        return next;
+      source.expect(next.position + likely_bytes(order, extent, out, largest_batch_bytes),
+                    next.position + bytes_left(order, extent, out));
+    }
     auto batch = walk.next();
-    if (!batch) {
-      flush_run();
+    if (!batch)
       return fail(std::move(batch));
-    }
     auto reached = *batch ? (*batch)->view.base_offset() : extent.end;
-    if (auto& damage = walk.damaged(); damage && reached > out.next) {
-      flush_run();
-      return note_rot(**segment, *damage, reached);
-    }
+    if (auto& damage = walk.damaged(); damage && reached > out.next)
+      return note_rot(segment, *damage, reached);
     if (!*batch) {
       out.next = std::max(out.next, extent.end);
-      break;
+      return next;
     }
     auto& found = **batch;
     if (found.view.last_offset() < out.next)
       continue;
     auto is_hidden = order.high_watermark
                      && is_hidden_from_consumer(found.view, order.from, *order.high_watermark, out.size_bytes == 0);
-    if (found.view.next_offset() > order.limit || (!is_hidden && found.data.size() > room))
-      break;
+    if (found.view.next_offset() > order.limit || (!is_hidden && found.data.size() > room_for_next(order, out)))
+      return next;
     out.next = found.view.next_offset();
     if (is_hidden)
       continue;
     out.size_bytes += found.data.size();
-    if (!run.extend(found.data)) {
-      flush_run();
-      run = std::move(found.data);
-    }
+    if (out.batches.empty() || !out.batches.back().extend(found.data))
+      out.batches.push_back(std::move(found.data));
   }
-  flush_run();
-  plan_read_ahead(**segment, start.position, walk.position(), extent.size_bytes);
-  return {};
 }
 
 /// `reached`: the offset from which on the segment is good again.
@@ -389,11 +359,8 @@ tl::unexpected<error> segment_reader::note_failure(const topic_partition& partit
                                                    offset from, const error& why) {
   if (!rot_ && !may_pass(why))
     rot_ = {partition, extent.name(), 0, 0, std::max(from, extent.base), extent.end};
-  if (!may_pass(why)) { // the disk may be right, and only a cache wrong
+  if (!may_pass(why)) // the disk may be right, and only a cache wrong
     static_cast<void>(fs_.open(segment_path(options_.directory, partition, extent.name()), {.drops_cache = true}));
-    if (auto known = by_key_.find({partition, extent.name()}); known != by_key_.end())
-      cache_.erase_file(known->second->number);
-  }
   return tl::unexpected{why};
 }
 
@@ -404,16 +371,18 @@ result<time_match> segment_reader::find_by_time(const segment_time_search& order
   for (auto& extent : order.segments) {
     if (extent.end <= out.next || extent.size_bytes == 0)
       continue;
-    auto segment = open(order.partition, extent, extent.end);
+    auto segment = open(order.partition, extent);
     if (!segment)
       return note_failure(order.partition, extent, out.next, segment.error());
-    source from{*this, **segment, extent.size_bytes};
-    auto start = index_floor((*segment)->index, extent.base, out.next);
+    range_source from{*(*segment)->log, extent.size_bytes, options_.chunk_size_bytes, read_bytes_};
     // Up to an entry whose maximum is below the timestamp there is nothing to be found.
-    for (auto& entry : (*segment)->index)
-      if (entry.position > start.position && entry.max_timestamp < order.timestamp)
-        start = entry;
-    segment_walk walk{from, order.epochs, start.position, start.base, extent.end};
+    auto start = find_start(**segment, extent, from, [&](const index_entry& entry) {
+      return entry.base <= out.next || entry.max_timestamp < order.timestamp;
+    });
+    if (!start)
+      return note_failure(order.partition, extent, out.next, start.error());
+    from.expect(start->position + block_size_bytes, start->position + block_size_bytes);
+    segment_walk walk{from, order.epochs, start->position, start->base, extent.end};
     while (true) {
       auto batch = walk.next();
       if (!batch)

@@ -10,7 +10,6 @@
 #include "runtime/storage/disk_orders.hpp"
 #include "runtime/storage/fs/file_system.hpp"
 #include "runtime/storage/scheduling/io_scheduler.hpp"
-#include "runtime/storage/segment/chunk_cache.hpp"
 #include "runtime/storage/segment/index_file.hpp"
 #include "runtime/storage/segment/segment_walk.hpp"
 
@@ -26,11 +25,14 @@
 
 namespace troupe::storage {
 
+class range_source;
+class read_history;
+
 struct segment_reader_options {
-  std::string directory; ///< the data directory
-  std::size_t cache_bytes = 64 * limits::mib;
-  std::size_t chunk_size_bytes = 1 * limits::mib; ///< of one read; adjusted to end on a batch
-  std::size_t open_segments_max = 256;            ///< with their indices in memory
+  std::string directory;                          ///< the data directory
+  std::size_t cache_bytes = 64 * limits::mib;     ///< for read positions, rebuilt indexes and prefetching
+  std::size_t chunk_size_bytes = 1 * limits::mib; ///< of one system call, unless a batch is larger
+  std::size_t open_segments_max = 256;            ///< one descriptor each
   io_scheduler_ptr scheduler = std::make_shared<io_scheduler>();
 };
 
@@ -60,7 +62,7 @@ public:
   /// What the last of both ran into, behind what it gave. Its size is 0 if a file is missing, short or unreadable.
   const std::optional<segment_rot>& rot() const noexcept { return rot_; }
 
-  /// Loads one chunk that a sequential consumer will need next. False if there is none. Errors are left to that read.
+  /// Loads one chunk that a sequential consumer will need next into the page cache. False if there is none.
   bool read_ahead();
 
   /// The partition's files are gone or will be.
@@ -69,27 +71,28 @@ public:
   /// Carries out a check, which uses none of the caches.
   result<segment_findings> verify(const segment_check& check);
 
-  std::uint64_t cached_bytes() const noexcept { return cache_.size_bytes(); }
-  /// Blocks read from files so far, in bytes: tells hits from misses.
+  /// The memory of read positions and of indexes that could not be searched in their files.
+  std::uint64_t cached_bytes() const noexcept;
+  /// The bytes that reads and searches have taken from segments and indexes so far.
   std::uint64_t read_bytes() const noexcept { return read_bytes_; }
 
 private:
   struct open_segment;
-  struct chunk;
-  class source;
   using segment_key = std::pair<topic_partition, segment_name>;
   using open_list = std::list<open_segment>;
 
-  result<open_segment*> open(const topic_partition& partition, const segment_extent& extent, offset from);
-  void plan_read_ahead(open_segment& segment, std::uint64_t begin, std::uint64_t end, std::uint64_t size_bytes);
+  result<open_segment*> open(const topic_partition& partition, const segment_extent& extent);
+  result<index_entry> find_start(open_segment& segment, const segment_extent& extent, range_source& source,
+                                 const std::function<bool(const index_entry&)>& precedes);
   result<void> load_index(open_segment& segment, const segment_extent& extent);
   result<void> rebuild_index(open_segment& segment, const segment_extent& extent);
   result<std::vector<index_entry>> make_index(const file& log, const segment_extent& extent) const;
   result<void> store_index(const segment_key& key, const std::vector<index_entry>& entries);
   result<void> replace_index(const topic_partition& partition, const segment_extent& extent);
   result<void> read_segment(const segment_read& order, const segment_extent& extent, segment_batches& out);
-  result<chunk> chunk_with(open_segment& segment, std::uint64_t position, std::size_t size, std::uint64_t size_bytes,
-                           const chunk& current);
+  result<index_entry> take_batches(const segment_read& order, const segment_extent& extent, const open_segment& segment,
+                                   range_source& source, const index_entry& start, std::size_t& largest_batch_bytes,
+                                   segment_batches& out);
   tl::unexpected<error> note_rot(const open_segment& segment, const segment_walk::damage& damage, offset reached);
   tl::unexpected<error> note_failure(const topic_partition& partition, const segment_extent& extent, offset from,
                                      const error& why);
@@ -98,13 +101,15 @@ private:
   file_system& fs_;
   segment_reader_options options_;
   std::function<void(const std::string&)> on_damage_;
-  chunk_cache cache_;
+  std::unique_ptr<read_history> history_;
   open_list open_; ///< most recently used first
   std::map<segment_key, open_list::iterator> by_key_;
-  std::uint64_t next_file_ = 1;
   std::uint64_t read_bytes_ = 0;
-  std::uint64_t walked_bytes_ = 0; ///< by all reads so far
   std::optional<segment_rot> rot_;
 };
 
 } // namespace troupe::storage
+
+#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
+#include "runtime/storage/segment/chunk_cache.hpp"
+#endif

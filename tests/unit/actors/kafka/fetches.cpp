@@ -125,4 +125,28 @@ CAF_TEST(the limit of the broker bounds the whole response and the minimum) {
   CAF_CHECK_EQUAL(sent_bytes, batch.size());
 }
 
+CAF_TEST(an oversized batch is read from disk only if it opens the response) {
+  for (auto has_earlier_records : {true, false}) {
+    auto asked = fetch(2, 1);
+    CAF_CHECK(!asked.at(0).defers_oversized_batch && asked.at(1).defers_oversized_batch);
+    fetch_reply deferred;
+    deferred.tag = asked[1].tag;
+    deferred.from_disk = deferred.has_more = true;
+    session->on(deferred);
+    fetch_reply empty;
+    empty.tag = asked[0].tag;
+    if (has_earlier_records)
+      reply(asked[0].tag, false);
+    else
+      session->on(empty);
+    sched.run();
+    CAF_REQUIRE_EQUAL(asked_->size(), has_earlier_records ? 2u : 3u);
+    if (!has_earlier_records) {
+      CAF_CHECK(!asked_->back().defers_oversized_batch && !asked_->back().from_disk);
+      reply(asked_->back().tag, false);
+    }
+    CAF_CHECK_EQUAL(take<wire::fetch_response>().responses.at(0).partitions.size(), 2u);
+  }
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

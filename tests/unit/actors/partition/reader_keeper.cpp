@@ -4,6 +4,8 @@
 #include "actors/storage/reader.hpp"
 #include "actors/storage/reader_keeper.hpp"
 #include "runtime/simulated/simulated_file_system.hpp"
+#include "runtime/storage/segment/segment_files.hpp"
+#include "tests/unit/runtime/storage/log/log_workshop.hpp"
 
 #include <algorithm>
 
@@ -176,6 +178,33 @@ CAF_TEST(what a request may not send any more is not read) {
     run();
   }
   CAF_CHECK(heard() == (heard_list{{0, errc::none}, {0, errc::offset_not_available}}));
+  caf::anon_send_exit(one, caf::exit_reason::user_shutdown);
+  run();
+}
+
+CAF_TEST(a fetch reserves its room in the response before it reads and loads no more) {
+  test::simulated_file_system files{1};
+  std::string content;
+  for (int i = 0; i < 10; ++i)
+    content += test::make_batch({.base = i, .payload_bytes = 10'000 - limits::batch_header_size_bytes}).data.view();
+  CAF_REQUIRE(files.make_directories(storage::partition_directory("data", {})));
+  files.plant_file(storage::segment_path("data", {}, offset{0}), content);
+  files.plant_file(storage::index_path("data", {}, offset{0}), "");
+  auto one = sys.spawn(reader, &files, storage::segment_reader_options{.directory = "data"}, keeper,
+                       std::make_shared<storage_metrics>());
+  read_order order;
+  order.read = {{}, offset{0}, offset{10}, 35'000, true, {{offset{0}, offset{10}, content.size()}}, {}};
+  order.reply_to = client;
+  order.fetch.emplace().defers_oversized_batch = true;
+  for (std::int64_t room : {5'000, 45'000, 65'000}) {
+    order.allowance = std::make_shared<std::atomic<std::int64_t>>(room);
+    files.on_operation = [&](auto, auto&) { CAF_CHECK_LESS_OR_EQUAL(order.allowance->load(), room - 35'000); };
+    auto before = files.read_bytes();
+    for (int partition = 0; partition < 200; ++partition)
+      caf::anon_send(one, order);
+    run();
+    CAF_CHECK_EQUAL(static_cast<std::int64_t>(files.read_bytes() - before) / 5'000, room / 5'000 - 1);
+  }
   caf::anon_send_exit(one, caf::exit_reason::user_shutdown);
   run();
 }

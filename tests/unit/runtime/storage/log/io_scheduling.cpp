@@ -5,7 +5,6 @@
 #include "runtime/storage/scheduling/background_window.hpp"
 #include "runtime/storage/scheduling/bypass_policy.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
-#include "runtime/storage/segment/segment_reader.hpp"
 #include "runtime/storage/segment/segment_store.hpp"
 #include "tests/unit/runtime/storage/log/partition_log_workshop.hpp"
 
@@ -45,36 +44,15 @@ int bypassed_intervals(bypass_policy& policy, const disk_usage& journaled, std::
 
 /// Partitions with batches of one size.
 struct flushed_logs {
-  flushed_logs(int partitions, int batches, std::size_t size_bytes = block_size_bytes) {
+  flushed_logs(int partitions, int batches) {
     CHECK(disk.make_directories("data").has_value());
     for (int i = 0; i < partitions; ++i) {
       auto& one = logs.emplace_back();
       one.log = partition_log{log_partition(i), {}, {}};
       for (int n = 0; n < batches; ++n)
-        one.append({.payload_bytes = size_bytes - limits::batch_header_size_bytes});
+        one.append({.payload_bytes = block_size_bytes - limits::batch_header_size_bytes});
       requests.push_back(*one.flush());
-      one.log.evict(one.log.cached_bytes());
     }
-  }
-
-  /// Replays all partitions in turn, two batches at a time. Returns the bytes that the reads had to wait for.
-  std::uint64_t replay(segment_reader& reader) {
-    std::uint64_t waited_bytes = 0;
-    for (offset from{0}; from < logs[0].log.log_end(); from = from + 2)
-      for (auto& one : logs) {
-        auto before = reader.read_bytes();
-        auto read = reader.read(*one.log.read(from, everything, 2 * block_size_bytes, true)->segment);
-        CAF_REQUIRE(read && read->next == from + 2);
-        waited_bytes += reader.read_bytes() - before;
-        while (reader.read_ahead()) {
-        }
-      }
-    return waited_bytes;
-  }
-
-  segment_reader stored_reader(std::size_t chunk_bytes = block_size_bytes) {
-    segment_store{disk, {.directory = "data"}, {}}.flush(requests);
-    return {disk, {.directory = "data", .cache_bytes = 16 * chunk_bytes, .chunk_size_bytes = chunk_bytes}};
   }
 
   simulated_file_system disk;
@@ -163,55 +141,4 @@ CAF_TEST(a failed write among several fails only its own partition) {
       CAF_CHECK(durable->content(segment_path("data", f.requests[i].partition, offset{0})).value() == expected);
     }
   }
-}
-
-CAF_TEST(a sequential consumer waits only for its first two reads) {
-  flushed_logs f{1, 16};
-  auto reader = f.stored_reader();
-  CAF_CHECK_EQUAL(f.replay(reader), 5 * block_size_bytes);
-  CAF_CHECK_EQUAL(reader.read_bytes(), 16 * block_size_bytes);
-}
-
-CAF_TEST(nothing is read ahead that the cache could not keep) {
-  flushed_logs f{20, 10};
-  auto reader = f.stored_reader();
-  auto waited_bytes = f.replay(reader);
-  CAF_CHECK_EQUAL(waited_bytes, reader.read_bytes());
-}
-
-CAF_TEST(batches of any size are read once and ahead and are served from their chunks) {
-  constexpr auto chunk_bytes = 16 * block_size_bytes;
-  constexpr int batches = 40;
-  for (std::size_t size : {5'000u, 40'000u, 62'000u, 150'000u}) {
-    flushed_logs f{1, batches, size};
-    auto reader = f.stored_reader(chunk_bytes);
-    for (int i = 0; i < batches; ++i) {
-      auto order = *f.logs[0].log.read(offset{i}, everything, size, true)->segment;
-      auto before = reader.read_bytes();
-      auto read = reader.read(order);
-      CAF_REQUIRE(read && read->batches.size() == 1);
-      CAF_CHECK(read->batches[0] == f.requests[0].batches[i]);
-      CAF_CHECK(i < 2 || reader.read_bytes() == before);
-      CAF_CHECK(reader.read(order)->batches.at(0).data() == read->batches[0].data());
-      while (reader.read_ahead()) {
-      }
-    }
-    CAF_CHECK_EQUAL(reader.read_bytes(), batches * size);
-  }
-}
-
-CAF_TEST(a replay does not evict what another consumer returns to) {
-  constexpr auto chunk_bytes = 16 * block_size_bytes;
-  flushed_logs f{2, 60, 62'000};
-  auto reader = f.stored_reader(chunk_bytes);
-  auto order = *f.logs[0].log.read(offset{0}, everything, 1, true)->segment;
-  CAF_REQUIRE(reader.read(order));
-  for (int i = 0; i < 60; ++i) {
-    CAF_REQUIRE(reader.read(*f.logs[1].log.read(offset{i}, everything, 1, true)->segment));
-    while (reader.read_ahead()) {
-    }
-  }
-  auto before = reader.read_bytes();
-  CAF_REQUIRE(reader.read(order));
-  CAF_CHECK_EQUAL(reader.read_bytes(), before);
 }

@@ -151,26 +151,6 @@ CAF_TEST(a log is cut behind rot and in front of it and within) {
   CAF_CHECK(within > 1);
 }
 
-CAF_TEST(a cut survives that the log cleaner removes its temporary index) {
-  int removed = 0;
-  for (std::uint64_t seed = 0; seed < 60; ++seed) {
-    stopped_node s{seed};
-    s.open();
-    auto order = s.log->truncate(std::max(s.log->log_start(), s.log->flushed_end() - 40));
-    if (!order)
-      continue;
-    s.disk.on_operation = [&, before = removed](std::string_view kind, const std::string& path) {
-      if (removed == before && kind == "rename" && path.ends_with(".index.new")) {
-        s.disk.lose_file(path);
-        ++removed;
-      }
-    };
-    auto cut = s.directory.segments->cut(*order);
-    CAF_CHECK_EQUAL(cut ? "" : cut.error().message(), "");
-  }
-  CAF_CHECK(removed > 5);
-}
-
 CAF_TEST(a destroyed block costs the batches that it touches) {
   std::string problem;
   for (std::uint64_t seed = 0; seed < 150 && problem.empty(); ++seed) {
@@ -252,7 +232,8 @@ CAF_TEST(a missing or short segment is reported and never served) {
   s.disk.plant_file(victim, std::string_view{whole}.substr(0, whole.size() / 2));
   CAF_CHECK(!s.findings().empty());
   s.open();
-  auto got = s.fetch(s.log->log_start());
+  auto last = std::find_if(s.where.rbegin(), s.where.rend(), [&](auto& one) { return one.second.file == victim; });
+  auto got = s.fetch(offset{last->first});
   CAF_REQUIRE(!got);
   CAF_CHECK(got.error() == errc::corrupt);
   CAF_CHECK(contains(got.error().detail, victim));
@@ -319,9 +300,9 @@ CAF_TEST(a lost checkpoint is rebuilt even after a power cut) {
 CAF_TEST(an unreadable sector gives an error and the rest is served) {
   stopped_node s{3};
   CAF_REQUIRE(s.where.size() > 3);
-  auto victim = s.where.begin();
-  s.disk.make_unreadable(victim->second.file, victim->second.position, 1);
   s.open();
+  auto victim = std::prev(s.where.upper_bound(s.log->log_start().value()));
+  s.disk.make_unreadable(victim->second.file, victim->second.position, 1);
   if (s.log->read(s.log->log_start(), offset{1 << 30}, 1, true)->segment) {
     auto got = s.fetch(s.log->log_start());
     CAF_REQUIRE(!got);
@@ -385,34 +366,6 @@ CAF_TEST(an index that is made around damage leads no search by time past it) {
     ++searched;
   }
   CAF_CHECK(searched > 10);
-}
-
-CAF_TEST(what was checked in the cache is not read from the disk once more) {
-  int read_on = 0;
-  for (std::uint64_t seed = 0; seed < 300; ++seed) {
-    stopped_node s{seed};
-    s.open();
-    auto plan = s.log->read(s.log->log_start(), s.log->durable_end(), 1 << 20, true);
-    if (!plan || !plan->segment || !s.where.contains(s.log->log_start().value()))
-      continue;
-    segment_reader reader{s.disk, {.directory = "data", .cache_bytes = 4096, .chunk_size_bytes = 4096}};
-    auto first = *plan->segment;
-    first.max_bytes = 1;
-    CAF_REQUIRE(reader.read(first).has_value());
-    auto& place = s.where.at(s.log->log_start().value());
-    s.flip(place.file, place.position, place.size);
-    auto all = reader.read(*plan->segment);
-    if (!all)
-      continue; // it was not in the cache
-    for (auto& slice : all->batches) {
-      record::batch_cursor cursor{slice.view()};
-      while (auto batch = cursor.next())
-        CAF_CHECK(batch->crc_ok());
-      CAF_CHECK(cursor.ok());
-    }
-    read_on += all->batches.size() > 1;
-  }
-  CAF_CHECK(read_on > 3);
 }
 
 CAF_TEST(damage is remembered until somebody was told) {

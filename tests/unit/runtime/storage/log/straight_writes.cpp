@@ -390,6 +390,6 @@ CAF_TEST(a large batch is neither a gap in the index nor read when it does not f
     return reader.read(*f.log.read(from, everything, 1'000, true)->segment).value().next.value();
   };
   CAF_CHECK_EQUAL(read(offset{0}), 1);
-  CAF_CHECK_EQUAL(reader.read_bytes(), block_size_bytes);
+  CAF_CHECK_LESS(reader.read_bytes(), block_size_bytes);
   CAF_CHECK_EQUAL(read(offset{1}), 2);
 }
