@@ -12,37 +12,12 @@ namespace troupe::command {
 
 namespace {
 
-using stop_nodes = std::map<std::int32_t, metadata::stop_facts::node>;
 using adding_replicas = std::map<std::pair<std::string, std::int32_t>, std::vector<std::int32_t>>;
 
 /// Longer than the rounding of the leader's times.
 constexpr std::chrono::milliseconds quorum_sample_interval{100};
 constexpr int quorum_samples_max = 15;
 constexpr std::size_t configs_per_request = 500;
-
-/// A node that has just stopped still looks caught up, so only what it does after the first sample counts.
-result<stop_nodes> observe_quorum(admin_client& admin) {
-  stop_nodes nodes;
-  std::int64_t since_ms = -1;
-  for (int sample = 0; sample <= quorum_samples_max; ++sample) {
-    auto quorum = admin.describe_quorum();
-    if (!quorum)
-      return fail(std::move(quorum));
-    for (const auto& voter : quorum->voters)
-      if (sample == 0)
-        since_ms = std::max(since_ms, voter.caught_up_at_ms + quorum_sample_interval.count());
-    nodes.clear();
-    for (const auto* members : {&quorum->voters, &quorum->observers})
-      for (const auto& member : *members)
-        nodes[member.id] = {.id = member.id,
-                            .is_voter = members == &quorum->voters,
-                            .follows_quorum = member.id == quorum->leader || member.caught_up_at_ms >= since_ms};
-    if (std::ranges::all_of(nodes, [](const auto& entry) { return entry.second.follows_quorum; }))
-      break;
-    std::this_thread::sleep_for(quorum_sample_interval);
-  }
-  return nodes;
-}
 
 result<adding_replicas> list_adding_replicas(admin_client& admin) {
   auto response = admin.call_any<wire::list_partition_reassignments_response>(
@@ -108,6 +83,30 @@ result<void> add_stop_partitions(admin_client& admin, metadata::stop_facts& fact
 }
 
 } // namespace
+
+/// A node that has just stopped still looks caught up, so only what it does after the first sample counts.
+result<stop_nodes> observe_quorum(admin_client& admin) {
+  stop_nodes nodes;
+  std::int64_t since_ms = -1;
+  for (int sample = 0; sample <= quorum_samples_max; ++sample) {
+    auto quorum = admin.describe_quorum();
+    if (!quorum)
+      return fail(std::move(quorum));
+    for (const auto& voter : quorum->voters)
+      if (sample == 0)
+        since_ms = std::max(since_ms, voter.caught_up_at_ms + quorum_sample_interval.count());
+    nodes.clear();
+    for (const auto* members : {&quorum->voters, &quorum->observers})
+      for (const auto& member : *members)
+        nodes[member.id] = {.id = member.id,
+                            .is_voter = members == &quorum->voters,
+                            .follows_quorum = member.id == quorum->leader || member.caught_up_at_ms >= since_ms};
+    if (std::ranges::all_of(nodes, [](const auto& entry) { return entry.second.follows_quorum; }))
+      break;
+    std::this_thread::sleep_for(quorum_sample_interval);
+  }
+  return nodes;
+}
 
 result<metadata::stop_facts> collect_stop_facts(admin_client& admin) {
   auto nodes = observe_quorum(admin);

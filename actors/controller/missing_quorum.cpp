@@ -6,7 +6,8 @@ namespace troupe {
 
 namespace {
 
-constexpr auto recovery_advice = "; if a majority is lost for good, run `troupe recover` on a node that has its data";
+constexpr auto recovery_advice =
+    "; only if a majority is lost for good, run `troupe recover` on a node that has its data";
 
 std::string listed_nodes(const std::vector<node_id>& nodes) {
   std::string text;
@@ -47,6 +48,8 @@ std::string explain_missing_quorum(const raft::quorum_outlook& outlook, const st
     text += "; cannot reach " + listed_nodes(absent);
   if (!wiped.empty())
     text += "; " + listed_nodes(wiped) + " returned with an empty disk";
+  if (outlook.voters.size() - wiped.size() >= needed)
+    text += "; start " + listed_nodes(absent) + " or repair the network, which loses nothing";
   return text + recovery_advice;
 }
 

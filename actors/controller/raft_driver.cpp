@@ -30,6 +30,7 @@ void raft_driver_state::start(raft_start from, peer_gate_actor gate) {
   gate_ = std::move(gate);
   monitor_ = std::move(from.monitor);
   voter_rack_ = std::move(from.voter_rack);
+  warn_ = std::move(from.warn);
   newest_ = from.restored.snap;
   saved_ = from.restored.state;
   disk_ = from.config.disk;

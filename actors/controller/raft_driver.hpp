@@ -59,6 +59,7 @@ private:
   void announce_leadership();
   void exchange_profiles(const peer_status& status);
   void watch_quorum();
+  void watch_own_seat();
   int elapsed_since(int ticks) const;
   void die(const error& why);
 
@@ -73,6 +74,8 @@ private:
   connected_peers peers_;
   std::optional<std::string> voter_rack_;
   raft::voter_replacement replacement_;
+  std::function<void(const std::string&)> warn_;
+  std::int64_t seatless_ticks_ = 0;
   std::int64_t ticks_ = 0;
   std::deque<caf::actor_clock::time_point> ticked_at_; ///< the last few, newest first
   std::int64_t led_at_ticks_ = 0;                      ///< when this node last knew a leader

@@ -39,6 +39,17 @@ void raft_driver_state::replace_voters(const replace_lost_voters& message) {
   arm();
 }
 
+/// It waits a moment, because a node that replays the log passes through earlier sets of voters.
+void raft_driver_state::watch_own_seat() {
+  const auto lacks_seat = core_->current().leader != raft::no_node && core_->lacks_seat();
+  seatless_ticks_ = lacks_seat ? seatless_ticks_ + explain_every_ticks : 0;
+  if (warn_ && seatless_ticks_ >= explain_after_ticks)
+    warn_(
+        fmt::format("it is configured as a controller but does not vote, so the quorum has fewer voters than the file "
+                    "declares: run `troupe apply FILE` or `troupe cluster add-controller {}`",
+                    node_.value()));
+}
+
 void raft_driver_state::watch_quorum() {
   ++ticks_;
   if (core_->current().leader != raft::no_node)
@@ -49,6 +60,7 @@ void raft_driver_state::watch_quorum() {
     exchange_profiles({leader, true, {}, false, {}});
   if (ticks_ % explain_every_ticks != 0)
     return;
+  watch_own_seat();
   std::string problem;
   if (ticks_ - led_at_ticks_ >= explain_after_ticks) {
     auto present = peers_.nodes();

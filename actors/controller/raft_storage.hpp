@@ -4,6 +4,7 @@
 #include "runtime/raft/core.hpp"
 #include "runtime/storage/raft_store/durable_log.hpp"
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -16,8 +17,9 @@ struct raft_start {
   std::unique_ptr<storage::durable_log> log;
   raft::config config;
   raft::restored restored;
-  std::shared_ptr<quorum_metrics> monitor{}; ///< may be null
-  std::optional<std::string> voter_rack{};   ///< set if the node may replace a lost voter
+  std::shared_ptr<quorum_metrics> monitor{};      ///< may be null
+  std::optional<std::string> voter_rack{};        ///< set if the node may replace a lost voter
+  std::function<void(const std::string&)> warn{}; ///< called repeatedly while the quorum needs an operator; may be null
 };
 
 /// Reads a node's part of the quorum from its directory, which is given a name if it has none yet: `config.seed` must

@@ -3,7 +3,7 @@
 #include "actors/controller/raft_messages.hpp"
 #include "actors/node/node_listeners.hpp"
 #include "config/node/listener.hpp"
-#include "config/node/listener_security.hpp"
+#include "config/node/missing_listeners.hpp"
 #include "runtime/metadata/commands.hpp"
 
 namespace troupe {
@@ -30,6 +30,9 @@ raft::config quorum_of(const config::node_options& options, std::uint64_t seed) 
     quorum.voters.push_back(node_id{voter.node_id});
   if (quorum.voters.empty() && !options.joins())
     quorum.voters.push_back(quorum.self);
+  for (auto& peer : options.peers)
+    if (peer.node_id != options.node_id && std::ranges::count(quorum.voters, node_id{peer.node_id}) == 0)
+      quorum.other_nodes.emplace_back(peer.node_id);
   if (has_peers(options))
     quorum.founding_ticks = static_cast<int>(look_around_ms / raft_tick_ms);
   return quorum;
@@ -69,11 +72,7 @@ std::map<node_id, metadata::endpoint> configured_peers_of(const config::node_opt
 }
 
 std::vector<metadata::endpoint> kafka_endpoints_of(const config::node_options& options) {
-  std::vector<metadata::endpoint> endpoints;
-  for (auto& listener : config::effective_listeners(options))
-    endpoints.push_back({listener.name, listener.advertised_host.empty() ? listener.host : listener.advertised_host,
-                         listener.advertised_port == 0 ? listener.port : listener.advertised_port});
-  return endpoints;
+  return config::advertised_endpoints(options);
 }
 
 std::vector<metadata::endpoint> endpoints_of(const config::node_options& options) {

@@ -1,10 +1,12 @@
 // troupe cluster status, add-controller, remove-controller, unregister
 #include "actors/admin_client/placement_admin.hpp"
+#include "actors/admin_client/stop_facts.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "cli/cluster/cluster_view.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/wire/raft_voters.hpp"
 #include "runtime/wire/unregister_broker.hpp"
 
@@ -55,19 +57,30 @@ int tell(const cluster_arguments& arguments, const streams& to, const result<Res
 }
 
 // The protocol cannot validate these requests without applying them, so a dry run checks the cluster's description.
-int rehearse_removal(const cluster_arguments& arguments, const streams& to, const cluster_view& view) {
-  const auto node = arguments.node;
-  if (!view.quorum)
-    return report(to, view.quorum_missing);
-  const auto& voters = view.quorum->voters;
-  if (std::ranges::count(voters, node, &quorum_member::id) == 0)
-    return report(to, "node " + std::to_string(node) + " is not a voter");
-  if (voters.size() == 1)
-    return report(to, "node " + std::to_string(node) + " is the only voter");
+int rehearse_voter_change(const cluster_arguments& arguments, const streams& to, admin_client& client, bool adds) {
+  auto nodes = check_may_alter_cluster(client).and_then([&] { return observe_quorum(client); });
+  if (!nodes)
+    return report(to, nodes.error());
+  const auto name = "node " + std::to_string(arguments.node);
+  auto changed = nodes->find(arguments.node);
+  if (changed == nodes->end() || changed->second.is_voter == adds || (adds && !changed->second.follows_quorum))
+    return report(to, name + (adds ? " is not a running observer: see `troupe cluster status`" : " is not a voter"));
+  changed->second.is_voter = adds;
+  std::erase_if(*nodes, [](const auto& one) { return !one.second.is_voter; });
+  if (nodes->empty())
+    return report(to, name + " is the only voter");
+  std::vector<std::string> down;
+  for (const auto& [id, voter] : *nodes)
+    if (!voter.follows_quorum)
+      down.push_back("node " + std::to_string(id) + " is down");
+  if (2 * down.size() >= nodes->size())
+    return report(to, "this change would leave the quorum without a live majority: " + strings::join(down, ", ")
+                          + "; first start or remove the voters that are down");
   return print_node_change(arguments, to,
-                           "would make node " + std::to_string(node) + " an observer, leaving "
-                               + std::to_string(voters.size() - 1) + " of " + std::to_string(voters.size())
-                               + " voters");
+                           "would make " + name
+                               + (adds ? " a voter"
+                                       : " an observer, leaving " + std::to_string(nodes->size()) + " of "
+                                             + std::to_string(nodes->size() + 1) + " voters"));
 }
 
 int rehearse_unregistration(const cluster_arguments& arguments, const streams& to, const cluster_view& view) {
@@ -80,25 +93,11 @@ int rehearse_unregistration(const cluster_arguments& arguments, const streams& t
   return print_node_change(arguments, to, "would unregister node " + std::to_string(node));
 }
 
-int rehearse_addition(const cluster_arguments& arguments, const streams& to, const cluster_view& view) {
-  const auto node = "node " + std::to_string(arguments.node);
-  if (!view.quorum)
-    return report(to, view.quorum_missing);
-  if (std::ranges::count(view.quorum->observers, arguments.node, &quorum_member::id) == 0)
-    return report(to, node + " is not a running observer: see `troupe cluster status`");
-  return print_node_change(arguments, to, "would make " + node + " a voter, if it has the controller role");
-}
-
-int rehearse(const cluster_arguments& arguments, const streams& to, admin_client& client, auto check) {
-  auto view = check_may_alter_cluster(client).and_then([&] { return look_at_everything(client); });
-  return view ? check(arguments, to, *view) : report(to, view.error());
-}
-
 // Asked a second time because the first answer was lost, the cluster says that it is so already: true, and no
 // harm done.
 int add_controller(const cluster_arguments& arguments, const streams& to, admin_client& client) {
   if (arguments.is_dry_run)
-    return rehearse(arguments, to, client, rehearse_addition);
+    return rehearse_voter_change(arguments, to, client, true);
   wire::add_raft_voter_request request;
   request.timeout_ms = change_timeout_ms;
   request.voter_id = arguments.node;
@@ -107,7 +106,7 @@ int add_controller(const cluster_arguments& arguments, const streams& to, admin_
 
 int remove_controller(const cluster_arguments& arguments, const streams& to, admin_client& client) {
   if (arguments.is_dry_run)
-    return rehearse(arguments, to, client, rehearse_removal);
+    return rehearse_voter_change(arguments, to, client, false);
   wire::remove_raft_voter_request request;
   request.voter_id = arguments.node;
   return tell(arguments, to, client.call_any<wire::remove_raft_voter_response>(request), " is now an observer");
@@ -134,8 +133,12 @@ int unregister(const cluster_arguments& arguments, const streams& to, admin_clie
     return report(to, view.error());
   if (auto why = still_needed(*view, arguments.node); !why.empty())
     return report(to, why);
-  if (arguments.is_dry_run)
-    return rehearse(arguments, to, client, rehearse_unregistration);
+  if (view->controller < 0)
+    return report(to, "cannot check whether the node is a voter: " + view->quorum_missing);
+  if (arguments.is_dry_run) {
+    auto allowed = check_may_alter_cluster(client);
+    return allowed ? rehearse_unregistration(arguments, to, *view) : report(to, allowed.error());
+  }
   wire::unregister_broker_request request;
   request.broker_id = arguments.node;
   return tell(arguments, to, client.call_any<wire::unregister_broker_response>(request), " is unregistered");
@@ -154,7 +157,7 @@ void add_changes(CLI::App& cluster, invocation& chosen) {
              add_controller);
   add_change(cluster, chosen, "remove-controller",
              "Remove a voter from the controller quorum, for example before decommissioning it. If it is the leader,\n"
-             "another voter takes over. The last voter cannot be removed.",
+             "another voter takes over. A majority of the remaining voters must be running.",
              remove_controller);
   add_change(cluster, chosen, "unregister",
              "Unregister a decommissioned broker. First move its replicas with `troupe cluster drain` and stop it.",

@@ -3,6 +3,7 @@
 #include "config/node/admin_listener.hpp"
 #include "config/node/data_directories.hpp"
 #include "config/node/listener.hpp"
+#include "config/node/missing_listeners.hpp"
 #include "config/node/registry_listener.hpp"
 #include "config/text/quantity.hpp"
 
@@ -362,6 +363,20 @@ mistakes warnings_of_hosts(const std::vector<member_reading>& members) {
            "write host = \"...\" under each [[node]] that has a machine of its own"}};
 }
 
+mistakes warnings_of_listeners(const std::vector<member_reading>& members) {
+  listener_census census;
+  for (const auto& member : members)
+    if (member.node.options.is_broker())
+      census.add_broker(advertised_endpoints(member.node.options));
+  mistakes found;
+  for (const auto& member : members) {
+    const auto& options = member.node.options;
+    if (auto warning = census.warning_for(advertised_endpoints(options)); options.is_broker() && !warning.empty())
+      found.push_back({member.where("listeners"), "node " + options.name, std::move(warning)});
+  }
+  return found;
+}
+
 mistakes warnings_of_voters(const std::vector<member_reading>& members) {
   auto voters = std::count_if(members.begin(), members.end(), [](auto& m) { return m.node.options.is_controller(); });
   auto place_of_last = members.front().where("roles");
@@ -382,6 +397,7 @@ mistakes warnings_of_voters(const std::vector<member_reading>& members) {
 
 mistakes warnings_for(const std::vector<member_reading>& members) {
   auto found = warnings_of_voters(members);
+  append(found, warnings_of_listeners(members));
   for (auto& more : warnings_of_hosts(members))
     found.push_back(std::move(more));
   return found;

@@ -15,7 +15,7 @@ constexpr std::size_t outbox_max = 65'536;
 
 raft_core::raft_core(config options, restored from)
     : config_(std::move(options)), random_(config_.seed), log_(std::move(from.snap), std::move(from.entries)),
-      state_(from.state) {
+      state_(from.state), unheard_(config_.other_nodes) {
   CHECK(config_.self != no_node);
   CHECK(config_.heartbeat_ticks > 0 && config_.heartbeat_ticks < config_.election_ticks);
   CHECK(config_.retry_ticks >= 0 && config_.retry_ticks <= config_.election_ticks);

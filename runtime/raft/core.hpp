@@ -50,6 +50,9 @@ struct config {
   std::size_t in_flight_max_bytes = 1 * limits::mib; // of the appends to one member ahead of its answers
   std::size_t snapshot_piece_bytes = 256 * limits::kib;
   std::size_t uncommitted_max_bytes = 64 * limits::mib; // of the leader's proposals; beyond it: errc::busy
+  /// The configured nodes outside `voters`. They may belong to a group already, so blank voters ask them first, and
+  /// wait up to `founding_ticks` for their responses.
+  std::vector<node_id> other_nodes{};
 };
 
 /// What the driver read from its disk; all empty on a fresh node.
@@ -125,6 +128,7 @@ public:
   /// busy (another change is not committed yet, nothing of this term is, or leadership is being handed over),
   /// already_exists, not_found (no such voter), invalid_argument. A new voter must be an observer that has everything
   /// committed (else: busy). A disk that is given must be the node's.
+  /// A majority of the new voters must be live: invalid_argument if too many are down, and busy while that is unknown.
   result<position> add_voter(node_id node, disk_id disk = {});
   result<position> remove_voter(node_id node, disk_id disk = {});
   /// Gives the seat of a voter or an awaited node to an observer. One entry removes `lost` and awaits `spare`, so any
@@ -169,6 +173,8 @@ public:
   bool votes() const { return members().has(myself()); }
   /// This node is to vote, and as far as it knows the others have not agreed to it yet: it is new, or its disk is.
   bool awaits_vote() const;
+  /// This node is one of `config::voters` but only observes, and the group has fewer seats than configured.
+  bool lacks_seat() const;
   /// Of a leader: everybody else that it sends to, voters and observers.
   std::vector<member_progress> others() const;
   quorum_outlook outlook() const;
@@ -224,6 +230,7 @@ private:
   // members.cpp: changes of the members, handing leadership over
   result<void> may_change() const;
   position change_members(const membership& to);
+  result<position> change_if_majority_is_live(const membership& to);
   bool has_caught_up(const progress& p) const;
   void tend_members();
   void tick_transfer();
@@ -284,6 +291,8 @@ private:
   node_id hint_ = no_node;                   // of an observer: who leads, as others say
   int founding_ticks_ = 0;                   // left until this node founds a group alone
   std::vector<node_id> met_;                 // of one that was told no voters: whom it may ask for them
+  std::vector<node_id> unheard_;             // those of config::other_nodes that a blank node still waits for
+  int unheard_ticks_ = 0;                    // for how long it has waited
   std::optional<int> confirmed_ticks_;       // left until a majority may found the group
   bool heard_of_group_ = false;              // from an answer with a term
   std::map<node_id, disk_id> answered_with_; // the disks of the voters that have answered this observer

@@ -111,6 +111,8 @@ void raft_core::lost(node_id node) {
   if (state_.vote == node)
     favour_ticks_ = 0;
   founders_.erase(node);
+  if (auto found = followers_.find(node); found != followers_.end())
+    found->second.has_ended = true;
 }
 
 void raft_core::campaign() {

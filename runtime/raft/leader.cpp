@@ -158,6 +158,7 @@ progress* raft_core::hear(const message& m) {
     p.next = log_.last_index() + 1;
   }
   p.active = true;
+  p.has_ended = false;
   p.silent_ticks = 0;
   return &p;
 }

@@ -29,10 +29,43 @@ bool raft_core::awaits_vote() const {
   return agreed.has(config_.self) || std::find(founding.begin(), founding.end(), config_.self) != founding.end();
 }
 
+bool raft_core::lacks_seat() const {
+  const auto seats = seats_of(members());
+  return !seats.empty() && seats.size() < config_.voters.size() && std::ranges::count(config_.voters, config_.self) > 0
+         && std::ranges::count(seats, config_.self) == 0;
+}
+
 position raft_core::change_members(const membership& to) {
   auto at = append_own(encode(to), entry_kind::members);
   meet_voters();
   return at;
+}
+
+/// A change is in force once it is appended. If the new voters cannot commit it, they cannot undo it either.
+result<position> raft_core::change_if_majority_is_live(const membership& to) {
+  constexpr int recent_heartbeats = 3;
+  std::size_t live = 0;
+  std::size_t down = 0;
+  std::string missing;
+  for (const auto& one : to.voters) {
+    if (one.node == config_.self) {
+      ++live;
+      continue;
+    }
+    const auto& p = followers_.at(one.node);
+    const auto is_down = p.has_ended || p.disk != one.disk || p.silent_ticks >= config_.election_ticks;
+    const auto keeps_up = has_caught_up(p) || (p.caught_up_ticks >= 0 && p.caught_up_ticks < config_.election_ticks);
+    down += is_down ? 1 : 0;
+    if (!is_down && keeps_up && p.silent_ticks <= recent_heartbeats * config_.heartbeat_ticks)
+      ++live;
+    else
+      missing += ", node " + std::to_string(one.node.value()) + (is_down ? " is down" : " is behind");
+  }
+  if (live >= to.quorum())
+    return change_members(to);
+  return fail(to.voters.size() - down < to.quorum() ? errc::invalid_argument : errc::busy,
+              "this change would leave the quorum without a live majority: " + missing.substr(2)
+                  + "; first start or remove the voters that are down");
 }
 
 bool raft_core::has_caught_up(const progress& p) const {
@@ -54,7 +87,7 @@ result<position> raft_core::add_voter(node_id node, disk_id disk) {
     return fail(errc::invalid_argument, name + " is an observer with a different directory id");
   if (!has_caught_up(found->second))
     return fail(errc::busy, name + " has not caught up with the log yet");
-  return change_members(with_voter(members(), {node, found->second.disk}));
+  return change_if_majority_is_live(with_voter(members(), {node, found->second.disk}));
 }
 
 result<position> raft_core::remove_voter(node_id node, disk_id disk) {
@@ -68,7 +101,7 @@ result<position> raft_core::remove_voter(node_id node, disk_id disk) {
     return fail(errc::not_found, name + " is a voter with a different directory id");
   if (to.voters.empty())
     return fail(errc::invalid_argument, name + " is the only voter");
-  return change_members(to);
+  return change_if_majority_is_live(to);
 }
 
 /// Removing first is the safer order: if the spare fails too, the remaining voters still are a majority.

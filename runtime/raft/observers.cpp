@@ -7,6 +7,9 @@
 // more, so that it can never vote twice under one name: it observes until the leader has replaced its old disk by its
 // new one among the members (members.cpp).
 //
+// Blank voters may also be new controllers of a running group. So they ask `config::other_nodes` too, and found nothing
+// if one of those reports a term.
+//
 // A majority of blank nodes may be the wiped disks of a group whose last member is out of reach, so it founds only when
 // the operator has confirmed that there is none. The absent voters are then members with unknown_disk: every majority
 // is one of all `config::voters`, so two nodes that found at the same time still elect one leader.
@@ -32,6 +35,8 @@ void raft_core::tick_observer() {
     found_alone();
     return;
   }
+  if (!unheard_.empty() && ++unheard_ticks_ >= config_.founding_ticks)
+    unheard_.clear();
   if (confirmed_ticks_ && (*confirmed_ticks_ == 0 || --*confirmed_ticks_ == 0))
     found_with_majority();
   if (++election_elapsed_ >= election_timeout_)
@@ -49,6 +54,8 @@ void raft_core::ask_around() {
   std::vector<node_id> asked = knows_nobody() ? met_ : config_.voters;
   for (auto& v : members().voters)
     asked.push_back(v.node);
+  if (members().empty() && std::ranges::count(config_.voters, config_.self) > 0)
+    asked.insert(asked.end(), config_.other_nodes.begin(), config_.other_nodes.end());
   asked.push_back(hint_);
   std::sort(asked.begin(), asked.end());
   asked.erase(std::unique(asked.begin(), asked.end()), asked.end());
@@ -175,12 +182,13 @@ membership raft_core::founders() const {
 }
 
 void raft_core::hear_founder(const message& m) {
+  std::erase(unheard_, m.from);
   auto& voters = config_.voters;
   if (!m.blank || !is_blank() || !members().empty() || std::find(voters.begin(), voters.end(), m.from) == voters.end())
     return;
   founders_[m.from] = {m.from_disk, m.members};
   auto all = founders();
-  if (all.voters.size() < voters.size())
+  if (all.voters.size() < voters.size() || !unheard_.empty() || heard_of_group_)
     return;
   for (auto& [node, f] : founders_)
     if (!(f.sees == all))

@@ -36,6 +36,8 @@ struct progress {
   std::uint64_t snap_offset = 0; // of the piece that is under way
   int snap_ticks = 0;            // since that was sent
 
+  bool has_ended = false; // its process is known to have ended since it was heard of
+
   /// A tick has passed, and the leader's log ends at `end` now.
   void age(log_index end) {
     ++silent_ticks;

@@ -47,7 +47,7 @@ public:
       partitions_.push_back({name, number++, partition.replicas, partition.replicas});
     auto own = std::span{partitions_}.last(topic.partitions.size());
     auto other = std::find_if(own.begin(), own.end(), [&](auto& one) { return one.from.size() != factor; });
-    if (factor == 0 || other == own.end())
+    if (factor == 0 || other == own.end() || awaits_new_brokers(factor))
       return;
     details_.push_back(
         transition("replication factor of " + name, std::to_string(other->from.size()), std::to_string(factor)));
@@ -111,6 +111,15 @@ public:
   }
 
 private:
+  /// The plan then lists their starts, and leaves the change to the next plan.
+  bool awaits_new_brokers(std::size_t factor) const {
+    const auto is_new = [&](const auto& node) {
+      return node.second.is_broker && !actual_.brokers.contains(node.first);
+    };
+    return factor > targets_.size()
+           && factor <= targets_.size() + static_cast<std::size_t>(std::ranges::count_if(desired_.nodes, is_new));
+  }
+
   result<void> spread(std::span<partition_move> partitions, std::size_t factor) const {
     std::vector<metadata::spread_partition> input;
     std::map<std::string_view, std::size_t> numbers;
@@ -179,8 +188,10 @@ void plan_quorum(const desired_state& desired, const cluster_state& actual, plan
     else if (node.is_controller && !actual.voters.contains(id))
       add(id, true);
   }
-  for (auto id : surplus)
-    add(id, false);
+  for (auto is_live : {false, true}) // the live ones keep the majority meanwhile
+    for (auto id : surplus)
+      if (actual.caught_up.contains(id) == is_live)
+        add(id, false);
   for (auto& [id, broker] : actual.brokers)
     if (!broker.is_live && !is_wanted_broker(desired, id) && (surplus.contains(id) || !actual.voters.contains(id)))
       into.changes.push_back({{change_action::update, "node", std::to_string(id), {"unregister the stopped broker"}},

@@ -87,7 +87,8 @@ def one_controller_and_one_broker_survive(folder):
         for lost in (n2, n3):
             lost.kill()
             shutil.rmtree(lost.data)
-        await_status(n1, "cannot reach nodes 2, 3; if a majority is lost for good, run `troupe recover`")
+        await_status(n1, "cannot reach nodes 2, 3; start nodes 2, 3 or repair the network")
+        await_status(n1, "only if a majority is lost for good, run `troupe recover`")
         check("stop node 1 first" in recover(made, n1, "--yes", code=1), "a running node is not refused")
         check("holds no data" in recover(made, n2, "--yes", code=1), "an empty directory is not refused")
         n1.kill()

@@ -16,7 +16,8 @@ bool advises(const std::string& text, const std::string& command) { return text.
 CAF_TEST(a lost majority names the missing and the wiped controllers) {
   CAF_CHECK_EQUAL(explain_missing_quorum({three, {node_id{2}}, true, true}, {node_id{1}, node_id{2}}),
                   "no quorum: it needs 2 of the controllers (nodes 1, 2, 3); cannot reach node 3; node 2 returned with "
-                  "an empty disk; if a majority is lost for good, run `troupe recover` on a node that has its data");
+                  "an empty disk; start node 3 or repair the network, which loses nothing; only if a majority is lost "
+                  "for good, run `troupe recover` on a node that has its data");
 }
 
 CAF_TEST(recovery is not advised while a majority is connected) {

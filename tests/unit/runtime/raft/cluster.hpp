@@ -63,6 +63,8 @@ public:
   void restart(int id);
   /// Starts one more node, with an empty disk; returns its id.
   int join();
+  /// For the nodes that start from now on.
+  config& common() { return common_; }
   /// Crashes, and loses its disk.
   void wipe(int id);
   /// Stops every node and recovers the group from the survivor's disk. The others are left as if they had rejoined, and

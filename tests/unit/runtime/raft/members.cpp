@@ -498,3 +498,81 @@ CAF_TEST(what is sent ahead of answers is bounded) {
   CAF_CHECK(all.at(3).applied == all.at(1).applied);
   CAF_CHECK(all.at(1).applied == core(all, 1).last_index());
 }
+
+CAF_TEST(a voter is removed exactly if a live majority remains) {
+  for (int voters = 2; voters <= 5; ++voters)
+    for (int dead = 0; 2 * dead < voters; ++dead)
+      for (int removed = 1; removed <= voters; ++removed) {
+        auto all = led_by_one(voters);
+        for (int i = 0; i < dead; ++i)
+          all.crash(voters - i);
+        pass_time(all, 12);
+        const auto live = voters - dead - (removed <= voters - dead ? 1 : 0);
+        CAF_CHECK(code_of(core(all, 1).remove_voter(node_id{removed}))
+                  == (2 * live > voters - 1 ? errc::none : errc::invalid_argument));
+        pass_time(all, 40);
+        CAF_REQUIRE(all.leader() > 0);
+      }
+}
+
+CAF_TEST(a change waits for a silent voter and is refused once its process has ended) {
+  auto all = led_by_one(3);
+  all.crash(3);
+  pass_time(all, 4);
+  CAF_CHECK(code_of(core(all, 1).remove_voter(node_id{2})) == errc::busy);
+  core(all, 1).lost(node_id{3});
+  CAF_CHECK(code_of(core(all, 1).remove_voter(node_id{2})) == errc::invalid_argument);
+  all.restart(3);
+  pass_time(all, 2);
+  CAF_CHECK(core(all, 1).remove_voter(node_id{2}).has_value());
+}
+
+CAF_TEST(a new leader does not count a voter that it has never heard) {
+  auto all = led_by_one(3);
+  take_over(all, 1, 2, 3);
+  CAF_CHECK(code_of(core(all, 2).remove_voter(node_id{3})) == errc::busy);
+}
+
+CAF_TEST(a sole voter does not add an observer that has just died) {
+  auto all = led_by_one(1);
+  all.join();
+  pass_time(all, 3);
+  all.crash(2);
+  core(all, 1).lost(node_id{2});
+  CAF_CHECK(code_of(core(all, 1).add_voter(node_id{2})) == errc::invalid_argument);
+}
+
+CAF_TEST(new controllers found no second group even if the first is slow and has no leader) {
+  auto all = led_by_one(3);
+  all.crash(1);
+  all.crash(2);
+  all.common().other_nodes = std::exchange(all.common().voters, {node_id{4}, node_id{5}, node_id{6}});
+  all.common().founding_ticks = 40;
+  all.cut_off = {3};
+  for (int i = 0; i < 3; ++i)
+    all.join();
+  pass_time(all, 30);
+  all.cut_off.clear();
+  pass_time(all, 60);
+  CAF_CHECK_EQUAL(all.leader(), 0);
+  all.restart(2);
+  pass_time(all, 60);
+  for (auto id : {4, 5, 6})
+    CAF_CHECK(core(all, id).members() == core(all, 3).members() && !core(all, id).lacks_seat());
+  CAF_CHECK_EQUAL(all.broken, "");
+}
+
+CAF_TEST(a first start waits only for absent brokers and not for long) {
+  config common;
+  common.other_nodes = {node_id{4}};
+  common.founding_ticks = 40;
+  for (auto is_absent : {false, true}) {
+    cluster all{3, common, false};
+    if (auto broker = all.join(); is_absent)
+      all.crash(broker);
+    pass_time(all, 30);
+    CAF_CHECK_EQUAL(all.leader() == 0, is_absent);
+    pass_time(all, 40);
+    CAF_CHECK(all.leader() > 0);
+  }
+}

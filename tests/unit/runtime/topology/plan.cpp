@@ -269,6 +269,12 @@ CAF_TEST(a controller is replaced only by one that runs) {
   CAF_CHECK_EQUAL(summary(), "Sc9[it is not running; start it and apply again]");
 }
 
+CAF_TEST(voters that are down are removed first) {
+  actual.voters = {1, 2, 3};
+  actual.caught_up = {1, 2};
+  CAF_CHECK_EQUAL(summary(), "~3[remove from the controller quorum]~2[remove from the controller quorum]");
+}
+
 CAF_TEST(a changed startup option needs a restart) {
   desired.nodes[2].settings = {{"num.partitions", "6"}};
   actual.brokers[2].settings = {{"num.partitions", "1"}};
