@@ -36,6 +36,7 @@ result<std::map<std::string, security_admin::user_info>> security_admin::list_us
   for (const auto& one : *described) {
     auto& user = users[one.user];
     user.is_essential = one.is_essential;
+    user.login_mechanism = one.login_mechanism;
     for (const auto& info : one.credential_infos)
       user.credentials[security::scram_hash{info.mechanism}] = {info.iterations, std::string{info.salt.view()}};
   }

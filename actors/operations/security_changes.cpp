@@ -18,10 +18,28 @@ result<void> write_user(admin_client& admin, const config::user_entry& user, con
                     : security_admin{admin}.set_password(user.name, password, user.mechanisms, user.iterations);
 }
 
+result<std::vector<std::string>> dropped_mechanisms(const config::user_entry& user,
+                                                    const security_admin::user_info& known) {
+  std::vector<std::string> dropped;
+  for (const auto& [hash, credential] : known.credentials)
+    if (std::ranges::count(user.mechanisms, hash) == 0)
+      dropped.emplace_back(security::name(security::mechanism_of(hash)));
+  if (std::ranges::count(dropped, known.login_mechanism) > 0)
+    return fail(errc::invalid_request,
+                "this would delete the " + known.login_mechanism
+                    + " credential that you are logged in with: first log in with the other mechanism");
+  return dropped;
+}
+
+// The broker would refuse only one of the requests, after the other had deleted a credential.
 result<void> delete_user(admin_client& admin, const std::string& name, bool is_dry_run) {
-  if (!is_dry_run)
-    return security_admin{admin}.delete_user(name);
-  return expect_user(admin, name, false).and_then([&](const auto&) { return check_may_alter_cluster(admin); });
+  auto known = expect_user(admin, name, false);
+  if (!known)
+    return fail(std::move(known));
+  if (!known->login_mechanism.empty())
+    return fail(errc::invalid_request, "you are logged in as user '" + name
+                                           + "', and deleting it could lock you out: log in as another administrator");
+  return is_dry_run ? check_may_alter_cluster(admin) : security_admin{admin}.delete_user(name);
 }
 
 result<void> add_acls(admin_client& admin, const acl_list& acls, bool is_dry_run) {

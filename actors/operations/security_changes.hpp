@@ -10,6 +10,10 @@ namespace troupe::command {
 result<security_admin::user_info> expect_user(admin_client& admin, const std::string& name, bool is_new);
 result<void> write_user(admin_client& admin, const config::user_entry& user, const security::secret& password,
                         bool is_dry_run);
+/// The mechanisms whose credentials write_user() deletes. Fails if the caller has logged in with one of those.
+result<std::vector<std::string>> dropped_mechanisms(const config::user_entry& user,
+                                                    const security_admin::user_info& known);
+/// Refuses the user whose password the caller has logged in with.
 result<void> delete_user(admin_client& admin, const std::string& name, bool is_dry_run);
 
 using acl_list = std::vector<security::acl_binding>;

@@ -1,4 +1,5 @@
 // troupe user
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/security_changes.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
@@ -57,10 +58,18 @@ int write_scram_user(const user_arguments& arguments, const streams& to, admin_c
     return report_usage(to, {password.error().code,
                              password.error().detail
                                  + (user.password_file.empty() && user.password_env.empty() ? ", or --generate" : "")});
-  if (auto known = expect_user(client, user.name, arguments.is_new); !known)
-    return report(to, known.error());
-  if (auto set = write_user(client, user, *password, arguments.is_dry_run); !set)
+  const auto dropped = expect_user(client, user.name, arguments.is_new).and_then([&](const auto& known) {
+    return dropped_mechanisms(user, known);
+  });
+  if (!dropped)
+    return report(to, dropped.error());
+  if (auto set = write_user(client, user, *password, arguments.is_dry_run); !set) {
+    const auto may_be_set = is_unavailable(set.error()) || set.error() == errc::authentication_failed;
+    if (may_be_set && arguments.generate && !arguments.is_dry_run)
+      to.out << (arguments.is_json ? to_line({{"user", user.name}, {"ok", false}, {"password", password->reveal()}})
+                                   : "the password may have been set to: " + password->reveal() + '\n');
     return report(to, set.error());
+  }
   json line{{"user", user.name}, {"ok", true}};
   auto text = (arguments.is_new ? "created user '" : "changed the password of user '") + printable(user.name) + "'\n";
   if (arguments.is_dry_run) {
@@ -69,6 +78,12 @@ int write_scram_user(const user_arguments& arguments, const streams& to, admin_c
   } else if (arguments.generate) {
     line["password"] = password->reveal();
     text += "password: " + password->reveal() + '\n';
+  }
+  for (const auto& mechanism : *dropped) {
+    line["deleted_mechanisms"].push_back(mechanism);
+    if (!arguments.is_json)
+      report(to,
+             "warning: this deletes the user's " + mechanism + " credential, and disconnects the clients that use it");
   }
   to.out << (arguments.is_json ? to_line(line) : text);
   return exit_done;
@@ -110,7 +125,7 @@ void add_credential_options(const client_command<user_arguments>& command) {
   };
   command
       ->add_option_function<std::string>("--mechanism", set_mechanism,
-                                         "Only SCRAM-SHA-256 or SCRAM-SHA-512; by default both")
+                                         "Only SCRAM-SHA-256 or SCRAM-SHA-512, deleting the other; by default both")
       ->type_name("NAME");
   command->add_option("--iterations", user.iterations, "SCRAM iteration count")
       ->check(CLI::Range(security::scram_iterations_min, security::scram_iterations_max))

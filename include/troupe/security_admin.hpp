@@ -30,7 +30,8 @@ public:
   };
   struct user_info {
     std::map<security::scram_hash, credential_info> credentials;
-    bool is_essential = false; ///< the caller or a super user; Apache Kafka does not tell
+    bool is_essential = false;     ///< the caller or a super user; Apache Kafka does not tell
+    std::string login_mechanism{}; ///< such as "PLAIN", if the caller has logged in to Troupe with this user's password
   };
 
   result<std::map<std::string, user_info>> list_users() const;
@@ -43,7 +44,8 @@ public:
   /// false on Apache Kafka, which cannot tell.
   result<bool> has_other_password(const std::string& user, const user_info& known,
                                   const security::secret& password) const;
-  /// Deletes the user's credentials, but not its ACLs or quotas. Error: not_found.
+  /// Deletes the user's credentials, but not its ACLs or quotas. Errors: not_found; policy_violation for the
+  /// credential that the caller has logged in with.
   result<void> delete_user(const std::string& user) const;
 
   result<std::vector<security::acl_binding>> list_acls(const security::acl_filter& filter = {}) const;

@@ -96,6 +96,16 @@ bool authorizer::allows(const security_image& image, const principal& client, ac
   return verdict.has_acls ? verdict.allowed && !verdict.denied : allow_if_no_acl_;
 }
 
+bool authorizer::has_administrator(const security_image& image) const {
+  auto may_alter = [&](const principal& client) {
+    return allows(image, client, acl_operation::alter, acl_resource::cluster, {});
+  };
+  return has_super_users() || may_alter({})
+         || std::ranges::any_of(image.find_acls({acl_resource::cluster}), [&](const acl_binding& acl) {
+              return may_alter({acl.principal, acl.host.substr(0, acl.host.find('/'))});
+            });
+}
+
 // The suffix turns a prefix into a name that only this and shorter prefixes match.
 bool authorizer::allows_some(const security_image& image, const principal& client, acl_operation operation,
                              acl_resource resource) const {

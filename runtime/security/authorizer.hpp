@@ -26,6 +26,10 @@ public:
   bool allows_some(const metadata::security_image& image, const principal& client, acl_operation operation,
                    acl_resource resource) const;
 
+  /// Whether any principal may alter the cluster, and so its ACLs.
+  bool has_administrator(const metadata::security_image& image) const;
+
+  bool has_super_users() const { return !super_users_.empty(); }
   bool is_super_user(const principal& client) const {
     return client.is_internal || super_users_.contains(client.name)
            || (client.alias_grants && super_users_.contains(client.alias));

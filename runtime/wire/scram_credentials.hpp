@@ -26,7 +26,7 @@ struct describe_user_scram_credentials_request {
   static constexpr std::string_view label = "describe_user_scram_credentials_request";
 
   std::optional<std::vector<scram_user_name>> users = {};
-  bool include_details = false; ///< salt and is_essential
+  bool include_details = false; ///< salt, is_essential and login_mechanism
 
   bool operator==(const describe_user_scram_credentials_request&) const = default;
 };
@@ -57,8 +57,9 @@ struct scram_user_description {
   std::int16_t error_code = 0;
   std::optional<std::string> error_message = {};
   std::vector<scram_credential_info> credential_infos = {};
-  bool is_essential = false; ///< the caller or a super user
-  bool keys_match = false;   ///< see stored_keys
+  bool is_essential = false;        ///< the caller or a super user
+  bool keys_match = false;          ///< see stored_keys
+  std::string login_mechanism = {}; ///< set if the caller has logged in with this user's password
 
   bool operator==(const scram_user_description&) const = default;
 };
@@ -71,6 +72,7 @@ void describe(F& f, scram_user_description& m) {
   f("credential_infos", m.credential_infos);
   f("is_essential", m.is_essential, always.tagged(1000));
   f("keys_match", m.keys_match, always.tagged(1001));
+  f("login_mechanism", m.login_mechanism, always.tagged(1002));
 }
 
 struct describe_user_scram_credentials_response {

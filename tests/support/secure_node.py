@@ -106,8 +106,10 @@ class SecureNode(node.Node):
                 + bytes([operation, permission]),
             )
 
-    def delete_user(self):
-        with self.connect() as connection:
+    def delete_user(self, as_itself=False):
+        with self.connect_to("SASL_PLAINTEXT") if as_itself else self.connect() as connection:
+            if as_itself:
+                log_in(connection)
             for mechanism in (1, 2):  # one deletion and no upsertion, in the flexible encoding
                 connection.call(
                     ALTER_SCRAM_CREDENTIALS, 0, bytes([0, 2, len(USER) + 1, *USER.encode(), mechanism, 0, 1, 0])

@@ -2,6 +2,7 @@
 #include "actors/kafka/access/permissions.hpp"
 #include "actors/kafka/handlers/security_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
+#include "runtime/security/authorizer.hpp"
 #include "runtime/security/wire_conversion.hpp"
 
 namespace troupe::kafka {
@@ -19,6 +20,32 @@ std::optional<Acl> accept_acl(const operation_context& context, const auto& fiel
   return std::nullopt;
 }
 
+/// Fails all `outcomes` if no principal could change an ACL afterwards.
+void keep_an_administrator(const operation_context& context, const metadata::alter_security& change, auto& outcomes) {
+  const auto* acls = permissions::are_enforced(context) ? context.environment.security->acls() : nullptr;
+  auto may_concern_cluster = [](const auto& acl) {
+    return acl.resource == acl_resource::cluster || acl.resource == acl_resource::any;
+  };
+  if (!acls || acls->has_super_users()
+      || (std::ranges::none_of(change.new_acls, may_concern_cluster)
+          && std::ranges::none_of(change.acl_deletions, may_concern_cluster)))
+    return;
+  const auto& before = context.view.image->security();
+  auto after = before;
+  for (const auto& acl : change.new_acls)
+    after.replay(metadata::acl_record{acl, true});
+  for (const auto& filter : change.acl_deletions)
+    for (const auto& acl : after.find_acls(filter))
+      after.replay(metadata::acl_record{acl, false});
+  if (acls->has_administrator(after) || !acls->has_administrator(before))
+    return;
+  for (auto& outcome : outcomes)
+    if (outcome.error_code == 0)
+      report_error(outcome,
+                   {errc::policy_violation, "no user could change ACLs afterwards: first allow an administrator "
+                                            "Alter on the cluster, or set super_users"});
+}
+
 class create_acls_operation final
     : public security_operation<wire::create_acls_response, &wire::create_acls_response::results> {
 public:
@@ -27,6 +54,7 @@ public:
     for (const auto& creation : request.creations)
       if (auto acl = accept_acl<metadata::acl_binding>(context, creation, results().emplace_back()))
         change.new_acls.push_back(std::move(*acl));
+    keep_an_administrator(context, change, results());
     submit(context, std::move(change));
   }
 };
@@ -39,6 +67,7 @@ public:
     for (const auto& fields : request.filters)
       if (auto filter = accept_acl<metadata::acl_filter>(context, fields, results().emplace_back()))
         change.acl_deletions.push_back(std::move(*filter));
+    keep_an_administrator(context, change, results());
     submit(context, std::move(change));
   }
 

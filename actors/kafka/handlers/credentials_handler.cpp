@@ -1,5 +1,6 @@
 // DescribeUserScramCredentials and AlterUserScramCredentials (KIP-554), and the refusal of delegation tokens.
 #include "actors/kafka/handlers/security_operation.hpp"
+#include "actors/kafka/server/authenticator.hpp"
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/security/authorizer.hpp"
 #include "runtime/security/crypto.hpp"
@@ -56,6 +57,28 @@ struct user_alteration {
   }
 };
 
+/// Nothing unless the caller has logged in with the user's password. The console checks passwords as PLAIN does.
+std::optional<security::sasl_mechanism> password_login_of(const session_environment& caller, const std::string& user) {
+  using enum security::sasl_mechanism;
+  if (caller.principal.name != security::principal::of_user(user).name)
+    return std::nullopt;
+  for (auto mechanism : {plain, scram_sha_256, scram_sha_512})
+    if (caller.sasl ? caller.sasl->method() == security::name(mechanism) : caller.principal.is_console)
+      return mechanism;
+  return std::nullopt;
+}
+
+/// The caller is an administrator. As long as it cannot delete its own login, the cluster keeps one that can log in.
+bool revokes_own_login(const operation_context& context, const std::string& user, const user_alteration& change) {
+  const auto mechanism = password_login_of(context.environment, user);
+  auto image = context.view.image->security();
+  if (!mechanism || !image.users().find(user))
+    return false;
+  for (const auto& record : change.records)
+    image.replay(record);
+  return security::is_revoked({user, *mechanism}, image);
+}
+
 class alter_credentials_operation final
     : public security_operation<wire::alter_user_scram_credentials_response,
                                 &wire::alter_user_scram_credentials_response::results> {
@@ -67,7 +90,10 @@ public:
     for (const auto& upsertion : request.upsertions)
       users[upsertion.name].upsert(upsertion);
     metadata::alter_security change;
-    for (const auto& [name, user] : users) {
+    for (auto& [name, user] : users) {
+      if (user.outcome.error_code == 0 && revokes_own_login(context, name, user))
+        user.reject(wire::error_code::policy_violation,
+                    "this would delete the credential that you are logged in with: log in as another administrator");
       results().emplace_back(user.outcome).user = name;
       if (user.outcome.error_code == 0)
         change.credentials.insert(change.credentials.end(), user.records.begin(), user.records.end());
@@ -103,6 +129,8 @@ wire::scram_user_description describe_scram_user(const operation_context& contex
     user.credential_infos.push_back({static_cast<std::int8_t>(hash), credential.iterations,
                                      with_details ? bytes::copy_of(credential.salt) : bytes{}});
   user.is_essential = with_details && is_essential_user(context.environment, name);
+  if (auto mechanism = password_login_of(context.environment, name); mechanism && with_details)
+    user.login_mechanism = security::name(*mechanism);
   user.keys_match = std::equal(keys.begin(), keys.end(), credentials->begin(), credentials->end(),
                                [](const bytes& key, const auto& stored) {
                                  return security::equal_in_constant_time(key.view(), stored.second.stored_key);

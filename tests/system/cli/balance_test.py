@@ -84,6 +84,7 @@ def a_drained_directory_stays_empty_and_can_be_removed(folder):
 def a_drain_without_both_permissions_changes_nothing(_):
     going = process.workdir("going")
     settings = {"extra_data_directories": going, "authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true"}
+    settings["super_users"] = "User:root"
     with node.Node(process.workdir("denied"), settings=settings) as only:
         only.create_topic("t", partitions=4)
         operations = ("--operation", "describe", "--operation", "alter_configs")

@@ -111,7 +111,7 @@ OUTCOME = {"dry_run", "changed", "done", "deleted", "created", "validated_only",
 @contextlib.contextmanager
 def prepared(source):
     listeners = {f"{name}_listener": f"127.0.0.1:{process.free_port()}" for name in ("admin", "schema_registry")}
-    acls = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true"}
+    acls = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true", "super_users": "User:root"}
     with linked.single_node("changes", **listeners, **acls) as broker:
         broker.run("topic", "create", "old", "in", "out", "open", "-p", 1)
         broker.create_topic("table", configs={"cleanup.policy": "compact"})

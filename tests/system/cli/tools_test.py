@@ -125,7 +125,7 @@ def a_dry_run_is_refused_like_the_deletion(_):
 
 @cases.case
 def refusals_name_the_permission_and_no_actor(_):
-    with started(authorizer_enable="true", allow_everyone_if_no_acl_found="true") as broker:
+    with started(authorizer_enable="true", allow_everyone_if_no_acl_found="true", super_users="User:root") as broker:
         deny = ("acl", "add", "--user", "*", "--deny", "--operation", "all")
         check_contains(broker.run(*deny, "--topic", "a,b", code=2).err, "matches no topic")
         check_contains(broker.run(*deny, "--group", "a,b").err, "not a list")
