@@ -11,6 +11,8 @@ std::string certificate_expiries::warning(std::int64_t peer_expiry_s, std::int64
   if (peer_expiry_s > 0)
     listeners[peer_expiry_s].emplace_back("peer");
   const std::lock_guard lock{mutex_};
+  if (!refusals_.empty())
+    return refusals_.begin()->second;
   for (const auto& [listener, expiry_s] : by_listener_)
     listeners[expiry_s].push_back(listener);
   if (listeners.empty() || listeners.begin()->first - now_s > notice_s)
@@ -20,8 +22,10 @@ std::string certificate_expiries::warning(std::int64_t peer_expiry_s, std::int64
   auto when = days > 1 ? "expires within " + std::to_string(days) + " days" : "expires within a day";
   return "the certificate chain " + (expiry_s <= now_s ? "has expired" : when)
          + " (listeners: " + strings::join(names, ", ")
-         + "): replace its files, for example with `troupe cert node --force`, after `troupe cert authority --force` "
-           "if the CA expires";
+         + "): replace its files, for example with `troupe cert node --force`; if the CA expires, create a new one in "
+           "another "
+           "directory, then (1) add it to ca.pem on all nodes and clients, (2) give each node a certificate from it, "
+           "and (3) remove the old CA";
 }
 
 } // namespace troupe

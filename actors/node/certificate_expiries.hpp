@@ -13,11 +13,17 @@ class certificate_expiries : public std::enable_shared_from_this<certificate_exp
 public:
   /// Makes a listener with TLS report each certificate that it loads.
   void follow(std::string listener, std::optional<net::tls_settings>& tls) {
-    if (tls)
-      tls->on_loaded = [self = shared_from_this(), listener = std::move(listener)](std::int64_t expiry_s) {
-        const std::lock_guard lock{self->mutex_};
-        self->by_listener_[listener] = expiry_s;
-      };
+    if (!tls)
+      return;
+    tls->on_host_lost = [self = shared_from_this(), listener](const std::string& cause) {
+      const std::lock_guard lock{self->mutex_};
+      self->refusals_[listener] = cause;
+    };
+    tls->on_loaded = [self = shared_from_this(), listener = std::move(listener)](std::int64_t expiry_s) {
+      const std::lock_guard lock{self->mutex_};
+      self->by_listener_[listener] = expiry_s;
+      self->refusals_.erase(listener);
+    };
   }
 
   void collect(metrics::sink& to) const {
@@ -28,12 +34,14 @@ public:
         to.sample({{"listener", listener}}, static_cast<double>(expiry_s));
   }
 
-  /// About the first to expire, from 30 days before; else empty. `peer_expiry_s` is 0 without TLS between nodes.
+  /// About a refused renewal, or the first to expire from 30 days before; else empty.
+  /// `peer_expiry_s` is 0 without TLS between nodes.
   std::string warning(std::int64_t peer_expiry_s, std::int64_t now_s) const;
 
 private:
   mutable std::mutex mutex_;
   std::map<std::string, std::int64_t> by_listener_;
+  std::map<std::string, std::string> refusals_; ///< by listener
 };
 
 } // namespace troupe

@@ -4,9 +4,12 @@
 #include "actors/node/node_peers.hpp"
 #include "actors/peer/tls.hpp"
 #include "actors/security/node_security.hpp"
+#include "config/node/listener_security.hpp"
 #include "config/node/store_settings.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/security/http_client.hpp"
+
+#include <fmt/format.h>
 
 namespace troupe {
 
@@ -29,6 +32,22 @@ result<void> check_node_credentials(config::node_options options) {
   }
   const system_clock clock;
   return security::node_security::create(options, clock).map([](const auto&) {});
+}
+
+std::vector<std::string> certificate_warnings(const config::node_options& options) {
+  std::vector<std::string> warnings;
+  for (const auto& listener : config::effective_listeners(options)) {
+    const auto tls = listener_settings_of(listener, options).tls;
+    if (!tls || !options.is_broker())
+      continue;
+    const auto& host = tls->hosts.front();
+    if (auto loaded = net::tls_context::load(*tls); loaded && !(*loaded)->certifies(host))
+      warnings.push_back(fmt::format(
+          "the certificate of listener {} in {} does not name {}, so clients that verify host "
+          "names reject it: issue one with `--host {}`",
+          listener.name, net::is_pem_text(tls->certificate) ? "the configuration" : tls->certificate, host, host));
+  }
+  return warnings;
 }
 
 } // namespace troupe

@@ -9,4 +9,7 @@ namespace troupe {
 /// Loads them with the code that a starting node runs. Opens no socket and writes no file.
 result<void> check_node_credentials(config::node_options options);
 
+/// For each Kafka listener whose certificate does not name its advertised host. Unreadable certificates are left out.
+std::vector<std::string> certificate_warnings(const config::node_options& options);
+
 } // namespace troupe

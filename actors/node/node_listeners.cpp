@@ -2,6 +2,7 @@
 
 #include "config/node/listener_security.hpp"
 #include "config/node/registry_listener.hpp"
+#include "config/text/text.hpp"
 #include "runtime/net/socket.hpp"
 
 namespace troupe {
@@ -19,6 +20,7 @@ std::optional<net::tls_settings> tls_settings_of(const config::listener_options&
   tls.owner = listener.name.empty() ? "the admin listener" : "listener " + listener.name;
   tls.passwords = {listener.ssl_keystore_password, listener.ssl_key_password};
   tls.ca_password = listener.ssl_truststore_password;
+  tls.hosts = {listener.advertised_host.empty() ? listener.host : listener.advertised_host};
   return tls;
 }
 
@@ -48,6 +50,11 @@ std::optional<net::tls_settings> admin_tls_of(const config::admin_address& where
   auto tls = tls_settings_of(config::admin_security(where, options));
   if (tls && tls->verify == net::peer_verification::required)
     tls->verify = net::peer_verification::requested; // health probes have no certificate
+  if (tls) {
+    tls->hosts = {where.host};
+    for (auto host : config::split_trimmed(options.admin_allowed_hosts, ','))
+      tls->hosts.emplace_back(host);
+  }
   return tls;
 }
 

@@ -126,7 +126,8 @@ int make_node_files(const cert_arguments& arguments, const streams& to) {
   const auto& directory = *issued;
   if (arguments.is_json)
     return print_cert_json(arguments, to, directory, name);
-  to.out << "# The certificate of node " << arguments.node << ", valid for " << arguments.days << " days:\n"
+  to.out << "# The certificate of node " << arguments.node << ", valid for " << arguments.days << " days"
+         << (hosts.empty() ? ". It names no host, so clients reject it; a listener needs --host:\n" : ":\n")
          << "tls_ca_file = \"" << certificate_path(directory, authority_name) << "\"\n"
          << "tls_certificate_file = \"" << certificate_path(directory, name) << "\"\n"
          << "tls_key_file = \"" << key_path(directory, name) << "\"\n";

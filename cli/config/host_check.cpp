@@ -6,6 +6,7 @@
 #include "cli/topology/states.hpp"
 #include "config/node/host_checks.hpp"
 #include "config/node/listener.hpp"
+#include "config/node/listener_security.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -18,6 +19,16 @@ namespace {
 bool runs_on_this_host(const config::node_options& node, const config::topology& file) {
   auto peer = config::parse_address(node.advertised_peer());
   return file.nodes.size() == 1 || !peer || config::is_loopback(peer->host);
+}
+
+/// A path that several nodes name may hold another certificate on each of their machines.
+bool shares_certificate_path(const config::node_options& node, const config::topology& file) {
+  for (const auto& own : config::effective_listeners(node))
+    for (const auto& other : file.nodes)
+      for (const auto& theirs : config::effective_listeners(other))
+        if (&other != &node && has_tls(own) && theirs.ssl_certificate_file == own.ssl_certificate_file)
+          return true;
+  return false;
 }
 
 } // namespace
@@ -41,6 +52,10 @@ host_findings check_on_this_host(const config::topology& file) {
     if (auto usable = check_node_credentials(node); !usable)
       found.errors.push_back({{}, "node " + node.name + " cannot start", usable.error().detail});
   }
+  for (const auto& node : file.nodes)
+    if (runs_on_this_host(node, file) || !shares_certificate_path(node, file))
+      for (auto& warning : certificate_warnings(node))
+        found.warnings.push_back({{}, "node " + node.name, std::move(warning)});
   for (const auto& [name, user] : file.users)
     if (auto password = user.read_password(); !password)
       found.warnings.push_back({user.where, "user '" + name + "' has no password here", password.error().detail});

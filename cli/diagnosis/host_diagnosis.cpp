@@ -68,22 +68,6 @@ result<std::int64_t> median_sync_us(const std::string& directory) {
   return times[times.size() / 2];
 }
 
-/// Empty if one of the host's addresses accepts a connection.
-std::string connection_problem(const net::address& peer) {
-  auto addresses = net::resolve(peer, true);
-  std::string problem = "its name does not resolve";
-  for (const auto& address : addresses.value_or(std::vector<net::socket_address>{})) {
-    auto begun = net::begin_connect(address);
-    const net::unique_socket socket{begun.value_or(-1)};
-    pollfd entry{socket.get(), POLLOUT, 0};
-    auto code = begun && ::poll(&entry, 1, peer_probe_ms) == 1 ? net::connect_error(socket.get()) : ETIMEDOUT;
-    if (code == 0)
-      return {};
-    problem = begun ? std::strerror(code) : sentence_of(begun.error());
-  }
-  return problem;
-}
-
 constexpr auto bind_host_advice = R"(write bind_host = "::" under its [[node]] to listen on every interface)";
 
 /// Empty unless the host resolves to one.
@@ -135,6 +119,8 @@ private:
       add("files", level::error, problem.message());
     if (auto usable = problems.empty() ? check_node_credentials(node) : result<void>{}; !usable)
       add("files", level::error, usable.error().detail);
+    for (const auto& warning : certificate_warnings(node))
+      add("files", level::warning, warning);
   }
 
   void check_disk(const std::string& directory, std::int64_t sick_ms) {
@@ -248,6 +234,21 @@ private:
 };
 
 } // namespace
+
+std::string connection_problem(const net::address& peer) {
+  auto addresses = net::resolve(peer, true);
+  std::string problem = "its name does not resolve";
+  for (const auto& address : addresses.value_or(std::vector<net::socket_address>{})) {
+    auto begun = net::begin_connect(address);
+    const net::unique_socket socket{begun.value_or(-1)};
+    pollfd entry{socket.get(), POLLOUT, 0};
+    auto code = begun && ::poll(&entry, 1, peer_probe_ms) == 1 ? net::connect_error(socket.get()) : ETIMEDOUT;
+    if (code == 0)
+      return {};
+    problem = begun ? std::strerror(code) : sentence_of(begun.error());
+  }
+  return problem;
+}
 
 std::string diagnosis::level_name() const {
   return level == diagnosis_level::ok ? "ok" : level == diagnosis_level::warning ? "warning" : "error";

@@ -3,6 +3,7 @@
 
 #include "cli/common/json.hpp"
 #include "config/node_options.hpp"
+#include "runtime/net/address.hpp"
 
 namespace troupe::command {
 
@@ -17,6 +18,9 @@ struct diagnosis {
   json as_json() const { return {{"check", check}, {"level", level_name()}, {"message", message}}; }
   bool operator==(const diagnosis&) const = default;
 };
+
+/// Empty if one of the host's addresses accepts a connection.
+std::string connection_problem(const net::address& peer);
 
 /// The nodes may be running. Writes a small temporary file to each data directory's disk, and leaves nothing behind.
 std::vector<diagnosis> diagnose_host(const std::vector<config::node_options>& nodes);

@@ -35,6 +35,8 @@ int run_node_command(const node_arguments& arguments, const streams& to) {
   auto* options = file ? file->find(file->selected) : nullptr;
   if (!options || report_foreign_data(to, *options))
     return exit_usage;
+  for (const auto& warning : certificate_warnings(*options))
+    report(to, "warning: " + warning);
   if (arguments.only_checks) {
     if (auto usable = check_node_credentials(*options); !usable) {
       report(to, usable.error().detail);

@@ -10,6 +10,7 @@
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 #include <sys/stat.h>
 
 namespace troupe::net {
@@ -144,6 +145,27 @@ result<std::int64_t> configure(SSL_CTX* context, const tls_settings& settings, b
   return check_own_dates(context, settings, is_replacement);
 }
 
+bool certifies_host(const SSL_CTX* context, const std::string& host) {
+  auto* own = SSL_CTX_get0_certificate(context);
+  return own
+         && (canonical_ip(host) ? X509_check_ip_asc(own, host.c_str(), 0)
+                                : X509_check_host(own, host.c_str(), host.size(), 0, nullptr))
+                == 1;
+}
+
+result<void> check_keeps_hosts(const SSL_CTX* current, const SSL_CTX* next, const tls_settings& settings) {
+  auto lost = std::ranges::find_if(settings.hosts, [&](const std::string& host) {
+    return certifies_host(current, host) && !certifies_host(next, host);
+  });
+  if (lost == settings.hosts.end())
+    return {};
+  auto cause = "the new certificate " + settings.certificate + " does not name " + *lost
+               + ", so clients would reject it: issue one with `--host " + *lost + "` before this node restarts";
+  if (settings.on_host_lost)
+    settings.on_host_lost(cause);
+  return fail(errc::invalid_argument, std::move(cause));
+}
+
 /// Changes when a file is rewritten or replaced, also behind a symbolic link. Never empty.
 std::string file_stamps(const tls_settings& settings) {
   std::string stamps;
@@ -177,6 +199,8 @@ result<bool> tls_context::reload() const {
     return false;
   std::shared_ptr<SSL_CTX> context{SSL_CTX_new(TLS_method()), SSL_CTX_free};
   auto expiry_s = configure(context.get(), settings_, context_ != nullptr);
+  if (expiry_s && context_)
+    expiry_s = check_keeps_hosts(context_.get(), context.get(), settings_).map([&] { return *expiry_s; });
   ERR_clear_error();
   retry_at_s_ = expiry_s || !context_ ? INT64_MAX : next_attempt_s(settings_, now_s);
   if (!expiry_s && !has_changed)
@@ -193,6 +217,11 @@ result<bool> tls_context::reload() const {
 std::int64_t tls_context::expires_at_s() const {
   const std::lock_guard lock{mutex_};
   return expires_at_s_;
+}
+
+bool tls_context::certifies(const std::string& host) const {
+  const std::lock_guard lock{mutex_};
+  return certifies_host(context_.get(), host);
 }
 
 ssl_ptr tls_context::new_session() const {

@@ -8,6 +8,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <vector>
 
 #include <openssl/types.h>
 
@@ -36,6 +37,10 @@ struct tls_settings {
   std::string ca_password{};
   /// Called with the new expires_at_s() after each successful load.
   std::function<void(std::int64_t)> on_loaded{};
+  /// What clients connect to. A new certificate is refused if it lacks one of these that the current one names.
+  std::vector<std::string> hosts{};
+  /// Called with the cause of such a refusal.
+  std::function<void(const std::string&)> on_host_lost{};
 };
 
 /// Thread-safe. Sessions are never resumed or renegotiated, so each connection is verified against the current files.
@@ -51,6 +56,9 @@ public:
 
   /// When the own certificate or one of its chain expires, in seconds since 1970.
   std::int64_t expires_at_s() const;
+
+  /// Whether a client that connects to `host` accepts the names in the own certificate.
+  bool certifies(const std::string& host) const;
 
   /// A session for one connection. `host` is sent by SNI and verified.
   ssl_ptr connecting(const std::string& host = {}) const;

@@ -13,6 +13,7 @@ int run_node(const config::node_options& options, const troupe::application&, co
 }
 
 result<void> check_node_credentials(config::node_options) { return {}; }
+std::vector<std::string> certificate_warnings(const config::node_options&) { return {}; }
 
 int run_node_without_actors(const config::node_options& options, const std::function<void()>&) {
   latest_node_options = options;
