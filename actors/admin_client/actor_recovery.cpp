@@ -132,9 +132,10 @@ result<void> drop_repartitioned(admin_client& admin, const actor_reset& plan, cl
 std::vector<std::string> reset_warnings(admin_client& admin, const metadata::actor_definition& actor) {
   std::vector<std::string> warnings;
   for (const auto& input : actor.inputs)
-    if (std::ranges::any_of(
-            admin.list_offsets(input, admin_client::earliest).value_or(admin_client::partition_offsets{}),
-            [](const auto& first) { return first.second > offset{0}; }))
+    if (auto starts = admin.list_offsets(input, admin_client::earliest); !starts)
+      warnings.push_back("it is unknown whether topic '" + input
+                         + "' still has the records to rebuild the state: " + starts.error().detail);
+    else if (std::ranges::any_of(*starts, [](const auto& first) { return first.second > offset{0}; }))
       warnings.push_back("the oldest records of topic '" + input
                          + "' are deleted, so the state cannot be rebuilt from it");
   if (std::ranges::any_of(list_workers(admin).value_or(std::vector<worker::node_report>{}), [&](const auto& host) {

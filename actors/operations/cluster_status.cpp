@@ -95,8 +95,9 @@ std::vector<cluster_problem> list_problems(const cluster_status& status) {
         {problem_kind::quorum, "the cluster has no active controller: topics cannot be created or altered"});
   if (status.admin && !status.admin->quorum_problem.empty())
     problems.push_back({problem_kind::quorum, status.admin->quorum_problem});
-  else if (status.controller < 0)
-    problems.back().message += "; if a majority of the controllers is lost for good, see `troupe recover --help`";
+  else if (status.controller < 0 && !status.admin) // a node that names no problem has only just lost its leader
+    problems.back().message += "; start the controllers that are down, and check the network; only if a majority of "
+                               "the controllers is lost for good, see `troupe recover --help`";
   if (status.nodes.empty())
     problems.push_back({problem_kind::node, "the cluster has no active broker"});
   for (auto& node : status.nodes) {

@@ -14,7 +14,7 @@ namespace {
 /// `given` is what a shift starts from, or the offsets to set.
 result<offsets_by_partition> target_offsets(admin_client& admin, const offset_reset& request, const std::string& name,
                                             offsets_by_partition given) {
-  auto topic = admin.await_topic(name);
+  auto topic = admin.describe_topic(name);
   if (!topic)
     return fail(std::move(topic));
   auto is_left_out = [&](partition_id partition) {
@@ -31,6 +31,7 @@ result<offsets_by_partition> target_offsets(admin_client& admin, const offset_re
   if (const auto* shift = std::get_if<offset_shift>(&request.target))
     for (auto& [partition, at] : given)
       at = at + std::min(shift->records, INT64_MAX - at.value());
+  std::erase_if(topic->partitions, [&](const auto& one) { return !given.contains(one.partition); });
   return within_logs(admin, *topic, std::move(given));
 }
 

@@ -29,6 +29,8 @@ class progress_sink {
 public:
   virtual ~progress_sink() = default;
   virtual void show(const std::function<std::string()>& /*text*/) {}
+  /// For what the user must read even if a later step fails.
+  virtual void warn(const std::string& /*text*/) {}
 };
 
 } // namespace troupe::command

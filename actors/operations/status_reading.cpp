@@ -88,7 +88,8 @@ void check_actors(admin_client& client, cluster_status& status) {
 
 void check_dead_letters(admin_client& client, cluster_status& status) {
   for (const auto& [name, actor] : list_actors(client).value_or(actors_by_name{}))
-    if (count_waiting_letters(client, actor).value_or(0) > 0)
+    if (auto waiting = count_waiting_letters(client, actor);
+        has_report(waiting, "the dead letters of actor " + name, status) && *waiting > 0)
       status.warnings.push_back("actor " + actor.name + " has dead letters in topic '" + actor.dead_letter_topic
                                 + "'; once their cause is fixed, run `troupe actor replay " + actor.name + "`");
 }

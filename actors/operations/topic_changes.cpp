@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/link_admin.hpp"
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/wire/find_schema_registry.hpp"
@@ -18,9 +19,16 @@ bool has_config(admin_client& admin, const admin_client::resource& of, std::stri
          && std::ranges::any_of(*configs, [&](const auto& one) { return one.name == name && one.value == value; });
 }
 
+admin_client::outcome deletion_permission(admin_client& admin, const std::string& topic) {
+  const auto allowed = check_topic_permission(admin, security::acl_operation::remove, topic);
+  if (!allowed && allowed.error() != errc::permission_denied)
+    return {topic, wire::error_code::unknown_server_error, allowed.error().detail};
+  return {topic, allowed ? wire::error_code::none : wire::error_code::topic_authorization_failed};
+}
+
 admin_client::outcome record_deletion_refusal(admin_client& admin, const std::string& topic) {
-  if (!check_topic_permission(admin, security::acl_operation::remove, topic))
-    return {topic, wire::error_code::topic_authorization_failed};
+  if (auto permission = deletion_permission(admin, topic); !permission.ok())
+    return permission;
   auto is_mirror = [](const auto& one) {
     return static_cast<metadata::mirror_state>(one.state) != metadata::mirror_state::promoted;
   };
@@ -50,8 +58,8 @@ result<admin_client::outcomes> expected_topic_deletions(admin_client& admin, con
   for (const auto& name : names)
     if (std::ranges::count(*topics, name, &admin_client::topic_info::name) == 0)
       all.push_back({name, wire::error_code::unknown_topic_or_partition});
-    else if (!check_topic_permission(admin, security::acl_operation::remove, name))
-      all.push_back({name, wire::error_code::topic_authorization_failed});
+    else if (auto permission = deletion_permission(admin, name); !permission.ok())
+      all.push_back(std::move(permission));
     else if (is_disabled)
       all.push_back({name, wire::error_code::topic_deletion_disabled, "delete.topic.enable is false"});
     else if (name == metadata::schemas_topic_name && serves_registry(admin, cluster->controller))
@@ -70,9 +78,14 @@ discard_list partition_discards(admin_client& admin, const std::string& topic, s
            + " --partitions " + std::to_string(partitions)
            + "` does both. The state of other types does not follow its keys.";
   };
-  if (auto found = admin.describe_topic(topic); found && std::ssize(found->partitions) < partitions)
-    std::ranges::transform(stateful_readers(admin, topic).value_or(discard_list{}), std::back_inserter(warnings),
-                           warning);
+  const auto readers = admin.describe_topic(topic).and_then([&](const auto& found) {
+    return std::ssize(found.partitions) < partitions ? stateful_readers(admin, topic) : discard_list{};
+  });
+  if (readers)
+    std::ranges::transform(*readers, std::back_inserter(warnings), warning);
+  else if (is_unavailable(readers.error()))
+    warnings.push_back("It is unknown whether an actor has state by the partitions of " + topic + ": "
+                       + readers.error().detail);
   return warnings;
 }
 

@@ -76,6 +76,8 @@ int elect(const elect_arguments& arguments, const streams& to, admin_client& cli
     discard_list losses;
     if (auto previews = preview_elections(client, chosen, true))
       std::ranges::transform(*previews, std::back_inserter(losses), election_text);
+    else
+      losses.push_back("The election may lose records, which cannot be counted: " + previews.error().detail);
     return losses;
   };
   if (arguments.is_unclean

@@ -1,5 +1,6 @@
 // troupe cluster reassign: spreads the replicas of partitions over brokers, and waits until they are there.
 #include "actors/admin_client/placement_admin.hpp"
+#include "actors/admin_client/tier_admin.hpp"
 #include "cli/cluster/cluster_view.hpp"
 #include "cli/cluster/replica_placement.hpp"
 #include "cli/commands.hpp"
@@ -119,7 +120,10 @@ result<void> keep_off(const reassign_arguments& arguments, const streams& to, ad
 int reassign(const reassign_arguments& arguments, const streams& to, admin_client& client) {
   if (arguments.cancels)
     return cancel_reassignments(arguments, to, client);
-  auto balancer = describe_moves(client).value_or(wire::move_report{});
+  const auto described = describe_moves(client);
+  if (!described && is_unavailable(described.error()))
+    return report(to, "cannot check which brokers are drained: " + sentence_of(described.error()));
+  auto balancer = described.value_or(wire::move_report{});
   auto all = plan(arguments, balancer, client);
   if (!all)
     return report(to, all.error());

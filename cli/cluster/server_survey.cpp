@@ -1,5 +1,6 @@
 #include "cli/cluster/server_survey.hpp"
 
+#include "actors/admin_client/tier_admin.hpp"
 #include "runtime/base/io_threads.hpp"
 
 #include <algorithm>
@@ -19,6 +20,8 @@ void ask_server(connection_arguments connection, server_opinion& one) {
       if (auto quorum = opened->admin().describe_quorum(); quorum && quorum->leader >= 0) {
         one.controller = quorum->leader;
         one.controller_epoch = quorum->term;
+      } else if (!quorum && !is_unavailable(quorum.error())) {
+        one.quorum_refusal = quorum.error().detail;
       }
       return cluster.id;
     });
@@ -61,7 +64,7 @@ std::vector<std::string> disagreements(const std::vector<server_opinion>& all, c
       found.push_back("cannot log in at every server: " + one.cluster_id.error().detail);
     else if (one.cluster_id && *one.cluster_id != *best.cluster_id)
       found.push_back("the server " + one.server + " belongs to another cluster, " + *one.cluster_id);
-    else if (one.cluster_id && one.controller < 0 && best.controller >= 0)
+    else if (one.cluster_id && one.controller < 0 && one.quorum_refusal.empty() && best.controller >= 0)
       found.push_back("the server " + one.server + " is running, but does not reach the active controller, node "
                       + std::to_string(best.controller) + ": check the network between them");
   }

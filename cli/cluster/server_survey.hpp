@@ -11,6 +11,7 @@ struct server_opinion {
   std::int32_t controller = -1;     ///< -1: it reaches none, or the user may not ask
   std::int32_t controller_epoch = -1;
   std::vector<std::string> brokers{}; ///< the addresses that it knows
+  std::string quorum_refusal{};       ///< why it does not say whether it reaches a controller
 };
 
 /// The connection's servers in order. If none reaches a controller, the other brokers that they know follow.

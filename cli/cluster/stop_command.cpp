@@ -28,8 +28,11 @@ result<void> check_sees_all_topics(admin_client& client, const metadata::stop_fa
   std::set<std::string> seen;
   for (const auto& partition : facts.partitions)
     seen.insert(partition.name.substr(0, partition.name.rfind('/')));
-  for (const auto& directory :
-       client.describe_log_directories(node).value_or(std::vector<admin_client::log_directory>{}))
+  const auto directories = client.describe_log_directories(node);
+  if (!directories)
+    return fail(directories.error().code,
+                "cannot list the replicas of node " + std::to_string(node) + ": " + directories.error().detail);
+  for (const auto& directory : *directories)
     for (const auto& [topic, sizes] : directory.replica_bytes)
       if (!seen.contains(topic))
         return fail(errc::not_found, "node " + std::to_string(node)
@@ -46,7 +49,8 @@ result<metadata::stop_verdict> ask_about_stop(admin_client& client, const stop_a
   if (!verdict.is_known)
     return fail(errc::invalid_argument, "there is no node " + std::to_string(arguments.node)
                                             + " in this cluster: `troupe cluster status` lists the nodes");
-  if (!verdict.allows(arguments.accepts_downtime) || !node->is_broker || node->is_fenced || !node->sickness.empty())
+  if (!verdict.allows(arguments.accepts_downtime) || !node->is_broker || node->is_fenced || !node->follows_quorum
+      || !node->sickness.empty())
     return verdict;
   return check_sees_all_topics(client, *facts, arguments.node).map([&] { return std::move(verdict); });
 }

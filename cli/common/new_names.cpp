@@ -25,14 +25,20 @@ std::string did_you_mean(std::string_view name, std::vector<std::string_view> kn
   return nearest.empty() ? "" : "; did you mean '" + nearest + "'?";
 }
 
-result<topic_info> await_or_create_topic(const streams& to, admin_client& admin, const std::string& name) {
+result<topic_info> await_or_create_topic(const streams& to, admin_client& admin, const std::string& name,
+                                         std::optional<std::int32_t> only) {
   auto before = admin.describe_topic(name);
   if (!before && (before.error() == errc::io_error || before.error() == errc::timed_out)) // retried already
     return before;
-  auto topic = admin.await_topic(name, true);
+  auto topic = before && only ? before : admin.await_topic(name, true);
   if (topic && !before && before.error() == errc::not_found)
     report(to,
            "created topic '" + name + "', which did not exist" + did_you_mean(name, listed_names(admin.list_topics())));
+  if (!topic || !only)
+    return topic;
+  topic = topic->only({partition_id{*only}});
+  if (topic && topic->partitions.front().leader < 0) // this request waits for the leader
+    return admin.list_offsets(*topic, admin_client::earliest).map([&](const auto&) { return *topic; });
   return topic;
 }
 

@@ -1,6 +1,7 @@
 #include "cli/common/progress.hpp"
 
 #include "actors/operations/moment.hpp"
+#include "runtime/base/text.hpp"
 
 #include <ostream>
 
@@ -34,6 +35,10 @@ void progress::show(const std::function<std::string()>& text) {
     err_ << '\r' << text() << "\x1b[K" << std::flush;
   else
     err_ << text() << std::endl;
+}
+
+void progress::warn(const std::string& text) {
+  err_ << (has_written_ && is_terminal_ ? "\r\x1b[K" : "") << "warning: " << printable(text) << '\n';
 }
 
 } // namespace troupe::command

@@ -21,6 +21,7 @@ public:
 
   /// Shows what `text` gives, once a second at the most and not in the first second.
   void show(const std::function<std::string()>& text) override;
+  void warn(const std::string& text) override;
 
 private:
   std::ostream& err_;

@@ -19,9 +19,12 @@ struct group_row {
   std::string topic; // empty: none
   partition_id partition{-1};
   offset committed = no_offset;
-  offset end = no_offset; // not known where the topic is gone
+  offset end = no_offset; // not known where the topic is gone or the leader does not respond
   std::vector<const group_member*> readers{};
   std::optional<std::int64_t> share_lag{}; // set in a share group, where `committed` is the start offset; -1: unknown
+  bool is_gone = false;                    // the partition no longer exists
+
+  bool has_unknown_lag() const { return committed != no_offset && !is_gone && !lag(); }
 
   std::optional<std::int64_t> lag() const {
     if (share_lag)
@@ -37,19 +40,30 @@ struct group_picture {
   std::vector<group_row> rows;
 };
 
+/// Has every partition of the topic, with no_offset where the end is unknown.
+result<admin_client::partition_offsets> known_ends(admin_client& client, const std::string& name) {
+  return client.describe_topic(name).map([&](const topic_info& topic) {
+    auto led = topic;
+    std::erase_if(led.partitions, [](const auto& one) { return one.leader < 0; });
+    auto ends = client.list_offsets(led, admin_client::latest).value_or(admin_client::partition_offsets{});
+    for (const auto& one : topic.partitions)
+      ends.try_emplace(one.partition, no_offset);
+    return ends;
+  });
+}
+
 /// The ends of the topics that the rows name.
 void add_ends(admin_client& client, std::vector<group_row>& rows) {
-  admin_client::topic_offsets ends;
+  std::map<std::string, result<admin_client::partition_offsets>> by_topic;
   for (auto& row : rows) {
     if (row.topic.empty())
       continue;
-    auto [known, is_new] = ends.try_emplace(row.topic);
-    if (is_new)
-      if (auto topic = client.await_topic(row.topic))
-        if (auto found = client.list_offsets(*topic, admin_client::latest))
-          known->second = std::move(*found);
-    if (auto end = known->second.find(row.partition); end != known->second.end())
-      row.end = end->second;
+    if (!by_topic.contains(row.topic))
+      by_topic.emplace(row.topic, known_ends(client, row.topic));
+    const auto& ends = by_topic.at(row.topic);
+    row.is_gone = ends ? !ends->contains(row.partition) : ends.error() == errc::not_found;
+    if (ends && !row.is_gone)
+      row.end = ends->at(row.partition);
   }
 }
 
@@ -103,7 +117,10 @@ std::string to_text(const group_picture& seen) {
     auto lag = row.lag();
     const auto* reader = row.readers.empty() ? nullptr : row.readers.front();
     table.row({row.topic.empty() ? "-" : row.topic, row.topic.empty() ? "-" : std::to_string(row.partition.value()),
-               number_or_dash(row.committed), number_or_dash(row.end), lag ? std::to_string(*lag) : "-",
+               number_or_dash(row.committed), number_or_dash(row.end),
+               lag                     ? std::to_string(*lag)
+               : row.has_unknown_lag() ? "unknown"
+                                       : "-",
                reader ? reader->member_id : "-", reader ? reader->host : "-", reader ? reader->client_id : "-"});
     for (const auto* other : row.readers)
       if (other != reader)
@@ -163,15 +180,17 @@ int summarize_groups(const std::vector<admin_client::group_listing>& groups, con
     std::int64_t lag = 0;
     for (const auto& row : seen->rows)
       lag += row.lag().value_or(0);
-    table.row({group.name, seen->group.state, std::to_string(seen->group.members.size()), std::to_string(lag),
-               std::to_string(seen->group.coordinator), seen->group.type});
+    const auto is_unknown = std::ranges::any_of(seen->rows, &group_row::has_unknown_lag);
+    table.row({group.name, seen->group.state, std::to_string(seen->group.members.size()),
+               is_unknown ? "unknown" : std::to_string(lag), std::to_string(seen->group.coordinator),
+               seen->group.type});
     if (is_json)
       to.out << to_line({{"group", group.name},
                          {"state", seen->group.state},
                          {"protocol_type", group.protocol_type},
                          {"type", seen->group.type},
                          {"members", seen->group.members.size()},
-                         {"lag", lag},
+                         {"lag", is_unknown ? json() : json(lag)},
                          {"coordinator", seen->group.coordinator}});
   }
   if (!is_json)

@@ -321,9 +321,7 @@ int run_produce(const produce_arguments& arguments, const streams& to, session& 
   auto encoder = record_encoder::open(arguments.encoding, connected);
   if (!encoder)
     return report(to, encoder.error());
-  auto topic = await_or_create_topic(to, connected.admin(), arguments.producing.topic);
-  if (topic && arguments.partition)
-    topic = topic->only({partition_id{*arguments.partition}});
+  auto topic = await_or_create_topic(to, connected.admin(), arguments.producing.topic, arguments.partition);
   return topic ? produce_run{arguments, to, connected, *topic, *encoder}.run() : report(to, topic.error());
 }
 

@@ -12,8 +12,7 @@ namespace troupe::command {
 
 namespace {
 
-result<void> check_may_bootstrap(const config::topology& file, const std::string& path,
-                                 const config::node_options& node) {
+result<void> check_may_bootstrap(const config::node_options& node) {
   if (std::ranges::count(node.voters, node.node_id, &config::peer_endpoint::node_id) == 0 || node.voters.size() < 3)
     return fail(errc::invalid_argument,
                 "node " + node.name + " is not one of three or more controllers of a cluster file: choose one that is");
@@ -23,9 +22,6 @@ result<void> check_may_bootstrap(const config::topology& file, const std::string
   if (meta && !meta->cluster_id.empty())
     return fail(errc::already_exists, node.data_directory + " already belongs to cluster " + meta->cluster_id
                                           + "; if its quorum is lost, see `troupe recover --help`");
-  if (auto active = find_active_quorum(file, path))
-    return fail(errc::already_exists, "the cluster already runs, with node " + std::to_string(active->controller)
-                                          + " as its active controller: just start this node");
   return check_directory_owner(node.data_directory);
 }
 
@@ -34,8 +30,14 @@ int run_bootstrap(const directory_arguments& arguments, const streams& to) {
   const auto* node = file ? file->find(file->selected) : nullptr;
   if (!node || report_foreign_data(to, *node))
     return exit_usage;
-  if (auto may = check_may_bootstrap(*file, arguments.file, *node); !may)
+  if (auto may = check_may_bootstrap(*node); !may)
     return report(to, may.error());
+  const auto search = search_quorum(*file, arguments.file);
+  if (search.active)
+    return report(to, "the cluster already runs, with node " + std::to_string(search.active->controller)
+                          + " as its active controller: just start this node");
+  if (!search.rules_out_quorum(arguments, to))
+    return exit_failed;
   if (!arguments.is_json)
     to.out << "If this cluster has run before and an absent node still has its data, this creates a second cluster.\n";
   if (!arguments.confirm(to, "Is the cluster new?") && !arguments.is_dry_run)

@@ -14,6 +14,7 @@ struct directory_arguments {
   bool is_confirmed = false;
   bool is_dry_run = false;
   bool is_json = false;
+  bool assumes_no_quorum = false;
 
   void add_to(CLI::App& app);
   /// With --yes, or if the user types yes, and never in a dry run. Otherwise reports that nothing was changed.
@@ -29,7 +30,20 @@ struct active_quorum {
   std::optional<std::vector<admin_client::topic_info>> topics{};
 };
 
-/// What the file's brokers report; nothing if none names an active controller within two seconds.
-std::optional<active_quorum> find_active_quorum(const config::topology& file, const std::string& path);
+/// Without `active`, the cluster is known to have no quorum only as far as both lists are empty.
+struct quorum_search {
+  std::optional<active_quorum> active{};
+  std::vector<std::string> unknown{};     ///< for each node that runs but could not be asked, the cause
+  std::vector<std::string> unreachable{}; ///< the addresses that accept no connection
+  bool has_response = false;              ///< of any broker
+
+  /// For a step that would harm a working quorum. Reports what is not known, and returns whether the step may go on.
+  bool rules_out_quorum(const directory_arguments& arguments, const streams& to) const;
+};
+
+/// Asks the file's brokers.
+quorum_search search_quorum(const config::topology& file, const std::string& path);
+/// Dedicated controllers have no Kafka listener. If a majority of them runs and no broker responds, they are `unknown`.
+void add_running_controllers(const config::topology& file, quorum_search& search);
 
 } // namespace troupe::command

@@ -100,8 +100,10 @@ int run_recover(const recover_arguments& arguments, const streams& to) {
     auto plan = recovery::plan_rejoin(fs, node->data_directory, node_id{node->node_id});
     if (!plan)
       return report_unplanned(to, plan.error());
-    auto running = plan->is_done ? std::nullopt : find_active_quorum(*file, arguments.file);
-    auto changes = find_replica_changes(*node, *plan->own, plan->recovered, running.value_or(active_quorum{}));
+    auto running = plan->is_done ? quorum_search{} : search_quorum(*file, arguments.file);
+    for (const auto& cause : running.unknown)
+      report(to, "warning: the list of replicas may be incomplete: " + cause);
+    auto changes = find_replica_changes(*node, *plan->own, plan->recovered, running.active.value_or(active_quorum{}));
     return carry_out(arguments, to, *plan, changes, recovery::rejoin);
   }
   auto* make_plan = arguments.drops_bad_entry ? recovery::plan_recovery_from_bad_entry : recovery::plan_recovery;
@@ -109,8 +111,14 @@ int run_recover(const recover_arguments& arguments, const streams& to) {
   if (!plan)
     return report_unplanned(to, plan.error());
   auto is_alone = node->peer_listener.empty() && plan->members.voters.size() == 1;
-  if (auto active = plan->is_done || is_alone ? std::nullopt : find_active_quorum(*file, arguments.file))
-    return report(to, why_not_recover(*active, plan->lineage.cluster_id));
+  if (!plan->is_done && !is_alone) {
+    auto search = search_quorum(*file, arguments.file);
+    if (search.active)
+      return report(to, why_not_recover(*search.active, plan->lineage.cluster_id));
+    add_running_controllers(*file, search);
+    if (!search.rules_out_quorum(arguments, to))
+      return exit_failed;
+  }
   auto apply = [&](storage::file_system& files, const recovery::recovery_plan& confirmed) {
     return recovery::recover(files, confirmed).and_then([&] { return store_recovery_choice(*node, arguments.keep); });
   };

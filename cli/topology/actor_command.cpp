@@ -1,6 +1,7 @@
 // troupe actor list|describe|pause|resume|restart
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/actor_recovery.hpp"
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/application/actor_replay.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
@@ -143,8 +144,11 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   if (!workers)
     return report(to, workers.error());
   auto status = actor_status(admin, *actor, *workers);
-  const auto letters = status["lag"].is_null() ? 0 : count_waiting_letters(admin, *actor).value_or(0);
-  status["letters_to_replay"] = letters;
+  const auto waiting =
+      status["lag"].is_null() ? fail(errc::busy, "its offsets cannot be read") : count_waiting_letters(admin, *actor);
+  const auto letters = waiting.value_or(0);
+  const auto is_unknown = !waiting && !actor->dead_letter_topic.empty() && is_unavailable(waiting.error());
+  status["letters_to_replay"] = is_unknown ? json() : json(letters);
   text_table configs;
   for (auto& [key, value] : to_configs(*actor))
     configs.row({key, value});
@@ -156,6 +160,8 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
            << status_table(status["instances"]) << time_table(status["instances"])
            << open_call_table(status["instances"], wall_ms_of(admin)) << slow_calls(status["instances"])
            << (status["standbys"].empty() ? "" : "\n") << status_table(status["standbys"]);
+  if (is_unknown && !arguments.is_json)
+    to.out << "\nthe number of its dead letters is unknown: " << waiting.error().detail << '\n';
   if (letters > 0 && !arguments.is_json)
     to.out << "\ndead letters that wait for `troupe actor replay " << actor->name << "`: at least " << letters << '\n';
   return exit_done;

@@ -1,5 +1,6 @@
 // Checks what the source's clients rely on besides topics: groups, ACLs, users and quotas.
 #include "actors/admin_client/group_commits.hpp"
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/link/check_steps.hpp"
 #include "actors/operations/link/link_groups.hpp"
 #include "runtime/metadata/link_settings.hpp"
@@ -20,7 +21,10 @@ void check_group_configs(link_check& check, const std::string& group) {
   const admin_client::resource resource{admin_client::resource_type::group, group};
   using entries = std::vector<admin_client::config_entry>;
   auto here = check.destination.describe_configs(resource).value_or(entries{});
-  for (const auto& entry : check.source.describe_configs(resource).value_or(entries{}))
+  const auto there = check.source.describe_configs(resource);
+  if (!there && is_unavailable(there.error()))
+    check.add(finding_severity::warning, "group", group, "its configs could not be checked: " + there.error().detail);
+  for (const auto& entry : there.value_or(entries{}))
     if (auto own = std::ranges::find(here, entry.name, &admin_client::config_entry::name);
         entry.source == admin_client::config_source::group && (own == here.end() || own->value != entry.value))
       check.add(finding_severity::warning, "group", group,

@@ -132,7 +132,10 @@ result<link_change> plan_link_deletion(admin_client& admin, const link_selection
                 "link " + link.name + " still has " + mirrors
                     + ": keep the records with `troupe link promote` or `failover`, or add --delete-mirrors");
   // A mirror without a leader can be deleted too.
-  link_change change{metadata::link_action::remove, link, measure_losses(admin, *losses).value_or(*losses),
+  const auto measured = measure_losses(admin, *losses);
+  if (!measured)
+    mirrors += " with an unknown number of records";
+  link_change change{metadata::link_action::remove, link, measured.value_or(*losses),
                      losses->topics.empty() ? "" : "deletes " + mirrors};
   change.groups = plan_group_changes(admin, change.losses, true).value_or(group_changes{});
   change.verdict = send_link_deletion(admin, change, true);

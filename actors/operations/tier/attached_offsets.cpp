@@ -71,13 +71,17 @@ result<client::offset_map> offsets_to_lower(admin_client& admin, const live_stor
 
 } // namespace
 
-result<void> save_group_offsets(const upkeep& run, const live_store& cluster) {
+result<void> save_group_offsets(const upkeep& run, const live_store& cluster, progress_sink& shown) {
   objects::blocking_store calls{*run.store.objects};
   if (auto earlier = calls.get(saved_offsets_key(cluster)); earlier || earlier.error() != errc::not_found)
     return earlier.map([](const auto&) {});
   auto saved = nlohmann::json::object();
-  // A coordinator that cannot load has none. Its groups then read records again, and skip none.
-  for (const auto& [group, offsets] : read_group_offsets(run.admin).value_or(offsets_by_group{}))
+  // This is no reason to stop, since a coordinator may be unable to load until the cluster is attached.
+  const auto groups = read_group_offsets(run.admin);
+  if (!groups)
+    shown.warn("cannot read the current group offsets, so groups may read records again, but will skip none: "
+               + sentence_of(groups.error()));
+  for (const auto& [group, offsets] : groups.value_or(offsets_by_group{}))
     for (const auto& [input, position] : offsets)
       saved[saved_offset_name(group, input)] = position.next.value();
   return calls.put(saved_offsets_key(cluster),

@@ -85,7 +85,7 @@ result<std::size_t> carry_out_attachment(const upkeep& run, const attachment_pla
   for (const auto& one : plan.partitions)
     if (one.keeps == kept_history::store && one.state && !one.state->is_tiered())
       loaded.insert(one.topic);
-  auto done = loaded.contains(std::string{metadata::offsets_topic_name}) ? save_group_offsets(run, plan.cluster)
+  auto done = loaded.contains(std::string{metadata::offsets_topic_name}) ? save_group_offsets(run, plan.cluster, shown)
                                                                          : result<void>{};
   if (done && run.arguments.keep == kept_history::store)
     done = alter_to_newer_topics(run.admin, plan.newer);

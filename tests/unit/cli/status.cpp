@@ -52,7 +52,8 @@ CAF_TEST(each problem has a sentence) {
     return problems.size() == 1 ? problems[0] : "not one problem but " + std::to_string(problems.size());
   };
   CAF_CHECK_EQUAL(one_problem([](auto& s) { s.controller = -1; }),
-                  "the cluster has no active controller: topics cannot be created or altered; if a majority of the "
+                  "the cluster has no active controller: topics cannot be created or altered; start the controllers "
+                  "that are down, and check the network; only if a majority of the "
                   "controllers is lost for good, see `troupe recover --help`");
   CAF_CHECK_EQUAL(one_problem([](auto& s) { s.nodes.clear(); }), "the cluster has no active broker");
   CAF_CHECK_EQUAL(one_problem([](auto& s) { s.nodes[0].is_fenced = true; }),

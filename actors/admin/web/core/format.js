@@ -34,7 +34,7 @@ export function timestamp(ms) {
   return date.toDateString() === new Date().toDateString() ? time : `${date.toLocaleDateString("sv")} ${time}`;
 }
 
-/** @param {number} number @param {string} noun */
+/** @param {Maybe<number>} number @param {string} noun */
 export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? "" : "s"}`;
 
 /** @param {string} text @param {string} filter */

@@ -60,7 +60,7 @@ function flowGraph({ actors, groups, topics }, filter) {
     if (actor.dead_letter_topic) connect(self, topic(actor.dead_letter_topic), 0, true);
   }
   for (const group of groups.filter(one => !actors.some(actor => actor.name === one.name))) {
-    const self = vertex(groupKind(group), group.name, group.state, `${plural(group.member_count ?? 0, "member")} · lag ${compact(group.lag)}`, toneOf(group.state));
+    const self = vertex(groupKind(group), group.name, group.state, `${plural(group.member_count, "member")} · lag ${compact(group.lag)}`, toneOf(group.state));
     for (const input of group.topics) connect(topic(input.name), self, group.member_count && byName.get(input.name)?.rates?.bytes_out);
   }
   return { vertices: [...vertices.values()], edges, omitted };

@@ -1,1 +1,1 @@
-troupe_test(testing ROOMS actors/testing runtime/simulated runtime/base runtime/record runtime/wire)
+troupe_test(testing ROOMS actors/operations actors/testing runtime/object_store runtime/simulated runtime/base runtime/record runtime/wire)

@@ -1,0 +1,51 @@
+#define CAF_SUITE failed_lookups
+#include "caf/test/unit_test.hpp"
+
+#include "actors/operations/permission_check.hpp"
+#include "actors/operations/tier/attached_offsets.hpp"
+#include "actors/operations/topic_changes.hpp"
+#include "runtime/simulated/simulated_object_store.hpp"
+
+#include <troupe/test_cluster.hpp>
+
+using namespace troupe;
+
+namespace {
+
+struct silent_cluster : command::progress_sink {
+  silent_cluster() { nodes.kill("n1"); }
+  void warn(const std::string& text) override { warnings += text; }
+
+  testing::test_cluster nodes;
+  admin_client admin{nodes.client().access(), {.timeout_ms = 1'000}};
+  std::string warnings;
+};
+
+} // namespace
+
+CAF_TEST_FIXTURE_SCOPE(outage, silent_cluster)
+
+CAF_TEST(a permission is neither granted nor denied) {
+  for (auto check : {command::check_topic_permission, command::check_group_permission}) {
+    const auto allowed = check(admin, security::acl_operation::read, "name");
+    CAF_REQUIRE(!allowed);
+    CAF_CHECK(allowed.error() != errc::permission_denied);
+    CAF_CHECK(allowed.error().detail.starts_with("cannot check the ACL read"));
+  }
+}
+
+CAF_TEST(more partitions may affect an unknown actor) {
+  CAF_CHECK(command::partition_discards(admin, "t", 2).at(0).starts_with("It is unknown"));
+}
+
+CAF_TEST(an attachment warns of the offsets that it cannot save) {
+  objects::simulated_bucket bucket{1, [](std::int64_t, const std::function<void()>& step) { step(); }};
+  command::opened_store store;
+  store.objects = std::make_unique<objects::simulated_object_store>(bucket);
+  command::live_store live;
+  live.cluster_id = "c";
+  CAF_CHECK(command::save_group_offsets({{}, store, admin}, live, *this).has_value());
+  CAF_CHECK(warnings.starts_with("cannot read the current group offsets"));
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
