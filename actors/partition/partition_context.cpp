@@ -48,6 +48,8 @@ metadata::tier_kind partition_context::wanted_tier() const {
 std::string_view partition_context::why_reserved() const {
   if (environment.schemas && topic_name == metadata::schemas_topic_name)
     return "only the schema registry writes to _schemas while schema_registry_listener is set";
+  if (!options.mirror_link.empty())
+    return "only its cluster link writes to a mirror";
   return {};
 }
 

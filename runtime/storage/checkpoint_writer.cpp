@@ -72,7 +72,7 @@ void checkpoint_writer::choose_format(bool has_changes) {
 
 void checkpoint_writer::update_entries(const topic_partition& name, const partition_checkpoint& state,
                                        const std::optional<checkpoint_changes>& changes) {
-  auto& partition = partitions_[name];
+  auto& partition = entries_[name];
   live_bytes_ -= partition.entries().size();
   add_pending(partition.update(name, state, changes));
   live_bytes_ += partition.entries().size();
@@ -80,7 +80,7 @@ void checkpoint_writer::update_entries(const topic_partition& name, const partit
 
 void checkpoint_writer::erase(const topic_partition& name) {
   encoded_.erase(name);
-  if (auto partition = partitions_.extract(name)) {
+  if (auto partition = entries_.extract(name)) {
     live_bytes_ -= partition.mapped().entries().size();
     add_pending(encode_entry(checkpoint_entry::erase_partition, name));
   }
@@ -139,7 +139,7 @@ result<void> checkpoint_writer::replace() {
       entries_for(checkpoint_entry::add_removed, removed_) + entries_for(checkpoint_entry::add_garbage, garbage_);
   std::vector<std::string_view> parts{std::string_view{}, lists};
   body_checksum_ = crc32c(lists);
-  for (const auto& [name, partition] : partitions_)
+  for (const auto& [name, partition] : entries_)
     body_checksum_ = crc32c(parts.emplace_back(partition.entries()), body_checksum_);
   auto header = incremental_header(lists.size() + live_bytes_, body_checksum_);
   parts.front() = header;

@@ -40,7 +40,7 @@ private:
   const segment_store_options& options_;
   bool is_incremental_ = false;
   std::map<topic_partition, std::string> encoded_; ///< the content until then
-  std::map<topic_partition, partition_entries> partitions_;
+  std::map<topic_partition, partition_entries> entries_;
   std::uint64_t live_bytes_ = 0; ///< of their entries
   std::set<topic_partition> removed_;
   std::set<segment_garbage> garbage_;

@@ -331,12 +331,12 @@ void local_replica::account_for_producers() {
   }
 }
 
-// A replica that copies a log cannot refuse producers, and all of them look new to it.
+// A replica that copies a log cannot refuse producers, and all of them look new to it. No client retries there.
 void local_replica::evict_producers() {
   const auto& pool = context_.environment.producers;
   if (auto idle_ms = pool ? pool->idle_limit_ms() : std::nullopt) {
-    auto is_copying = std::ranges::count(context_.role.state.isr, context_.environment.self) == 0
-                      || !context_.options.mirror_link.empty();
+    auto is_copying =
+        std::ranges::count(context_.role.state.isr, context_.environment.self) == 0 || !context_.why_reserved().empty();
     auto before = log_->producers().size();
     log_->evict_producers(context_.expiry_wall(), *idle_ms, is_copying && !pool->admits(true));
     pool->evictions += before - log_->producers().size();
