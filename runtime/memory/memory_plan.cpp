@@ -12,6 +12,8 @@ constexpr auto mib = static_cast<std::int64_t>(limits::mib);
 /// Older records are read from the page cache, which the kernel can take back.
 constexpr auto default_cache_max_bytes = 128 * mib;
 constexpr auto default_log_max_bytes = 320 * mib;
+/// A small share of any other pool only slows clients down, but this one would make them wait for minutes.
+constexpr auto producer_min_bytes = 16 * mib;
 
 memory_plan choose_budget(const memory_settings& settings, const process_limits& process) {
   if (settings.budget_bytes > 0)
@@ -43,7 +45,7 @@ memory_plan plan_memory(const memory_settings& settings, const process_limits& p
   // A sixth is left for code, metadata, actors and the allocator.
   auto rest = budget - budget / 6 - plan.request_bytes - plan.response_bytes - plan.replication_bytes - plan.read_bytes
               - plan.cleaner_bytes - plan.upload_bytes - plan.download_bytes;
-  plan.producer_bytes = std::clamp(rest - plan.unflushed_bytes, budget / 8, budget / 3);
+  plan.producer_bytes = std::max(std::clamp(rest - plan.unflushed_bytes, budget / 8, budget / 3), producer_min_bytes);
   if (settings.cache_bytes == 0)
     rest = std::min(rest, default_log_max_bytes);
   plan.log_bytes = std::max(rest, plan.unflushed_bytes);

@@ -58,6 +58,11 @@ CAF_TEST(the pools fit into any budget) {
   }
 }
 
+CAF_TEST(producers get what the other pools leave and never too little for ordinary clients) {
+  CAF_CHECK_EQUAL(plan_memory({}, container).producer_bytes, 72 * mib);
+  CAF_CHECK_EQUAL(plan_memory({30'000}, host).producer_bytes, 16 * mib);
+}
+
 CAF_TEST(a configured cache is honoured unless a limit forbids it) {
   for (auto cache : {mib, 2'000 * mib, 12'000 * mib})
     CAF_CHECK_EQUAL(plan_memory({0, cache}, host).cache_bytes, cache);
