@@ -47,12 +47,11 @@ void partition_state::play(const partition_role& role) {
     leave_role();
     replica_.sync(); // another replica may have failed
   }
-  auto tier_start = [this] { return std::pair{context_.tier().kind, context_.tier().start}; };
-  auto start_before = tier_start();
+  auto start_before = replica_.log_start();
   context_.role = role;
-  if (tier_start() != start_before)
-    reads_.announce_change();
   features_.join_wanted(parts());
+  if (replica_.log_start() != start_before)
+    reads_.announce_change();
   context_.counters->moved_away.set(context_.is_replica() ? 0 : 1);
   replica_.assignment_changed();
   features_.each(&partition_feature::on_assignment, !goes_on);
