@@ -68,15 +68,35 @@ std::optional<security::sasl_mechanism> password_login_of(const session_environm
   return std::nullopt;
 }
 
-/// The caller is an administrator. As long as it cannot delete its own login, the cluster keeps one that can log in.
-bool revokes_own_login(const operation_context& context, const std::string& user, const user_alteration& change) {
+/// Whether a user with a password, other than `user`, may alter the cluster from the caller's host.
+bool has_other_administrator(const session_environment& caller, const metadata::security_image& image,
+                             const std::string& user) {
+  const auto* acls = caller.security ? caller.security->acls() : nullptr;
+  auto is_found = false;
+  image.users().for_each([&](const std::string& name, const auto&) {
+    auto other = security::principal::of_user(name);
+    other.host = caller.principal.host;
+    is_found =
+        is_found
+        || (name != user
+            && (!acls
+                || acls->allows(image, other, metadata::acl_operation::alter, metadata::acl_resource::cluster, {})));
+  });
+  return is_found;
+}
+
+/// The caller is an administrator, so the last one can only be deleted by itself.
+bool revokes_last_administrator(const operation_context& context, const std::string& user,
+                                const std::map<std::string, user_alteration>& changes) {
   const auto mechanism = password_login_of(context.environment, user);
   auto image = context.view.image->security();
   if (!mechanism || !image.users().find(user))
     return false;
-  for (const auto& record : change.records)
-    image.replay(record);
-  return security::is_revoked({user, *mechanism}, image);
+  for (const auto& [name, change] : changes)
+    if (change.outcome.error_code == 0)
+      for (const auto& record : change.records)
+        image.replay(record);
+  return security::is_revoked({user, *mechanism}, image) && !has_other_administrator(context.environment, image, user);
 }
 
 class alter_credentials_operation final
@@ -91,9 +111,9 @@ public:
       users[upsertion.name].upsert(upsertion);
     metadata::alter_security change;
     for (auto& [name, user] : users) {
-      if (user.outcome.error_code == 0 && revokes_own_login(context, name, user))
+      if (user.outcome.error_code == 0 && revokes_last_administrator(context, name, users))
         user.reject(wire::error_code::policy_violation,
-                    "this would delete the credential that you are logged in with: log in as another administrator");
+                    "this would delete the credential that you are logged in with: first create another administrator");
       results().emplace_back(user.outcome).user = name;
       if (user.outcome.error_code == 0)
         change.credentials.insert(change.credentials.end(), user.records.begin(), user.records.end());

@@ -1,5 +1,6 @@
 """No single command locks the operator out, and a missing response is not taken for a fact."""
 
+import contextlib
 import pathlib
 
 import cluster
@@ -59,7 +60,10 @@ def an_administrator_keeps_its_own_login(folder):
         check_contains(server.run(*alter, "SCRAM-SHA-256").err, "deletes the user's SCRAM-SHA-512 credential")
         one.delete_user(as_itself=True)  # as Kafka's tools would ask
         server.run("user", "create", "second", *password, *own)
-        server.run("user", "delete", USER, *login(folder / "second.properties", "second"))
+        second = login(folder / "second.properties", "second")
+        with contextlib.suppress(OSError, ValueError):  # the deletion closes the connection
+            one.delete_user(as_itself=True)
+        expect(lambda: [row["user"] for row in server.command("user", "list", *second)], ["second"], "users")
 
 
 @cases.background
