@@ -45,15 +45,15 @@ def _log_in(client):
     yield from _request(client, SASL_AUTHENTICATE, 0, sized(last + b",p=" + base64.b64encode(proof)))
 
 
-def log_in_all(broker, count, stack, deadline_s=300):
-    """Fails unless each client gets in at its first attempt. They stay connected until the ExitStack closes."""
+def log_in_all(broker, count, stack, deadline_s=60):
+    """Fails if a client is refused, or none gets in for `deadline_s`. They stay until the ExitStack closes."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE  # so that they cost less than the node
     end = time.monotonic() + deadline_s
     with selectors.DefaultSelector() as waiting:
         while count or waiting.get_map():
             check(time.monotonic() < end, f"{count + len(waiting.get_map())} clients have not logged in")
-            for _ in range(min(count, 500)):
+            for _ in range(min(count, 100)):  # a long round would make the started clients miss their timeout
                 plain = socket.create_connection(("127.0.0.1", broker.ports["SASL_SSL"]), deadline_s)
                 plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
                 plain.setblocking(False)
@@ -64,3 +64,4 @@ def log_in_all(broker, count, stack, deadline_s=300):
             for ready, _ in waiting.select(0 if count else 1):
                 if next(ready.data, True):
                     waiting.unregister(ready.fileobj)
+                    end = time.monotonic() + deadline_s

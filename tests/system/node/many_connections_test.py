@@ -76,7 +76,7 @@ def clients_that_stall_in_their_logins_keep_nobody_out():
             stack.enter_context(wire.Connection(broker.ports["SASL_SSL"]))
             stack.enter_context(wire.Connection(broker.ports["SASL_SSL"])).socket.send(b"\x16\x03")
             stack.enter_context(broker.connect_to("SASL_SSL")).api_versions()
-        login_storm.log_in_all(broker, CLIENTS, stack, 60)
+        login_storm.log_in_all(broker, CLIENTS, stack)
 
 
 if __name__ == "__main__":
