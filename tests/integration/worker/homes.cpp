@@ -133,6 +133,7 @@ CAF_TEST(added partitions stop an entity until it is rescaled) {
   CAF_CHECK_EQUAL(cluster.ask("closing", "close later"), "");
   CAF_REQUIRE(cluster.admin.create_partitions({{"in", 7}}));
   CAF_REQUIRE(cluster.reports("run `troupe actor rescale a`"));
+  cluster.advance(1s); // the writer learns of the new partitions with its next metadata
   cluster.scatter(7);
   CHECK_CONTAINS(cluster.rescale({.instances = 5}), "has 7 partitions");
   CAF_CHECK_EQUAL(cluster.rescale({}), "");
