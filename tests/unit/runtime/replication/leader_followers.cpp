@@ -242,7 +242,9 @@ CAF_TEST(a throttled follower that is not in sync gets nothing before its time) 
 }
 
 CAF_TEST(a follower that is not in sync gets nothing without room on its way) {
-  story s{leading({1, 2, 3}, {1, 2}, 1, 5)};
+  auto start = leading({1, 2, 3}, {1, 2}, 1, 5);
+  start.lag_max_ms = 5 * leader_core::room_pause_ms; // so that the pause ends first
+  story s{start};
   s.write(9);
   s.core.set_room(node_id{3}, false);
   s.core.set_room(node_id{2}, false);
