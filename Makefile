@@ -61,7 +61,7 @@ test-all: test ## run test, test-rest and test-slow
 	@$(MAKE) test-rest
 	@$(MAKE) test-slow
 
-release-check: ## run the checks that CI leaves out because they seldom fail: test-slow, the packages, the chart, S3 servers and fuzzing
+release-check: ## run the checks that CI leaves out because they seldom fail: test-slow, the packages, the chart, S3 servers, other clients, the console and fuzzing
 	@.ci/run --release
 
 timing: ## check the tests' upper bounds on wall time; needs an idle machine

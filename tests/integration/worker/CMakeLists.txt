@@ -1,4 +1,5 @@
 troupe_test(worker SLOW actor_runs invariants rule_runs saga_runs ROOMS actors/testing runtime/topology)
+troupe_slow(worker/saga_runs)
 
 add_test(NAME worker/mutants-apply COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ledger/mutants.sh --check)
 add_test(NAME worker/saga-mutants-apply COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/saga/mutants.sh --check)

@@ -54,7 +54,7 @@ foreach(feature caching queues tiering transactions)
   troupe_slow(simulation_${feature}/seeds)
 endforeach()
 troupe_slow(simulation_cluster/more-seeds simulation_cluster/seeds simulation_cluster/thirty-brokers simulation_healing/seeds
-  simulation_links/seeds)
+  simulation_links/seeds simulation_cluster/same-seed-same-run)
 foreach(folder . healing ../disasters ../links ../queues ../tiering ../tiering/backups ../transactions ../write_caching)
   get_filename_component(path ${folder} ABSOLUTE)
   get_filename_component(room ${path} NAME)
