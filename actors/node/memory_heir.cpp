@@ -10,6 +10,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+extern "C" [[gnu::weak]] void __tsan_init();
+
 namespace troupe {
 
 namespace {
@@ -41,6 +43,8 @@ int wait_for_inheritance(void* parent) {
 
 // Signals that are meant for all of the node's processes, such as a terminal's, must not end the heir first.
 void appoint_memory_heir() noexcept {
+  if (&__tsan_init != nullptr) // the thread sanitizer takes every clone() for a fork, and aborts
+    return;
   static pid_t self = ::getpid();
   sigset_t all;
   sigset_t before;
