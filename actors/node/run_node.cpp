@@ -18,6 +18,7 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <mutex>
 
 #include <caf/all.hpp>
 #include <poll.h>
@@ -88,16 +89,21 @@ public:
   ending& operator=(const ending&) = delete;
 
   void set(const std::string& why) {
+    const std::lock_guard lock{mutex_};
     why_ = why;
     std::uint64_t one = 1;
     CHECK(::write(descriptor_, &one, sizeof one) == static_cast<ssize_t>(sizeof one));
   }
   int descriptor() const { return descriptor_; }
-  /// Only once the descriptor can be read.
-  const std::string& why() const { return why_; }
+  /// Empty until the descriptor can be read.
+  std::string why() const {
+    const std::lock_guard lock{mutex_};
+    return why_;
+  }
 
 private:
   int descriptor_;
+  mutable std::mutex mutex_;
   std::string why_;
 };
 
