@@ -241,7 +241,7 @@ format-check: ## fail where clang-format would change something
 
 lint: ## run clang-tidy, ruff, mypy and shellcheck on the files added since the first release
 	@$(install) lint
-	@JOBS=$(JOBS) python3 scripts/lint.py
+	@JOBS=$(JOBS) python3 -B scripts/lint.py
 
 clean: ## remove build/
 	@rm -rf build
