@@ -15,6 +15,15 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_options("SHELL:-Xclang -fno-pch-timestamp")
 endif()
 
+# Links the programs in the folders that are added after this call with mold, if the compiler can use it.
+function(troupe_use_fast_linker)
+  include(CheckLinkerFlag)
+  check_linker_flag(CXX -fuse-ld=mold TROUPE_HAS_MOLD)
+  if(TROUPE_HAS_MOLD AND NOT CMAKE_CROSSCOMPILING AND NOT TROUPE_SANITIZE)
+    add_link_options(-fuse-ld=mold)
+  endif()
+endfunction()
+
 # troupe_precompile(target optimized|unoptimized): compiles the target with a shared precompiled header of CAF and
 # spdlog. A header precompiled with optimization cannot be used without it, so there are two.
 function(troupe_precompile target kind)

@@ -14,7 +14,7 @@ libraries=(libcaf-dev libboost-dev libboost-serialization-dev libspdlog-dev libi
   libcurl4-openssl-dev libcpp-jwt-dev libre2-dev libpugixml-dev libprotobuf-dev)
 build=("${compiler[@]}" "${libraries[@]}" libjs-chart.js librocksdb-dev libprotoc-dev)
 # For configuring the tests and examples.
-tests=("${build[@]}" pkg-config librdkafka-dev python3 protobuf-compiler)
+tests=("${build[@]}" pkg-config librdkafka-dev python3 protobuf-compiler mold)
 
 packages_of() {
   case $1 in
