@@ -74,6 +74,8 @@ public:
 
   /// Of each key only the latest record need stay.
   bool is_compacted = false;
+  /// Set once the operator has stopped the copies to the object store, or disabled tiering.
+  std::optional<std::int64_t> copies_stopped_until_ms;
 
   /// Invents a record. Times lie around `now`, in no order.
   record_number invent(random_source& random, const place& where, int producer, timestamp_ms now,

@@ -2,11 +2,19 @@
 #include "caf/test/unit_test.hpp"
 
 #include "tests/simulation/disasters/conservation.hpp"
+#include "tests/support/paths.hpp"
+
+#include <fstream>
 
 using namespace troupe::simulation;
 using namespace troupe::simulation::cluster;
 
 namespace {
+
+using kept = operator_choice::history;
+
+const object_records first_value{{0, {"k", "v"}}};
+const object_records both_values{{0, {"k", "v"}}, {1, {"k", "w"}}};
 
 bool everything(const place&, std::int64_t) { return true; }
 
@@ -14,9 +22,13 @@ bool everything(const place&, std::int64_t) { return true; }
 struct one_record {
   one_record() { records.acknowledged({"A", where, 0, "k", "v", 0, true, false, 1'000}); }
 
-  holding in(const std::string& cluster, object_records content = {{0, {"k", "v"}}}, bool is_safe = true) const {
-    return {cluster, where, is_safe, std::make_shared<object_records>(std::move(content))};
+  holding in(const std::string& cluster, object_records content = first_value, copy_kind kind = on_all_replicas) const {
+    return {cluster, where, kind, std::make_shared<object_records>(std::move(content))};
   }
+  void survive(const census& left, operator_choice chosen = {}) {
+    records.survive("A", left, [chosen](const place&) { return chosen; });
+  }
+  std::uint64_t uses(loss one) const { return records.exceptions().at(static_cast<std::size_t>(one)); }
   bool says(const std::string& text) const { return report.why().find(text) != std::string::npos; }
 
   const place where{"t", 0};
@@ -30,7 +42,7 @@ struct one_record {
 CAF_TEST_FIXTURE_SCOPE(conservation_tests, one_record)
 
 CAF_TEST(any copy will do and none will not ) {
-  records.check_copies({in("B", {{0, {"k", "v"}}}, false)}, "");
+  records.check_copies({in("B", {{0, {"k", "v"}}}, on_a_replica)}, "");
   CAF_CHECK(!report.failed());
   records.check_copies({in("A", {{0, {"k", "other"}}})}, "");
   CAF_CHECK(says("has lost its last copy"));
@@ -60,53 +72,133 @@ CAF_TEST(a mirror that keeps deleted records must keep them) {
   CAF_CHECK(says("has lost its last copy"));
 }
 
-CAF_TEST(what a disaster leaves must become readable) {
-  records.lose("A", {in("A")}, everything);
-  records.check_readable({});
-  CAF_CHECK(says("no command has named it as lost"));
+CAF_TEST(the copies and the choice decide what is owed) {
+  auto duty_of = [](unsigned own, operator_choice chosen) { return fate_after({}, {own}, chosen).delivery; };
+  for (auto keeps : {kept::disks, kept::store}) {
+    CAF_CHECK(duty_of(on_all_replicas, {keeps}) == duty::must);
+    CAF_CHECK(duty_of(on_all_replicas, {keeps, true}) == duty::may_if_listed);
+    CAF_CHECK(duty_of(in_own_objects, {keeps, true}) == duty::must);
+    CAF_CHECK(duty_of(in_some_head, {keeps}) == duty::may_if_listed);
+    CAF_CHECK(duty_of(on_a_replica | in_stopped_copy, {keeps}) == duty::may);
+  }
+  CAF_CHECK(duty_of(in_newest_head, {kept::store}) == duty::must);
+  CAF_CHECK(duty_of(in_newest_head, {kept::disks}) == duty::may_if_listed);
+  CAF_CHECK(duty_of(on_all_replicas, {kept::mirror}) == duty::may_if_listed);
+  CAF_CHECK(fate_after({}, {0, on_all_replicas}, {kept::mirror}).delivery == duty::must);
 }
 
-CAF_TEST(what a disaster destroys frees its offset) {
-  records.lose("A", {in("A", {{0, {"k", "v"}}}, false)}, everything);
-  records.acknowledged({"A", where, 0, "l", "w"});
-  records.check_readable({in("A", {{0, {"l", "w"}}})});
+CAF_TEST(every loss has an exception and no disaster allows an aborted record) {
+  for (unsigned own = 0; own < 2 * in_stopped_copy; ++own)
+    for (auto keeps : {kept::disks, kept::store, kept::mirror})
+      for (auto elects_early : {false, true}) {
+        const auto after = fate_after({}, {own}, {keeps, elects_early});
+        CAF_CHECK_EQUAL(after.exception.has_value(), after.delivery != duty::must);
+        CAF_CHECK(fate_after({duty::must_not}, {own}, {keeps, elects_early}).delivery == duty::must_not);
+      }
+}
+
+CAF_TEST(every exception is a row of the manual) {
+  std::ifstream file{troupe::test::source_path("docs/design/data-safety.md")};
+  std::string page;
+  std::getline(file, page, '\0');
+  std::erase(page, '[');
+  for (const std::string row : loss_rows)
+    if (page.find("\n| " + row, page.find("## Ways to lose data")) == std::string::npos)
+      CAF_ERROR("no row begins with: " << row);
+}
+
+CAF_TEST(a compacted key must not vanish after a rollback) {
+  records.acknowledged({"A", where, 1, "k", "w", 0, true});
+  records.check_copies({in("A", both_values)}, "");
+  survive({in("A")});
+  const object_records newer{{1, {"k", "w"}}};
+  CAF_CHECK(!report.failed());
+  records.check_copies({in("A", newer, in_some_head), in("B", newer)}, "");
+  CAF_CHECK(says("('k' = 'v') has lost its last copy"));
+}
+
+CAF_TEST(compaction may remove a value whose successor has survived) {
+  survive({in("A", both_values)});
+  const census compacted{in("A", {{1, {"k", "w"}}})};
+  CAF_CHECK(records.check_copies(compacted, ""));
+  records.check_readable(compacted);
   CAF_CHECK_EQUAL(report.why(), "");
 }
 
-CAF_TEST(a record that is named as lost need not be readable but keeps its copy) {
-  records.check_copies({in("A")}, "");
-  records.name_as_lost("A", everything);
-  records.check_readable({});
-  CAF_CHECK(!report.failed());
+CAF_TEST(a plan cannot excuse the loss of a record that every replica has) {
+  survive({in("A")});
+  records.listed("A", everything);
+  records.discard_other_histories("A");
   records.check_copies({}, "");
   CAF_CHECK(says("has lost its last copy"));
 }
 
-CAF_TEST(a mirror follows a named gap only at the start of its source) {
-  for (auto [gap, keeps] : {std::pair{0, false}, {0, true}, {1, false}}) {
-    one_record run;
-    run.records.acknowledged({"A", where, 1, "l", "w"});
-    if (keeps)
-      run.records.keep_deleted_in("B");
-    object_records log{{0, {"k", "v"}}, {1, {"l", "w"}}};
-    run.records.check_copies({in("A", log), in("B", log)}, "");
-    auto lost = [at = gap](const place&, std::int64_t offset) { return offset == at; };
-    run.records.name_as_lost("A", lost);
-    run.records.name_gap("A", lost);
-    log.erase(gap);
-    run.records.check_readable({in("A", log), in("B", log)});
-    CAF_CHECK_EQUAL(run.report.failed(), gap > 0 || keeps);
-  }
+CAF_TEST(a plan must not list a surviving record as a gap) {
+  survive({in("A")});
+  records.check_gap("A", everything);
+  CAF_CHECK(says("a command lists it as lost"));
 }
 
-CAF_TEST(another history names only what reached the store after the disaster) {
+CAF_TEST(an aborted record must not be delivered after a recovery) {
+  records.forbid({"A", where, 1, "k", "w"});
+  survive({in("A", both_values)});
+  records.check_copies({in("A", both_values)}, "");
+  records.discard("A", everything, loss::link_cut);
+  records.check_readable({in("A", both_values)});
+  CAF_CHECK(says("was aborted"));
+}
+
+CAF_TEST(what a disaster leaves must become readable) {
+  survive({in("A")});
+  records.check_readable({});
+  CAF_CHECK(says("must deliver it"));
+}
+
+CAF_TEST(what a disaster destroys frees its offset and is counted) {
+  survive({in("A", first_value, on_a_replica)});
+  records.acknowledged({"A", where, 0, "l", "w"});
+  records.check_readable({in("A", {{0, {"l", "w"}}})});
+  CAF_CHECK_EQUAL(report.why(), "");
+  CAF_CHECK_EQUAL(uses(loss::replicas), 1u);
+}
+
+CAF_TEST(a record that is listed in another history need not be readable but keeps its copy) {
+  survive({in("A", first_value, in_newest_head)});
+  records.listed("A", everything);
+  records.check_readable({});
+  CAF_CHECK(!report.failed());
+  CAF_CHECK_EQUAL(uses(loss::other_history), 1u);
+  records.check_copies({}, "");
+  CAF_CHECK(says("has lost its last copy"));
+}
+
+CAF_TEST(a rollback undoes a deletion) {
+  records.deleting("A", where, 1, 0);
+  records.undo_deletions("A", 0, {in("A")});
+  survive({in("A")});
+  records.check_readable({});
+  CAF_CHECK(says("must deliver it"));
+}
+
+CAF_TEST(a mirror keeps what its source has lost) {
+  records.check_copies({in("A"), in("B")}, "");
+  survive({});
+  records.check_gap("A", everything);
+  CAF_CHECK(!report.failed());
+  records.check_readable({});
+  CAF_CHECK(says("must deliver it"));
+}
+
+CAF_TEST(a list of late uploads covers only what reached the store after the disaster) {
+  const census stored{in("A", first_value, in_some_head)};
   for (const bool is_late : {true, false}) {
     one_record run;
-    run.records.lose("A", is_late ? census{} : census{in("A")}, everything);
-    run.records.check_copies({in("A")}, "");
-    run.records.name_late_uploads("A", everything);
+    run.survive(is_late ? census{} : stored);
+    run.records.check_copies(stored, "");
+    run.records.listed("A", everything, loss::late_upload);
     run.records.check_readable({});
-    CAF_CHECK_EQUAL(run.report.failed(), !is_late);
+    CAF_CHECK_EQUAL(run.says("no command"), !is_late);
+    CAF_CHECK_EQUAL(run.uses(loss::late_upload), is_late ? 1u : 0u);
   }
 }
 
@@ -118,7 +210,7 @@ CAF_TEST(a deleted record keeps its offset) {
 }
 
 CAF_TEST(an aborted record is not delivered) {
-  records.aborted({"A", where, 1, "l", "w"});
+  records.forbid({"A", where, 1, "l", "w"});
   records.check_readable({in("A"), in("B", {{1, {"l", "w"}}})});
   CAF_CHECK(says("was aborted"));
 }
@@ -136,7 +228,7 @@ CAF_TEST(a cached record needs a copy once its own cluster has synced it) {
   records.acknowledged({"A", where, 1, "k2", "v", 0, false, true});
   const object_records cached{{1, {"k2", "v"}}};
   for (const std::string cluster : {"B", "A"}) {
-    records.check_copies({in("A"), in(cluster, cached, false)}, "");
+    records.check_copies({in("A"), in(cluster, cached, on_a_replica)}, "");
     records.check_copies({in("A")}, "");
     CAF_CHECK_EQUAL(report.failed(), cluster == "A");
   }
@@ -144,7 +236,7 @@ CAF_TEST(a cached record needs a copy once its own cluster has synced it) {
 
 CAF_TEST(a cached record whose only synced copy is wiped must stay readable) {
   records.acknowledged({"A", where, 1, "k2", "v", 0, false, true});
-  records.check_copies({in("A"), in("A", {{1, {"k2", "v"}}}, false)}, "");
+  records.check_copies({in("A"), in("A", {{1, {"k2", "v"}}}, on_a_replica)}, "");
   records.disk_wiped("A");
   records.check_copies({in("A")}, "");
   CAF_CHECK(!report.failed());

@@ -11,7 +11,7 @@ add_library(simulation-links OBJECT
   ../links/link_audit.cpp ../links/link_checker.cpp ../links/link_clients.cpp ../links/link_faults.cpp ../links/link_operator.cpp
   ../links/link_plan.cpp ../links/link_run.cpp ../links/link_workload.cpp ../links/log_copy.cpp)
 add_library(simulation-disasters OBJECT
-  ../disasters/census.cpp ../disasters/disasters.cpp ../disasters/recovery.cpp ../disasters/store_commands.cpp
+  ../disasters/census.cpp ../disasters/disasters.cpp ../disasters/recovery.cpp ../disasters/store_commands.cpp ../disasters/survivors.cpp
   healing/changing_nodes.cpp healing/damaged_data.cpp healing/healing_run.cpp healing/lasting_fault.cpp healing/operator_client.cpp
   healing/sick_nodes.cpp)
 # Apart, so that tests can show each of them a bad history.
@@ -20,7 +20,8 @@ add_library(simulation-cluster-checkers STATIC
   checkers/epoch_ends.cpp checkers/followers.cpp
   checkers/leaders.cpp checkers/liveness.cpp checkers/minimum.cpp checkers/partitions.cpp checkers/realtime.cpp checkers/retention.cpp
   checkers/stability.cpp checkers/terms.cpp checkers/views.cpp
-  ../disasters/conservation.cpp ../queues/queue_checker.cpp ../tiering/local_log_checker.cpp ../tiering/store_checker.cpp
+  ../disasters/conservation.cpp ../disasters/oracle.cpp
+  ../queues/queue_checker.cpp ../tiering/local_log_checker.cpp ../tiering/store_checker.cpp
   ../tiering/stored_records.cpp ../transactions/transaction_checker.cpp ../write_caching/window_checker.cpp)
 target_link_libraries(simulation-cluster-checkers PUBLIC simulation-parts)
 set(parts simulation-workloads simulation-links simulation-disasters)

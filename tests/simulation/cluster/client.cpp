@@ -132,14 +132,14 @@ written_to client::written(const place& where, std::int64_t offset, std::string 
   return record;
 }
 
-void client::conserve(written_to record) {
+void client::conserve(const written_to& record) {
   if (world_.drawn.standalone)
     return;
   if (world_.drawn.is_clone)
-    return world_.records.written_by_clone(std::move(record));
+    return world_.records.forbid(record);
   if (record.is_cached && world_.disks.copies(record.where, record.offset, 0) == 0)
     world_.features.saw(feature::caching);
-  world_.records.acknowledged(std::move(record));
+  world_.records.acknowledged(record);
 }
 
 void client::refresh_routes() {

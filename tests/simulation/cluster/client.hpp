@@ -97,7 +97,7 @@ protected:
   written_to written(const place& where, std::int64_t offset, std::string key, std::optional<std::string> value,
                      timestamp_ms sent) const;
   /// All in-sync replicas have acknowledged it.
-  void conserve(written_to record);
+  void conserve(const written_to& record);
   void note(const std::string& line) { world_.report.note(name_ + ": " + line); }
   void wrong(const std::string& why) { world_.report.fail(outcome::correctness, name_ + ": " + why); }
 

@@ -256,8 +256,7 @@ census driver::take_census() {
 void driver::check_copies(const std::string& when) {
   if (failed() || drawn.first.standalone)
     return;
-  world.records.check_copies(take_census(), when);
-  if (world.records.saw_compaction())
+  if (world.records.check_copies(take_census(), when))
     world.features.saw(feature::compaction);
 }
 
@@ -278,7 +277,10 @@ void driver::read_everything(site& at, census& into) {
       for (const auto& [offset, entry] : log->committed)
         (*records)[offset] = {entry.key, entry.value};
       auto original = original_of(where.topic);
-      into.push_back({at.drawn.name, {original, where.partition}, original == where.topic, std::move(records)});
+      into.push_back({at.drawn.name,
+                      {original, where.partition},
+                      original == where.topic ? on_all_replicas : on_a_replica,
+                      std::move(records)});
     }
     return {};
   };

@@ -36,7 +36,11 @@ coverage& coverage::create() {
   return *new (memory) coverage;
 }
 
-void coverage::add(const exercised& run) {
+void coverage::add(const exercised& run, const loss_counts& exceptions) {
+  for (std::size_t row = 0; row < exceptions.size(); ++row) {
+    exception_seeds_.at(row) += exceptions.at(row) > 0 ? 1 : 0;
+    exception_uses_.at(row) += exceptions.at(row);
+  }
   for (std::size_t row = 0; row < counts_.size(); ++row)
     for (std::size_t column = 0; column < feature_names.size(); ++column)
       counts_.at(row).at(column) += run.pairs().at(row).has(static_cast<feature>(column)) ? 1 : 0;
@@ -51,6 +55,14 @@ std::string coverage::table() const {
     for (const auto& count : counts_.at(row))
       text += fmt::format("{:13}", count.load());
   }
+  return text;
+}
+
+std::string coverage::exceptions_table() const {
+  std::string text = "seeds  records or ids  accepted way to lose data";
+  for (std::size_t row = 0; row < loss_rows.size(); ++row)
+    text += fmt::format("\n{:5}  {:14}  {}", exception_seeds_.at(row).load(), exception_uses_.at(row).load(),
+                        loss_rows.at(row));
   return text;
 }
 

@@ -1,6 +1,8 @@
 // What a seed can combine, and the count of the combinations that runs have reached.
 #pragma once
 
+#include "tests/simulation/disasters/losses.hpp"
+
 #include <array>
 #include <atomic>
 #include <bitset>
@@ -60,20 +62,23 @@ private:
   matrix pairs_;
 };
 
-/// In how many seeds each pair was exercised. The processes of the seeds share it.
+/// In how many seeds each pair was exercised, and each exception used. The processes of the seeds share it.
 class coverage {
 public:
   /// Lives in shared memory until the program ends.
   static coverage& create();
 
-  void add(const exercised& run);
+  void add(const exercised& run, const loss_counts& exceptions);
   std::string table() const;
+  std::string exceptions_table() const;
   /// Empty if every pair was reached.
   std::string missing() const;
 
 private:
   std::array<std::array<std::atomic<std::uint32_t>, feature_names.size()>, std::tuple_size_v<exercised::matrix>>
       counts_{};
+  std::array<std::atomic<std::uint64_t>, loss_rows.size()> exception_seeds_{};
+  std::array<std::atomic<std::uint64_t>, loss_rows.size()> exception_uses_{};
 };
 
 } // namespace troupe::simulation::cluster

@@ -53,7 +53,7 @@ void add_options(CLI::App& app, choices& into) {
 
 seed_result play(const choices& chosen, cluster::coverage& reached, std::uint64_t seed, bool verbose) {
   auto done = cluster::world{cluster::draw_run(seed, chosen.filters), verbose, verbose && chosen.messages}.run();
-  reached.add(done.features);
+  reached.add(done.features, done.exceptions);
   return {done.what, done.why, done.trace,
           fmt::format("{} jobs, {} messages, {} records, {} lives, {} virtual seconds", done.jobs, done.messages,
                       done.records, done.lives, done.virtual_ms / 1'000)};
@@ -72,7 +72,11 @@ int main(int argc, char** argv) {
   auto& reached = cluster::coverage::create();
   auto code =
       line.run(argc, argv, [&](std::uint64_t seed, bool verbose) { return play(chosen, reached, seed, verbose); });
-  if (!chosen.coverage || code == static_cast<int>(outcome::usage))
+  if (code == static_cast<int>(outcome::usage) || line.app().count("--help") > 0)
+    return code;
+  if (!chosen.filters.standalone)
+    fmt::print("{}\n", reached.exceptions_table());
+  if (!chosen.coverage)
     return code;
   auto missing = reached.missing();
   fmt::print("{}\n{}\n", reached.table(), missing.empty() ? "every pair was exercised" : "never exercised: " + missing);

@@ -84,10 +84,10 @@ void operator_steps::delete_topic() {
   if (is_undone)
     driver_.copies.add_heads(stored);
   auto is_doomed = [](const place& where, std::int64_t) { return where.topic == doomed_topic; };
-  records.discard(drawn.name, is_doomed, stored);
+  records.discard(drawn.name, is_doomed, std::nullopt, stored);
   census committed; // a restore does not take what only a clone has uploaded
   driver_.copies.add_commits(drawn.name, cluster().image(), committed);
-  records.lose(drawn.name, committed, is_doomed);
+  records.discard(drawn.name, is_doomed, std::nullopt, committed);
 
   topic.state = topic_state::leaving;
   driver_.await("the deletion of a topic", [this] {

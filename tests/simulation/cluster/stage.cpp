@@ -169,6 +169,7 @@ run_result stage::sum_up(std::uint64_t records_seen) {
   result.virtual_ms = clock.ms() - std::chrono::milliseconds{up_for}.count();
   result.records = records_seen;
   result.features = features;
+  result.exceptions = records.exceptions();
   return result;
 }
 

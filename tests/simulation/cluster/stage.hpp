@@ -15,6 +15,7 @@ struct run_result {
   std::int64_t virtual_ms = 0;
   int lives = 0;
   exercised features;
+  loss_counts exceptions{};
 };
 
 class stage {

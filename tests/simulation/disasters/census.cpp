@@ -64,7 +64,7 @@ holding common_to(const std::vector<holding>& replicas) {
     if (std::ranges::all_of(replicas, has_it))
       common->insert(entry);
   }
-  return {replicas.front().cluster, replicas.front().where, true, std::move(common), replicas.front().from};
+  return {replicas.front().cluster, replicas.front().where, on_all_replicas, std::move(common), replicas.front().from};
 }
 
 } // namespace
@@ -90,7 +90,7 @@ void census_taker::add_disks(const std::string& cluster, const std::vector<membe
     for (const auto& directory : config::data_directories_of(node->options()))
       for (const auto& [name, log] : durable_logs(*disk, directory))
         if (auto where = place_of(name)) {
-          into.push_back({cluster, *where, false, std::make_shared<object_records>(records_in(log)), log.start});
+          into.push_back({cluster, *where, on_a_replica, std::make_shared<object_records>(records_in(log)), log.start});
           found[name][node->id()].push_back(into.back());
         }
   }
@@ -115,33 +115,41 @@ void census_taker::add_set_aside(const std::string& cluster, const std::vector<m
       for (const auto& entry : storage::list_aside(*disk, directory).value_or(std::vector<storage::aside_entry>{}))
         for (const auto& [name, log] : durable_logs(*disk, entry.path))
           if (auto where = place_of(name))
-            into.push_back({cluster, *where, false, std::make_shared<object_records>(records_in(log))});
+            into.push_back({cluster, *where, on_a_replica, std::make_shared<object_records>(records_in(log))});
   }
 }
 
-void census_taker::add_objects(const holding& like, const metadata::tier_state& state, census& into) {
+bool census_taker::add_objects(const std::string& cluster, const topic_partition& which,
+                               const metadata::tier_state& state, bool is_newest, const classifier& kind_of,
+                               census& into) {
+  const auto where = place_of(which);
+  if (!where)
+    return false;
   auto found = references_of(bucket_.objects(), state);
   if (!found)
-    return;
+    return false;
   for (const auto& [key, entry] : found->data) {
     auto& records = objects_[key];
     if (!records)
       records = std::make_shared<object_records>(
           read_object(bucket_.objects().at(key).view(), entry).value_or(object_records{}));
+    const auto kind = kind_of({which, state, key, entry, is_newest});
     auto from = std::max(state.start, entry.base).value();
     if (std::ranges::none_of(into, [&](const holding& one) {
-          return one.records == records && one.cluster == like.cluster && one.from <= from;
+          return one.records == records && one.kind == kind && one.cluster == cluster && one.from <= from;
         }))
-      into.push_back({like.cluster, like.where, true, records, from});
+      into.push_back({cluster, *where, kind, records, from});
     auto& aborted = objects_[key + " (aborted)"];
     if (!aborted)
       aborted = std::make_shared<object_records>(aborted_in(bucket_.objects().at(key).view(), entry, *records));
     if (!aborted->empty())
-      into.push_back({like.cluster, like.where, false, aborted, from});
+      into.push_back({cluster, *where, on_a_replica, aborted, from});
   }
+  return true;
 }
 
-void census_taker::add_heads(census& into) {
+void census_taker::add_heads(census& into, const classifier& kind_of) {
+  std::set<std::string> whole; // the folders in which a whole head was found
   // By folder: the higher heads which say that the partition has left the store. Each speaks only for its own history.
   std::map<std::string, std::vector<metadata::tier_state>> given_up;
   for (const auto& [key, content] : std::views::reverse(bucket_.objects())) {
@@ -157,17 +165,19 @@ void census_taker::add_heads(census& into) {
     auto topic_at = key.find('/') + 1;
     auto partition_at = key.find('/', topic_at) + 1;
     auto topic = topic_id::parse(key.substr(topic_at, partition_at - topic_at - 1));
-    auto where = place_of({topic.value(), partition_id{std::stoi(key.substr(partition_at))}});
-    if (state && where)
-      add_objects({clusters_.at(key.substr(0, topic_at - 1)), *where, true, {}}, *state, into);
+    const topic_partition which{topic.value(), partition_id{std::stoi(key.substr(partition_at))}};
+    if (state
+        && add_objects(clusters_.at(key.substr(0, topic_at - 1)), which, *state, !whole.contains(folder), kind_of,
+                       into))
+      whole.insert(folder);
   }
 }
 
-void census_taker::add_commits(const std::string& cluster, const metadata::metadata_image& image, census& into) {
+void census_taker::add_commits(const std::string& cluster, const metadata::metadata_image& image, census& into,
+                               const classifier& kind_of) {
   image.for_each_topic([&](const metadata::topic& topic) {
     for (partition_id id{0}; const auto* state = topic.find_partition(id); ++id)
-      if (auto where = place_of({topic.id, id}))
-        add_objects({cluster, *where, true, {}}, *state->tier, into);
+      add_objects(cluster, {topic.id, id}, *state->tier, false, kind_of, into);
   });
 }
 

@@ -9,40 +9,19 @@
 #include "tests/simulation/cluster/workloads.hpp"
 #include "tests/simulation/disasters/recovery.hpp"
 #include "tests/simulation/disasters/store_commands.hpp"
+#include "tests/simulation/disasters/survivors.hpp"
 
 namespace troupe::simulation::cluster {
 
 namespace {
 
-bool every_record(const place&, std::int64_t) { return true; }
-
 bool has_store(const site& one) { return !one.drawn.nodes.front().object_store.empty(); }
-
-command::kept_history draw_history(driver& runs) {
-  return runs.draw(2) == 0 ? command::kept_history::disks : command::kept_history::store;
-}
 
 std::int64_t marked_schema_id(driver& runs, const site& of) {
   std::int32_t highest = 0;
   for (const auto& [key, content] : runs.world.store.bucket().objects())
     highest = std::max(highest, tier::schema_id_of(cluster_id_of(of), key).value_or(0));
   return highest;
-}
-
-/// The operator has disabled its tiering, and the head that says so may still be under way. If it is enabled again,
-/// an object beyond the committed end is one that was given up then.
-bool has_left_store(const site& owner, const holding& stored) {
-  const auto* topic = stored.cluster == owner.drawn.name ? owner.image().find_topic(stored.where.topic) : nullptr;
-  const auto* state = topic ? topic->find_partition(partition_id{stored.where.partition}) : nullptr;
-  if (!state || state->tier->sequence == 0)
-    return false;
-  const auto& tier = *state->tier;
-  // Stopping the copies deletes a backup, and the next one begins empty.
-  auto is_new_backup = tier.kind == metadata::tier_kind::backup && !tier.has_records() && tier.sequence > 1
-                       && owner.drawn.tiering && owner.drawn.tiering->stops_copying;
-  return tier.kind == metadata::tier_kind::none || is_new_backup
-         || (tier.kind == metadata::tier_kind::tiered
-             && stored.records->lower_bound(tier.end.value()) != stored.records->end());
 }
 
 std::string name_of(disaster kind) { return disaster_names.at(static_cast<std::size_t>(kind)); }
@@ -111,27 +90,19 @@ disaster_course::aftermath disaster_course::strike() {
   return result_;
 }
 
-void disaster_course::keep_only(const std::vector<member*>& nodes, const metadata::metadata_image& image) {
-  const auto& name = victim_.drawn.name;
-  census left;
-  driver_.copies.add_disks(name, nodes, image, left);
-  driver_.world.records.name_left_in_store(name, left);
-  census stored;
-  driver_.copies.add_heads(stored);
-  std::ranges::copy_if(stored, std::back_inserter(left),
-                       [this](const holding& one) { return !has_left_store(victim_, one); });
-  driver_.world.records.lose(name, left, every_record);
-}
-
-/// `restore` says that it loses these topics, and `tier verify` lists their folders.
-void disaster_course::name_unknown_topics(const std::function<bool(const metadata::topic&)>& is_known) {
-  std::set<std::string> unknown;
-  victim_.image().for_each_topic([&](const metadata::topic& topic) {
-    if (!is_known(topic))
-      unknown.insert(original_of(topic.name));
+void disaster_course::settle(site& next, census left, const metadata::metadata_image& image, bool keeps_store) {
+  add_surviving_commits(driver_, victim_, image, left);
+  chosen_history chosen;
+  if (has_store(next))
+    chosen = choose_history(driver_, next, keeps_store ? command::kept_history::store : command::kept_history::disks);
+  driver_.world.records.survive(next.drawn.name, left, [&](const place& where) {
+    using enum operator_choice::history;
+    return operator_choice{keeps_store && !chosen.kept_on_disks.contains(where.topic) ? store : disks,
+                           elected_early_.contains(where)};
   });
-  driver_.world.records.name_as_lost(victim_.drawn.name,
-                                     [&](const place& where, std::int64_t) { return unknown.contains(where.topic); });
+  for (const auto& plan : chosen.plans)
+    check_listed_losses(driver_, next, plan);
+  await_service(driver_, next);
 }
 
 // One voter is left, as it was or as an older copy. Each node that does not vote is left or not.
@@ -163,33 +134,29 @@ void disaster_course::recover(site& next) {
       node->wipe();
     return is_empty;
   });
-  keep_only(left, *planned->image);
+  auto survivors = survivors_with_disks(driver_, victim_, left, *planned->image);
   census survived;
   driver_.copies.add_disks(next.drawn.name, left, *planned->image, survived);
-  driver_.world.records.forget_aborts();
-  start_in_any_order(next, *left.front());
-  if (has_store(next)) {
-    if (driver_.draw(2) == 0) // as the node does without `recover --keep`
-      attach_tiers(driver_, next, command::kept_history::additions);
-    choose_history(driver_, next, draw_history(driver_));
-  }
-  await_service(driver_, next);
+  start_in_any_order(next, left);
+  if (has_store(next) && driver_.draw(2) == 0) // as the node does without `recover --keep`
+    attach_tiers(driver_, next, command::kept_history::additions);
+  settle(next, std::move(survivors), *planned->image, has_store(next) && driver_.draw(2) == 1);
   auto kept = driver_.take_census();
   driver_.copies.add_set_aside(next.drawn.name, next.present_nodes(), kept);
   driver_.world.records.check_kept(next.drawn.name, survived, kept);
 }
 
 /// The operator may accept the losses before all nodes are back.
-void disaster_course::start_in_any_order(site& next, member& survivor) {
+void disaster_course::start_in_any_order(site& next, const std::vector<member*>& left) {
   auto others = next.present_nodes();
-  std::erase(others, &survivor);
+  std::erase(others, left.front());
   for (auto* node : others)
     next.faults.take_away(node->number(), false);
   driver_.heal();
   driver_.run_for(driver_.draw(3'000));
   while (!others.empty()) {
     if (driver_.draw(6) == 0)
-      elect_uncleanly(driver_, next);
+      elected_early_.merge(elect_early(driver_, next, left));
     auto chosen = others.begin() + driver_.draw(std::ssize(others));
     next.faults.bring_in((*chosen)->number());
     others.erase(chosen);
@@ -200,21 +167,16 @@ void disaster_course::start_in_any_order(site& next, member& survivor) {
 void disaster_course::start_older_copy(site& next) {
   for (auto& node : next.nodes)
     node->wipe(std::move(older_.at(static_cast<std::size_t>(node->number()))));
-  keep_only(next.present_nodes(), *older_image_);
+  auto left = survivors_with_disks(driver_, victim_, next.present_nodes(), *older_image_);
   auto& records = driver_.world.records;
   // Nothing is left that knows the higher ones: see docs/design/data-safety.md.
   records.forget_ids(next.drawn.name, schema_id_kind, marked_schema_id(driver_, victim_));
-  const auto keep = draw_history(driver_);
-  if (keep == command::kept_history::disks || !has_store(next)) {
-    census disks;
-    driver_.copies.add_disks(next.drawn.name, next.present_nodes(), *older_image_, disks);
-    records.undo_deletions(next.drawn.name, first_deletion_, disks);
-  }
+  const auto keeps_store = driver_.draw(2) == 1 && has_store(next);
+  if (!keeps_store)
+    records.undo_deletions(next.drawn.name, first_deletion_, left);
   driver_.heal();
   await_leaders(driver_, next);
-  if (has_store(next))
-    choose_history(driver_, next, keep);
-  await_service(driver_, next);
+  settle(next, std::move(left), *older_image_, keeps_store);
 }
 
 // A replica of a bucket gets the objects late, and in any order.
@@ -236,7 +198,9 @@ void disaster_course::restore(site& next) {
   driver_.run_for(late_put_max_ms);
   if (kind_ == disaster::lagging_store)
     drop_recent_objects(struck_ms);
-  keep_only({}, next.image());
+  auto& records = driver_.world.records;
+  records.survive(next.drawn.name, survivors_in_store(driver_, victim_),
+                  [](const place&) { return operator_choice{operator_choice::history::store}; });
   auto source_id = cluster_id_of(victim_);
   const auto& objects = driver_.world.store.bucket().objects();
   auto snapshot = objects.lower_bound(tier::snapshots_folder(source_id));
@@ -253,18 +217,20 @@ void disaster_course::restore(site& next) {
   if (driver_.failed())
     return;
   const auto& topics = plan.topics;
-  name_unknown_topics([&](const metadata::topic& topic) {
-    return std::ranges::any_of(topics, [&](const auto& one) { return one.name == topic.name; });
+  victim_.image().for_each_topic([&](const metadata::topic& topic) { // the command lists the folders of the others
+    if (std::ranges::none_of(topics, [&](const auto& one) { return one.name == topic.name; }))
+      records.listed(next.drawn.name,
+                     [&](const place& where, std::int64_t) { return where.topic == original_of(topic.name); });
   });
-  driver_.world.records.name_as_lost(victim_.drawn.name, left_in_other_histories(plan, true));
-  driver_.world.records.name_late_uploads(victim_.drawn.name, left_in_other_histories(plan, false));
+  records.listed(next.drawn.name, left_in_other_histories(plan, true));
+  records.listed(next.drawn.name, left_in_other_histories(plan, false), loss::late_upload);
   for (const auto& one : topics) // so the snapshot has the link
     if (const auto* was = victim_.image().find_topic(one.name);
         was && was->is_mirror() && strings::join(plan.notes, " ").find(was->mirror->link) == std::string::npos)
       driver_.world.report.fail(outcome::correctness, "the restore says nothing of link " + was->mirror->link);
   if (topics.empty())
     for (const auto* kind : {schema_id_kind, "producer id"})
-      driver_.world.records.forget_ids(next.drawn.name, kind);
+      records.forget_ids(next.drawn.name, kind);
   result_.has_restored_actor =
       std::ranges::any_of(plan.actors, [](const auto& one) { return !one.is_paused_by_restore; });
   await_service(driver_, next);

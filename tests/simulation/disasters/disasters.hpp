@@ -27,11 +27,11 @@ private:
   void start_older_copy(site& next);
   void restore(site& next);
   void drop_recent_objects(std::int64_t struck_ms);
-  /// Only the store and these nodes' disks are left of the cluster.
-  void keep_only(const std::vector<member*>& nodes, const metadata::metadata_image& image);
-  void start_in_any_order(site& next, member& survivor);
+  /// Chooses a history if there is a store, and tells the conservation check. `image` is that of the surviving disks.
+  void settle(site& next, census left, const metadata::metadata_image& image, bool keeps_store);
+  /// The first of `left` has the recovered metadata.
+  void start_in_any_order(site& next, const std::vector<member*>& left);
   void copy_disks();
-  void name_unknown_topics(const std::function<bool(const metadata::topic&)>& is_known);
   void start_afresh(site& next);
 
   driver& driver_;
@@ -40,6 +40,7 @@ private:
   disk_list older_;
   metadata::image_ptr older_image_;
   conservation::deletion_id first_deletion_ = 0; ///< after the copy
+  std::set<place> elected_early_;
   aftermath result_;
 };
 

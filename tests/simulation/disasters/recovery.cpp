@@ -39,17 +39,36 @@ admin_client::partitions_by_topic leaderless_in(const metadata::metadata_image& 
   return found;
 }
 
-/// The dry run names what a replica that is offline would lose. The logs that it compares must lose nothing that all of
-/// them have.
-void accept_losses(driver& runs, site& at, const std::vector<command::election_preview>& previews) {
-  census stored;
-  runs.copies.add_heads(stored);
+admin_client::partitions_by_topic await_clean_elections(driver& runs, const site& at) {
+  runs.run_until([&] { return leaderless_in(at.image()).empty(); }, leaderless_patience_ms);
+  return leaderless_in(at.image());
+}
+
+bool is_serving(const site& at, const member& node) {
+  const auto* broker = at.image().find_broker(node.id());
+  return node.is_ready() && (!node.is_broker() || (broker && !broker->fenced));
+}
+
+/// The dry run lists what a replica that is offline would lose.
+void note_listed_losses(driver& runs, site& at, const std::vector<command::election_preview>& previews) {
   for (const auto& one : previews)
     for (const auto& replica : one.replicas)
       if (!replica.log && one.leader >= 0)
-        runs.world.records.lose(at.drawn.name, stored, [&](const place& where, std::int64_t offset) {
+        runs.world.records.listed(at.drawn.name, [&](const place& where, std::int64_t offset) {
           return where == place{original_of(one.topic), one.partition.value()} && offset >= replica.loses_from.value();
         });
+}
+
+void elect_uncleanly(driver& runs, site& at, const admin_client::partitions_by_topic& partitions) {
+  if (partitions.empty())
+    return;
+  runs.note("operator: unclean elections in " + std::to_string(partitions.size()) + " topics");
+  runs.with_admin(at, [&](admin_client& admin) {
+    if (auto previews = command::preview_elections(admin, partitions, true)) {
+      note_listed_losses(runs, at, *previews);
+      static_cast<void>(admin.elect_leaders(partitions, true));
+    }
+  });
 }
 
 using open_transactions = std::map<std::tuple<std::string, partition_id, offset>, admin_client::producer_info>;
@@ -97,29 +116,32 @@ result<void> rejoin_quorum(member& one, const cluster_lineage& lineage) {
       .and_then([&](const auto& plan) { return recovery::rejoin(one.disk(), plan); });
 }
 
-bool elect_uncleanly(driver& runs, site& at) {
-  if (runs.run_until([&] { return leaderless_in(at.image()).empty(); }, leaderless_patience_ms))
-    return true;
-  auto partitions = leaderless_in(at.image());
-  runs.note("operator: unclean elections in " + std::to_string(partitions.size()) + " topics");
-  runs.with_admin(at, [&](admin_client& admin) {
-    if (auto previews = command::preview_elections(admin, partitions, true)) {
-      accept_losses(runs, at, *previews);
-      static_cast<void>(admin.elect_leaders(partitions, true));
+std::set<place> elect_early(driver& runs, site& at, const std::vector<member*>& survivors) {
+  const auto partitions = await_clean_elections(runs, at);
+  std::set<place> abandoned;
+  for (const auto& [topic, ids] : partitions)
+    for (auto id : ids) {
+      const auto& replicas = at.image().find_topic(topic)->find_partition(id)->replicas;
+      auto serves = [&](const member* node) {
+        return is_serving(at, *node) && std::ranges::count(replicas, node->id()) > 0;
+      };
+      if (std::ranges::none_of(survivors, serves))
+        abandoned.insert({original_of(topic), id.value()});
     }
-  });
-  return false;
+  elect_uncleanly(runs, at, partitions);
+  return abandoned;
 }
 
 void await_leaders(driver& runs, site& at) {
   runs.await("all brokers", [&] {
-    auto serves = [&](const member* node) {
-      const auto* broker = at.image().find_broker(node->id());
-      return node->is_ready() && (!node->is_broker() || (broker && !broker->fenced));
-    };
+    auto serves = [&](const member* node) { return is_serving(at, *node); };
     return std::ranges::all_of(at.present_nodes(), serves) ? "" : at.faults.what_is_missing();
   });
-  runs.await("all leaders", [&] { return elect_uncleanly(runs, at) ? "" : at.faults.what_is_missing(); });
+  runs.await("all leaders", [&] {
+    const auto partitions = await_clean_elections(runs, at);
+    elect_uncleanly(runs, at, partitions);
+    return partitions.empty() ? "" : at.faults.what_is_missing();
+  });
 }
 
 void await_service(driver& runs, site& at) {

@@ -11,8 +11,8 @@ result<recovery::recovery_plan> recover_quorum(member& survivor);
 /// `troupe recover --rejoin`. The simulated network has no handshake, in which a real node finds that it is fenced.
 result<void> rejoin_quorum(member& one, const cluster_lineage& lineage);
 
-/// True if every partition has a leader without that.
-bool elect_uncleanly(driver& runs, site& at);
+/// Unclean elections while some nodes are away. Returns the partitions of which no replica among `survivors` serves.
+std::set<place> elect_early(driver& runs, site& at, const std::vector<member*>& survivors);
 /// Until all nodes serve and all partitions have leaders, if need be by unclean elections.
 void await_leaders(driver& runs, site& at);
 /// And until all replicas are in sync, and all voters vote.

@@ -106,13 +106,6 @@ std::string run_upkeep(driver& runs, site& at, const std::string& name, const co
   });
 }
 
-census own_copies(driver& runs, site& at) {
-  census own;
-  runs.copies.add_commits(at.drawn.name, at.image(), own);
-  runs.copies.add_disks(at.drawn.name, at.present_nodes(), at.image(), own);
-  return own;
-}
-
 conservation::selection planned_range(const command::partition_choice& one, command::offset_range range) {
   return
       [named = place{original_of(one.topic), one.name.partition.value()}, range](const place& where, std::int64_t at) {
@@ -120,7 +113,9 @@ conservation::selection planned_range(const command::partition_choice& one, comm
       };
 }
 
-void name_what_is_left(driver& runs, const site& at, const command::attachment_plan& plan) {
+} // namespace
+
+void check_listed_losses(driver& runs, const site& at, const command::attachment_plan& plan) {
   for (const auto& one : plan.partitions) {
     spdlog::info("{}: the disks end at {}, the store at {}; keeps the {} {}", one.label(), one.on_disks().end.value(),
                  one.other ? one.other->state.end.value() : -1,
@@ -128,21 +123,17 @@ void name_what_is_left(driver& runs, const site& at, const command::attachment_p
     if (one.keeps != command::kept_history::disks)
       continue;
     if (one.other) // that history includes the records that it has deleted
-      runs.world.records.leave_in_store(at.drawn.name, planned_range(one, {offset{0}, one.other->state.end}));
-    for (const auto& lost : one.lost_on_disks()) {
-      runs.world.records.name_as_lost(at.drawn.name, planned_range(one, lost));
-      runs.world.records.name_gap(at.drawn.name, planned_range(one, lost));
-    }
+      runs.world.records.listed(at.drawn.name, planned_range(one, {offset{0}, one.other->state.end}));
+    for (const auto& lost : one.lost_on_disks())
+      runs.world.records.check_gap(at.drawn.name, planned_range(one, lost));
   }
   for (const auto& [id, name] : plan.newer.topics) {
     const auto left = runs.copies.place_of({topic_id::parse(id).value(), {}});
     if (left && !command::is_restored_topic(plan.newer, id))
-      runs.world.records.name_as_lost(at.drawn.name,
-                                      [&](const place& where, std::int64_t) { return where.topic == left->topic; });
+      runs.world.records.listed(at.drawn.name,
+                                [&](const place& where, std::int64_t) { return where.topic == left->topic; });
   }
 }
-
-} // namespace
 
 std::string cluster_id_of(const site& one) { return cluster_lineage::parse(one.image().cluster_id()).cluster_id; }
 
@@ -176,17 +167,19 @@ attach_result attach_tiers(driver& runs, site& at, command::kept_history keep, c
   return done;
 }
 
-void choose_history(driver& runs, site& at, command::kept_history keep) {
-  const auto own = own_copies(runs, at);
+chosen_history choose_history(driver& runs, site& at, command::kept_history keep) {
+  chosen_history chosen;
   runs.await("`tier attach`", [&] {
     auto done = attach_tiers(runs, at, keep);
-    name_what_is_left(runs, at, done.plan);
+    chosen.plans.push_back(done.plan);
     for (const auto& one : done.plan.partitions)
-      if (!one.blocker.empty() && keep == command::kept_history::store) // as the command advises
-        name_what_is_left(runs, at, attach_tiers(runs, at, command::kept_history::disks, {one.topic}).plan);
+      if (!one.blocker.empty() && keep == command::kept_history::store) {
+        chosen.kept_on_disks.insert(original_of(one.topic));
+        chosen.plans.push_back(attach_tiers(runs, at, command::kept_history::disks, {one.topic}).plan);
+      }
     return done.problem;
   });
-  runs.world.records.name_left_in_store(at.drawn.name, own);
+  return chosen;
 }
 
 void name_late_uploads(driver& runs, const site& at) {
@@ -202,17 +195,13 @@ void name_late_uploads(driver& runs, const site& at) {
         listed = std::max(listed, end.value());
     }
   });
-  runs.world.records.name_late_uploads(at.drawn.name,
-                                       [&](const place& where, std::int64_t offset) { return offset < ends[where]; });
+  runs.world.records.listed(
+      at.drawn.name, [&](const place& where, std::int64_t offset) { return offset < ends[where]; }, loss::late_upload);
 }
 
 std::string clean_tiers(driver& runs, site& at) {
-  std::set<std::string> known;
-  at.image().for_each_topic([&](const metadata::topic& topic) { known.insert(original_of(topic.name)); });
-  // The command lists the topics that the cluster does not know.
-  runs.world.records.discard(at.drawn.name,
-                             [&](const place& where, std::int64_t) { return !known.contains(where.topic); });
-  runs.world.records.give_up_other_histories(at.drawn.name, own_copies(runs, at));
+  runs.check_copies("before `tier clean`");
+  runs.world.records.discard_other_histories(at.drawn.name);
   auto done = run_upkeep(runs, at, "clean", {}, [](const command::upkeep& run) {
     return command::plan_cleanup(run).and_then([&](const command::cleanup_plan& plan) {
       std::size_t removed = 0;

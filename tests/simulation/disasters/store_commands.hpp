@@ -24,8 +24,15 @@ std::string cluster_id_of(const site& one);
 std::string repair_tiers(driver& runs, site& at);
 attach_result attach_tiers(driver& runs, site& at, command::kept_history keep,
                            const std::vector<std::string>& topics = {});
-/// After a disaster. Only what the command names as left in the store, or as lost, is excused.
-void choose_history(driver& runs, site& at, command::kept_history keep);
+
+struct chosen_history {
+  std::set<std::string> kept_on_disks; ///< topics for which the operator has followed the advice to keep the disks
+  std::vector<command::attachment_plan> plans;
+};
+/// After a disaster.
+chosen_history choose_history(driver& runs, site& at, command::kept_history keep);
+/// Shows the conservation check what the plan lists as lost, or as left in the store.
+void check_listed_losses(driver& runs, const site& at, const command::attachment_plan& plan);
 /// Reads the other histories as `tier verify` does.
 void name_late_uploads(driver& runs, const site& at);
 std::string clean_tiers(driver& runs, site& at);

@@ -75,6 +75,7 @@ private:
 
   void change(tier_mode mode) {
     mode_ = mode;
+    world_.known.copies_stopped_until_ms = INT64_MAX;
     note(mode == tier_mode::on ? "enables tiering" : mode == tier_mode::off ? "disables tiering" : "stops copying");
     configure(0);
   }
@@ -91,6 +92,8 @@ private:
       for (const auto& where : world_.known.live_places())
         if (mode_ == tier_mode::on && where.topic != doomed_topic)
           world_.records.stop_deleting(where);
+      if (mode_ == tier_mode::on)
+        world_.known.copies_stopped_until_ms = world_.clock.ms();
       return pause();
     }
     if (topics[index].name == doomed_topic || (mode_ == tier_mode::off && topics[index].used_by != workload::plain))

@@ -85,9 +85,10 @@ private:
     census left;
     parts_.runs.copies.add_commits(world_.drawn.name, parts_.at.image(), left);
     parts_.runs.copies.add_disks(world_.drawn.name, parts_.at.present_nodes(), parts_.at.image(), left);
-    world_.records.lose(world_.drawn.name, left, [&](const place& where, std::int64_t) {
-      return stranded.contains(where.topic)
-             && std::ranges::count(stranded.at(where.topic), partition_id{where.partition}) > 0;
+    world_.records.survive(world_.drawn.name, left, [&](const place& where) {
+      auto is_stranded = stranded.contains(where.topic)
+                         && std::ranges::count(stranded.at(where.topic), partition_id{where.partition}) > 0;
+      return is_stranded ? std::optional{operator_choice{}} : std::nullopt;
     });
     world_.report.note("operator: unclean elections");
     parts_.runs.with_admin(parts_.at,
