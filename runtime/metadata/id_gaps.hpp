@@ -12,11 +12,23 @@ constexpr std::int32_t epoch_gap = 1'000'000;
 /// Skipped where a log may have lost its end while the metadata have not: by a link's failover, and by an unclean
 /// election of _schemas. It is smaller, so that a recovery also gets past those that it has missed.
 constexpr std::int32_t loss_epoch_gap = 100'000;
+/// Skipped by an election that may lose synced records. partition::unclean_epoch alone does not show that: it is also
+/// set after the loss of a write cache, which holds no transactions.
+constexpr std::int32_t unclean_epoch_gap = 1'000;
 constexpr std::int64_t producer_id_gap = 1'000'000'000;
 
 /// Leaves room for ordinary elections, even if that takes the gap away.
 constexpr leader_epoch after_loss(leader_epoch epoch) {
   return epoch.value() < INT32_MAX / 2 ? epoch + loss_epoch_gap : epoch;
+}
+
+constexpr leader_epoch after_unclean_election(leader_epoch epoch) {
+  return epoch.value() < INT32_MAX / 2 ? epoch + unclean_epoch_gap : epoch;
+}
+
+/// Whether such an election has followed `epoch`, which is a recent one. The larger gaps do not count.
+constexpr bool precedes_unclean_election(leader_epoch epoch, leader_epoch unclean_epoch) {
+  return (unclean_epoch.value() - epoch.value()) % loss_epoch_gap >= unclean_epoch_gap;
 }
 
 /// The epochs that were skipped between the two. The schema registry skips as many ids.

@@ -4,7 +4,9 @@
 #include "actors/scheduler/direct_address.hpp"
 #include "actors/supervision/tree.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/coordinator/transaction/transaction_rules.hpp"
 #include "runtime/metadata/id_gaps.hpp"
+#include "runtime/metadata/tier_state.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <spdlog/spdlog.h>
@@ -12,6 +14,8 @@
 namespace troupe {
 
 namespace {
+
+constexpr std::int64_t store_claim_patience_ms = 5'000;
 
 /// The shard's own append_reply handler belongs to its log, so the outcome of a marker comes as a transaction_reply.
 using transaction_coordinator_actor =
@@ -31,7 +35,9 @@ public:
       caf::anon_send(caf::actor_cast<transaction_client>(self), transaction_reply{reply.tag, reply.code});
     };
     marker_replies_ = caf::actor_cast<partition_client>(routing_address<append_reply>(self_->system(), forward));
+    reviewed_ = shard.image;
     start(std::move(shard));
+    started_ms_ = now().ms;
     return behavior<transaction_coordinator_actor>([this](transaction_request& m) { ask(m); },
                                                    [this](const transaction_reply& m) { marker_written(m); });
   }
@@ -47,20 +53,51 @@ private:
     auto record = coordinator::decode_transaction(logged.key, logged.value);
     if (!record)
       return fail(std::move(record));
-    auto id = is_before_gap_ && record->state ? record->transactional_id : "";
+    const auto* own = own_partition();
+    auto precedes_election = own && batch_epoch_ < own->unclean_epoch;
+    auto may_be_outdated = precedes_election || metadata::skipped_epochs(batch_epoch_, context().epoch) > 0;
+    if (precedes_election && record->state)
+      coordinator::revoke_ambiguous_commit(*record->state);
+    auto id = may_be_outdated && record->state ? record->transactional_id : "";
     core_->replay(std::move(*record));
     if (!id.empty())
       core_->doubt(id);
     return {};
   }
 
-  void replay_batch(const record::batch_view& batch) override {
-    is_before_gap_ = metadata::skipped_epochs(batch.partition_leader_epoch(), context().epoch) > 0;
+  void replay_batch(const record::batch_view& batch) override { batch_epoch_ = batch.partition_leader_epoch(); }
+
+  void loaded() override {
+    carry_out(core_->loaded(now()));
+    review_elections();
   }
 
-  void loaded() override { carry_out(core_->loaded(now())); }
+  void metadata_changed(const metadata_update&) override { review_elections(); }
   void written(coordinator::write_id write, errc code) override { carry_out(core_->written(write, code, now())); }
   void tick() override { carry_out(core_->tick(now())); }
+
+  /// A leader that is elected uncleanly aborts its part of a transaction, so the other parts must not commit.
+  void review_elections() {
+    const auto previous = std::exchange(reviewed_, context().image);
+    auto has_lost = [&](const topic_partition& partition) {
+      const auto* before = previous->find_partition(partition);
+      const auto* after = reviewed_->find_partition(partition);
+      return before && after && metadata::precedes_unclean_election(before->leader_epoch, after->unclean_epoch);
+    };
+    carry_out(core_->doubt_partitions(has_lost, now()));
+  }
+
+  /// After a cold start, the object store may be about to show that the cluster runs from an older copy.
+  bool awaits_store_claim() const {
+    const auto& own = context().image->store_ownership();
+    return own.generation > 0 && own.status == metadata::store_status::starting
+           && now().ms < started_ms_ + store_claim_patience_ms;
+  }
+
+  const metadata::partition* own_partition() const {
+    const auto* log = context().image->find_topic(context().topic);
+    return log ? log->find_partition(partition_id{context().partition}) : nullptr;
+  }
 
   void marker_written(const transaction_reply& reply) {
     if (status() == errc::none)
@@ -71,6 +108,9 @@ private:
     auto code = status();
     if (auto* add = std::get_if<coordinator::add_to_transaction>(&request.what); add && code == errc::none)
       code = resolve(add->partitions);
+    if (code == errc::none && std::holds_alternative<coordinator::end_transaction>(request.what)
+        && awaits_store_claim())
+      code = errc::coordinator_loading;
     if (code != errc::none) {
       self_->send(request.reply_to, transaction_reply{request.tag, code});
       return;
@@ -83,8 +123,7 @@ private:
   /// a coordinator's metadata has been deleted, and needs no marker.
   errc resolve(std::vector<coordinator::transaction_partition>& partitions) const {
     auto& image = *context().image;
-    auto* log = image.find_topic(context().topic);
-    auto* own = log ? log->find_partition(partition_id{context().partition}) : nullptr;
+    const auto* own = own_partition();
     if (!own || own->leader_epoch != context().epoch)
       return errc::not_coordinator;
     for (auto& one : partitions) {
@@ -115,6 +154,8 @@ private:
     }
     for (auto& id : out.timed_out)
       spdlog::info("{}: aborting the transaction of '{}': it exceeded transaction.timeout.ms", name, printable(id));
+    for (auto& id : out.fenced)
+      spdlog::info("{}: fencing the producer of '{}' after a recovery or an unclean election", name, printable(id));
     wake_at(core_->due_ms());
   }
 
@@ -136,7 +177,9 @@ private:
   transaction_coordinator_settings settings_;
   partition_client marker_replies_;
   std::optional<coordinator::transaction_shard> core_;
-  bool is_before_gap_ = false; ///< the batch that is being replayed precedes a recovery or an adoption
+  leader_epoch batch_epoch_;     ///< of the batch that is being replayed
+  metadata::image_ptr reviewed_; ///< by review_elections()
+  std::int64_t started_ms_ = 0;
   std::map<coordinator::ticket, std::pair<request_tag, transaction_client>> waiting_;
   coordinator::ticket last_ticket_ = 0;
   std::shared_ptr<transaction_metrics::shard_gauges> gauges_;

@@ -1,5 +1,6 @@
 // The list of a partition's features.
 #include "actors/partition/features/caching/write_cache.hpp"
+#include "actors/partition/features/fencing/fencing_feature.hpp"
 #include "actors/partition/features/mirror/mirror_feature.hpp"
 #include "actors/partition/features/schemas/schema_feature.hpp"
 #include "actors/partition/features/tiering/partition_tier.hpp"
@@ -7,7 +8,7 @@
 namespace troupe {
 
 /// In the order in which their hooks are called.
-enum class partition_features::slot : std::uint8_t { tiering, caching, mirror, schemas, count };
+enum class partition_features::slot : std::uint8_t { tiering, caching, mirror, fencing, schemas, count };
 
 template <class Feature>
 Feature& partition_features::join(slot where, const partition_parts& parts) {
@@ -34,6 +35,8 @@ void partition_features::join_wanted(const partition_parts& parts) {
     join<caching_feature>(slot::caching, parts);
   if (mirror_feature::is_wanted(parts.context))
     join<mirror_feature>(slot::mirror, parts);
+  if (fencing_feature::is_wanted(parts.context))
+    join<fencing_feature>(slot::fencing, parts);
   if (schema_verifier::is_wanted(parts.context))
     join<schema_feature>(slot::schemas, parts);
 }

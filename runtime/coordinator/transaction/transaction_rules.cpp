@@ -12,7 +12,7 @@ void prepare(transaction_state& state, bool commits, bool bumps_epoch) {
   if (!bumps_epoch)
     return;
   state.previous = state.producer;
-  state.producer.epoch = state.producer.epoch + 1;
+  state.producer.epoch = std::min(state.producer.epoch, last_producer_epoch) + 1;
 }
 
 bool is_previous(const transaction_state& state, producer_identity producer) {
@@ -115,6 +115,17 @@ transition apply_command(std::optional<transaction_state>& state, const transact
 }
 
 void time_out(transaction_state& state) { prepare(state, false, true); }
+
+void retire_producer(transaction_state& state) {
+  state.producer.epoch = last_producer_epoch + 1;
+  state.previous = {};
+  state.next_id = no_producer_id;
+}
+
+void revoke_ambiguous_commit(transaction_state& state) {
+  if (state.status == transaction_status::prepare_commit && !state.bumped_epoch)
+    state.status = transaction_status::prepare_abort;
+}
 
 void complete(transaction_state& state) {
   state.status = state.status == transaction_status::prepare_commit ? transaction_status::complete_commit

@@ -49,6 +49,14 @@ transition apply_command(std::optional<transaction_state>& state, const transact
 /// Aborts an ongoing transaction. Its producer is fenced, but may initialize again.
 void time_out(transaction_state& state);
 
+/// Uses up the epochs of the producer id, so that its holders are fenced whichever epoch they have, and the next
+/// InitProducerId gets another id. Not for a prepared commit, whose markers must keep their epoch.
+void retire_producer(transaction_state& state);
+
+/// For a state that an unclean election may have brought back. Without KIP-890, its commit markers would also commit
+/// any later transaction that a partition has open, so they become abort markers.
+void revoke_ambiguous_commit(transaction_state& state);
+
 /// From prepared to complete.
 void complete(transaction_state& state);
 

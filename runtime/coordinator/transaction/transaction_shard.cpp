@@ -46,6 +46,30 @@ transaction_output transaction_shard::loaded(moment now) {
   return out;
 }
 
+transaction_output transaction_shard::doubt_partitions(const std::function<bool(const topic_partition&)>& has_lost,
+                                                       moment now) {
+  std::vector<std::string> ids;
+  for (const auto& [id, work] : active_)
+    if (const auto* state = find(id); state && state->status == transaction_status::ongoing
+                                      && std::ranges::any_of(state->partitions, has_lost, &transaction_partition::id))
+      ids.push_back(id);
+  transaction_output out;
+  for (const auto& id : ids) {
+    doubt(id);
+    advance(id, now, out);
+  }
+  return out;
+}
+
+// This needs no write of its own: the id's next record has the change, and until then a load doubts the id again.
+void transaction_shard::fence_if_doubted(const std::string& id, transaction_state& state, transaction_output& out) {
+  if (state.status == transaction_status::prepare_commit || doubted_.erase(id) == 0)
+    return;
+  retire_producer(state);
+  active_.at(id).timeout_at_ms = 0;
+  out.fenced.push_back(id);
+}
+
 // --- commands ---
 
 transaction_output transaction_shard::ask(ticket who, const std::string& id, transaction_command command, moment now) {
@@ -94,6 +118,8 @@ transaction_result transaction_shard::list() const {
 void transaction_shard::advance(const std::string& id, moment now, transaction_output& out) {
   auto& work = active_[id];
   auto* state = find(id);
+  if (state && !work.write && !doubted_.empty())
+    fence_if_doubted(id, states_.at(id), out);
   if (state && is_prepared(state->status))
     drive_markers(id, work, now, out);
   if (!state || state->status != transaction_status::ongoing) {
@@ -159,10 +185,6 @@ void transaction_shard::run_commands(const std::string& id, activity& work, mome
   while (!work.queue.empty() && !(draft.state && is_prepared(draft.state->status))) {
     auto count = merge_additions(work);
     auto done = apply_command(draft.state, work.queue.front().command, now.wall);
-    if (const auto* init = std::get_if<init_producer>(&work.queue.front().command);
-        init && done.writes && !done.repeats && doubted_.contains(id)
-        && draft.state->producer.id == stored->producer.id)
-      draft.state->producer = {init->unused_id, producer_epoch{0}};
     writes |= done.writes;
     if (done.repeats)
       break;
@@ -193,10 +215,10 @@ transaction_output transaction_shard::written(write_id write, errc code, moment 
   auto& work = active_.at(id);
   auto done = *std::exchange(work.write, std::nullopt);
   if (code == errc::none) {
+    if (done.times_out && find(id)->producer.epoch <= last_producer_epoch) // otherwise it was fenced
+      out.timed_out.push_back(id);
     replay({id, std::move(done.state)});
     out.answers = std::move(done.answers);
-    if (done.times_out)
-      out.timed_out.push_back(id);
   } else {
     for (auto& answer : done.answers)
       out.answers.push_back({answer.to, code});
@@ -229,6 +251,7 @@ void transaction_shard::drive_markers(const std::string& id, activity& work, mom
     // Nothing waits for this record. If neither it nor a later one is stored, the next load repeats the markers.
     transaction_record record{id, state};
     complete(*record.state);
+    fence_if_doubted(id, *record.state, out);
     record.state->updated_at = now.wall;
     out.writes.push_back({++last_number_, encode_transaction(record)});
     replay(std::move(record));

@@ -7,6 +7,7 @@
 #include "runtime/coordinator/transaction/transaction_records.hpp"
 #include "runtime/record/transaction_marker.hpp"
 
+#include <functional>
 #include <list>
 #include <map>
 #include <set>
@@ -54,6 +55,7 @@ struct transaction_output {
   std::vector<std::string> timed_out; ///< transactional ids
   std::uint64_t committed = 0;
   std::uint64_t aborted = 0;
+  std::vector<std::string> fenced = {}; ///< transactional ids; see transaction_shard::doubt()
 };
 
 class transaction_shard {
@@ -63,10 +65,12 @@ public:
       : settings_(settings), coordinator_epoch_(coordinator_epoch), last_number_(seed / 2) {}
 
   void replay(transaction_record record);
-  /// Follows the replay of an id's record if later ones may be lost. The id then gets a new producer id at its next
-  /// InitProducerId, because partitions may know its next epochs, and would drop new batches as duplicates.
+  /// Follows the replay of an id's record if later ones may be lost. Its producer is fenced and its ongoing
+  /// transaction aborted, because the producer and the partitions may have gone on to later transactions and epochs.
   void doubt(const std::string& id) { doubted_.insert(id); }
   transaction_output loaded(moment now);
+  /// Does the same to the ids with an ongoing transaction in a partition that may have lost records.
+  transaction_output doubt_partitions(const std::function<bool(const topic_partition&)>& has_lost, moment now);
 
   /// Any command but create_transaction_topic. It gets exactly one answer.
   transaction_output ask(ticket who, const std::string& id, transaction_command command, moment now);
@@ -112,6 +116,7 @@ private:
   errc admit(const std::string& id, const transaction_command& command) const;
   transaction_result list() const;
   void advance(const std::string& id, moment now, transaction_output& out);
+  void fence_if_doubted(const std::string& id, transaction_state& state, transaction_output& out);
   void drive_markers(const std::string& id, activity& work, moment now, transaction_output& out);
   transaction_output::answer answer_first(activity& work, errc code, const transaction_state* state) const;
   static std::size_t merge_additions(activity& work);

@@ -210,8 +210,11 @@ node_id partition_change::best_unsynced() const {
 void partition_change::lead_alone(node_id node) {
   if (rules_.marks_losses && !holds_everything(node))
     after_.leader_epoch = after_loss(after_.leader_epoch);
-  if (rules_.compares_all_logs && !holds_everything(node))
+  if (rules_.compares_all_logs && !holds_everything(node)) {
+    if (!contains(after_.unsynced, node))
+      after_.leader_epoch = after_unclean_election(after_.leader_epoch);
     after_.unclean_epoch = after_.leader_epoch + 1;
+  }
   after_.leader = node;
   after_.isr = {node};
 }

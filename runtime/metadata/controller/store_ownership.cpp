@@ -1,5 +1,6 @@
 // The chain of generations by which one copy of a cluster owns the object store. See docs/design/tiering.md.
 #include "runtime/metadata/controller/tier_control.hpp"
+#include "runtime/metadata/topic_name.hpp"
 
 namespace troupe::metadata {
 
@@ -77,8 +78,11 @@ fencing_reply tier_control::decide(const report_store& what) {
     return {std::move(wrong)};
   if (image().store_writer() == writer_token{0})
     draw_store_writer();
-  if (auto next = after_store_report(image(), what); next != image().store_ownership())
+  if (auto next = after_store_report(image(), what); next != image().store_ownership()) {
+    if (next.status == store_status::detached) // it serves until it is attached, so its producers are fenced now
+      skip_epochs(transaction_topic_name);
     add({store_ownership_record{std::move(next)}});
+  }
   return {};
 }
 

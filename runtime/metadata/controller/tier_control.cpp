@@ -80,9 +80,11 @@ std::vector<record> restored_records(const restore_topic& what, const topic& cre
 
 } // namespace
 
-void tier_control::skip_epochs() {
+void tier_control::skip_epochs(std::string_view only_topic) {
   std::vector<record> records;
   image().for_each_topic([&](const topic& t) {
+    if (!only_topic.empty() && t.name != only_topic)
+      return;
     for (partition_id id{0}; const auto* state = t.find_partition(id); ++id)
       records.push_back(with_leader_epoch({t.id, id}, *state, after_gap(state->leader_epoch)));
   });

@@ -19,8 +19,8 @@ public:
   void draw_store_writer();
 
 private:
-  /// Every partition skips the leader epochs that another history may have used.
-  void skip_epochs();
+  /// Every partition skips the leader epochs that another history may have used. A name limits that to one topic.
+  void skip_epochs(std::string_view only_topic = {});
   error restore(const restore_topic& what, created_topic& answer);
 };
 

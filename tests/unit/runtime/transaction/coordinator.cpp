@@ -127,6 +127,59 @@ CAF_TEST(an id whose later records may be lost gets a new producer id once) {
   CAF_CHECK(given() == identity(2, 1));
 }
 
+CAF_TEST(a doubted producer stays fenced whatever its state and epoch) {
+  for (const bool v2 : {false, true})
+    for (const bool commits : {false, true})
+      for (std::size_t kept = 1; kept <= 4; ++kept) { // empty, ongoing, prepared, complete
+        fixture run;
+        run.init();
+        run.add(first);
+        run.end(first, commits, v2);
+        run.log.resize(kept);
+        run.markers.clear();
+        run.shard = transaction_shard{settings, 1, 0};
+        run.shard.replay(run.log.back());
+        run.shard.doubt("id");
+        run.take(run.shard.loaded(now));
+        const auto was_open = kept == 2 || kept == 3;
+        CAF_REQUIRE_EQUAL(run.markers.size(), was_open ? 1u : 0u);
+        if (was_open) {
+          CAF_CHECK_EQUAL(run.markers[0].marker.commits, commits && kept == 3);
+          run.fail_over(); // the new records are not in doubt
+        }
+        for (auto old : {first, identity(1, 1), identity(1, 2)})
+          for (const auto& code : {run.add(old), run.end(old, true, v2), run.end(old, false, v2), run.init(old)})
+            CAF_CHECK_EQUAL(code, "producer_fenced");
+        CAF_CHECK(run.init() == "none" && run.given().id != first.id);
+      }
+}
+
+CAF_TEST(a loss in one of its partitions aborts a transaction also during a write) {
+  auto lose = [this](std::int32_t index) {
+    take(shard.doubt_partitions([index](const topic_partition& one) { return one == orders(index).id; }, now));
+  };
+  init();
+  add(first, 0);
+  lose(1);
+  CAF_CHECK_EQUAL(stored(), "Ongoing");
+  holds_writes = true;
+  add(first, 2);
+  lose(0);
+  holds_writes = false;
+  CAF_CHECK_EQUAL(end(first, true, false), "producer_fenced");
+  CAF_CHECK(stored() == "CompleteAbort" && markers.size() == 2);
+}
+
+CAF_TEST(after an unclean election only a commit with its own epoch is repeated) {
+  for (const bool v2 : {false, true}) {
+    transaction_state state;
+    state.status = transaction_status::prepare_commit;
+    state.bumped_epoch = v2;
+    revoke_ambiguous_commit(state);
+    CAF_CHECK_EQUAL(status_name(state.status), v2 ? "PrepareCommit" : "PrepareAbort");
+  }
+}
+
 CAF_TEST(invalid commands write nothing) {
   CAF_CHECK_EQUAL(end(first, true, false), "invalid_producer_id_mapping");
   CAF_CHECK_EQUAL(ask(describe_transaction{}), "transactional_id_not_found");
