@@ -73,6 +73,11 @@ public:
     return offset_limit{found->id, highest_kept_offset(*state, committed_at)};
   }
 
+  timestamp_ms logical_time(std::string_view name) const override {
+    const auto* found = image_->find_topic(name);
+    return !image_->links().empty() || (found && found->mirror) ? metadata::logical_time(*image_) : no_timestamp;
+  }
+
 private:
   static std::optional<topic> convert(const metadata::topic* one) {
     if (!one)

@@ -57,6 +57,9 @@ public:
                                                const topic_id& /*of*/, timestamp_ms /*committed_at*/) const {
     return std::nullopt;
   }
+  /// What orders a commit for the topic with the times above, instead of the clock: see metadata::logical_time().
+  /// no_timestamp if the cluster cannot store it yet, or if no link concerns the commit.
+  virtual timestamp_ms logical_time(std::string_view /*topic*/) const { return no_timestamp; }
 };
 
 using catalog_ptr = std::shared_ptr<const cluster_catalog>;

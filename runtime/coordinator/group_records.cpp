@@ -17,6 +17,7 @@ constexpr std::uint32_t topic_id_tag = 0;
 /// Kafka stores an expiry time in version 1 of the value, which has no room for the topic id.
 constexpr std::uint32_t expiry_tag = 10'000;
 constexpr std::uint32_t link_version_tag = 10'001;
+constexpr std::uint32_t logical_time_tag = 10'002;
 
 std::vector<char> encode_value(const stored_offset& what) {
   record_writer to{offset_version};
@@ -24,7 +25,8 @@ std::vector<char> encode_value(const stored_offset& what) {
   auto& id = what.topic.bytes;
   auto expires = what.expires_at != no_timestamp;
   auto is_copied = what.link_version >= 0;
-  to.uvarint((what.topic.is_zero() ? 0U : 1U) + (expires ? 1U : 0U) + (is_copied ? 1U : 0U));
+  auto is_ordered = what.logical_time != no_timestamp;
+  to.uvarint((what.topic.is_zero() ? 0U : 1U) + (expires ? 1U : 0U) + (is_copied ? 1U : 0U) + (is_ordered ? 1U : 0U));
   if (!what.topic.is_zero())
     to.uvarint(topic_id_tag)
         .uvarint(static_cast<std::uint32_t>(id.size()))
@@ -33,6 +35,8 @@ std::vector<char> encode_value(const stored_offset& what) {
     to.uvarint(expiry_tag).uvarint(sizeof(std::int64_t)).number(what.expires_at.value());
   if (is_copied)
     to.uvarint(link_version_tag).uvarint(sizeof(std::int64_t)).number(what.link_version);
+  if (is_ordered)
+    to.uvarint(logical_time_tag).uvarint(sizeof(std::int64_t)).number(what.logical_time.value());
   return std::move(to.out);
 }
 
@@ -61,6 +65,8 @@ void read_offset_tags(read_cursor& from, stored_offset& into) {
       into.expires_at = timestamp_ms{read_cursor{value}.number<std::int64_t>()};
     else if (tag == link_version_tag && value.size() == sizeof(std::int64_t))
       into.link_version = std::max<std::int64_t>(read_cursor{value}.number<std::int64_t>(), -1);
+    else if (tag == logical_time_tag && value.size() == sizeof(std::int64_t))
+      into.logical_time = timestamp_ms{read_cursor{value}.number<std::int64_t>()};
   });
 }
 

@@ -4,8 +4,8 @@
 //     key     version:int16 = 1, group:string topic:string partition:int32      an offset
 //             version:int16 = 2, group:string                                   a generation of a group
 //     value   offset      version:int16 = 4, offset:int64 leader_epoch:int32 metadata:short_text committed_at:int64
-//                         tags: 0 topic_id:uuid; 10000 expires_at:int64; 10001 link_version:int64
-//                         (the last two are Troupe's own, and other readers skip them)
+//                         tags: 0 topic_id:uuid; 10000 expires_at:int64; 10001 link_version:int64;
+//                         10002 logical_time:int64 (the last three are Troupe's own, and other readers skip them)
 //             generation  version:int16 = 3, protocol_type:string generation:int32 protocol:string? leader:string?
 //                         since:int64 count:int32 member*
 //     member  id:string instance:string? client_id:string client_host:string rebalance_timeout:int32
@@ -35,9 +35,13 @@ struct stored_offset {
   leader_epoch epoch = no_leader_epoch;
   std::string metadata;
   timestamp_ms committed_at = no_timestamp;
-  topic_id topic = {};                    ///< zero: not known, as older versions did not store it
-  timestamp_ms expires_at = no_timestamp; ///< set if the commit gave its own retention time
-  std::int64_t link_version = -1;         ///< commit_offsets::link_version
+  topic_id topic = {};                      ///< zero: not known, as older versions did not store it
+  timestamp_ms expires_at = no_timestamp;   ///< set if the commit gave its own retention time
+  std::int64_t link_version = -1;           ///< commit_offsets::link_version
+  timestamp_ms logical_time = no_timestamp; ///< cluster_catalog::logical_time() at the commit
+
+  /// What is compared with the time of a cluster link's repair or failback.
+  timestamp_ms link_time() const { return logical_time == no_timestamp ? committed_at : logical_time; }
   friend bool operator==(const stored_offset&, const stored_offset&) = default;
 };
 

@@ -320,7 +320,7 @@ shard_output group_shard::forget(const std::function<bool(const std::string&, co
   std::map<std::string, std::set<partition_name>> gone;
   std::map<std::string, std::map<partition_name, stored_offset>> adjusted;
   auto judge = [&](const std::string& id, const partition_name& name, const stored_offset& value, bool is_decided) {
-    auto limit = cluster_->limit_of(name.topic, name.partition, value.topic, value.committed_at);
+    auto limit = cluster_->limit_of(name.topic, name.partition, value.topic, value.link_time());
     if (!limit && is_gone(name.topic, value.topic))
       gone[id].insert(name);
     if (!limit || (value.at <= limit->highest && (value.topic == limit->topic || value.topic.is_zero())))

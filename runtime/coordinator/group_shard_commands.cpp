@@ -166,8 +166,8 @@ errc group_shard::admit_from_link(group_map::const_iterator of, const commit_off
   const auto& [members, offsets] = std::tie(of->second.members, of->second.offsets);
   for (const auto& [name, value] : offsets.committed()) // the verdict must not depend on which offsets have changed
     since = std::max(since, cluster_->mirrored_since(name.topic).value_or(since));
-  // A commit that a wrong clock has dated in the future may precede a cut. Keeping it could skip records, whereas
-  // replacing it can only repeat some.
+  // A commit that a wrong clock has dated in the future may precede a cut that has a wall time. Keeping it could skip
+  // records, whereas replacing it can only repeat some.
   constexpr std::int64_t clock_skew_ms = 60'000;
   auto cut_at = no_timestamp;
   for (const auto& [name, value] : offsets.committed())
@@ -175,7 +175,7 @@ errc group_shard::admit_from_link(group_map::const_iterator of, const commit_off
   auto is_own = [&](const auto& one) {
     return one.second.link_version < 0
            && (cut_at == no_timestamp || one.second.committed_at <= std::max(now.wall, cut_at) + clock_skew_ms)
-           && one.second.committed_at >= cluster_->mirrored_since(one.first.topic).value_or(since);
+           && one.second.link_time() >= cluster_->mirrored_since(one.first.topic).value_or(since);
   };
   if (!members.is_deserted() || offsets.has_pending() || std::ranges::any_of(offsets.committed(), is_own))
     return errc::group_not_empty;
@@ -200,7 +200,7 @@ void group_shard::on(ticket who, const std::string& id, commit_offsets& what, mo
     if (of == groups_.end() || !of->second.offsets.committed().contains(name))
       return false;
     const auto& stored = of->second.offsets.committed().at(name);
-    return stored.link_version >= 0 && stored.committed_at >= *cluster_->mirrored_since(name.topic);
+    return stored.link_version >= 0 && stored.link_time() >= *cluster_->mirrored_since(name.topic);
   };
   commit_offsets_reply reply;
   std::vector<group_record> records;
@@ -215,12 +215,15 @@ void group_shard::on(ticket who, const std::string& id, commit_offsets& what, mo
           records.emplace_back(offset_record{id, std::move(one.of), {}});
         continue;
       }
-      // The controller's clock dates a cut, and may be ahead of this one.
-      auto committed_at = std::max(now.wall, cluster_->last_cut_time(one.of.topic, one.of.partition));
+      auto logical_time = cluster_->logical_time(one.of.topic);
+      auto committed_at = now.wall;
+      if (logical_time == no_timestamp) // then the controller's clock dates a cut, and may be ahead of this one
+        committed_at = std::max(now.wall, cluster_->last_cut_time(one.of.topic, one.of.partition));
       if (fits)
-        records.emplace_back(offset_record{id, std::move(one.of),
-                                           stored_offset{one.at, one.epoch, std::move(one.metadata), committed_at,
-                                                         one.topic, expiry_of(what, now), what.link_version}});
+        records.emplace_back(
+            offset_record{id, std::move(one.of),
+                          stored_offset{one.at, one.epoch, std::move(one.metadata), committed_at, one.topic,
+                                        expiry_of(what, now), what.link_version, logical_time}});
     }
   given_answer then{who, code, std::move(reply)};
   write_or_answer({id, std::move(records), std::move(then), std::move(what.transaction), gone_at_source}, out);

@@ -36,6 +36,11 @@ bool inherits_offsets(const topic& t) {
   return std::ranges::count(t.partitions.front().mirror->cuts, leader_epoch{0}, &log_cut::epoch) > 0;
 }
 
+timestamp_ms logical_time(const metadata_image& image) {
+  constexpr timestamp_ms begin{std::int64_t{1} << 62};
+  return image.level() < metadata_level::release_0_6 ? no_timestamp : begin + image.next_producer_id().value();
+}
+
 offset highest_kept_offset(const partition& p, timestamp_ms committed_at) {
   offset highest{INT64_MAX};
   for (const auto& cut : p.mirror->cuts)

@@ -23,6 +23,11 @@ inline bool rewinds_groups(const metadata_image& image) { return image.level() >
 /// Whether a repair or failback has created the topic in place of one with the same offsets.
 bool inherits_offsets(const topic& t);
 
+/// From metadata.version 12 on, a logical time orders repairs and failbacks with the groups' commits. It is above every
+/// wall time, and log_cut::time and topic_mirror::since hold either. It counts with the producer ids, because those do
+/// not go back after a recovery or a restore. Returns no_timestamp below that version.
+timestamp_ms logical_time(const metadata_image& image);
+
 /// The highest offset that a commit of that time can still name. Later repairs and failbacks have discarded the rest.
 offset highest_kept_offset(const partition& p, timestamp_ms committed_at);
 

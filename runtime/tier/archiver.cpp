@@ -43,8 +43,11 @@ archiver::archiver(const tier_ports& ports, archiver_ports partition, const stor
 void archiver::advance(const metadata::shared_tier_state& committed, const archiver_goal& goal) {
   requested_start_ = std::max(requested_start_, goal.start);
   note_start(committed->start);
+  if (committed->kind == state_->kind && committed->end < state_->end)
+    repaired_end_ = std::min(state_->end, log_.log_end());
   state_ = committed;
   goal_ = goal;
+  goal_.is_eager |= state_->end < repaired_end_;
   sweeper_.set_removes_restored(goal.removes_restored);
   settle_proposal();
   schedule_.observe(log_.log_end(), state_->end, ports_.now_ms()); // records behind an open transaction wait too
@@ -108,6 +111,12 @@ partition_report archiver::report() const {
   report.is_unwritten = refuses_writes()
                         && (log_.last_record_epoch() < state_->history.unchecked_epoch || log_.log_end() <= state_->end)
                         && state_->last_epoch < state_->history.unchecked_epoch;
+  if (state_->is_tiered() && known_manifest() && log_.log_start() <= state_->end) {
+    report.gaps.emplace();
+    for (const auto& one : parts_from(manifest_->parts, state_->start))
+      if (is_gap_object(one))
+        report.gaps->emplace_back(std::max(one.base, state_->start), one.end);
+  }
   return report;
 }
 
@@ -167,7 +176,7 @@ void archiver::take_step() {
     write_head();
   else if (!others_.empty() && ports_.now_ms() >= watch_at_ms_)
     watch_other_heads();
-  else if (state_->is_tiered() && state_->has_records() && log_.log_start() > state_->end)
+  else if (state_->is_tiered() && log_.log_start() > state_->end)
     bridge_gap();
   else if (auto is_due = is_upload_due(); is_due || needs_trimming())
     begin_upload(is_due);
@@ -268,7 +277,7 @@ void archiver::load_committed_manifest() {
 void archiver::apply_retention() {
   if (state_->kind == tier_kind::none || goal_.kind != state_->kind || proposal_)
     return;
-  if (!state_->is_tiered() || (log_.log_start() > state_->end && !state_->has_records()))
+  if (!state_->is_tiered())
     wanted_start_ = std::max(wanted_start_, std::min(log_.log_start(), goal_.stable_end));
   if (!is_retention_due_ || !state_->is_tiered())
     return;
@@ -278,7 +287,7 @@ void archiver::apply_retention() {
     start = retained_start(*manifest_, start, goal_.retention, log_.size_above(state_->end).at_least_bytes, now);
   auto rest = parts_from(manifest_->parts, start);
   is_retention_due_ = state_->has_records() && !rest.empty() && rest.front().is_page;
-  if (start == state_->end)
+  if (start == state_->end && log_.log_start() <= start)
     start = std::max(start, log_.retained_start(goal_.retention, now, goal_.stable_end));
   wanted_start_ = std::max(wanted_start_, start);
 }
@@ -345,7 +354,7 @@ archiver::upload_ptr archiver::new_upload(bool with_data) {
 }
 
 // Retention ran on this replica before tiering began, or it has lost segments. Empty batches stand for what is gone,
-// so that the older records in the store are not lost with it.
+// because a higher log start would delete the older records in the store, and a mirror's copy of the missing ones.
 void archiver::bridge_gap() {
   auto work = new_upload(false);
   auto epoch = std::max(state_->last_epoch, log_.epoch_at(log_.log_start() - 1));

@@ -78,8 +78,8 @@ void manifest_draft::add(part object, const std::vector<storage::epoch_start>& e
 
 std::span<const part> manifest_draft::sealable(std::size_t page_objects) const {
   const std::span parts{content_.parts};
-  auto loose = static_cast<std::size_t>(std::find_if(parts.rbegin(), parts.rend(), std::mem_fn(&part::is_page))
-                                        - parts.rbegin());
+  auto stays = [](const part& one) { return one.is_page || is_gap_object(one); };
+  auto loose = static_cast<std::size_t>(std::find_if(parts.rbegin(), parts.rend(), stays) - parts.rbegin());
   auto needed = loose == parts.size() ? 2 * page_objects : page_objects;
   return parts.last(loose >= needed ? page_objects : 0);
 }
@@ -120,6 +120,11 @@ object_builder gap_object(offset base, offset end, leader_epoch epoch, std::size
     builder.add(record::empty_batch(builder.end(), std::min(end, builder.end() + INT32_MAX) - 1,
                                     std::max(epoch, leader_epoch{0})));
   return builder;
+}
+
+bool is_gap_object(const part& one) {
+  auto batches = static_cast<std::uint64_t>((one.end - one.base - 1) / INT32_MAX + 1);
+  return !one.is_page && one.data_bytes == batches * record::position::records;
 }
 
 offset retained_start(const manifest& listed, offset start, storage::retention_limits limits, std::uint64_t local_bytes,

@@ -22,6 +22,7 @@ public:
   void add(part object, const std::vector<storage::epoch_start>& epochs);
 
   /// The newest data objects, if there are enough for a page. Those at the front stay, because retention needs them.
+  /// So do gap objects, so that the manifest alone shows what is lost.
   std::span<const part> sealable(std::size_t page_objects) const;
   void seal(std::size_t page_objects, const object_id& page);
   /// Null unless the first part is a page, which is then to be replaced by its objects.
@@ -46,6 +47,7 @@ private:
 
 /// An object of empty batches, which stands for records that are gone.
 object_builder gap_object(offset base, offset end, leader_epoch epoch, std::size_t block_bytes);
+bool is_gap_object(const part& one);
 
 /// Where the partition starts once its expired data objects are gone. Stops at the first page. `local_bytes`: of what
 /// the log has beyond the store.

@@ -26,6 +26,8 @@ struct partition_report {
   std::optional<std::pair<leader_epoch, std::uint64_t>> undecided{};
   bool is_unwritten = false;      ///< then: it refuses writes, and has taken none since the cluster started
   bool has_other_history = false; ///< after the choice
+  /// The begin and end of each range of lost offsets. Nothing unless it is tiered and its manifest is known.
+  std::optional<std::vector<std::pair<offset, offset>>> gaps{};
 
   std::int64_t lag_ms(std::int64_t now_ms) const {
     return now_ms - std::min(pending_since_ms.value_or(now_ms), now_ms);

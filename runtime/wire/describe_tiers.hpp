@@ -40,6 +40,8 @@ struct describe_tiers_response {
     bytes head{};              ///< the whole state, encoded as in the store; empty before 0.4.0
     bool is_undecided = false; ///< the store has another history
     bool is_unwritten = false; ///< then: it has taken no write since the cluster started
+    bool knows_gaps = false;
+    std::vector<std::int64_t> gaps{}; ///< the begin and end of each range of lost offsets
 
     bool operator==(const partition&) const = default;
   };
@@ -104,6 +106,8 @@ void describe(F& f, describe_tiers_response::partition& m) {
   f("head", m.head, since(0).tagged(0));
   f("is_undecided", m.is_undecided, since(0).tagged(1));
   f("is_unwritten", m.is_unwritten, since(0).tagged(2));
+  f("knows_gaps", m.knows_gaps, since(0).tagged(3));
+  f("gaps", m.gaps, since(0).tagged(4));
 }
 
 } // namespace troupe::wire

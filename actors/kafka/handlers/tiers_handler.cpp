@@ -89,13 +89,14 @@ result<metadata::command> repair_command(const metadata::metadata_image& image,
            && (state->manifest.empty() || is_manifest_key(state->manifest));
   };
   auto is_repair = [&] {
-    return state->is_tiered() && known->tier->is_tiered() && state->end <= known->tier->end
-           && state->start <= known->tier->start && !state->history.is_adopted
-           && std::cmp_equal(state->sequence - 1, previous) && tier::id_of(folder, state->manifest);
+    auto drops_backup = state->kind == metadata::tier_kind::backup && state->manifest.empty();
+    return state->kind == known->tier->kind && state->end <= known->tier->end && state->start <= known->tier->start
+           && !state->history.is_adopted && std::cmp_equal(state->sequence - 1, previous)
+           && (drops_backup || (state->is_tiered() && tier::id_of(folder, state->manifest)));
   };
   if (request.repairs.size() != 1 || request.validate_only || !state || !(request.attaches ? is_choice() : is_repair()))
     return fail(errc::invalid_request,
-                "a repair gives one tiered partition a new manifest for the offsets that it has");
+                "a repair gives one tiered partition a new manifest for the offsets that it has, or drops one backup");
   const auto* leader = image.find_broker(known->leader);
   if (!leader)
     return fail(errc::invalid_request, "the partition has no leader");
@@ -165,6 +166,10 @@ private:
     to.is_loading = report.is_loading;
     to.is_undecided = report.undecided.has_value();
     to.is_unwritten = report.is_unwritten;
+    to.knows_gaps = report.gaps.has_value();
+    if (report.gaps)
+      for (auto [begin, end] : *report.gaps)
+        to.gaps.insert(to.gaps.end(), {begin.value(), end.value()});
     to.problem = with_details_ || report.problem.empty()
                      ? report.problem
                      : "a request to the object store failed; the details need Describe on the cluster";

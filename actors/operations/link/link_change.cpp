@@ -1,5 +1,6 @@
 #include "actors/operations/link/link_change.hpp"
 
+#include "actors/operations/link/failback_gaps.hpp"
 #include "actors/operations/number_text.hpp"
 
 namespace troupe::command {
@@ -27,8 +28,13 @@ result<links::loss_plan> measure_losses(admin_client& admin, links::loss_plan pl
   return plan;
 }
 
-links::loss_plan restart_losses(metadata::link_action action, const links::link_status& status) {
-  return action == metadata::link_action::repair ? links::plan_repair(status) : links::plan_failback(status);
+result<links::loss_plan> restart_losses(admin_client& admin, metadata::link_action action,
+                                        const links::link_status& status) {
+  if (action == metadata::link_action::repair)
+    return measure_losses(admin, links::plan_repair(status));
+  return measure_losses(admin, links::plan_failback(status)).and_then([&](const auto& plan) {
+    return add_failback_gaps(admin, plan);
+  });
 }
 
 result<void> send_restarts(const link_selection& link, admin_client& admin, const links::link_status& status,
@@ -55,7 +61,7 @@ result<void> restart_mirrors(const link_selection& link, admin_client& admin, me
   auto status = read_link(admin, link);
   auto groups =
       status.and_then([&](const auto& read) { return plan_group_changes(admin, shown, read.link.rewinds_groups); });
-  auto now = groups.and_then([&](const auto&) { return measure_losses(admin, restart_losses(action, *status)); });
+  auto now = groups.and_then([&](const auto&) { return restart_losses(admin, action, *status); });
   if (!now)
     return fail(std::move(now));
   if (*now != shown)
@@ -103,7 +109,7 @@ result<link_change> plan_link_restart(admin_client& admin, const link_selection&
   if (read && !status.link.is_paused)
     read = watch.await_round();
   auto losses = read.and_then([&] { return check_link_selection(status, link.patterns); }).and_then([&] {
-    return measure_losses(admin, restart_losses(action, status));
+    return restart_losses(admin, action, status);
   });
   if (!losses)
     return fail(std::move(losses));

@@ -182,7 +182,7 @@ error link_control::change_topic(const alter_link& what, const cluster_link& lin
     if (!has_seen_failures(what, t))
       return {errc::invalid_request, "nothing was changed, because another partition of topic " + t.name
                                          + " has just failed; run the command again"};
-    return is_open && has_failed(t) ? repair(t, what.now) : error{};
+    return is_open && has_failed(t) ? repair(t, next_cut_time(what.now)) : error{};
   default:
     return {errc::invalid_request, "unknown action " + std::to_string(static_cast<int>(action))};
   }
@@ -231,6 +231,7 @@ error link_control::restart(const cluster_link& link, const mirror_restart& what
     return {errc::invalid_request, "topic " + t->name + " is being promoted, or is a mirror of another link"};
   if (t->is_mirror() && t->mirror->source_topic == what.source_topic)
     return {};
+  now = next_cut_time(now);
   topic_mirror mirror{link.name, link.source.cluster_id, what.source_topic, mirror_state::mirroring, now};
   if (t->is_mirror()) {
     mirror.since = t->mirror->since;

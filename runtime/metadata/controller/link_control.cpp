@@ -53,6 +53,13 @@ error link_control::copy_again(const topic& t, topic_mirror mirror, const mirror
   return {};
 }
 
+timestamp_ms link_control::next_cut_time(timestamp_ms now) {
+  if (logical_time(image()) == no_timestamp)
+    return now;
+  add({producer_ids_record{image().next_producer_id() + 1}});
+  return logical_time(image());
+}
+
 log_cut link_control::cut_for_operator(offset at, leader_epoch epoch, timestamp_ms now) const {
   return {at, epoch, rewinds_groups(image()) ? now : no_timestamp};
 }

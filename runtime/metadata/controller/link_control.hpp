@@ -37,6 +37,8 @@ private:
   // link_control.cpp
   error create_mirror(const new_topic& wanted, topic_mirror mirror);
   error copy_again(const topic& t, topic_mirror mirror, const mirror_restart& what, timestamp_ms now);
+  /// Advances logical_time() and returns it. Returns `now` if metadata.version does not allow that.
+  timestamp_ms next_cut_time(timestamp_ms now);
   log_cut cut_for_operator(offset at, leader_epoch epoch, timestamp_ms now) const;
   void set_state(const topic& t, mirror_state state);
   /// Starts a new leader epoch in every partition, which fences what is in flight.

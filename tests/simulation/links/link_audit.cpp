@@ -70,6 +70,12 @@ private:
     rules.is_lost_at_source = [&](std::int64_t at) {
       return driver_.world.records.is_gap(link_.source.drawn.name, where, at);
     };
+    // A disaster took the record before the topic became a mirror, and the failback has said that it does not return.
+    rules.is_lost_at_mirror = [&](std::int64_t at) {
+      return driver_.world.records.is_gap(link_.mirror.drawn.name, where, at)
+             && std::ranges::any_of(link_.named_gaps[where],
+                                    [at](auto gap) { return gap.first <= at && at < gap.second; });
+    };
     ends_[where] = std::min(source->end, rules.promoted_at);
     if (auto wrong = check_promotion(where, *source, rules.promoted_at); !wrong.empty())
       return wrong;

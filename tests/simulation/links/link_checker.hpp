@@ -61,6 +61,7 @@ public:
   std::optional<place> diverged;                    ///< the source had an unclean election
   std::map<place, log_copy> seen;                   ///< at the mirror, since the last audit
   std::map<place, log_copy::entries> own_records;   ///< of the mirror cluster's clients
+  std::map<place, std::map<std::int64_t, std::int64_t>> named_gaps; ///< by a failback: the end of each by its begin
   bool follows_disaster = false;
   std::map<place, std::int64_t> surely_deleted_until; ///< the source has acknowledged it
   bool is_repairing = false;                          ///< the command also repairs a mirror that fails while it runs

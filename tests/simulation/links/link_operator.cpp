@@ -73,6 +73,8 @@ std::string link_operator::change(const std::string& name, metadata::link_action
       plan = command::read_link(admin, whole()).map([&](const auto& now) {
         return command::plan_link_failover(admin, whole(), now);
       });
+    if (plan && strings::join(plan->losses.warnings, " ").find("could not be checked") != std::string::npos)
+      plan = fail(errc::busy, "the operator waits for a complete plan");
     return plan.and_then([&](const auto& shown) { return command::apply_link_change(admin, shown, poller(admin)); });
   });
   if (plan) {
@@ -96,10 +98,15 @@ void link_operator::accept(const command::link_change& plan, const census& befor
   auto& records = driver_.world.records;
   for (const auto& loss : plan.losses.losses)
     if (loss.is_discarded)
-      records.discard(link_.mirror.drawn.name, [&](const place& where, std::int64_t at) {
-        return where == place{loss.topic, loss.partition} && (loss.until < 0 || at < loss.until)
-               && decided_at(where, at) >= loss.from;
-      });
+      records.discard(
+          link_.mirror.drawn.name,
+          [&](const place& where, std::int64_t at) {
+            return where == place{loss.topic, loss.partition} && (loss.until < 0 || at < loss.until)
+                   && decided_at(where, at) >= loss.from;
+          },
+          cluster::loss::link_cut);
+    else if (plan.action == metadata::link_action::restart)
+      link_.named_gaps[{loss.topic, loss.partition}][loss.from] = loss.until;
   for (const auto& [where, start] : starts_in(before, link_.source.drawn.name))
     for (const auto& warning : plan.losses.warnings)
       if (warning.starts_with(where.topic + " loses its oldest"))
@@ -110,7 +117,9 @@ void link_operator::accept(const command::link_change& plan, const census& befor
       link_.has_moved = false;
   for (const auto& topic : plan.losses.copied_again) {
     link_.named_as_copied_again.insert(topic);
-    records.discard(link_.mirror.drawn.name, [&](const place& where, std::int64_t) { return where.topic == topic; });
+    records.discard(
+        link_.mirror.drawn.name, [&](const place& where, std::int64_t) { return where.topic == topic; },
+        loss::link_cut);
   }
 }
 
@@ -180,8 +189,8 @@ void link_operator::fail_back(const link_checker& forward) {
 void link_operator::delete_mirror(const std::string& topic) {
   link_.named_as_copied_again.insert(topic);
 
-  driver_.world.records.discard(link_.mirror.drawn.name,
-                                [&](const place& where, std::int64_t) { return where.topic == topic; });
+  driver_.world.records.discard(
+      link_.mirror.drawn.name, [&](const place& where, std::int64_t) { return where.topic == topic; }, std::nullopt);
   driver_.await_admin(link_.mirror, "the deletion of the mirror " + topic,
                       [&, id = image().find_topic(topic)->id](admin_client& admin) {
                         auto deleted = image().find_topic(id) ? admin.delete_topic(topic) : result<void>{};

@@ -53,8 +53,6 @@ void plan_link_source(plan& source, const link_plan& link) {
   source.rot = false; // a corrupt batch that a failback has discarded elsewhere cannot be repaired
   source.think_max_ms = 250;
   source.marker_retention_ms = link.bytes_per_second > 0 ? 1'000 : 5'000;
-  // A failback tells old commits from new ones by the wall clocks of two brokers.
-  source.clock_jumps &= !link.fails_back;
   for (auto& node : source.nodes)
     node.log_retention_check_interval_ms = std::min<std::int64_t>(node.log_retention_check_interval_ms, 2'000);
 }

@@ -184,8 +184,9 @@ public:
     link.diverged = where;
     link.allow_discards();
     expect_discards(source, driver_.world.report);
-    driver_.world.records.discard(source.drawn.name,
-                                  [&](const place& of, std::int64_t at) { return of == where && at >= committed_end; });
+    driver_.world.records.discard(
+        source.drawn.name, [&](const place& of, std::int64_t at) { return of == where && at >= committed_end; },
+        loss::replicas);
     if (state().tier->is_tiered())
       operator_.pause();
     source.faults.take_away(leader, true);
@@ -239,7 +240,9 @@ private:
           if (!entry.is_marker()
               && log->decided_at(at, entry) >= find_place(link.mirror, where)->mirror->promoted_at.value())
             aborted.emplace(where, at);
-    driver_.world.records.name_as_lost(link.source.drawn.name, [&](const place& where, std::int64_t at) {
+    driver_.world.records.survive(link.source.drawn.name, driver_.take_census(),
+                                  [](const place&) { return operator_choice{operator_choice::history::mirror}; });
+    driver_.world.records.listed(link.source.drawn.name, [&](const place& where, std::int64_t at) {
       const auto* state = find_place(link.mirror, where);
       return state && (at >= state->mirror->promoted_at.value() || aborted.contains({where, at}));
     });

@@ -87,11 +87,12 @@ std::string find_foreign_record(const log_copy& source, const log_copy& seen, co
 
 std::string find_missing_record(const log_copy& source, const log_copy& mirror, const copy_rules& rules) {
   for (const auto& [at, entry] : source.uncommitted)
-    if (at >= mirror.start && at < rules.promoted_at && !rules.is_compacted && !mirror.uncommitted.contains(at))
+    if (at >= mirror.start && at < rules.promoted_at && !rules.is_compacted && !mirror.uncommitted.contains(at)
+        && !rules.is_lost_at_mirror(at))
       return fmt::format("lacks {} at {}", entry.to_string(), at);
   for (const auto& [at, entry] : source.committed)
     if (at >= mirror.start && source.decided_at(at, entry) < rules.promoted_at
-        && !mirror.delivers(at, entry.key, rules.is_compacted))
+        && !mirror.delivers(at, entry.key, rules.is_compacted) && !rules.is_lost_at_mirror(at))
       return fmt::format("does not deliver {} at {}, which is committed", entry.to_string(), at);
   return {};
 }

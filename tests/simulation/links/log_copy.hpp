@@ -44,6 +44,7 @@ struct copy_rules {
   bool is_compacted = false;
   std::int64_t promoted_at = INT64_MAX; ///< the two logs are independent from here on
   std::function<bool(std::int64_t)> is_lost_at_source = [](std::int64_t) { return false; };
+  std::function<bool(std::int64_t)> is_lost_at_mirror = [](std::int64_t) { return false; };
 };
 
 /// Each returns the first violation, or an empty string. `source` was read completely, read_committed first.

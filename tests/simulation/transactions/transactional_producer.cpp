@@ -175,7 +175,7 @@ private:
                                      world_.features.saw(feature::transactions);
                                    }
                                    for (auto& one : std::exchange(writes_, {}))
-                                     commits ? conserve(std::move(one)) : world_.records.aborted(std::move(one));
+                                     commits ? conserve(one) : world_.records.forbid(one);
                                    has_recovered_ |= commits && finishing_;
                                    if (is_v2_) {
                                      session_ = {r.producer_id, r.producer_epoch};

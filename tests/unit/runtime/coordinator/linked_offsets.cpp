@@ -61,6 +61,23 @@ CAF_TEST(a failback overwrites a commit that a wrong clock has dated ahead) {
   CAF_CHECK_EQUAL(copy(8), "group_not_empty");
 }
 
+CAF_TEST(logical time orders commits and failbacks while the clock stands still) {
+  auto prune = [this] { forget([](const auto&, const auto&) { return true; }); };
+  commit("", -1, 150); // before there was a link
+  for (const std::int64_t failback : {1, 2}) {
+    cluster().mirrors["t"] = cluster().logical_now = timestamp_ms{(std::int64_t{1} << 62) + failback};
+    cluster().cut = {cluster().logical_now, offset{100}};
+    prune();
+    CAF_CHECK_EQUAL(committed(), 100);
+    CAF_CHECK_EQUAL(copy(120), "none");
+    commit("", -1, 150);
+    fail_over();
+    prune();
+    CAF_CHECK_EQUAL(copy(130), "group_not_empty");
+    CAF_CHECK_EQUAL(committed(), 150);
+  }
+}
+
 CAF_TEST(an offset beyond a cut goes back to it and can still be copied) {
   auto prune = [this] { forget([](const auto&, const auto&) { return true; }); };
   commit("", -1, 150);

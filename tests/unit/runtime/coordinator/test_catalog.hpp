@@ -52,8 +52,10 @@ public:
     auto found = mirrors.find(name);
     return found == mirrors.end() ? std::nullopt : std::optional{found->second};
   }
+  timestamp_ms logical_time(std::string_view) const override { return logical_now; }
 
   group_configs configs;
+  timestamp_ms logical_now = no_timestamp;
   bool has_actor = false;
   std::map<std::string, timestamp_ms, std::less<>> mirrors;
   std::optional<std::pair<timestamp_ms, offset>> cut; ///< of every partition

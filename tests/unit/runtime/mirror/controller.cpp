@@ -134,6 +134,27 @@ CAF_TEST(repairs and failbacks say how far the offsets of groups stay valid) {
   CAF_CHECK(*decode_snapshot(encode_snapshot(image()).view()).value() == image());
 }
 
+CAF_TEST(from version 12 on no clock orders a cut and a commit) {
+  CAF_CHECK(logical_time(image()) == no_timestamp);
+  commit({feature_level_record{"metadata.version", 12}});
+  const timestamp_ms far_ahead{9'000'000'000'000};
+  auto check_cut = [&](const alter_link& what, offset at) {
+    const auto before = logical_time(image());
+    CAF_CHECK(change(what) == errc::none);
+    CAF_CHECK(highest_kept_offset(first("t"), before) == at && highest_kept_offset(first("t"), far_ahead) == at);
+    CAF_CHECK(highest_kept_offset(first("t"), logical_time(image())) == offset{INT64_MAX});
+    CAF_CHECK(change(what) == errc::none && last.empty());
+  };
+  check_cut({.action = action::restart,
+             .name = "old",
+             .restarts = {{create("t").id, source_id(2), 1, {offset{9}}}},
+             .now = far_ahead},
+            offset{9});
+  CAF_CHECK(topic("t").mirror->since == logical_time(image()));
+  report("t", {.failure = {mirror_fault::diverged, offset{7}}});
+  check_cut({.action = action::repair, .name = "old", .now = timestamp_ms{1}}, offset{7});
+}
+
 CAF_TEST(with keep deleted no config that deletes records follows the source) {
   CAF_CHECK(change({action::alter, "old", {.source = "127.0.0.1:1", .keeps_deleted = true}, {"there"}}) == errc::none);
   const configs created{{"cleanup.policy", "compact"}, {"min.compaction.lag.ms", "9"}, {"retention.ms", "9"}};

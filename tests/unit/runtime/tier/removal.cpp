@@ -155,6 +155,20 @@ CAF_TEST(a leader that has lost local segments keeps the older records in the st
   CAF_CHECK(joined(read(offset{300}, 1).value().slices) == joined(batches_in(offset{300}, offset{302})));
 }
 
+CAF_TEST(a gap is reported however many objects surround it) {
+  write(1'000);
+  settle();
+  write(100);
+  leaders.clear();
+  remove_local(offset{2'100});
+  elect_other();
+  write(1'000);
+  settle();
+  CAF_CHECK(!keys(".page").empty());
+  const std::vector<std::pair<offset, offset>> gaps{{offset{2'000}, offset{2'100}}};
+  CAF_CHECK(current().report().gaps.value() == gaps);
+}
+
 CAF_TEST(a restored partition leaves its source alone until it owns it) {
   write(600);
   settle();
