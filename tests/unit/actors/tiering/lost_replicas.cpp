@@ -35,10 +35,10 @@ public:
     CAF_REQUIRE(client::ask<client::producer_flushed>(access_, producer_, client::flush_producer{}));
   }
 
-  void end(bool commits) {
+  void end(bool commits, errc expected = errc::none) {
     auto ended = commits ? client::ask<client::transaction_result>(access_, producer_, client::commit_transaction{})
                          : client::ask<client::transaction_result>(access_, producer_, client::abort_transaction{});
-    CAF_REQUIRE(ended && ended->what == errc::none);
+    CAF_REQUIRE(ended && ended->what == expected);
   }
 
 private:
@@ -123,7 +123,7 @@ CAF_TEST(a transaction whose marker was not uploaded keeps its outcome) {
       cluster.wipe(1);
       CAF_REQUIRE(cluster.elects("t", 1));
       CAF_CHECK(cluster.eventually([&] { return cluster.offset_for("t", list_offset::latest) == 2; })); // with a marker
-      blocker.end(false);
+      blocker.end(true, errc::producer_fenced); // its record is lost
       first.write("late");
       first.end(true);
       cluster.runtime.advance(1s);
@@ -231,4 +231,23 @@ CAF_TEST(a new replica recognizes a retry of a batch that it has never copied) {
   CAF_REQUIRE(cluster.admin().await_topic("t"));
   CAF_CHECK_EQUAL(send_to(2), 0);
   CAF_CHECK(cluster.keys("t") == tiered_cluster::lines{"once"});
+}
+
+CAF_TEST(local records stay while the store cannot show their object) {
+  tiered_cluster cluster{1};
+  cluster.start();
+  cluster.create("t", {{1}}, {{"remote.storage.enable", "true"}, {"local.retention.ms", "5000"}});
+  cluster.write("t", 3);
+  CAF_REQUIRE(cluster.uploads("t", 3));
+  auto& bucket = cluster.runtime.store.bucket();
+  const auto [key, content] =
+      *std::ranges::find_if(bucket.objects(), [](const auto& one) { return one.first.ends_with(".data"); });
+  bucket.drop(key);
+  for (auto is_down : {true, false}) {
+    cluster.store_faults().is_down = is_down;
+    cluster.runtime.advance(10s);
+    CAF_CHECK_EQUAL(cluster.offset_for("t", list_offset::earliest_local), 0);
+  }
+  bucket.store(key, content);
+  CAF_CHECK(cluster.evicts("t", 3) && cluster.has_all_records("t"));
 }
