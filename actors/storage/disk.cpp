@@ -42,6 +42,12 @@ constexpr std::uint64_t left_at_removals = 256;
 constexpr int fill_after_small_groups = 16;
 /// How many of the newest entries of a group are looked through for one of the same partition.
 constexpr std::size_t lookback = 8;
+/// Any record may be deleted at any time, so all that the journal has held is erased. docs/erasing.md states the times.
+constexpr std::int64_t erase_after_write_ms = 600'000;
+constexpr std::int64_t erase_after_start_ms = 60'000;
+constexpr std::int64_t erase_after_removal_ms = 10'000;
+constexpr std::int64_t erase_step_pause_ms = 25;
+constexpr std::int64_t erase_wait_ms = 1'000;
 
 /// Replicas write the same records, and each record waits for all of them. So that they do not leave their files at the
 /// same one, with all the work that follows, what is enough differs between nodes by up to a quarter.
@@ -70,6 +76,8 @@ void disk_state::start(std::shared_ptr<storage::journal> journal, storage::file_
   metrics_->journal_files_limit.set(static_cast<std::int64_t>(journal_->options().files_max));
   metrics_->journal_file_bytes.set(static_cast<std::int64_t>(journal_->options().file_size_bytes));
   count_files();
+  erasure_timer_.emplace(self_, [this] { erase(); });
+  plan_erasure(erase_after_start_ms);
 }
 
 void disk_state::append(journal_append& message) {
@@ -196,6 +204,8 @@ void disk_state::commit() {
   pace_.idle_since_ns.store(end.time_since_epoch().count(), std::memory_order_relaxed);
   pace_.last_was_alone.store(entries <= 1, std::memory_order_relaxed);
   if (size_bytes > 0) {
+    if (erase_at_ms_ == INT64_MAX)
+      plan_erasure(erase_after_write_ms);
     metrics_->journal_writes.add_alone();
     metrics_->journal_bytes.add_alone(size_bytes);
     metrics_->journal_write_duration.observe(std::chrono::nanoseconds{end - begin}.count());
@@ -241,10 +251,36 @@ void disk_state::keep_starts_short(caf::actor_clock::time_point now) {
     self_->delayed_send(self_, committed_after, older_files_due{});
 }
 
-void disk_state::flush_older_files() {
-  for (auto& partition : journal_->ledger().partitions_holding(1))
+void disk_state::flush_older_files() { request_flushes(1, {.spares_unsettled = true}); }
+
+void disk_state::request_flushes(std::size_t spared_files, flush_now how) {
+  for (auto& partition : journal_->ledger().partitions_holding(spared_files))
     if (auto member = members_.find(partition); member != members_.end())
-      self_->send(member->second.actor, flush_now{.spares_unsettled = true});
+      self_->send(member->second.actor, how);
+}
+
+void disk_state::plan_erasure(std::int64_t delay_ms) {
+  erase_at_ms_ = std::min(erase_at_ms_, erasure_timer_->now_ms() + delay_ms);
+  erasure_timer_->set(erase_at_ms_);
+}
+
+void disk_state::erase() {
+  using enum storage::journal::erasure_progress;
+  if (!std::exchange(is_erasing_, true)) {
+    erase_at_ms_ = INT64_MAX;
+    journal_->begin_erasure();
+  }
+  auto step = wait_for_disk([this] { return journal_->erase_some(); });
+  if (!step && !storage::may_pass(step.error()))
+    return die(step.error());
+  auto progress = step.value_or(waiting);
+  if (progress == waiting) {
+    request_flushes(1, {});
+    release();
+  }
+  is_erasing_ = progress != done;
+  auto pause_ms = progress == working ? erase_step_pause_ms : erase_wait_ms;
+  erasure_timer_->set(is_erasing_ ? erasure_timer_->now_ms() + pause_ms : erase_at_ms_);
 }
 
 void disk_state::count_files() { metrics_->journal_files.set(static_cast<std::int64_t>(journal_->ledger().files())); }
@@ -322,6 +358,8 @@ void disk_state::forget(const partitions_forgotten& message) {
     members_.erase(partition);
   }
   last_removal_ = std::max(last_removal_, message.removal);
+  if (!message.partitions.empty())
+    plan_erasure(erase_after_removal_ms);
   release();
 }
 
@@ -363,9 +401,7 @@ void disk_state::ask_for_flushes() {
     return;
   asked_for_ = oldest;
   // All older files at once: a partition flushes once for all that it has in them.
-  for (auto& partition : journal_->ledger().partitions_holding(journal_->options().files_max / 2))
-    if (auto member = members_.find(partition); member != members_.end())
-      self_->send(member->second.actor, flush_now{});
+  request_flushes(journal_->options().files_max / 2, {});
 }
 
 void disk_state::idle() {

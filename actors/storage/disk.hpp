@@ -2,6 +2,7 @@
 // journal breaks, it ends with an error, and the node with it: nothing may be acknowledged any more.
 #pragma once
 
+#include "actors/scheduler/deadline_timer.hpp"
 #include "actors/scheduler/threaded_actor.hpp"
 #include "actors/storage/disk_messages.hpp"
 #include "actors/storage/storage_metrics.hpp"
@@ -82,6 +83,9 @@ private:
   void release_removals();
   void ask_for_flushes();
   void keep_starts_short(caf::actor_clock::time_point now);
+  void plan_erasure(std::int64_t delay_ms);
+  void erase();
+  void request_flushes(std::size_t spared_files, flush_now how);
   void die(const error& why);
 
   disk_actor::pointer self_;
@@ -108,6 +112,9 @@ private:
   std::uint64_t last_removal_ = 0; ///< see partitions_forgotten
   /// A removal, and the last journal file that may have entries of its partitions or those of earlier ones.
   std::optional<std::pair<std::uint64_t, storage::journal_file_number>> held_removal_;
+  std::int64_t erase_at_ms_ = INT64_MAX; ///< when the next erasure of the journal begins
+  bool is_erasing_ = false;
+  std::optional<deadline_timer> erasure_timer_;
 };
 
 /// With a thread of its own; but what is small and comes while there is little to do is written on the thread of

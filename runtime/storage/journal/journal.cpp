@@ -56,6 +56,7 @@ result<journal::opened> journal::open(file_system& fs, journal_options options, 
     if (log->ledger_.files() == 0 || log->ledger_.newest() < file)
       log->ledger_.open_file(file);
     log->note_entry(entry.partition, entry.base_offset, entry.next_offset);
+    log->last_with_entries_ = file;
     replay(entry);
   });
   if (!found)
@@ -85,6 +86,7 @@ result<void> journal::adopt(const journal_scan& found) {
   if (auto begun = begin(found); !begun)
     return begun;
   for (auto& state : found.files) {
+    uses_[state.number].end = state.size_bytes;
     if (state.number < current_.number && (!state.has_groups || state.number < ledger_.oldest()))
       strays_.push_back(state.number);
     if (state.number <= current_.number)
@@ -97,6 +99,7 @@ result<void> journal::adopt(const journal_scan& found) {
     }
     if (!spare && spare.error() != errc::no_space)
       return fail(std::move(spare));
+    uses_.erase(state.number);
     if (auto removed = fs_.remove(state.path); !removed)
       return removed;
   }
@@ -232,6 +235,10 @@ result<void> journal::write_group(aligned_buffer& group, journal_group_kind kind
   header.entry_count = entries;
   header.body_crc = crc32c(group.view().substr(size), crc);
   encode(header, group.data());
+  if (kind == journal_group_kind::entries) {
+    auto& use = uses_[current_.number];
+    use.end = std::max<std::uint64_t>(use.end, position_ + group.size());
+  }
   auto written = current_.handle->write_at(position_, group.view());
   if (!written) {
     group.shrink_to(size);
@@ -246,6 +253,8 @@ result<void> journal::write_group(aligned_buffer& group, journal_group_kind kind
   is_torn_ = false;
   sealed_ = kind != journal_group_kind::entries;
   has_entries_ |= !sealed_;
+  if (!sealed_)
+    last_with_entries_ = current_.number;
   return {};
 }
 

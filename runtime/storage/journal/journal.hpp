@@ -162,6 +162,17 @@ public:
   /// errc::io_error: as commit().
   result<void> fill_ahead();
 
+  enum class erasure_progress : std::uint8_t {
+    done,
+    working,
+    waiting, ///< for older files to be released, or for room for the next one
+  };
+  /// A recycled file keeps its old bytes. From now on, erase_some() works to overwrite all that has been written so
+  /// far.
+  void begin_erasure();
+  /// Leaves the current file, or zeroes at most 256 KiB that no start reads. Errors: as commit().
+  result<erasure_progress> erase_some();
+
   const journal_options& options() const noexcept { return options_; }
   bool direct() const noexcept { return direct_; }
   journal_sequence last_sequence() const noexcept { return journal_sequence{next_sequence_ - 1}; }
@@ -179,6 +190,12 @@ private:
     std::uint64_t size_bytes = 0;
     std::uint64_t written_bytes = 0; ///< from here on the blocks were only reserved: writing them costs more
     bool is_durable = true;          ///< or a killed process may have left the header in a cache only
+  };
+
+  /// How far a file may hold batches, also from before it was recycled.
+  struct file_use {
+    std::uint64_t end = 0;
+    std::uint64_t erase_end = 0; ///< the same for the batches from before begin_erasure()
   };
 
   /// The file's header, and the block that is kept free for the seal of a release.
@@ -226,6 +243,9 @@ private:
   std::map<journal_file_number, std::uint64_t> left_early_; ///< and how much of them was ever written
   journal_file_number oldest_named_;                        ///< by the last group: a start reports it if it is missing
   journal_file_number next_number_{1};
+  std::map<journal_file_number, file_use> uses_;
+  journal_file_number last_with_entries_{0};
+  journal_file_number last_to_erase_{0}; ///< last_with_entries_ at begin_erasure()
   std::uint64_t next_sequence_ = 1;
   std::uint32_t session_ = 1;
   aligned_buffer group_; ///< the pending group: room for its header, then its entries

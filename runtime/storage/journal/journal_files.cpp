@@ -152,6 +152,8 @@ result<void> journal::enter_next_file() {
       return sealed;
   if (auto settled = settle(spares_.front()); !settled)
     return settled;
+  if (auto& use = uses_[current_.number]; current_.number > last_to_erase_ && use.erase_end <= position_)
+    use.erase_end = 0; // newer groups have overwritten it all
   current_ = std::move(spares_.front());
   spares_.pop_front();
   position_ = block_size_bytes;
@@ -209,11 +211,13 @@ result<std::size_t> journal::release() {
 result<void> journal::recycle(journal_file_number& which) {
   auto left = left_early_.extract(which);
   if (files_in_all() >= options_.files_max)
-    return fs_.remove(path_of(which));
+    return fs_.remove(path_of(which)).map([&] { uses_.erase(which); });
   auto number = next_number_;
   ++next_number_;
   if (auto renamed = fs_.rename(path_of(which), path_of(number)); !renamed)
     return renamed;
+  if (auto use = uses_.extract(which))
+    uses_[number] = use.mapped();
   which = number;
   // The name goes first: under the old one the new header would make the old groups look damaged.
   if (auto synced = fs_.sync_directory(options_.directory); !synced)
@@ -277,7 +281,7 @@ result<void> journal::fill(journal_file& target, std::uint64_t from, std::size_t
   auto size = std::min<std::uint64_t>(most, target.size_bytes - from);
   auto written = target.handle->write_at(from, zeros_.view().substr(0, static_cast<std::size_t>(size)));
   if (written)
-    target.written_bytes = from + size;
+    target.written_bytes = std::max(target.written_bytes, from + size);
   return written;
 }
 

@@ -259,6 +259,15 @@ void spool::trim() {
     static_cast<void>(files_.remove(path_of(one->number)));
 }
 
+void spool::retire_files() {
+  {
+    const std::lock_guard lock{mutex_};
+    retired_below_ = next_number_;
+    current_ = nullptr;
+  }
+  trim();
+}
+
 void spool::allow_growth() {
   const std::lock_guard lock{mutex_};
   may_grow_ = true;

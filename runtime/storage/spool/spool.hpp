@@ -67,6 +67,8 @@ public:
   result<void> sync();
   /// Removes the files that hold no batch.
   void trim();
+  /// Like trim(), and removes each other file once it is free. A file that is used again would keep old batches.
+  void retire_files();
   /// After a file could not be created, add() tries again only after this call.
   void allow_growth();
 
@@ -126,6 +128,7 @@ private:
   std::vector<part_ptr> unused_;
   std::size_t file_count_ = 0;
   std::uint32_t next_number_ = 0;
+  std::uint32_t retired_below_ = 0;
   std::uint64_t sequence_ = 0;
   bool may_grow_ = true;
   std::vector<write> queue_;

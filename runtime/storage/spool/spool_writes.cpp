@@ -81,7 +81,7 @@ bool spool::write_run(std::span<const write> run) {
 
 // A descriptor that cannot be erased is like one that a power cut brings back.
 void spool::finish_run(std::span<const write> run, bool has_succeeded) {
-  const std::lock_guard lock{mutex_};
+  std::unique_lock lock{mutex_};
   const auto& target = run.front().what.file;
   if (!target->handle && !std::exchange(target->is_broken, true)) {
     --file_count_;
@@ -100,8 +100,13 @@ void spool::finish_run(std::span<const write> run, bool has_succeeded) {
   }
   if (target == current_ && (target->users == 0 || target->is_broken))
     current_ = nullptr;
-  if (target->users == 0 && !target->is_broken)
-    unused_.push_back(target);
+  if (target->users > 0 || target->is_broken)
+    return;
+  if (target->number >= retired_below_)
+    return unused_.push_back(target);
+  --file_count_;
+  lock.unlock();
+  static_cast<void>(files_.remove(path_of(target->number)));
 }
 
 } // namespace troupe::storage

@@ -134,4 +134,15 @@ CAF_TEST(a crash at any write keeps every batch that was taken) {
   }
 }
 
+CAF_TEST(a retired file goes once its last batch is released) {
+  add(1, at(0));
+  kept->retire_files();
+  add(2, at(0));
+  CAF_CHECK_EQUAL(files.list("spool")->size(), 2u);
+  kept->release(name(1), offset{1});
+  CAF_CHECK_EQUAL(files.list("spool")->size(), 1u);
+  CAF_REQUIRE(restart());
+  CAF_CHECK_EQUAL(resumed(2, at(0)), offsets{0});
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
