@@ -247,6 +247,9 @@ void collect_directories(const directory_board& board, metrics::sink& to) {
          [](const auto& one) { return one.is_online ? 1u : 0u; });
   family("troupe_data_directory_cordoned", "1 while cordoned.log.dirs keeps new replicas out of the data directory.",
          [](const auto& one) { return one.condition.is_cordoned ? 1u : 0u; });
+  family("troupe_data_directory_set_aside_bytes",
+         "Bytes of records that the node has set aside, and deletes after a day.",
+         [](const auto& one) { return one.condition.set_aside_bytes; });
   family("troupe_data_directory_replicas", "Replicas in the data directory; in a failed one they are offline.",
          [](const auto& one) { return one.replicas; });
   family("troupe_data_directory_future_replicas", "Replicas that are moving into the data directory.",

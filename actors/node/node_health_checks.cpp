@@ -68,8 +68,15 @@ std::function<bool()> presence_check(const node_parts& parts, std::size_t index)
   };
 }
 
-/// Deletes what was set aside after a day, or the oldest tenth while the disk is full, and publishes the size of the
-/// rest.
+/// Writes stop when the next journal file does not fit beside the half of one that records leave free. Another half
+/// is the margin for what arrives between two probes.
+bool is_nearly_full(const storage::watched_disk& disk, const storage::file_system& files) {
+  return disk.is_low()
+         || files.free_bytes(disk.options().directory).value_or(UINT64_MAX) < 4 * disk.options().free_min_bytes;
+}
+
+/// Deletes what was set aside after a day, or the oldest tenth while the disk is nearly full, and publishes the size
+/// of the rest.
 std::function<void()> set_aside_upkeep(const node_parts& parts, std::size_t index) {
   return
       [board = parts.directories, index, disk = parts.ports.disks[index], files = parts.ports.files,
@@ -77,7 +84,7 @@ std::function<void()> set_aside_upkeep(const node_parts& parts, std::size_t inde
         if (auto listed = storage::list_aside(*files, disk->options().directory, entries))
           entries = std::move(*listed);
         std::uint64_t size_bytes = 0;
-        auto needed = disk->is_low() ? std::ssize(entries) / 10 + 1 : 0;
+        auto needed = !entries.empty() && is_nearly_full(*disk, *files) ? std::ssize(entries) / 10 + 1 : 0;
         for (const auto& one : entries) {
           auto age_ms = clock->wall() - one.time;
           // A node that is starting has not compared its clock yet.
@@ -86,7 +93,7 @@ std::function<void()> set_aside_upkeep(const node_parts& parts, std::size_t inde
           auto is_being_written = one.reason.empty() && age_ms < aside_writing_max_ms;
           if ((has_expired || (!is_being_written && needed-- > 0)) && files->remove_all(one.path))
             spdlog::warn("disk_prober: deleted {}, because {}: {}", one.path,
-                         has_expired ? "a day has passed" : "the disk is full", one.reason);
+                         has_expired ? "a day has passed" : "the disk is nearly full", one.reason);
           else
             size_bytes += one.size_bytes + one.reason.size(); // so an entry that had no room shows too
         }

@@ -5,6 +5,7 @@
 #include "cli/common/json.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/consume/record_format.hpp"
+#include "cli/log/committed_batches.hpp"
 #include "config/node/data_directories.hpp"
 #include "config/text/quantity.hpp"
 #include "runtime/base/strings.hpp"
@@ -25,6 +26,7 @@ struct log_arguments {
   std::string directory;
   std::string partition; // "TOPIC_ID-N"
   bool with_records = false;
+  bool with_uncommitted = false;
   bool only_journal = false;
   bool is_dry_run = false;
   bool is_json = false;
@@ -178,6 +180,27 @@ result<std::optional<topic_partition>> chosen_partition(const std::string& text)
   return topic_partition{*id, partition_id{static_cast<std::int32_t>(*number)}};
 }
 
+using log_outcomes = std::map<topic_partition, committed_batches>;
+
+/// Nothing unless only the committed records of a set-aside folder are to be printed. The dump reports any damage.
+std::optional<log_outcomes> set_aside_outcomes(const log_arguments& arguments, const streams& to,
+                                               const std::string& folder, const std::optional<topic_partition>& only) {
+  auto& fs = storage::posix_file_system();
+  auto reason = storage::aside_reason(fs, folder);
+  if (reason && !arguments.is_json)
+    to.err << printable(*reason) << '\n';
+  auto is_set_aside = reason || fs.exists(folder + "/../../set-aside").value_or(false); // even if unfinished
+  if (!is_set_aside || !arguments.with_records || arguments.with_uncommitted)
+    return std::nullopt;
+  log_outcomes all;
+  auto add = [&all](const storage::stored_batch& one) {
+    if (one.checksum_ok)
+      all[one.partition].add(storage::facts_of(one.batch));
+  };
+  static_cast<void>(storage::dump_segments(fs, folder, only, add, [](const storage::finding&) {}));
+  return all;
+}
+
 int dump_log(const log_arguments& arguments, const streams& to) {
   auto only = chosen_partition(arguments.partition);
   auto format = record_format::parse("    %o  %T  %k = %s\\n");
@@ -185,7 +208,16 @@ int dump_log(const log_arguments& arguments, const streams& to) {
     return report_usage(to, only ? format.error() : only.error());
   std::uint64_t damaged = 0;
   std::string directory;
+  std::optional<log_outcomes> outcomes;
+  std::uint64_t aborted = 0;
+  std::uint64_t undecided = 0;
   auto sink = [&](const storage::stored_batch& found) {
+    if (outcomes && found.checksum_ok)
+      if (auto commits = (*outcomes)[found.partition].outcome_of(storage::facts_of(found.batch)); commits != true) {
+        (commits ? aborted : undecided) +=
+            found.batch.is_control() ? 0 : static_cast<std::uint64_t>(found.batch.record_count());
+        return;
+      }
     auto stored = located_in(directory, arguments, found);
     auto topic = stored.partition.topic.to_string();
     if (!arguments.with_records || !arguments.is_json)
@@ -202,11 +234,15 @@ int dump_log(const log_arguments& arguments, const streams& to) {
   auto& fs = storage::posix_file_system();
   for (const auto& next : chosen_directories(arguments, to)) {
     directory = next;
+    outcomes = set_aside_outcomes(arguments, to, directory, *only);
     auto dumped = arguments.only_journal ? storage::dump_journal(fs, directory, *only, sink, on_finding)
                                          : storage::dump_segments(fs, directory, *only, sink, on_finding);
     if (!dumped)
       return report(to, "cannot read " + directory + ": " + dumped.error().message());
   }
+  if (undecided > 0 || (aborted > 0 && !arguments.is_json))
+    to.err << "Left out " << counted(aborted, "aborted record") << " and " << counted(undecided, "record")
+           << " of unfinished transactions; --uncommitted prints them.\n";
   return damaged == 0 ? int{exit_done} : report(to, "corrupt locations: " + with_commas(damaged));
 }
 
@@ -280,6 +316,8 @@ void add_log_commands(CLI::App& app, invocation& chosen) {
                                "  troupe log dump ./troupe-data --records\n", dump_log);
   dump->add_option("--topic-partition", arguments->partition, "Only this partition")->type_name("TOPIC_ID-N");
   dump->add_flag("--records", arguments->with_records, "Also print the records; with --json, print only the records");
+  dump->add_flag("--uncommitted", arguments->with_uncommitted,
+                 "In a set-aside folder, also print aborted and unfinished transactions, and markers");
   dump->add_flag("--journal", arguments->only_journal, "Dump the journal instead of the segments");
 
   arguments = std::make_shared<log_arguments>();

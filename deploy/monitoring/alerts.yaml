@@ -57,6 +57,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The data directory {{ $labels.directory }} of {{ $labels.instance }} has failed."
+      - alert: TroupeRecordsSetAside
+        expr: troupe_data_directory_set_aside_bytes > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} deletes set-aside records within a day. Run troupe log set-aside {{ $labels.directory }} there."
       - alert: TroupeDiskFull
         expr: max by (job) (troupe_cluster_full_brokers) > 0
         for: 1m

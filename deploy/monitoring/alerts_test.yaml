@@ -547,3 +547,13 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: troupe, link: dr}
             exp_annotations: {summary: "The source of link dr has records that its promoted topics lack."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_data_directory_set_aside_bytes{job="troupe",instance="n1",directory="/b"}', values: 0x30 500x60}
+    alert_rule_test:
+      - {alertname: TroupeRecordsSetAside, eval_time: 30m}
+      - alertname: TroupeRecordsSetAside
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, instance: n1, directory: /b}
+            exp_annotations: {summary: "n1 deletes set-aside records within a day. Run troupe log set-aside /b there."}

@@ -1,7 +1,9 @@
 #include "actors/partition/manager/replica_directories.hpp"
 
 #include "actors/interface/controller_messages.hpp"
+#include "actors/partition/manager/topic_names.hpp"
 #include "actors/scheduler/blocking_section.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/node_list.hpp"
 
 #include <spdlog/spdlog.h>
@@ -42,6 +44,7 @@ void replica_directories::start(directory_settings settings, const partition_env
 
 void replica_directories::update(const metadata_update& update, bool everything) {
   image_ = update.image;
+  store_names(*update.delta, everything);
   if (everything || update.delta->broker_configs)
     *move_rate_ =
         metadata::dynamic_number("replica.alter.log.dirs.io.max.bytes.per.second", image_->overrides_of(node_))
@@ -230,6 +233,21 @@ bool replica_directories::store_catalog() {
   return written.has_value();
 }
 
+void replica_directories::store_names(const metadata::metadata_delta& delta, bool everything) {
+  if (!settings_.files || image_->level() < metadata::metadata_level::release_0_6)
+    return;
+  std::vector<topic_id> added;
+  for (const auto& change : delta.topics)
+    if (names_ && names_->lacks(change.id))
+      added.push_back(change.id);
+  if (names_ && !everything && added.empty())
+    return;
+  const blocking_section waiting{self_->context()};
+  if (!names_ || everything)
+    names_ = std::make_shared<topic_names>(*settings_.files, path_of(0));
+  names_->store(*image_, std::move(added));
+}
+
 void replica_directories::send_reports() {
   const auto* broker = image_->find_broker(node_);
   for (std::span rest{reports_}; broker && settings_.controller && !rest.empty();) {
@@ -325,6 +343,14 @@ std::set<topic_partition> replica_directories::leftovers() const {
 void replica_directories::remove(removals logs) {
   for (auto& [index, gone] : logs) {
     gone.aside.time = clock_->latest_wall();
+    std::set<topic_id> topics;
+    for (const auto& log : gone.aside.logs)
+      topics.insert(log.partition.topic);
+    auto label_of = [this](const topic_id& id) {
+      const auto* topic = image_->find_topic(id);
+      return topic ? topic->name : names_ ? names_->label_of(id) : id.to_string();
+    };
+    gone.aside.reason.insert(0, strings::join(topics, ", ", label_of) + ": ");
     self_->send(settings_.actors[index].flusher, std::move(gone));
   }
 }

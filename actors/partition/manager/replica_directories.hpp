@@ -17,6 +17,8 @@ namespace troupe {
 /// What recovery found, by partition; moved out as partitions start.
 using recovered_partitions = std::map<topic_partition, storage::recovered_partition>;
 
+class topic_names;
+
 /// The actors of one data directory; null if it had failed before they started.
 struct directory_actors {
   disk_actor disk;
@@ -109,6 +111,7 @@ private:
   void apply(std::set<topic_partition> names);
   void conclude();
   bool store_catalog();
+  void store_names(const metadata::metadata_delta& delta, bool everything);
   void send_reports();
 
   bool place(const topic_partition& name, const metadata::partition& state, const directories::location& at);
@@ -146,6 +149,7 @@ private:
   const clock_port* clock_ = nullptr;
   std::shared_ptr<recovered_partitions> recovered_;
   manager_calls calls_;
+  std::shared_ptr<topic_names> names_;          ///< null without files, and below metadata.version 12
   metadata::image_ptr image_;                   ///< null until the first one that counts
   std::set<std::size_t> failed_;                ///< directories whose failure has been handled
   std::vector<directories::free_space> spaces_; ///< by directory; measured at most once for each round of reviews

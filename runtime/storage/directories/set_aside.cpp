@@ -98,7 +98,7 @@ struct aside_writer {
 };
 
 aside_entry read_aside(file_system& fs, const std::string& path, timestamp_ms time) {
-  aside_entry entry{path, time, read_file(fs, path + "/reason", limits::kib).value_or("")};
+  aside_entry entry{path, time, aside_reason(fs, path).value_or("")};
   for (const auto& partition : list_partitions(fs, path).value_or(std::vector<topic_partition>{}))
     for (auto name : list_segments(fs, path, partition).value_or(std::vector<segment_name>{}))
       entry.size_bytes += file_size_of(fs, segment_path(path, partition, name));
@@ -122,6 +122,10 @@ result<std::string> set_aside(file_system& fs, const std::string& directory, con
       fs, entry + "/reason",
       request.reason + (done ? "" : " (INCOMPLETE: the disk was too full or damaged, so records are lost)"));
   return (done ? named : done).map([&] { return entry; });
+}
+
+result<std::string> aside_reason(file_system& fs, const std::string& entry) {
+  return read_file(fs, entry + "/reason", limits::gib);
 }
 
 result<std::vector<aside_entry>> list_aside(file_system& fs, const std::string& directory,

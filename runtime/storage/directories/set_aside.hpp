@@ -24,6 +24,9 @@ struct aside_entry {
 result<std::string> set_aside(file_system& fs, const std::string& directory, const aside_request& request,
                               std::uint64_t disk_reserve_bytes);
 
+/// Names the topics. errc::not_found unless `entry` is the path of a complete entry.
+result<std::string> aside_reason(file_system& fs, const std::string& entry);
+
 /// The oldest first. Complete entries are taken from `known`, and not read again.
 result<std::vector<aside_entry>> list_aside(file_system& fs, const std::string& directory,
                                             const std::vector<aside_entry>& known = {});

@@ -8,6 +8,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 import cluster
 import node
 import process
+import transaction_wire
 from commands import troupe
 from report import Cases, check_contains, check_equal, expect, main
 
@@ -85,6 +86,24 @@ def a_topic_that_older_metadata_lack_stays_for_a_day():
         entry = pathlib.Path(set_aside(second)[0]["path"])
         entry.rename(entry.with_name(f"{int(entry.name.split('-')[0]) - 86_400_000}-1"))
         expect(lambda: set_aside(second), [], "what is left after a day")
+
+
+@cases.case
+def a_dump_has_committed_records_unless_asked_otherwise():
+    settings = {"transaction_state_log_num_partitions": 1}
+    with cluster.Cluster(process.workdir("dump"), settings=settings, controllers=1) as made:
+        transaction_wire.Producer(made, made.create_topic("orders")).run(False, True, None)
+        absent = made.members[2]
+        absent.stop()
+        made.run("topic", "delete", "orders", "--yes")
+        absent.start()
+        expect(lambda: len(kept_values(absent.data)), 1, "the committed records")
+        dump = ("log", "dump", set_aside(absent.data)[0]["path"], "--records", "--json")
+        shown = troupe(*dump)
+        check_equal(shown.rows[0]["offset"], 2, "the offset of the committed record")
+        check_contains(set_aside(absent.data)[0]["reason"], "orders (")
+        check_contains(shown.err, "Left out 1 aborted record and 1 record of unfinished")
+        check_equal([row["offset"] for row in troupe(*dump, "--uncommitted").rows], [0, 1, 2, 3, 4], "all offsets")
 
 
 @cases.case
