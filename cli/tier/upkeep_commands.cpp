@@ -101,8 +101,17 @@ add_upkeep_command(CLI::App& tier, invocation& chosen, const std::string& name, 
 
 int run_store_repair(const upkeep_command& run, json& summary) {
   auto repairs = plan_repairs(run);
-  if (!repairs)
-    return report(run.to, repairs.error());
+  auto cluster = repairs.and_then([&](const auto&) { return plan_cluster_repair(run); });
+  if (!cluster)
+    return report(run.to, cluster.error());
+  std::vector<std::string> refusals;
+  for (const auto& one : *repairs)
+    if (!one.refusal.empty())
+      refusals.push_back(one.label() + " cannot be repaired: " + one.refusal);
+  std::erase_if(*repairs, [](const partition_repair& one) { return !one.refusal.empty(); });
+  if (!cluster->refusal.empty())
+    refusals.push_back(cluster->refusal);
+  summary = {{"refusals", refusals}, {"claim_missing", !cluster->claim.empty()}};
   summary["partitions"] = json_array(*repairs, [](const partition_repair& one) {
     auto lost = json_array(one.plan.lost, [](const offset_range& range) {
       return json{{"from", range.base.value()}, {"until", range.end.value()}};
@@ -111,14 +120,21 @@ int run_store_repair(const upkeep_command& run, json& summary) {
         {"topic", one.topic}, {"partition", one.name.partition.value()}, {"cause", one.plan.cause}, {"lost", lost}};
   });
   summary["repaired"] = 0;
-  if (repairs->empty()) {
-    run.to.out << "No tiered partition lacks an object.\n";
-    return exit_done;
+  auto code = int{exit_done};
+  for (const auto& refusal : refusals)
+    code = report(run.to, refusal);
+  if (repairs->empty() && cluster->claim.empty()) {
+    if (code == exit_done)
+      run.to.out << "Nothing in this cluster needs a repair"
+                 << (run.given.is_full ? ".\n" : "; --full also reads the records.\n");
+    return code;
   }
   for (const auto& one : *repairs)
     run.to.out << repair_text(one);
-  if (auto code = end_before_change(run, exit_done))
-    return *code;
+  if (!cluster->claim.empty())
+    run.to.out << "The cluster's claim on the store is missing, and will be written again.\n";
+  if (auto early = end_before_change(run, code))
+    return *early;
   std::size_t count = 0;
   for (const auto& one : *repairs)
     if (auto done = carry_out_repair(run, one))
@@ -126,7 +142,10 @@ int run_store_repair(const upkeep_command& run, json& summary) {
     else
       report(run.to, one.label() + " is not repaired: " + sentence_of(done.error()));
   run.to.out << "Repaired " << counted(count, "partition") << ".\n";
-  return count == repairs->size() ? exit_done : exit_failed;
+  if (count < repairs->size())
+    return exit_failed;
+  auto claimed = cluster->claim.empty() ? result<void>{} : repair_claim(run);
+  return claimed ? code : report(run.to, "the claim is not written: " + sentence_of(claimed.error()));
 }
 
 int run_store_cleanup(const upkeep_command& run, json& summary) {
@@ -250,10 +269,12 @@ void add_upkeep_commands(CLI::App& tier, invocation& chosen) {
           "--writer", [choice](std::uint32_t token) { choice->writer.emplace(token); },
           "Where the store has several other histories, that of this writer")
       ->type_name("TOKEN");
+  auto repair = std::make_shared<upkeep_arguments>();
   add_upkeep_command(tier, chosen, "repair",
-                     "Make tiered partitions readable whose manifest or objects are missing. Keeps every record\n"
+                     "Repair the damage that `troupe tier verify` finds in this cluster. Keeps every record\n"
                      "that the store or the leader still has, and lists the offsets that are lost.",
-                     run_store_repair);
+                     run_store_repair, "--topic orders", repair)
+      ->add_flag("--full", repair->is_full, "Also download every batch and verify its checksum");
   add_upkeep_command(tier, chosen, "clean",
                      "Delete the objects that the cluster neither uses nor removes by itself: other histories,\n"
                      "topics that it does not know, interrupted uploads, and the markers of another writer.",

@@ -61,6 +61,8 @@ result<bytes> simulated_bucket::read(const std::string& key, std::optional<byte_
   auto wanted = range.value_or(byte_range{0, found->second.size()});
   if (auto within = check_range(key, wanted, found->second.size()); !within)
     return fail(std::move(within));
+  if (on_read)
+    on_read(key, wanted);
   counters_.get_bytes += wanted.size_bytes;
   return bytes::copy_of(found->second.view().substr(wanted.position, wanted.size_bytes));
 }

@@ -47,6 +47,8 @@ public:
   /// Called just before the change. A remove of a missing key is not reported.
   std::function<void(const std::string& key, const bytes& content)> before_put;
   std::function<void(const std::string& key)> before_remove;
+  /// Called for each read that finds its range.
+  std::function<void(const std::string& key, byte_range range)> on_read;
 
   const std::map<std::string, bytes>& objects() const { return objects_; }
   const store_counters& counters() const { return counters_; }

@@ -121,6 +121,7 @@ private:
   metadata::shared_tier_state state_;
   archiver_goal goal_;
   offset wanted_start_{0};
+  offset repaired_end_{0};                 ///< a repair has left the records below it to be uploaded again
   offset requested_start_{0};              ///< by DeleteRecords
   std::optional<std::int64_t> trim_at_ms_; ///< until then, a raised start waits for an upload to take it along
   manifest_ptr manifest_;

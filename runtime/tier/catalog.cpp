@@ -9,8 +9,9 @@ namespace troupe::tier {
 namespace {
 
 template <class T, class Decode>
-void load_object(objects::object_store& store, const std::string& key, Decode decode, objects::completion<T> done) {
-  store.get(key, std::nullopt, [key, decode, done = std::move(done)](result<bytes> data) {
+void load_object(objects::object_store& store, const std::string& key, Decode decode, objects::completion<T> done,
+                 std::optional<objects::byte_range> range = {}) {
+  store.get(key, range, [key, decode, done = std::move(done)](result<bytes> data) {
     if (!data && data.error() == errc::not_found) // a store gives only a path, or no name at all
       data = fail(errc::not_found, "object " + key + " is missing");
     done(data ? in_object(key, decode(data->view())) : fail(std::move(data)));
@@ -135,6 +136,12 @@ void load_page(objects::object_store& store, const manifest& of, const part& pag
                objects::completion<part_list> done) {
   auto decode = [page, folders = of.folders.size()](std::string_view data) { return decode_page(data, page, folders); };
   load_object(store, of.key_of(page), decode, std::move(done));
+}
+
+void load_footer(objects::object_store& store, const std::string& key, const part& object,
+                 objects::completion<footer> done) {
+  auto decode = [object](std::string_view data) { return decode_footer(data, object); };
+  load_object(store, key, decode, std::move(done), footer_range(object));
 }
 
 void load_all_parts(objects::object_store& store, const manifest_ptr& of, objects::completion<part_list> done) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/object_store/object_store.hpp"
+#include "runtime/tier/data_object.hpp"
 #include "runtime/tier/manifest.hpp"
 
 #include <map>
@@ -18,6 +19,8 @@ void load_state(objects::object_store& store, const std::string& head_key,
                 objects::completion<metadata::tier_state> done);
 void load_manifest(objects::object_store& store, const std::string& key, objects::completion<manifest> done);
 void load_page(objects::object_store& store, const manifest& of, const part& page, objects::completion<part_list> done);
+void load_footer(objects::object_store& store, const std::string& key, const part& object,
+                 objects::completion<footer> done);
 /// The manifest's parts, followed by the data objects of all its pages. May call `done` before it returns.
 void load_all_parts(objects::object_store& store, const manifest_ptr& of, objects::completion<part_list> done);
 

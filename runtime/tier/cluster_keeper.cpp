@@ -40,6 +40,10 @@ std::string cluster_keeper::problem() const {
                           if_in_charge(snapshots_.problem())})
     if (!one.empty())
       return one;
+  if (strangers_.empty() && ownership_.is_claim_missing())
+    return std::string{missing_claim_text}
+           + ", so other objects may be missing too: check object_store and the bucket's lifecycle rules, then put the "
+             "objects back or run `troupe tier repair`";
   if (strangers_.empty() || ports_.now_ms() < strangers_since_ms_ + stranger_patience_ms)
     return may_remove() ? if_in_charge(purge_.problem()) : "";
   return "broker " + std::to_string(strangers_.front().value())
@@ -67,6 +71,11 @@ void cluster_keeper::advance(bool is_current) {
   const auto* own = image_->find_broker(self_);
   if (!own)
     return;
+  if (!std::exchange(was_claim_missing_, ownership_.is_claim_missing()) && was_claim_missing_) {
+    metadata::metadata_delta all; // the markers and the snapshots may be gone too
+    all.everything = true;
+    update(image_, all);
+  }
   if (pacer_.may_begin()) {
     if (marker_ != marker_of(*own))
       write_marker(marker_of(*own));

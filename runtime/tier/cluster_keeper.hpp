@@ -48,6 +48,7 @@ private:
   node_id self_;
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   bool is_current_ = false;
+  bool was_claim_missing_ = false;
 
   std::string marker_; ///< the last one written
   std::int64_t markers_at_ms_ = 0;

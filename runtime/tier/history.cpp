@@ -4,7 +4,7 @@
 
 namespace troupe::tier {
 
-std::optional<metadata::writer_token> writer_at(const metadata::tier_history& history, std::uint64_t sequence) {
+static std::optional<metadata::writer_token> token_at(const metadata::tier_history& history, std::uint64_t sequence) {
   if (history.writers.empty())
     return no_writer;
   std::optional<metadata::writer_token> found;
@@ -14,14 +14,21 @@ std::optional<metadata::writer_token> writer_at(const metadata::tier_history& hi
   return found;
 }
 
+std::optional<metadata::writer_token> writer_at(const metadata::tier_history& history, std::uint64_t sequence) {
+  auto token = token_at(history, sequence);
+  return token == merged_writers ? std::nullopt : token;
+}
+
 bool is_own(const metadata::tier_state& state, const head_name& head) {
-  return head.sequence <= state.sequence && writer_at(state.history, head.sequence) == head.writer;
+  auto writer = token_at(state.history, head.sequence);
+  return head.sequence <= state.sequence && (writer == merged_writers || writer == head.writer);
 }
 
 // Without a token, the whole nonce was random.
 bool is_own(const metadata::tier_state& state, const object_id& object) {
-  auto writer = writer_at(state.history, object.sequence);
-  return object.sequence <= state.sequence && (writer == no_writer || writer == writer_of(object));
+  auto writer = token_at(state.history, object.sequence);
+  return object.sequence <= state.sequence
+         && (writer == no_writer || writer == merged_writers || writer == writer_of(object));
 }
 
 bool has_same_content(metadata::tier_state one, const metadata::tier_state& other) {
@@ -55,10 +62,31 @@ void begin_writer(metadata::tier_history& history, metadata::writer_token token,
   std::erase_if(writers, [&](const metadata::tier_writer& one) { return one.first_sequence >= first_sequence; });
   if (writers.empty() && first_sequence > 1)
     writers.push_back({no_writer, 1});
+  // A writer that has never reached the store has left no object there, so the new one can take its place.
+  if (writers.size() == metadata::tier_history::writers_max && !history.is_checked()
+      && writers.back().first_sequence > history.checked_sequence)
+    writers.back().token = token;
   if (history.writer() != token)
     writers.push_back({token, first_sequence});
   if (writers.size() > metadata::tier_history::writers_max)
     writers.erase(writers.begin());
+}
+
+// One place is for the writer that begins now, and one for those that may start without the store.
+void merge_old_writers(metadata::tier_history& history, const std::vector<std::uint64_t>& other_sequences) {
+  auto& writers = history.writers;
+  for (auto one = writers.begin();
+       writers.size() + 2 > metadata::tier_history::writers_max && writers.end() - one > 2;) {
+    auto is_in_pair = [&](std::uint64_t other) {
+      return one[0].first_sequence <= other && other < one[2].first_sequence;
+    };
+    if (std::ranges::any_of(other_sequences, is_in_pair)) {
+      ++one;
+    } else {
+      one->token = merged_writers;
+      writers.erase(one + 1);
+    }
+  }
 }
 
 } // namespace troupe::tier

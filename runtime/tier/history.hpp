@@ -8,7 +8,10 @@
 
 namespace troupe::tier {
 
-/// The token of a commit. Nothing if the history does not reach back that far.
+/// Stands for several old writers, in a range of sequences in which the store had no head of another history.
+constexpr metadata::writer_token merged_writers{UINT32_MAX};
+
+/// The token of a commit. Nothing if the history does not reach back that far, or has merged it.
 std::optional<metadata::writer_token> writer_at(const metadata::tier_history& history, std::uint64_t sequence);
 
 /// Whether the head is of `state` or of one of its predecessors.
@@ -25,6 +28,10 @@ bool is_undecided(const metadata::tier_state& state, const head_name& head, meta
 
 /// Makes `token` the writer of the commits from `first_sequence` on. Token 0 leaves no history.
 void begin_writer(metadata::tier_history& history, metadata::writer_token token, std::uint64_t first_sequence);
+
+/// Makes room for new writers without disowning the objects of old ones. `other_sequences`: of all heads in the store
+/// that are not of this history.
+void merge_old_writers(metadata::tier_history& history, const std::vector<std::uint64_t>& other_sequences);
 
 /// Whether a restore gets the same from both.
 bool has_same_content(metadata::tier_state one, const metadata::tier_state& other);

@@ -60,6 +60,13 @@ std::uint64_t other_heads::highest_sequence() const {
   return heads_.empty() ? 0 : sequence_of_head(folder_, heads_.rbegin()->first).value_or(0);
 }
 
+std::vector<std::uint64_t> other_heads::sequences() const {
+  std::vector<std::uint64_t> all;
+  for (const auto& [key, head] : heads_)
+    all.push_back(head_name_of(folder_, key)->sequence);
+  return all;
+}
+
 bool other_heads::has_records(metadata::writer_token writer) const {
   return std::ranges::any_of(heads_, [&](const auto& one) {
     const auto name = *head_name_of(folder_, one.first);

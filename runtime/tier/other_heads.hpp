@@ -23,6 +23,7 @@ public:
   /// Whether one of them follows from the first commit of the state.
   bool share_first_commit() const;
   std::uint64_t highest_sequence() const;
+  std::vector<std::uint64_t> sequences() const;
   /// The key of the highest head, if that is one of the partition's own.
   const std::string& own_highest() const { return own_highest_; }
   /// Whether one of them is of another writer, and has records.

@@ -20,6 +20,13 @@ std::vector<metadata::store_claim> claims_in(std::string_view cluster_id, const 
   return claims;
 }
 
+// A generation follows a confirmed one, unless it is the first of the cluster or of an era.
+bool lacks_claim(const metadata::store_ownership& own, const std::vector<metadata::store_claim>& claims) {
+  auto begins_era = own.generation % metadata::store_ownership::era_generations == 0;
+  auto confirmed = own.is_confirmed ? own.generation : begins_era ? 0 : own.generation - 1;
+  return !own.is_detached() && (claims.empty() ? 0 : claims.back().generation) < confirmed;
+}
+
 std::int64_t ownership_watch::due_ms() const { return std::min(pacer_.earliest_ms(look_at_ms_), renew_at_ms_); }
 
 void ownership_watch::advance(metadata::image_ptr image, bool is_in_charge, bool renews) {
@@ -46,6 +53,13 @@ void ownership_watch::advance(metadata::image_ptr image, bool is_in_charge, bool
 // A claim is written only after a listing, so that an old copy does not disturb the owner, and counts only after the
 // next one, so that two copies cannot both win.
 void ownership_watch::review(const std::vector<metadata::store_claim>& claims, std::int64_t listed_ms) {
+  listings_without_claim_ = lacks_claim(own(), claims) ? listings_without_claim_ + 1 : 0;
+  if (listings_without_claim_ > 0) { // the claim stays absent, so that the problem outlasts restarts
+    uncontested_until_ms_ = 0;
+    look_at_ms_ = ports_.now_ms() + retry_pause_ms(listings_without_claim_);
+    ports_.board.damaged_reads.add(is_claim_missing() ? 1 : 0);
+    return pacer_.clear();
+  }
   auto is_contested = std::ranges::any_of(claims, [this](const auto& one) { return own().is_contested_by(one); });
   uncontested_until_ms_ = is_contested ? 0 : listed_ms + ports_.options.grace_ms();
   auto may_claim = is_in_charge_ && own().generation > 0 && !own().is_detached() && !is_contested;
@@ -69,7 +83,7 @@ void ownership_watch::review(const std::vector<metadata::store_claim>& claims, s
 }
 
 void ownership_watch::write_claim(std::uint64_t generation) {
-  ports_.store.put(claim_key(image_->cluster_id(), {generation, image_->store_writer()}), {bytes::copy_of("troupe\n")},
+  ports_.store.put(claim_key(image_->cluster_id(), {generation, image_->store_writer()}), {claim_content()},
                    pacer_.then<void>([] {}));
 }
 

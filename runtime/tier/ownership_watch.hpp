@@ -10,6 +10,11 @@
 namespace troupe::tier {
 
 constexpr std::string_view attach_advice = "`troupe tier attach --dry-run` shows the difference";
+constexpr std::string_view missing_claim_text = "the cluster's claim is missing from the object store";
+
+/// Whether the store has lost the last claim that was confirmed. `claims` are sorted.
+bool lacks_claim(const metadata::store_ownership& own, const std::vector<metadata::store_claim>& claims);
+inline bytes claim_content() { return bytes::copy_of("troupe\n"); }
 
 /// In the order of the listing.
 std::vector<metadata::store_claim> claims_in(std::string_view cluster_id, const listing& found);
@@ -27,6 +32,8 @@ public:
   /// On the monotonic clock.
   std::int64_t may_remove_until_ms() const;
   std::string problem() const;
+  /// A single listing may have overlapped the replacement of a claim.
+  bool is_claim_missing() const { return listings_without_claim_ > 1; }
 
 private:
   const metadata::store_ownership& own() const { return image_->store_ownership(); }
@@ -36,6 +43,7 @@ private:
   const tier_ports& ports_;
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   bool is_in_charge_ = false;
+  int listings_without_claim_ = 0; ///< in a row
   std::int64_t look_at_ms_ = 0;
   std::int64_t renew_at_ms_ = INT64_MAX;
   std::int64_t owned_since_ms_ = 0; ///< as far as this broker has seen, in case the wall clocks differ

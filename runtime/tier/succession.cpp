@@ -73,6 +73,8 @@ std::string succession::problem() const {
 
 metadata::tier_history succession::next_history() const {
   auto history = state_->history;
+  if (has_listed_)
+    merge_old_writers(history, others_.sequences());
   if (!is_claimed() && history.is_checked()) {
     history.unchecked_epoch = first_unchecked_epoch();
     history.checked_sequence = state_->sequence;

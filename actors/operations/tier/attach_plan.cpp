@@ -80,25 +80,12 @@ private:
     auto live = one_.live;
     if (one_.log && one_.log->end < own_.end) // the log cannot supply the rest
       live.local_start = own_.end;
-    if (own_.is_tiered() || !own_.has_records())
-      return plan_repair(*run_.store.objects, folder_, live, cluster_.writer,
-                         run_.admin.access().seed.value_or(system_seed()), now_)
-          .map([this](auto&& planned) { one_.repair = planned; });
-    auto needed = reader_.listed_keys(own_.manifest);
-    auto present =
-        needed.and_then([this](const auto&) { return objects::blocking_store{*run_.store.objects}.list(folder_); });
-    if (!present && !is_damage(present.error()))
-      return fail(std::move(present));
-    if (present && std::ranges::all_of(*needed, [&](const std::string& key) {
-          return !key.starts_with(folder_)
-                 || std::ranges::binary_search(*present, key, {}, &objects::listed_object::key);
-        }))
-      return {};
-    one_.repair =
-        repair_plan{.cause = "its backup is gone", .state = {.kind = own_.kind, .history = {own_.history.writers}}};
-    if (one_.log && one_.log->end < own_.end)
-      one_.repair->lost = {{one_.log->end, own_.end}};
-    return {};
+    auto seed = run_.admin.access().seed.value_or(system_seed());
+    return plan_repair(*run_.store.objects, folder_, live, cluster_.writer, seed, now_).map([this](auto&& planned) {
+      one_.repair = planned;
+      if (planned && !own_.is_tiered() && one_.log && one_.log->end < own_.end)
+        one_.repair->lost = {{one_.log->end, own_.end}};
+    });
   }
 
   /// Why there is nothing to take from the store; empty if there is.

@@ -323,8 +323,7 @@ result<tier::part_list> backup_reader::page(const tier::manifest& of, const tier
 }
 
 result<tier::footer> backup_reader::footer(const std::string& key, const tier::part& object) const {
-  return naming_missing(key, objects::blocking_store{*store_}.get(key, tier::footer_range(object)))
-      .and_then([&](const bytes& data) { return tier::in_object(key, tier::decode_footer(data.view(), object)); });
+  return wait_for_load<tier::footer>([&](auto done) { tier::load_footer(*store_, key, object, done); });
 }
 
 result<bytes> backup_reader::block(const std::string& key, const tier::block& which) const {

@@ -13,6 +13,7 @@ struct live_partition {
   std::int32_t leader = -1;
   bool is_undecided = false; ///< see wire::describe_tiers_response
   bool is_unwritten = false;
+  bool is_loading = false;
 };
 
 struct live_topic {
@@ -28,6 +29,7 @@ struct live_store {
   std::uint64_t generation = 0;
   bool is_starting = false;
   bool is_detached = false;
+  bool is_claim_missing = false; ///< as a broker reports
 };
 
 } // namespace troupe::command

@@ -39,10 +39,12 @@ public:
 
 private:
   template <class T>
-  bool note(const result<T>& outcome, const std::string& key, offset base, offset end) {
+  bool note(const result<T>& outcome, const std::string& key, offset base, offset end,
+            std::optional<offset> object_base = {}) {
     const std::lock_guard lock{mutex_};
     if (!outcome && is_damage(outcome.error()))
-      found_.damage.push_back({key, outcome.error() == errc::not_found, base, end, sentence_of(outcome.error())});
+      found_.damage.push_back({key, outcome.error() == errc::not_found, base, end, sentence_of(outcome.error()),
+                               object_base.value_or(base)});
     else if (!outcome && failure_)
       failure_ = tl::unexpected<error>{outcome.error()};
     return outcome.has_value();
@@ -92,7 +94,7 @@ private:
     auto is_intact = true;
     for (const auto& which : options_.is_full ? std::span{index->blocks} : std::span<tier::block>{}) {
       auto checked = check_block(key, which);
-      is_intact &= note(checked, key, which.base, which.end);
+      is_intact &= note(checked, key, which.base, which.end, object.base);
       if (!checked && checked.error() != errc::corrupt)
         return;
     }

@@ -13,6 +13,7 @@ struct object_damage {
   offset base = no_offset; ///< no_offset: the head is unreadable, so the offsets are unknown
   offset end = no_offset;
   std::string message{};
+  offset object_base = base; ///< lower than `base` if that is of a later block in the object
 };
 
 struct partition_check {

@@ -18,8 +18,9 @@ constexpr std::size_t gap_block_bytes = limits::mib;
 class object_finder {
 public:
   /// `state` has the history as of its manifest.
-  object_finder(objects::object_store& store, const std::string& folder, const metadata::tier_state& state)
-      : calls_(store), reader_(store), folder_(folder), state_(state) {
+  object_finder(objects::object_store& store, const std::string& folder, const metadata::tier_state& state,
+                std::set<std::string> damaged)
+      : calls_(store), reader_(store), folder_(folder), state_(state), taken_(std::move(damaged)) {
     found.folders = {folder};
   }
 
@@ -40,22 +41,26 @@ public:
     return {};
   }
 
-  /// From the other manifests, the newest first, and then from the data objects themselves.
+  /// From the other manifests and the data objects themselves. The newest come first, because they may have replaced a
+  /// corrupt object. Within one commit, the manifest does.
   result<void> add_unlisted() {
     auto done = list(folder_);
-    const std::vector keys(present_.rbegin(), present_.rend());
-    for (const auto& key : keys) {
-      if (!done || is_complete() || !key.starts_with(folder_) || !key.ends_with(tier::manifest_suffix))
+    std::set<std::tuple<std::uint64_t, bool, std::string>, std::greater<>> newest_first;
+    for (const auto& key : present_)
+      if (auto id = tier::id_of(folder_, key); id && !key.ends_with(tier::page_suffix))
+        newest_first.emplace(id->sequence, key.ends_with(tier::manifest_suffix), key);
+    for (const auto& [sequence, is_manifest, key] : newest_first) {
+      if (!done || taken_.contains(key) || is_complete())
         continue;
-      if (auto listed = reader_.manifest(key))
+      if (const auto id = *tier::id_of(folder_, key); !is_manifest) {
+        if (is_ours(id))
+          done = calls_.get(key).map([&](const bytes& data) { add_scanned(id, data.view()); });
+      } else if (auto listed = reader_.manifest(key)) {
         done = add_listed(*listed);
-      else if (!is_damage(listed.error()))
+      } else if (!is_damage(listed.error())) {
         return fail(std::move(listed));
+      }
     }
-    for (const auto& key : keys)
-      if (auto id = tier::id_of(folder_, key);
-          done && id && key.ends_with(tier::data_suffix) && !taken_.contains(key) && is_ours(*id) && !is_complete())
-        done = calls_.get(key).map([&](const bytes& data) { add_scanned(*id, data.view()); });
     return done;
   }
 
@@ -137,7 +142,7 @@ private:
   const metadata::tier_state& state_;
   std::set<std::string> listed_;
   std::set<std::string> present_;
-  std::set<std::string> taken_;
+  std::set<std::string> taken_; ///< or ruled out
   std::map<offset, tier::part> by_base_;
   std::map<offset, leader_epoch> epochs_;
 };
@@ -199,14 +204,36 @@ tier::manifest chain_objects(const object_finder& finder, const std::string& fol
   return listed;
 }
 
+result<std::optional<repair_plan>> plan_backup_repair(objects::object_store& store, const std::string& folder,
+                                                      const metadata::tier_state& old,
+                                                      const std::set<std::string>& damaged) {
+  auto needed = backup_reader{store}.listed_keys(old.manifest);
+  auto present = needed.and_then([&](const auto&) { return objects::blocking_store{store}.list(folder); });
+  if (!present && !is_damage(present.error()))
+    return fail(std::move(present));
+  auto is_intact = [&](const std::string& key) {
+    return !damaged.contains(key)
+           && (!key.starts_with(folder) || std::ranges::binary_search(*present, key, {}, &objects::listed_object::key));
+  };
+  if (present && std::ranges::all_of(*needed, is_intact))
+    return std::nullopt;
+  repair_plan plan{.cause = "objects of its backup are missing or corrupt",
+                   .state = {.kind = old.kind, .sequence = old.sequence + 1, .history = old.history}};
+  plan.state.history.is_adopted = false;
+  return plan;
+}
+
 } // namespace
 
 result<std::optional<repair_plan>> plan_repair(objects::object_store& store, const std::string& folder,
                                                const live_partition& partition, metadata::writer_token writer,
-                                               std::uint64_t seed, timestamp_ms now) {
+                                               std::uint64_t seed, timestamp_ms now,
+                                               const std::set<std::string>& damaged) {
   const auto& old = partition.state;
-  if (!old.is_tiered() || !old.has_records())
+  if (!old.has_records())
     return std::nullopt;
+  if (!old.is_tiered())
+    return plan_backup_repair(store, folder, old, damaged);
   const backup_reader reader{store};
   auto current = reader.manifest(old.manifest);
   if (!current && !is_damage(current.error()))
@@ -214,14 +241,14 @@ result<std::optional<repair_plan>> plan_repair(objects::object_store& store, con
   auto lost = current ? std::nullopt : tier::id_of(folder, old.manifest);
   auto as_of_manifest = old;
   as_of_manifest.sequence = lost ? lost->sequence : old.sequence;
-  object_finder finder{store, folder, as_of_manifest};
+  object_finder finder{store, folder, as_of_manifest, damaged};
   auto done = current ? finder.add_listed(*current) : result<void>{};
   if (done && current && finder.is_complete())
     return std::nullopt;
   if (done = done.and_then([&] { return finder.add_unlisted(); }); !done)
     return fail(std::move(done));
 
-  repair_plan plan{current ? "objects that its manifest lists are missing" : sentence_of(current.error())};
+  repair_plan plan{current ? "objects that its manifest lists are missing or corrupt" : sentence_of(current.error())};
   auto& state = plan.state = old;
   ++state.sequence;
   state.history.is_adopted = false;

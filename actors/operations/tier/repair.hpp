@@ -1,4 +1,5 @@
-// Builds a new manifest for a tiered partition from the objects that the store still has.
+// Builds a new manifest for a tiered partition from the objects that the store still has. A damaged backup is
+// dropped, so that the leader writes it again.
 #pragma once
 
 #include "actors/operations/tier/live_store.hpp"
@@ -24,9 +25,10 @@ struct repair_plan {
   std::vector<std::string> dead_heads{};                             ///< to be removed afterwards
 };
 
-/// Nothing if the partition needs no repair. `seed` makes the new keys unique.
+/// Nothing if the partition needs no repair. `seed` makes the new keys unique. The `damaged` objects count as missing.
 result<std::optional<repair_plan>> plan_repair(objects::object_store& store, const std::string& folder,
                                                const live_partition& partition, metadata::writer_token writer,
-                                               std::uint64_t seed, timestamp_ms now);
+                                               std::uint64_t seed, timestamp_ms now,
+                                               const std::set<std::string>& damaged = {});
 
 } // namespace troupe::command

@@ -269,9 +269,15 @@ void local_replica::expire_if_due(bool leads) {
     if (log_->flush_outstanding())
       return;
   }
-  auto order = log_->expire(now, whole_ ? whole_->removable_end() : high_watermark_);
+  // Records that stay in the whole log leave through evict_local(), which first checks their other copy.
+  auto evicts = whole_ && whole_->outlasts_local();
+  auto order = log_->expire(now, evicts ? std::min(whole_->start(), high_watermark_) : high_watermark_);
   retention_ = order ? retention_check::removing : retention_check::idle;
   send_order(std::move(order));
+  const storage::retention_limits local{log_->options().retention_ms, log_->options().retention_bytes};
+  if (auto end = evicts ? log_->retained_start(local, now, whole_->removable_end()) : no_offset;
+      end > log_->log_start())
+    whole_->evict_local(end);
 }
 
 // Compaction: the log says what is due, the log cleaner does it, the flusher puts the new segments in their place.

@@ -159,7 +159,7 @@ void segment_repair::finish() {
   if (has_patched_)
     verifier().recheck(rot_.from - 1, rot_.end + 1);
   else if (verifier().holds(rot_) && replica_.whole() && replica_.whole()->evict_local(rot_.end))
-    spdlog::warn("partition {}: removing the local records below offset {}; the object store has them",
+    spdlog::warn("partition {}: removing the local records below offset {} if the object store still has them",
                  context_.label(), rot_.end.value());
   else if (std::exchange(last_unrepaired_, rot_.end) != rot_.end && verifier().holds(rot_))
     spdlog::error("partition {}: cannot repair offsets {} to {}: {}; the other records stay available",

@@ -2,6 +2,14 @@
 
 namespace troupe::simulation::cluster {
 
+store_outages::store_outages(const tiering_plan& drawn, stage& on) : plan_(drawn), stage_(on) {
+  on.store.bucket().on_read = [&on](const std::string& key, objects::byte_range range) {
+    for (auto* one : on.sites())
+      if (one->store_checks)
+        one->store_checks->on_read(key, range);
+  };
+}
+
 void store_outages::tick() {
   constexpr std::int64_t store_timeout_ms = 5'000;
   if (stage_.clock.ms() < change_at_ms_)

@@ -9,7 +9,7 @@ constexpr std::int64_t late_put_max_ms = 15'000;
 
 class store_outages {
 public:
-  store_outages(const tiering_plan& drawn, stage& on) : plan_(drawn), stage_(on) {}
+  store_outages(const tiering_plan& drawn, stage& on);
 
   /// Time has passed.
   void tick();

@@ -36,16 +36,19 @@ known_log known_log_of(const transaction_checker& transactions, std::int32_t par
   return log;
 }
 
+bool removes_untiered(const plan& drawn) {
+  return (drawn.removes_records() || drawn.has(feature::links) || drawn.incarnation > 0)
+         && !drawn.tiering->is_always_on();
+}
+
 } // namespace
 
 tiering_run::tiering_run(const world_parts& world, testing::virtual_store& store)
     : world_(world), bucket_(store.bucket()), objects_(world.report, bucket_.objects()),
-      local_logs_(world.report,
-                  (world.drawn.removes_records() || world.drawn.has(feature::links) || world.drawn.incarnation > 0)
-                      && !world.drawn.tiering->is_always_on()) {}
+      local_logs_(world.report, removes_untiered(world.drawn)) {}
 
 void tiering_run::learn(const metadata::image_ptr& image) {
-  image->for_each_topic([this](const metadata::topic& topic) {
+  image->for_each_topic([&](const metadata::topic& topic) {
     for (std::int32_t i = 0; const auto& one : topic.partitions) {
       const place where{topic.name, i++};
       const auto* before = newest_->find_partition({topic.id, partition_id{where.partition}});
@@ -53,6 +56,9 @@ void tiering_run::learn(const metadata::image_ptr& image) {
         world_.report.note("store: " + where.to_string() + " has commit " + std::to_string(one.tier->sequence)
                            + " of kind " + std::to_string(static_cast<int>(one.tier->kind)) + ", offsets "
                            + std::to_string(one.tier->start.value()) + " to " + std::to_string(one.tier->end.value()));
+      // A new leader that lacks the store's records continues at its end.
+      auto& shown = shown_ends_[tier::partition_folder(image->cluster_id(), {topic.id, partition_id{where.partition}})];
+      shown = std::max(shown, before && before->leader_epoch == one.leader_epoch ? one.tier->start : one.tier->end);
       auto start = before ? before->tier->start : one.tier->start; // a restored topic may start anywhere
       const auto* facts = world_.known.find(topic.name);
       auto is_plain = facts ? facts->used_by == workload::plain
@@ -83,6 +89,25 @@ void tiering_run::before_remove(const std::string& key) {
       world_.report.fail(outcome::correctness, "store: " + key + " is removed before the deletion delay has passed");
 }
 
+void tiering_run::on_read(const std::string& key, objects::byte_range range) {
+  const auto content = bucket_.objects().at(key).view();
+  if (!key.ends_with(tier::data_suffix) || range.position + range.size_bytes != content.size())
+    return;
+  auto& shown = shown_ends_[key.substr(0, key.rfind('/') + 1)];
+  for (record::batch_cursor batches{content.substr(0, range.position)}; auto batch = batches.next();)
+    shown = std::max(shown, batch->next_offset());
+}
+
+void tiering_run::check_eviction(node_id node, const topic_partition& name, offset start) {
+  const auto* state = newest_->find_partition(name);
+  auto shown = shown_ends_[tier::partition_folder(newest_->cluster_id(), name)];
+  if (state && state->tier->is_tiered() && start > shown && !removes_untiered(world_.drawn))
+    world_.report.fail(outcome::correctness,
+                       "local log: " + name.to_string() + " starts at " + std::to_string(start.value()) + " on node "
+                           + std::to_string(node.value()) + ", but the store has shown its objects only up to "
+                           + std::to_string(shown.value()));
+}
+
 void tiering_run::tick(bool is_idle) {
   auto now_ms = world_.clock.ms();
 
@@ -101,8 +126,10 @@ void tiering_run::look_at_local_logs() {
         for (const auto& [name, state] : checkpoint->partitions)
           logs[name].emplace_back(state.log_start, state.flushed_end);
     for (const auto& [name, found] : logs)
-      if (found.size() == 1 && !node->is_paused()) // not while it moves between directories
+      if (found.size() == 1 && !node->is_paused()) { // not while it moves between directories
         local_logs_.saw(node->id(), name, found[0].first, found[0].second);
+        check_eviction(node->id(), name, found[0].first);
+      }
   }
 }
 

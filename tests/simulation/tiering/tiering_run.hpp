@@ -17,6 +17,7 @@ public:
   void learn(const metadata::image_ptr& image);
   store_checker& objects() { return objects_; }
   void before_remove(const std::string& key);
+  void on_read(const std::string& key, objects::byte_range range);
   void wiped(node_id node, bool is_empty) { local_logs_.wiped(node, is_empty); }
   /// Time has passed. `is_idle`: no actor has work, so the metadata that any of them knows have been learned.
   void tick(bool is_idle);
@@ -29,6 +30,7 @@ public:
 
 private:
   void look_at_local_logs();
+  void check_eviction(node_id node, const topic_partition& name, offset start);
   /// `ends`: how far each log reached when it was first looked at.
   std::string first_pending_upload(std::map<place, std::int64_t>& ends);
   void await(std::int64_t limit_ms, const std::function<void()>& turn, const std::function<std::string()>& missing);
@@ -41,6 +43,8 @@ private:
   metadata::image_ptr newest_ = metadata::metadata_image::empty();
 
   std::map<std::string, std::int64_t> deleted_at_ms_; ///< by the folder of a topic
+  /// By the folder of a partition: how far the store has shown its objects, or logs may start without that.
+  std::map<std::string, offset> shown_ends_;
   std::int64_t look_at_ms_ = 0;
 };
 

@@ -9,7 +9,7 @@ import process
 import report
 import transaction_wire
 import wire
-from backups import COMPACTED, TIERED, StoreCluster, copy_of, new_store
+from backups import COMPACTED, DATA_BYTE, TIERED, StoreCluster, copy_of, flip_byte, new_store
 from commands import BINARY, troupe
 from report import check, check_contains, check_equal
 
@@ -50,9 +50,9 @@ def write(brokers, numbers, *topics):
     brokers.await_backup(*topics)
 
 
-def copy_disk(brokers, store=None):
+def copy_disk(brokers):
     """A cluster that is not started, with a copy of this one's disk."""
-    twin = StoreCluster(store or brokers.store)
+    twin = StoreCluster(brokers.store)
     brokers.stop()
     shutil.rmtree(twin.members[0].data, ignore_errors=True)
     process.run(["cp", "-a", str(brokers.members[0].data), str(twin.members[0].data)], 60)
@@ -309,8 +309,11 @@ def an_older_clone_changes_nothing():
         await_status(production, 0, "ok", "tier", "status")
 
         production.stop()
-        own_store = copy_of(store)
-        with copy_disk(production.start(), own_store) as staging:
+        staging = StoreCluster(copy_of(store))
+        shutil.rmtree(staging.members[0].data, ignore_errors=True)
+        process.run(["cp", "-a", str(production.members[0].data), str(staging.members[0].data)], 60)
+        production.start()
+        with staging:
             write(staging, [77], "events")
             check_equal(values(staging, "events"), [*range(21), 77], "the records of a clone with its own store")
 
@@ -366,7 +369,7 @@ def a_lost_object_is_named_and_skipped():
         for first in (0, 10, 20):
             write(brokers, range(first, first + 10), "events")
         process.wait_until(lambda: brokers.tiers("events")[0]["local_start"] == 30, 30, "the eviction", step_s=0.1)
-        check_contains(upkeep(brokers, "repair"), "No tiered partition lacks")
+        check_contains(upkeep(brokers, "repair"), "Nothing in this cluster needs a repair")
         sorted(brokers.folder_of("events").glob("*.data"))[1].unlink()
         check_contains(upkeep(brokers, "repair", "--dry-run"), "Offsets 10 to 19 are LOST")
         (plan,) = brokers.command("tier", "repair", "--from", brokers.url, "--dry-run")
@@ -376,6 +379,45 @@ def a_lost_object_is_named_and_skipped():
         write(brokers, [30], "events")
         check_equal(values(brokers, "events"), [*range(10), *range(20, 31)], "the other records")
         troupe("tier", "verify", "--from", brokers.url, "--full")
+
+
+def repair_and_verify(brokers, *flags):
+    verify = ("tier", "verify", "--from", brokers.url, "--full")
+    troupe(*verify, code=1)
+    check_contains(upkeep(brokers, "repair", "--yes", *flags), "No record is lost")
+    process.wait_until(lambda: troupe(*verify, code=None).returncode == 0, 30, "a whole store", step_s=0.2)
+    await_status(brokers, 0, "ok", "tier", "status")
+    brokers.await_backup("events", "prices")
+
+
+@cases.case
+def repair_covers_what_verify_reports():
+    with StoreCluster(new_store()) as brokers:
+        topics = brokers.add_topic("events", TIERED), brokers.add_topic("prices", COMPACTED)
+        write(brokers, range(10), *topics)
+        folders = [brokers.folder_of(topic) for topic in topics]
+        for pattern, position, flags in (("*.data", DATA_BYTE, ["--full"]), ("*.list", -1, []), ("*/*.head", -1, [])):
+            for folder in folders:
+                flip_byte(max(folder.glob(pattern)), position)
+            repair_and_verify(brokers, *flags)
+        (brokers.store / brokers.cluster_id()).rename(brokers.store.with_name("expired"))
+        await_status(brokers, 1, "claim is missing")
+        repair_and_verify(brokers)
+    with StoreCluster(brokers.store) as restored:
+        restored.restore()
+        check_equal([values(restored, topic) for topic in topics], [list(range(10))] * 2, "the restored records")
+
+
+@cases.case
+def repair_keeps_a_corrupt_object_that_is_the_last_copy():
+    with StoreCluster(new_store()) as brokers:
+        write(brokers, range(10), brokers.add_topic("events", EVICTED))
+        process.wait_until(lambda: brokers.tiers("events")[0]["local_start"] == 10, 30, "the eviction", step_s=0.1)
+        damaged = min(brokers.folder_of("events").glob("*.data"))
+        flip_byte(damaged, -1)
+        check_contains(upkeep(brokers, "repair", "--yes", code=1), "cannot be repaired", damaged.name, "delete it")
+        flip_byte(damaged, -1)
+        check_equal(values(brokers, "events"), list(range(10)), "the records")
 
 
 def interleave(brokers, topic):

@@ -79,6 +79,8 @@ void leader_uploads::advance() {
 
 void leader_uploads::publish_report() {
   auto report = archiver_.report();
+  if (report.problem.empty())
+    report.problem = whole_.eviction_problem();
   if (!std::exchange(has_problem_, !report.problem.empty()) && has_problem_)
     context_.log_event(partition_event::tier_failed, "cannot use the object store: " + report.problem);
   report.topic = context_.topic_name;

@@ -1,5 +1,8 @@
 #include "actors/partition/features/tiering/tiered_log.hpp"
 
+#include "actors/tier/actor_store.hpp"
+#include "runtime/tier/presence_check.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -44,6 +47,21 @@ offset long_uploaded_end(const storage::partition_log& log, const tier::manifest
 }
 
 } // namespace
+
+struct tiered_log::eviction {
+  eviction(const partition_context& context, const tier_resources& shared)
+      : store(*shared.store, context.self->address(),
+              [this, self = context.self] {
+                if (!check.is_running())
+                  self->send(self, housekeep{});
+              }),
+        ports{store, *context.environment.clock, shared.options, *shared.board} {}
+
+  actor_store store;
+  tier::tier_ports ports;
+  tier::presence_check check{ports};
+  bool is_pending = false; ///< until the records are gone, or the pause after a failure is over
+};
 
 tiered_log& tiered_log::of(const partition_context& context, local_replica& replica) {
   if (!replica.whole())
@@ -107,8 +125,32 @@ std::string_view tiered_log::deletion_cause() const {
 }
 
 bool tiered_log::evict_local(offset end) const {
-  return context_.tier().is_tiered() && end <= removable_end() && replica_.evict_copy({end});
+  if (!context_.tier().is_tiered() || end > removable_end())
+    return false;
+  auto from = std::max(start(), local().log_start());
+  if (end <= from)
+    return replica_.evict_copy({end});
+  if (!eviction_)
+    eviction_ = std::make_shared<eviction>(context_, *context_.environment.tier->resources);
+  if (std::exchange(eviction_->is_pending, true) || local().is_deleting())
+    return false;
+  eviction_->check.begin(context_.tier(), from, end);
+  return true;
 }
+
+/// Removes what the store has just shown. Of a check that has not come to its end, only whole segments count.
+void tiered_log::continue_eviction(bool leads) {
+  auto& check = eviction_->check;
+  auto end = std::min(check.take_shown_end(), removable_end());
+  if (end > local().log_start() && end < check.wanted_end())
+    end = local().segment_at(end).value_or(storage::segment_extent{}).base;
+  if (end > local().log_start() && context_.tier().is_tiered() && replica_.evict_copy({end}))
+    evict_at_ms_ = context_.now_ms() + eviction_pause_ms;
+  if (check.may_begin() && !local().is_deleting() && std::exchange(eviction_->is_pending, false))
+    replica_.check_retention(leads); // which repeats a failed check, and finds what has expired meanwhile
+}
+
+std::string tiered_log::eviction_problem() const { return eviction_ ? eviction_->check.problem() : ""; }
 
 bool tiered_log::awaits_upload_for_space() const {
   auto oldest = context_.is_disk_filling() ? local().segment_at(local().log_start()) : std::nullopt;
@@ -119,6 +161,8 @@ bool tiered_log::awaits_upload_for_space() const {
 void tiered_log::trim_local(bool leads) {
   if (!context_.role.state.tier)
     return;
+  if (eviction_)
+    continue_eviction(leads);
   if (context_.is_disk_filling() && context_.now_ms() >= evict_at_ms_)
     if (auto oldest = local().segment_at(local().log_start()); oldest && evict_local(oldest->end))
       evict_at_ms_ = context_.now_ms() + eviction_pause_ms;

@@ -39,8 +39,13 @@ public:
   void trim_local(bool leads);
   /// The disk is filling, and the oldest segment is worth removing but not wholly uploaded.
   bool awaits_upload_for_space() const;
+  /// Why the store has not shown the records that are to leave the disk. Empty: there is no such problem.
+  std::string eviction_problem() const;
 
 private:
+  struct eviction;
+
+  void continue_eviction(bool leads);
   bool may_be_remote(timestamp_ms timestamp) const;
   template <class Order>
   void ask_store(Order order, request_tag tag, const partition_client& reply_to) const;
@@ -49,6 +54,7 @@ private:
   const partition_context& context_;
   local_replica& replica_;
   tier::manifest_ptr manifest_;
+  mutable std::shared_ptr<eviction> eviction_; ///< null before the first one
   bool doubts_store_ = false;
   offset tiered_end_;            ///< at the last trim_local()
   std::int64_t evict_at_ms_ = 0; ///< the disk is measured again before another segment goes

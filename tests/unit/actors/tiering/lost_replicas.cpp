@@ -122,7 +122,7 @@ CAF_TEST(a transaction whose marker was not uploaded keeps its outcome) {
       cluster.runtime.advance(3s);
       cluster.wipe(1);
       CAF_REQUIRE(cluster.elects("t", 1));
-      CAF_CHECK(cluster.eventually([&] { return cluster.offset_for("t", list_offset::latest) == 2; })); // with a marker
+      CAF_CHECK(cluster.eventually([&] { return cluster.offset_for("t", list_offset::latest) == 3; })); // two markers
       blocker.end(true, errc::producer_fenced); // its record is lost
       first.write("late");
       first.end(true);

@@ -211,6 +211,34 @@ CAF_TEST(restarts write few heads and leave none behind) {
   CAF_CHECK(keys() == reachable());
 }
 
+CAF_TEST(any number of restarts without removals or without the store makes no other history) {
+  goal.may_remove = false;
+  for (int i = 0; i < 60; ++i) {
+    bucket.faults.is_down = i >= 20 && i < 40;
+    start_from(state());
+    await_leading();
+    write(1);
+    pass(1'000);
+    CAF_REQUIRE(!current().report().has_other_history);
+  }
+  goal.may_remove = true;
+  settle();
+  CAF_CHECK(keys() == reachable() && store_equals_log());
+}
+
+CAF_TEST(another history outlasts any number of restarts) {
+  start();
+  await_leading();
+  choose(state());
+  for (int i = 0; i < 40; ++i) {
+    start_from(state());
+    await_leading();
+    write(1);
+    pass(3 * options.grace_ms());
+  }
+  CAF_CHECK(current().report().has_other_history && has_future());
+}
+
 CAF_TEST(the head of a clone is not taken) {
   goal.may_remove = false;
   start_from(state());

@@ -128,4 +128,21 @@ CAF_TEST(a running original vetoes a fresh clone before that removes anything) {
   CAF_CHECK_LESS(original->first("t").leader_epoch.value(), 100);
 }
 
+CAF_TEST(a missing claim is a problem across restarts until it is written again) {
+  for (const auto& key : keys({}, "one/"))
+    bucket.drop(key);
+  for (int run = 0; run < 2; ++run) {
+    pass(20'000);
+    CAF_CHECK(original->keeper.problem().starts_with(missing_claim_text));
+    CAF_CHECK(keys({}, "one/claims/").empty() && !original->may_remove());
+    CAF_CHECK(!keys({}, "one/brokers/").empty());
+    start(original, original->core.image());
+  }
+  const auto& now = original->image();
+  bucket.store(claim_key("one", {now.store_ownership().generation, now.store_writer()}), claim_content());
+  pass(20'000);
+  CAF_CHECK_EQUAL(original->keeper.problem(), "");
+  CAF_CHECK(original->may_remove() && !keys(".snapshot", "one/").empty());
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
