@@ -103,8 +103,7 @@ CAF_TEST(every exception is a row of the manual) {
   std::getline(file, page, '\0');
   std::erase(page, '[');
   for (const std::string row : loss_rows)
-    if (page.find("\n| " + row, page.find("## Ways to lose data")) == std::string::npos)
-      CAF_ERROR("no row begins with: " << row);
+    CAF_CHECK_EQUAL(page.find("\n| " + row, page.find("## Ways to lose data")) == std::string::npos ? row : "", "");
 }
 
 CAF_TEST(a compacted key must not vanish after a rollback) {
@@ -170,6 +169,23 @@ CAF_TEST(a record that is listed in another history need not be readable but kee
   CAF_CHECK_EQUAL(uses(loss::other_history), 1u);
   records.check_copies({}, "");
   CAF_CHECK(says("has lost its last copy"));
+}
+
+CAF_TEST(a recovery keeps what one replica has unless it aborts and compacts it) {
+  for (auto decided : {known_record::outcome::unknown, known_record::outcome::committed}) {
+    const census left{in("A", {{0, {"k", "v", decided}}}, on_a_replica)};
+    survive(left);
+    records.check_kept("A", left, {});
+    CAF_CHECK_EQUAL(says("the recovery has destroyed it"), decided == known_record::outcome::committed);
+  }
+}
+
+CAF_TEST(another history need not be listed again at a second disaster) {
+  records.listed("A", everything);
+  records.check_copies({in("A")}, "");
+  survive({in("A", first_value, in_some_head)});
+  records.check_readable({});
+  CAF_CHECK_EQUAL(report.why(), "");
 }
 
 CAF_TEST(a rollback undoes a deletion) {

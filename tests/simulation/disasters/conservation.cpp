@@ -154,7 +154,7 @@ bool conservation::check_copies(const census& found, const std::string& when) {
     if (due.delivery == duty::must_not || reached == account::stage::discarded)
       return;
     if ((one.copies.own & in_log) && due.exception != loss::failover)
-      one.state = {};
+      one.state = {.is_listed = is_listed}; // a history that was given up is listed only once
     else if (one.copies.own && reached == account::stage::cached)
       reached = account::stage::synced;
     else if ((one.copies.own & in_store) && !(one.copies.own_newer & in_store) && due.exception == loss::replicas)
@@ -176,7 +176,12 @@ void conservation::check_kept(const std::string& cluster, const census& before, 
       had.insert(&one.record);
   });
   for_each_account(cluster, after, [&](const finding& one) {
-    if (had.contains(&one.record) && !one.has_copy() && !is_removed(one))
+    // A recovery aborts a transaction whose marker it lacks, and compaction then removes its records.
+    auto was_open = [&](const holding& log) {
+      return log.has(one.record) && log.records->at(one.record.offset).fate != known_record::outcome::committed;
+    };
+    if (had.contains(&one.record) && !one.has_copy() && !is_removed(one)
+        && !(one.record.is_compacted && std::ranges::any_of(before, was_open)))
       wrong(one.record, "had survived the disaster, and the recovery has destroyed it");
   });
 }
