@@ -76,7 +76,7 @@ struct actor_calls::shared_caller {
 
 actor_calls::actor_calls(const cluster_access& access) { connect(std::make_shared<cluster_access>(access)); }
 
-actor_calls::actor_calls(const context& in) {
+actor_calls::actor_calls(const context& in) : turn_(in.turn_) {
   auto& state = *in.state_;
   if (!state.settings.cluster)
     detail::reject_use(in, "only a placed actor reaches the cluster through its context: use a troupe::cluster");

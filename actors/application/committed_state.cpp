@@ -12,7 +12,7 @@ namespace troupe::command {
 
 namespace {
 
-result<void> read_changelog(admin_client& admin, committed_state& state, bool is_stopped) {
+result<void> read_changelog(admin_client& admin, committed_state& state, bool is_stopped, const std::string& prefix) {
   const auto& topic = state.changelog->name;
   auto ends = is_stopped ? settled_ends(admin, topic) : admin.list_offsets(topic, admin_client::latest, true);
   if (!ends)
@@ -24,8 +24,8 @@ result<void> read_changelog(admin_client& admin, committed_state& state, bool is
       state.ends[input.partition] = std::max(state.ends[input.partition], mark->end);
   for (const auto& [partition, end] : state.ends) {
     auto& rows = state.rows.emplace_back();
-    auto apply = [&rows](const client::received_record& record) {
-      if (std::string key{record.key.value_or("")}; record.value)
+    auto apply = [&rows, &prefix](const client::received_record& record) {
+      if (std::string key{record.key.value_or("")}; record.value && key.starts_with(prefix))
         rows[std::move(key)] = *record.value;
       else
         rows.erase(key);
@@ -82,7 +82,8 @@ result<admin_client::partition_offsets> settled_ends(admin_client& admin, const 
 
 std::string move_transaction(const std::string& actor) { return actor + "-move"; }
 
-result<committed_state> read_committed_state(admin_client& admin, const std::string& name, bool is_stopped) {
+result<committed_state> read_committed_state(admin_client& admin, const std::string& name, bool is_stopped,
+                                             const std::string& prefix) {
   auto changelog = topic_if_any(admin, metadata::changelog_topic(name));
   if (!changelog)
     return fail(std::move(changelog));
@@ -97,7 +98,7 @@ result<committed_state> read_committed_state(admin_client& admin, const std::str
   committed_state state{std::move(*commits), std::move(*changelog)};
   if (worker::has_lost_changelog(state.changelog ? state.changelog->id : topic_id{}, state.commits))
     return fail(errc::not_found, "its state is lost, because its changelog was deleted");
-  return (state.changelog ? read_changelog(admin, state, is_stopped) : result<void>{}).map([&] {
+  return (state.changelog ? read_changelog(admin, state, is_stopped, prefix) : result<void>{}).map([&] {
     return std::move(state);
   });
 }

@@ -25,8 +25,10 @@ struct committed_state {
 
 /// The transactional id of a rescale or a rename.
 std::string move_transaction(const std::string& actor);
-/// With `is_stopped`, first aborts the transactions of instances that were killed.
-result<committed_state> read_committed_state(admin_client& admin, const std::string& name, bool is_stopped);
+/// With `is_stopped`, first aborts the transactions of instances that were killed. It keeps only the rows whose keys
+/// start with `prefix`.
+result<committed_state> read_committed_state(admin_client& admin, const std::string& name, bool is_stopped,
+                                             const std::string& prefix = {});
 /// Makes each commit name the end of its instance's changelog partition.
 client::offset_map with_marks(client::offset_map commits, const admin_client::topic_info& changelog,
                               admin_client::partition_offsets ends, const atomic_write::written_ends& written);

@@ -79,7 +79,7 @@ supervision::child_options worker_child_of(caf::actor_system& system, const node
   settings.has_own_threads = parts.ports.own_threads;
   settings.session_timeout_ms = std::min(std::max(worker_session_timeout_ms, options.group_min_session_timeout_ms),
                                          options.group_max_session_timeout_ms);
-  settings.stop_timeout_ms = stage_timeout_of(options).count() / 2;
+  settings.stop_timeout_ms = stage_timeout_of(options).count();
   return {.start = [&system, settings]() -> result<caf::actor> { return worker::spawn_worker(system, settings); },
           .stop = worker::ask_to_finish};
 }

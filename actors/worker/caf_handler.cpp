@@ -1,5 +1,7 @@
 #include "actors/worker/caf_handler.hpp"
 
+#include "actors/scheduler/actor_callback.hpp"
+#include "actors/scheduler/direct_request.hpp"
 #include "actors/scheduler/shared_element.hpp"
 #include "actors/worker/registry_link.hpp"
 
@@ -65,6 +67,8 @@ caf_handler::caf_handler(host owner, call_state& state, std::function<caf::actor
 }
 
 caf_handler::~caf_handler() {
+  if (turn_)
+    turn_->fail(caf::sec::request_receiver_down);
   host_.self->set_down_handler([](const caf::down_msg&) {});
   host_.self->set_default_handler(caf::drop);
   caf::anon_send_exit(actor_, caf::exit_reason::user_shutdown);
@@ -76,7 +80,7 @@ void caf_handler::spawn() {
   if (!actor_)
     throw std::logic_error{"the handler's factory returned a null actor"};
   host_.self->monitor(actor_);
-  actor_->attach_functor([kept = context_] {});
+  actor_->attach_functor([kept = contexts_] {});
 }
 
 void caf_handler::start(context& in) {
@@ -133,8 +137,16 @@ void caf_handler::ask(const caf::message& arguments, context& in) {
     if (!pending.expired())
       on_response(outcome);
   };
-  auto request = with_shared_element(arguments, std::shared_ptr<context>{context_, &context_->emplace(in)});
-  host_.self->request(actor_, caf::infinite, std::move(request)).then([respond] { respond({}); }, respond);
+  const actor_callback resume{host_.self, caf::behavior{[respond] { respond({}); }, respond}};
+  auto on_end = [resume, &progress = state_.progress](caf::message response) {
+    progress.is_between_turns = true;
+    resume.call(std::move(response));
+  };
+  turn_ = std::make_shared<caf_turn>(std::move(on_end), is_starting_);
+  auto& own = (*contexts_)[is_starting_ ? 0 : 1 + calls_++ % (contexts_->size() - 1)] = context{in, turn_};
+  state_.progress.is_between_turns = false;
+  request_directly(host_.self, actor_, with_shared_element(arguments, std::shared_ptr<context>{contexts_, &own}),
+                   [open = turn_](caf::message response) { open->respond(std::move(response)); });
 }
 
 void caf_handler::on_response(caf::error outcome) {
@@ -149,22 +161,34 @@ void caf_handler::on_down(const caf::down_msg& down) {
   if (down.source != actor_)
     return;
   const std::string exited = "the handler actor exited";
-  if (is_awaited_)
-    return on_response(down.reason ? down.reason : caf::make_error(caf::sec::runtime_error, exited));
+  if (is_awaited_) {
+    const auto why = down.reason ? down.reason : caf::make_error(caf::sec::runtime_error, exited);
+    turn_->fail(why);
+    return on_response(why);
+  }
   idle_error_ = down.reason ? host_.self->system().render(down.reason) : exited;
-  if (state_.settings.has_stores && state_.settings.definition.inputs.empty()) { // no record would reveal it
+  // There may be no further record to reveal it.
+  if (state_.settings.has_stores && (state_.settings.definition.inputs.empty() || state_.progress.has_late_use)) {
     state_.progress.has_turn = true;
     host_.self->send(host_.processor, turn_wanted{});
   }
 }
 
+/// The current record is not to blame.
+void caf_handler::check_late_use() const {
+  if (state_.progress.has_late_use.exchange(false))
+    throw_instance_fault<std::logic_error>(state_.stores, std::string{late_use_error});
+}
+
 void caf_handler::check_alive() const {
+  check_late_use();
   if (idle_error_)
     throw std::runtime_error{*idle_error_};
 }
 
 /// A response that is not empty arrives as the context of unexpected_response.
 void caf_handler::finish_call(context& in) {
+  check_late_use();
   const auto outcome = std::exchange(outcome_, {});
   const auto expected = std::exchange(expected_, {});
   if (std::exchange(is_starting_, false) && outcome == caf::sec::unexpected_message)

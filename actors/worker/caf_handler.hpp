@@ -1,7 +1,7 @@
-// Makes a CAF actor look like any other handler to its host. Each call is a request, and ends with its response.
+// Makes a CAF actor look like any other handler to its host. Each call is a request, and lasts for a caf_turn.
 #pragma once
 
-#include "actors/worker/call_state.hpp"
+#include "actors/worker/caf_turn.hpp"
 
 #include <troupe/actor_handler.hpp>
 
@@ -38,7 +38,7 @@ public:
   bool is_awaited() const noexcept { return is_awaited_; }
   /// Replies with the response, or throws what the actor has thrown.
   void finish_call(context& in);
-  /// Throws if the actor has ended between calls.
+  /// Throws if the actor has ended between calls, or has used a context after its call.
   void check_alive() const;
   bool has_ended_idle() const noexcept { return idle_error_.has_value(); }
 
@@ -52,6 +52,7 @@ private:
   void accept_turns();
   void ask(const caf::message& arguments, context& in);
   void on_response(caf::error outcome);
+  void check_late_use() const;
   void on_down(const caf::down_msg& down);
   [[noreturn]] void throw_failure(const caf::error& outcome);
   std::uint64_t schema_refusals() const;
@@ -60,7 +61,10 @@ private:
   call_state& state_;
   std::function<caf::actor(caf::actor_system&)> spawn_;
   caf::actor actor_;
-  std::shared_ptr<std::optional<context>> context_ = std::make_shared<std::optional<context>>();
+  /// The contexts of recent calls. Each has its own address, so that a late use through a reference is noticed too.
+  std::shared_ptr<std::array<context, 256>> contexts_ = std::make_shared<std::array<context, 256>>();
+  std::size_t calls_ = 0;
+  std::shared_ptr<caf_turn> turn_;
   std::shared_ptr<bool> pending_; ///< a response counts only while this lives
   caf::error outcome_;
   std::optional<std::string> idle_error_;

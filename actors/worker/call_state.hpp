@@ -9,6 +9,7 @@
 #include "runtime/base/random.hpp"
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/worker/batch_cursor.hpp"
+#include "runtime/worker/crash_mark.hpp"
 #include "runtime/worker/failure_tracker.hpp"
 #include "runtime/worker/shared_table.hpp"
 #include "runtime/worker/stored_time.hpp"
@@ -74,6 +75,16 @@ private:
   context::timer_id last_id_ = 0;
 };
 
+/// What the ids of durable calls are made from: see runtime/worker/call_ids.hpp.
+struct call_id_source : random_source {
+  using random_source::random_source;
+  using random_source::operator=;
+
+  std::uint64_t sequence = 0; ///< of the latest ordered call
+};
+
+using input_marks = std::map<client::named_partition, crash_mark>;
+
 struct call_settings {
   metadata::actor_definition definition;
   std::int32_t instance = 0;
@@ -89,6 +100,7 @@ struct call_settings {
   std::int32_t homes = 0; ///< the instances among which the keys are divided; 0: keys have no home
   std::int64_t idempotency_ms = 0;
   std::shared_ptr<const cluster_access> cluster{}; ///< null in a consumer
+  std::shared_ptr<const input_marks> marks{};      ///< as committed before the instance has started; null in a consumer
 
   bool has_repartition_topic() const noexcept { return repartitions || forwards; }
 };
@@ -101,8 +113,10 @@ struct call_progress {
   std::atomic<bool> should_yield{false};            ///< ends the step after the current call
   std::atomic<int> thread{0};                       ///< the kernel's id of the handler's own thread
   std::atomic<std::int64_t> shared_watermark_ms{0}; ///< set by the instance
-  std::atomic<bool> are_others_idle{false};         ///< likewise: no instance has a record left to forward
+  std::atomic<bool> are_others_idle{false};         ///< unused; kept for programs of 0.5.0
   std::atomic<bool> has_turn{false};                ///< a source that is a CAF actor wants to be called
+  std::atomic<bool> is_between_turns{false};        ///< the handler is a CAF actor, and none of its calls is open
+  mutable std::atomic<bool> has_late_use{false};    ///< it has used a context or a store after its call
 };
 
 class call_state {
@@ -173,14 +187,14 @@ public:
   bool deletes_entity = false;
   std::shared_ptr<void> caller; ///< behind actor_calls
 
-  random_source call_ids{0};
+  call_id_source call_ids{0};
   /// The value of progress.calls when a handler last found no open durable call.
   std::optional<std::uint64_t> first_caller;
   std::vector<call_outcome> new_outcomes; ///< belongs to the instance, also during a step
   std::vector<call_outcome> outcomes;     ///< to store in this step
-  /// Stored timers fire only if they were due by then. The instance moves it on when `clear_timers` is called.
+  /// Stored timers fire only if they were due by then. The progress_tracker moves it on.
   std::int64_t timers_cleared_ms = INT64_MAX;
-  std::function<std::int64_t()> clear_timers;
+  std::function<std::int64_t()> clear_timers; ///< unused; kept for programs of 0.5.0
 
 private:
   void end_call();

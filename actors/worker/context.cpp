@@ -1,5 +1,5 @@
 // The out-of-line parts of the headers that handlers use.
-#include "actors/worker/call_state.hpp"
+#include "actors/worker/caf_turn.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/topic_name.hpp"
@@ -35,7 +35,19 @@ context::timer_id add_timer(worker::call_state& state, std::chrono::milliseconds
   if (state.timers.size() >= worker::timers_max)
     worker::throw_instance_fault<std::length_error>(state.stores, "an instance may have at most "
                                                                       + std::to_string(worker::timers_max) + " timers");
-  return state.timers.add(state.monotonic_ms() + delay.count(), period_ms, std::move(action));
+  // The timers of a CAF actor run in its host, between the actor's turns.
+  auto run = [&progress = state.progress, action = std::move(action)](context& in) {
+    const auto was_between_turns = progress.is_between_turns.exchange(false);
+    action(in);
+    progress.is_between_turns = was_between_turns;
+  };
+  return state.timers.add(state.monotonic_ms() + delay.count(), period_ms, std::move(run));
+}
+
+/// A handler may keep a store for its later calls, so any open one will do.
+void require_any_turn(const worker::call_state* state) {
+  if (state != nullptr && state->progress.is_between_turns)
+    worker::reject_late_use(*state);
 }
 
 /// A backend that has failed finds nothing, which a handler must not take for an answer.
@@ -67,9 +79,11 @@ void pass_trace(const message& cause, client::new_record& effect) {
       effect.headers.push_back({std::string{name}, bytes::copy_of(*value)});
 }
 
-void write_log(const worker::call_state& state, spdlog::level::level_enum level, std::string_view text) {
+void write_log(const worker::call_state& state, const worker::caf_turn* turn, spdlog::level::level_enum level,
+               std::string_view text) {
   spdlog::log(level, "actor {}: instance {}{}: {}", state.settings.definition.name, state.settings.instance,
-              state.record != nullptr ? " at " + state.record_name() : "", printable(text));
+              (turn == nullptr || turn->is_open()) && state.record != nullptr ? " at " + state.record_name() : "",
+              printable(text));
 }
 
 void set_verdict(worker::call_state& state, client::acknowledge_type type) {
@@ -106,20 +120,32 @@ void detail::reject_use(const context& in, const std::string& why) {
   worker::throw_instance_fault<std::logic_error>(in.state_->stores, why);
 }
 
+void context::require_turn() const {
+  if (turn_ && turn_->is_start())
+    require_any_turn(state_.get());
+  else if (turn_ && !turn_->is_open())
+    worker::reject_late_use(*state_);
+}
+
 // --- stores ---
 
 const std::string* detail::byte_store::find(std::string_view key) const {
+  require_any_turn(call_);
   const auto* found = table_->find(key);
   if (!found)
     require_backend(table_->store());
   return found;
 }
 
-std::vector<std::string> detail::byte_store::keys() const { return table_->sorted_keys(); }
+std::vector<std::string> detail::byte_store::keys() const {
+  require_any_turn(call_);
+  return table_->sorted_keys();
+}
 std::size_t detail::byte_store::size() const { return table_->size(); }
 
 void detail::byte_store::set(std::string_view key, std::optional<std::string_view> value,
                              const std::optional<put_options>& options) {
+  require_any_turn(call_);
   std::optional<std::int64_t> expires_at_ms;
   if (options && options->ttl) {
     if (!call_)
@@ -131,6 +157,7 @@ void detail::byte_store::set(std::string_view key, std::optional<std::string_vie
 
 void detail::byte_store::scan(key_kind kind, std::optional<std::string_view> from, std::optional<std::string_view> to,
                               std::string_view prefix, const visitor& visit) const {
+  require_any_turn(call_);
   const auto order = kind == key_kind::bytes     ? worker::key_order::bytes
                      : kind == key_kind::integer ? worker::key_order::integer
                                                  : worker::key_order::real;
@@ -163,6 +190,7 @@ detail::byte_store detail::entity_rows::of(context& in) {
 bool context::has_stores() const { return state_->settings.has_stores; }
 
 std::shared_ptr<void>& context::store_slot(std::string_view name, const std::type_info& type) {
+  require_turn();
   for (auto& one : state_->typed_stores)
     if (one.name == name && *one.type == type)
       return one.object;
@@ -171,6 +199,7 @@ std::shared_ptr<void>& context::store_slot(std::string_view name, const std::typ
 }
 
 void context::require_stores() const {
+  require_turn();
   if (state_->settings.definition.is_queue())
     detail::reject_use(*this, "a queue worker has no stores, because any worker may get any key");
   if (!state_->settings.has_stores)
@@ -215,11 +244,13 @@ void detail::byte_table::note_unreadable(std::string_view key) const {
 // --- records ---
 
 detail::record_site context::site(std::string_view topic, bool is_key) const {
+  require_turn();
   require_output(*state_, topic); // before a schema is registered for it
   return {state_->settings.schemas, topic, is_key};
 }
 
 void context::send(std::string_view topic, const outgoing_message& what) {
+  require_turn();
   require_output(*state_, topic);
   auto record = worker::to_record(what);
   if (state_->record != nullptr)
@@ -233,7 +264,26 @@ void context::send(std::string_view topic, const outgoing_message& what) {
   state_->outputs.add(topic, std::move(record));
 }
 
+bool context::has_dead_letter_topic() const { return !state_->settings.definition.dead_letter_topic.empty(); }
+
+void context::dead_letter(const outgoing_message& record, std::string_view error, std::string_view origin_topic) {
+  require_turn();
+  const auto& actor = state_->settings.definition;
+  if (!has_dead_letter_topic())
+    detail::reject_use(*this, "the actor needs a dead_letter_topic for a record that has failed: " + printable(error));
+  if (origin_topic.empty() && !actor.inputs.empty())
+    origin_topic = actor.inputs.front();
+  outgoing_message letter{record.key, record.value, record.headers};
+  const auto timestamp = std::to_string(record.timestamp);
+  letter.headers.insert(letter.headers.end(), {{"troupe.origin.topic", origin_topic},
+                                               {"troupe.origin.timestamp", timestamp},
+                                               {"troupe.group", actor.name},
+                                               {"troupe.error", error}});
+  state_->outputs.add_own_letter(actor.dead_letter_topic, worker::to_record(letter));
+}
+
 std::string context::input_of(std::string_view actor) const {
+  require_turn();
   if (!state_->settings.actors)
     detail::reject_use(*this, "only an [[actor]] can tell another one: send() to its input instead");
   auto topic = state_->settings.actors->input_of(actor);
@@ -270,19 +320,21 @@ void context::tell_encoded(std::string_view topic, std::string_view key, std::st
 }
 
 std::string_view context::key() const {
+  require_turn();
   if (!state_->key)
     throw std::logic_error{"the current call has no key"};
   return *state_->key;
 }
 
 const message& context::input() const {
+  require_turn();
   if (state_->record == nullptr)
     throw std::logic_error{"the current call has no record"};
   return *state_->record;
 }
 
-void context::log(std::string_view text) const { write_log(*state_, spdlog::level::info, text); }
-void context::warn(std::string_view text) const { write_log(*state_, spdlog::level::warn, text); }
+void context::log(std::string_view text) const { write_log(*state_, turn_.get(), spdlog::level::info, text); }
+void context::warn(std::string_view text) const { write_log(*state_, turn_.get(), spdlog::level::warn, text); }
 
 void detail::reject_message_type(const message& input, std::initializer_list<std::string_view> known) {
   const auto type = input.header(type_header);
@@ -293,31 +345,46 @@ void detail::reject_message_type(const message& input, std::initializer_list<std
 }
 
 void context::commit(const message& handled) {
+  require_turn();
   if (!state_->settings.commits_manually)
     detail::reject_use(*this, "context::commit() needs a group consumer with commit_policy::manual");
   client::named_partition input{std::string{handled.topic()}, partition_id{handled.partition()}};
   state_->tentative_commits[std::move(input)] = {offset{handled.offset() + 1}};
 }
 
-void context::stop() { state_->wants_stop = true; }
-void context::release() { set_verdict(*state_, client::acknowledge_type::release); }
-void context::reject() { set_verdict(*state_, client::acknowledge_type::reject); }
+void context::stop() {
+  require_turn();
+  state_->wants_stop = true;
+}
+void context::release() {
+  require_turn();
+  set_verdict(*state_, client::acknowledge_type::release);
+}
+void context::reject() {
+  require_turn();
+  set_verdict(*state_, client::acknowledge_type::reject);
+}
 void context::renew() { ++state_->progress.calls; } // the timeout counts from the last progress
 
 // --- timers ---
 
 context::timer_id context::after(std::chrono::milliseconds delay, timer_action action) {
+  require_turn();
   return add_timer(*state_, worker::bounded_delay(delay), 0, std::move(action));
 }
 
 context::timer_id context::every(std::chrono::milliseconds period, timer_action action) {
+  require_turn();
   if (period.count() <= 0)
     throw std::invalid_argument{"the period of a timer must be at least 1 ms"};
   period = worker::bounded_delay(period);
   return add_timer(*state_, period, period.count(), std::move(action));
 }
 
-void context::cancel(timer_id timer) { state_->timers.cancel(timer); }
+void context::cancel(timer_id timer) {
+  require_turn();
+  state_->timers.cancel(timer);
+}
 std::int64_t context::now() const { return state_->wall_ms(); }
 
 // --- the definition ---

@@ -2,11 +2,10 @@
 #include "actors/worker/request_calls.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/worker/call_ids.hpp"
 #include "runtime/worker/call_rows.hpp"
 
 #include <troupe/application.hpp>
-
-#include <spdlog/spdlog.h>
 
 namespace troupe {
 
@@ -26,14 +25,6 @@ std::string mistake_in_call(const handler_type& type, std::string_view task, std
     if (!type.traits().takes(outcome))
       return subject + "its outcome can be " + type_or_text(outcome) + ", which is not in the handler's `messages`";
   return {};
-}
-
-/// A random UUID, because a counter would repeat after a restore from a backup.
-std::string new_call_id(random_source& random) {
-  const auto high = random.next();
-  const auto low = random.next();
-  return fmt::format("{:08x}-{:04x}-4{:03x}-8{:03x}-{:012x}", high >> 32, (high >> 16) & 0xffff, high & 0xfff,
-                     low >> 52, low & 0xffff'ffff'ffff);
 }
 
 } // namespace
@@ -60,7 +51,8 @@ std::string context::call_encoded(std::string_view task, std::string_view argume
   if (state_->type != nullptr)
     if (const auto mistake = mistake_in_call(*state_->type, task, type); !mistake.empty())
       detail::reject_use(*this, mistake);
-  if (argument.size() + key().size() > worker::call_value_max_bytes)
+  const auto caller = state_->record != nullptr && !state_->key ? std::string_view{} : key();
+  if (argument.size() + caller.size() > worker::call_value_max_bytes)
     throw std::length_error{"a call's argument of " + std::to_string(argument.size()) + " bytes exceeds the limit of "
                             + std::to_string(worker::call_value_max_bytes)};
   if (calls.size() == 0)
@@ -72,12 +64,16 @@ std::string context::call_encoded(std::string_view task, std::string_view argume
       throw std::length_error{"this record alone makes " + limit};
     worker::throw_overloaded(*state_, "the instance has " + limit);
   }
-  auto id = new_call_id(state_->call_ids);
-  const worker::open_call made{.made_ms = now(),
-                               .deadline_ms = now() + worker::bounded_delay(options.deadline).count(),
-                               .task = std::string{task},
-                               .argument = std::string{argument}};
-  worker::require_stored(state_->stores, calls.set(worker::sized(key(), id), encode_call(made)));
+  auto& ids = state_->call_ids;
+  auto id = options.is_ordered ? worker::ordered_call_id(ids, ids.sequence, now()) : worker::unordered_call_id(ids);
+  // Results are delivered by made_ms, so that of ordered calls must not go back with the clock.
+  const worker::open_call made{
+      .made_ms = options.is_ordered ? static_cast<std::int64_t>(ids.sequence >> worker::call_counter_bits) : now(),
+      .deadline_ms = now() + worker::bounded_delay(options.deadline).count(),
+      .task = std::string{task},
+      .argument = std::string{argument},
+      .returns_argument = state_->type != nullptr && state_->type->tasks().find(task)->second.options.returns_argument};
+  worker::require_stored(state_->stores, calls.set(worker::sized(caller, id), encode_call(made)));
   state_->has_new_replies = true;
   return id;
 }
@@ -85,7 +81,7 @@ std::string context::call_encoded(std::string_view task, std::string_view argume
 void context::delete_entity() {
   if (!state_->settings.is_entity)
     detail::reject_use(*this, "only an entity can call delete_entity()");
-  state_->times.unschedule_all(key());
+  key(); // throws if the call has none
   state_->deletes_entity = true;
 }
 

@@ -32,6 +32,8 @@ void note_late(worker::call_state& state, context& in, const message& input, con
   ++state.tentative_late_records;
   if (!options.late.empty())
     in.send(options.late, input.forwarded());
+  else
+    ++state.times.call.dropped_late_records;
 }
 
 } // namespace
@@ -78,6 +80,7 @@ std::optional<std::int64_t> context::scheduled_encoded(std::string_view key) {
 }
 
 std::int64_t context::watermark() {
+  require_turn();
   if (auto known = state_->times.watermark())
     return state_->shares_watermark && state_->key
                ? std::max(*known, worker::watermark_floor_ms(state_->stores, *state_->key))
@@ -110,6 +113,7 @@ bool detail::byte_windows::add(std::string_view key, const message& input, conte
     reject_use(in, "windows '" + name_ + "' need a handler with closed(const troupe::window&, troupe::context&)");
   const auto time_ms = state.record_time_ms.value_or(input.timestamp());
   check_record_time(time_ms, state.wall_ms());
+  state.times.call.is_event = true;
   const auto watermark_ms = in.watermark();
   worker::require_stored(state.stores, state.times.set_idle(name_, options_.idle.count()));
   const byte_store from{table};
@@ -148,6 +152,7 @@ bool detail::byte_join::add(bool is_left, std::string_view value, const message&
     throw decode_error{"a record of a join", input.value(), "it has no key"};
   const auto time_ms = state.record_time_ms.value_or(input.timestamp());
   check_record_time(time_ms, state.wall_ms());
+  state.times.call.is_event = true;
   if (time_ms + options_.grace.count() < in.watermark()) {
     note_late(state, in, input, options_);
     return false;

@@ -2,6 +2,8 @@
 
 #include "actors/scheduler/blocking_pool.hpp"
 #include "actors/supervision/tree.hpp"
+#include "actors/worker/progress_tracker.hpp"
+#include "runtime/worker/waiting_rows.hpp"
 
 namespace troupe::worker {
 
@@ -72,39 +74,45 @@ void handler_slot::start() {
                        .backoff_ms = [this] { return settings_.history->restart_delay_ms; }});
 }
 
-bool handler_slot::has_cleared_timer() {
-  if (state_->times.timer_due_ms() > state_->timers_cleared_ms)
-    state_->timers_cleared_ms = state_->clear_timers();
-  return state_->times.timer_due_ms() <= state_->timers_cleared_ms;
-}
-
 handler_slot::due_timers handler_slot::check_timers() {
   const auto has_message = !state_->new_outcomes.empty() || !state_->outcomes.empty() || state_->progress.has_turn;
   auto& times = state_->times;
   auto memory_ms = state_->timers.next_due_ms();
   if (!memory_ms && !times.is_used())
     return {has_message};
+  if (settings_.progress != nullptr)
+    settings_.progress->update(*state_);
   const auto now_ms = state_->monotonic_ms();
   const auto wall_ms = state_->wall_ms();
   auto on_own_clock = [&](std::optional<std::int64_t> at_ms) { // the wall clock may be set meanwhile
     return at_ms ? std::optional{now_ms + std::min(*at_ms - wall_ms, wall_clock_check_ms)} : std::nullopt;
   };
-  const auto expiry_ms = on_own_clock(times.expiry_due_ms(wall_ms - state_->clock().expiry_wall().value()));
-  auto idle_ms = !state_->shares_watermark || state_->progress.are_others_idle ? times.idle_due_ms() : std::nullopt;
-  std::optional<std::int64_t> wake_ms;
+  const auto doubt_ms = wall_ms - state_->clock().expiry_wall().value();
+  auto wake_ms = times.waiting ? times.waiting->release(now_ms) : std::nullopt;
   auto is_due = [&](std::optional<std::int64_t> at_ms) {
     if (at_ms > now_ms)
       wake_ms = std::min(*at_ms, wake_ms.value_or(INT64_MAX));
     return at_ms && *at_ms <= now_ms;
   };
-  const due_timers due{(is_due(on_own_clock(times.timer_due_ms())) && has_cleared_timer()) || has_message
-                           || times.has_result() || is_due(memory_ms) || is_due(expiry_ms) || times.has_due_event()
-                           || state_->trails_shared_watermark(),
-                       is_due(idle_ms)};
+  auto is_reached = [&](std::optional<std::int64_t> at_ms, bool is_timer) {
+    if (!at_ms || !is_due(on_own_clock(*at_ms + (is_timer ? 0 : doubt_ms))))
+      return false;
+    const auto is_handled = *at_ms <= (is_timer ? state_->timers_cleared_ms : times.handled_ms());
+    if (!is_handled)
+      settings_.progress->request_survey(is_timer);
+    return is_handled;
+  };
+  const due_timers due{is_reached(times.timer_due_ms(), true) || is_reached(times.request_due_ms(), false)
+                           || has_message || times.has_result() || is_due(memory_ms)
+                           || is_due(on_own_clock(times.expiry_due_ms(doubt_ms))) || times.has_due_event()
+                           || state_->trails_shared_watermark() || waiting_keys() != shown_waiting_keys_,
+                       is_reached(times.idle_due_ms(), false), times.waiting && times.waiting->holds_records()};
   if (wake_ms)
     timer_.set(wake_ms);
   return due;
 }
+
+std::size_t handler_slot::waiting_keys() const { return state_->times.waiting ? state_->times.waiting->size() : 0; }
 
 void handler_slot::on_timer() {
   interrupt();
@@ -122,6 +130,8 @@ void handler_slot::run(handler_step step) {
     input_ = step.cursor->input();
     state_->progress.record_offset = step.cursor->position().next.value();
   }
+  if (settings_.progress != nullptr)
+    settings_.progress->update(*state_, input_);
   if (!std::exchange(is_watched_, true))
     watch(steps_ + state_->progress.calls, 0);
   self_->send(host_, std::move(step));
@@ -131,6 +141,8 @@ bool handler_slot::step_returned(handler_step& step) {
   if (self_->current_sender() != host_ || !is_busy_ || !note_wait(step))
     return false;
   is_busy_ = false;
+  if (const auto letters = state_->outputs.take_own_letters(); letters > 0)
+    settings_.history->status->update([letters](instance_status& status) { status.dead_letters += letters; });
   step.verdict = state_->verdict;
   step.manual_commits = std::exchange(state_->manual_commits, {});
   step.has_outputs = state_->outputs.size_bytes() > 0;
@@ -143,6 +155,9 @@ bool handler_slot::step_returned(handler_step& step) {
   step.late_records = std::exchange(state_->late_records, 0);
   step.watermark_ms = state_->times.watermark();
   step.warning = std::exchange(state_->warning, {});
+  step.waiting_keys = shown_waiting_keys_ = waiting_keys();
+  if (step.waiting_keys > 0)
+    std::tie(step.waiting_since_ms, step.waiting_timer) = state_->times.waiting->oldest();
   step.last_timer_ms = state_->timers.last_due_ms();
   return true;
 }

@@ -30,6 +30,7 @@ void output_buffer::roll_back() {
     topic->origins.pop_back();
   }
   origin_ = no_offset;
+  tentative_letters_ = 0;
   std::erase_if(records_, [](const auto& topic) { return topic.second.records.empty(); });
 }
 

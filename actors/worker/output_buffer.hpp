@@ -5,6 +5,7 @@
 #include <troupe/new_record.hpp>
 
 #include <map>
+#include <utility>
 
 namespace troupe::worker {
 
@@ -30,9 +31,17 @@ public:
   /// Applies until the next accept() or roll_back().
   void set_origin(offset input) noexcept { origin_ = input; }
   void add(std::string_view topic, client::new_record record);
+  /// As add(), for a dead letter that the handler writes itself.
+  void add_own_letter(std::string_view topic, client::new_record record) {
+    add(topic, std::move(record));
+    ++tentative_letters_;
+  }
+  /// How many of those were accepted since the last call.
+  std::uint64_t take_own_letters() noexcept { return std::exchange(own_letters_, 0); }
   /// Keeps the records added since the last accept() or roll_back().
   void accept() noexcept {
     tentative_.clear();
+    own_letters_ += std::exchange(tentative_letters_, 0);
     origin_ = no_offset;
   }
   void roll_back();
@@ -46,6 +55,8 @@ private:
   std::vector<topic_outputs*> tentative_;
   offset origin_ = no_offset;
   std::size_t size_bytes_ = 0;
+  std::uint64_t tentative_letters_ = 0;
+  std::uint64_t own_letters_ = 0;
 };
 
 } // namespace troupe::worker

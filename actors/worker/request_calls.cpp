@@ -28,9 +28,14 @@ std::int64_t awaited_until_ms(const message& input) {
   return strings::to_number<std::int64_t>(input.header(awaited_header).value_or("")).value_or(0);
 }
 
+/// A record that waits here holds up the progress, so the keys that have expired by the clock make room for it.
 void require_request_room(call_state& state) {
   const auto limit_bytes = static_cast<std::size_t>(state.settings.definition.store_limit_bytes());
-  if (state.stores.table(request_table).size_bytes() / request_bytes_factor >= limit_bytes)
+  auto& requests = state.stores.table(request_table);
+  auto is_full = [&] { return requests.size_bytes() / request_bytes_factor >= limit_bytes; };
+  while (is_full() && state.times.request_due_ms().value_or(INT64_MAX) <= state.clock().expiry_wall().value())
+    requests.erase(std::string{requests.earliest().value_or(state_row{}).key});
+  if (is_full())
     throw_overloaded(state, "the idempotency keys and deferred replies take " + std::to_string(request_bytes_factor)
                                 + " times store_max_bytes: raise it, or shorten idempotency_retention");
 }
@@ -254,6 +259,22 @@ pending_reply context::reply_later() {
     worker::defer(*state_, std::move(key), {.digest = worker::digest_of(record), .is_pending = true});
   }
   return {strings::hex(state_->deferred)};
+}
+
+bool context::fail_reply(const pending_reply& to, std::string_view error) {
+  worker::check_reply_size(error);
+  if (!to)
+    return false;
+  require_stores();
+  const auto key = worker::request_key_of(to);
+  const auto request = worker::find_request(state_->stores, key);
+  if (!request || !request->is_pending)
+    return false;
+  for (const auto& address : request->callers)
+    if (const auto fields = worker::split_all_sized(address); fields.size() == 2 && fields[0].empty())
+      worker::answer_ask(*state_, fields[1], {error, true});
+  state_->stores.table(worker::request_table).erase(key);
+  return true;
 }
 
 bool context::reply_encoded(const pending_reply& to, std::string_view value) {

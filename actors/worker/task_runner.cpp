@@ -1,8 +1,19 @@
 #include "actors/worker/task_runner.hpp"
 
 #include "actors/scheduler/blocking_pool.hpp"
+#include "runtime/base/text.hpp"
+#include "runtime/worker/call_ids.hpp"
 
 #include <spdlog/spdlog.h>
+
+#include <thread>
+
+void troupe::attempt::sleep_for(std::chrono::milliseconds time) const {
+  if (virtual_sleep_)
+    *virtual_sleep_ += worker::bounded_delay(time);
+  else
+    std::this_thread::sleep_for(time);
+}
 
 namespace troupe::worker {
 
@@ -40,9 +51,17 @@ task_runner::task_runner(caf::event_based_actor* self, const instance_settings& 
       timer_(self, [this] { advance(); }) {}
 
 void task_runner::restore(state_store& stores) {
-  for (auto& calls = stores.table(call_table); const auto& row_key : calls.sorted_keys())
+  auto& calls = stores.table(call_table);
+  const auto row_keys = calls.sorted_keys();
+  std::vector<std::string_view> ids;
+  for (const auto& row_key : row_keys) {
+    ids.push_back(split_sized(row_key).rest);
+    state_.call_ids.sequence = std::max(state_.call_ids.sequence, sequence_of_call(ids.back()));
     if (const auto* row = calls.find(row_key))
       schedule_.restored(row_key, *row);
+  }
+  for (const auto position : instance_.history->crashes.judge_calls(ids))
+    schedule_.give_up_crashing(row_keys[position]);
 }
 
 void task_runner::note_change(std::string_view row_key, std::optional<std::string_view> row) {
@@ -52,8 +71,11 @@ void task_runner::note_change(std::string_view row_key, std::optional<std::strin
 void task_runner::committed() {
   if (changes_.empty())
     return;
-  for (const auto& [row_key, row] : std::exchange(changes_, {}))
+  for (const auto& [row_key, row] : std::exchange(changes_, {})) {
     schedule_.committed(row_key, row);
+    if (!row)
+      instance_.history->crashes.forget_call(split_sized(row_key).rest);
+  }
   advance();
 }
 
@@ -62,7 +84,31 @@ void task_runner::start() {
     advance();
 }
 
+void task_runner::finish(std::function<void()> done) {
+  on_finished_ = std::move(done);
+  schedule_.drain();
+  if (!has_started_ || schedule_.is_settled())
+    return end_wait();
+  supervision::run_after(self_, std::chrono::milliseconds{instance_.actor->stop_timeout_ms / 2}, [this] {
+    if (is_stopped_)
+      return;
+    spdlog::warn("actor {}: instance {} stops while attempts of its calls are in flight, so they will be repeated; "
+                 "raise shutdown_timeout_ms to wait longer",
+                 instance_.actor->definition.name, instance_.number);
+    end_wait();
+  });
+}
+
+void task_runner::end_wait() {
+  stop();
+  std::exchange(on_finished_, {})();
+}
+
 void task_runner::ended(const task_end& end) {
+  auto& crashes = instance_.history->crashes;
+  if (end.how == task_end::kind::crashed)
+    return crashes.blame_call(split_sized(end.row_key).rest);
+  crashes.forget_call(split_sized(end.row_key).rest);
   schedule_.ended(end, instance_.actor->wall_ms());
   advance();
 }
@@ -75,16 +121,39 @@ void task_runner::advance() {
     launch(std::move(start));
   if (const auto due_ms = schedule_.due_at_ms())
     timer_.set(timer_.now_ms() + std::min(*due_ms - now_ms, task_wait_max_ms));
-  instance_.history->status->update([this](instance_status& status) { schedule_.describe(status); });
+  update_status();
+  if (on_finished_ && schedule_.is_settled())
+    return end_wait();
   if (auto outcomes = schedule_.take_outcomes(); !outcomes.empty()) {
     std::ranges::move(outcomes, std::back_inserter(state_.new_outcomes));
     wake_();
   }
 }
 
+void task_runner::update_status() {
+  const auto before = std::exchange(missing_task_, schedule_.missing_task());
+  const auto problem =
+      missing_task_.empty()
+          ? ""
+          : "this program has no task '" + printable(missing_task_)
+                + "', which open calls need before their deadlines: add it again, or run `troupe actor cancel`";
+  if (missing_task_ != before && !problem.empty())
+    spdlog::warn("actor {}: instance {}: {}", instance_.actor->definition.name, instance_.number, problem);
+  instance_.history->status->update([&](instance_status& status) {
+    schedule_.describe(status);
+    if (!problem.empty())
+      status.last_error = problem;
+    if (!problem.empty() || !before.empty())
+      status.needs_operator = !problem.empty();
+  });
+}
+
 void task_runner::launch(task_start start) {
-  if (!instance_.actor->has_own_threads)
-    return self_->send(self_, run_task(start));
+  if (!instance_.actor->has_own_threads) {
+    const auto slept = start.current.virtual_sleep_ = std::make_shared<std::chrono::milliseconds>();
+    auto deliver = [this, end = run_task(start)] { ended(end); };
+    return supervision::run_after(self_, *slept, std::move(deliver));
+  }
   if (*start.task.threads >= task_threads_max)
     return self_->send(self_, task_end{start.row_key, start.current.number(), task_end::kind::failed,
                                        std::to_string(task_threads_max) + " attempts have not returned"});
@@ -92,6 +161,7 @@ void task_runner::launch(task_start start) {
   run_blocking(self_->system(), [to = caf::actor{self_}, of = &state_, actor = instance_.actor->definition.name,
                                  start = std::move(start)] {
     const crash_guard guard{[&](const crash_report& report) {
+      caf::anon_send(to, task_end{start.row_key, start.current.number(), task_end::kind::crashed});
       caf::anon_send(to, handler_crashed{.of = of, .report = report, .is_in_prepare = true});
       spdlog::error("actor {}: the task of call {} crashed the process with signal {}", actor, start.current.id(),
                     report->signal);

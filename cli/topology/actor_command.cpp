@@ -10,6 +10,7 @@
 #include "cli/topology/actor_call_command.hpp"
 #include "cli/topology/actor_move_command.hpp"
 #include "cli/topology/actor_recovery_command.hpp"
+#include "cli/topology/open_calls_command.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/topology/actor_status.hpp"
 
@@ -107,7 +108,7 @@ std::string open_call_table(const json& instances, std::int64_t now_ms) {
     if (one["open_calls"] == 0)
       continue;
     if (table.empty())
-      table.row({"INSTANCE", "OPEN-CALLS", "OLDEST", "ITS-ERROR"});
+      table.row({"INSTANCE", "OPEN-CALLS", "OLDEST", "ERROR"});
     table.row({status_cell(one["instance"]), status_cell(one["open_calls"]),
                std::to_string((now_ms - one["oldest_call_ms"].get<std::int64_t>()) / 1'000) + " s",
                status_cell(one["call_error"])});
@@ -203,6 +204,7 @@ void add_actor_commands(CLI::App& app, invocation& chosen) {
   add_actor_call_commands(*actor, chosen);
   add_actor_recovery_commands(*actor, chosen);
   add_actor_move_commands(*actor, chosen);
+  add_open_calls_commands(*actor, chosen);
 }
 
 } // namespace troupe::command

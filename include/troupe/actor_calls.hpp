@@ -23,6 +23,13 @@ namespace troupe {
 
 struct cluster_access;
 
+namespace worker {
+class caf_turn;
+}
+namespace detail {
+class turn_hold;
+}
+
 struct ask_options {
   std::chrono::milliseconds timeout{10'000};
   /// At most 255 bytes. A repeat with the same key and value has no effect and gets the first reply, for a day unless
@@ -188,6 +195,8 @@ protected:
   std::shared_ptr<detail::registry_link> schemas_;
 
 private:
+  friend class detail::turn_hold;
+
   struct shared_caller;
   using encoded_row = std::pair<std::string, std::string>;
   using encoded_rows = std::vector<encoded_row>;
@@ -217,6 +226,7 @@ private:
                                     const read_options& options) const;
 
   std::shared_ptr<shared_caller> caller_;
+  std::shared_ptr<worker::caf_turn> turn_; ///< of the context that it was created from
 };
 
 } // namespace troupe

@@ -14,6 +14,8 @@
 // It may use the context until it responds, which it can defer with a response promise or delegate to another actor. A
 // response that is text or a number is the reply to an ask; for other types, respond with troupe::encoded(value). An
 // error response, an exception or its exit fails the call. It runs on the scheduler, so it must not block.
+//
+// troupe::request() keeps the call open for its continuation. Using a context after its call throws std::logic_error.
 #pragma once
 
 #include <troupe/handler.hpp>

@@ -20,8 +20,9 @@
 namespace troupe {
 
 namespace worker {
+class caf_turn;
 class call_state;
-}
+} // namespace worker
 
 class context;
 
@@ -42,7 +43,8 @@ class entity_rows;
 
 } // namespace detail
 
-/// A handle; copies refer to the same instance.
+/// A handle; copies refer to the same instance. The context of a CAF actor is valid only for the call that it came
+/// with.
 class context {
 public:
   using timer_id = std::uint64_t;
@@ -50,6 +52,7 @@ public:
 
   context() = default;
   explicit context(std::shared_ptr<worker::call_state> state) : state_(std::move(state)) {}
+  context(const context& of, std::shared_ptr<worker::caf_turn> turn) : state_(of.state_), turn_(std::move(turn)) {}
 
   /// The input is committed only after the record is written. If the actor lists outputs, `topic` must be one of them.
   /// One call of a handler may send 64 MiB.
@@ -85,6 +88,7 @@ public:
   /// does nothing. Throws std::length_error above 900,000 bytes.
   template <class Value>
   void reply(const Value& value) {
+    require_turn();
     reply_encoded(encoded(value));
   }
 
@@ -96,15 +100,23 @@ public:
   bool reply(const pending_reply& to, const Value& value) {
     return reply_encoded(to, encoded(value));
   }
+  /// As reply(), but the ask fails with `error`, and may be repeated with its idempotency key. A sender that used
+  /// `reply-to` gets nothing.
+  bool fail_reply(const pending_reply& to, std::string_view error);
+
+  /// Writes a record to the dead-letter topic, from where `troupe actor replay` sends it to `origin_topic`, by default
+  /// the first input. Without a dead-letter topic the call fails.
+  void dead_letter(const outgoing_message& record, std::string_view error, std::string_view origin_topic = {});
+  bool has_dead_letter_topic() const;
 
   /// Runs a task once this call is committed, and later gives the current key() its result or a call_failed: see
-  /// <troupe/task.hpp>. Returns the id of the call. It needs stores.
+  /// <troupe/task.hpp>. Returns the id of the call. It needs stores. A record without a key calls as the empty key.
   template <class Argument>
   std::string call(std::string_view task, const Argument& argument, const call_options& options = {}) {
     return call_encoded(task, encoded(argument), detail::message_name<Argument>(), options);
   }
 
-  /// Removes the current entity's timers, and the entity itself when this call returns.
+  /// Removes the current entity with its timers and open windows, when this call returns.
   void delete_entity();
 
   /// The key of the current record, timer or window. Throws std::logic_error if there is none.
@@ -219,12 +231,15 @@ private:
   void unschedule_encoded(std::string_view key);
   std::optional<std::int64_t> scheduled_encoded(std::string_view key);
   void require_stores() const;
+  /// Throws std::logic_error if this context came with a call of a CAF actor that has ended.
+  void require_turn() const;
   void note_unreadable_option(std::string_view key) const;
   std::shared_ptr<void>& store_slot(std::string_view name, const std::type_info& type);
   worker::state_table& store_table(std::string_view name);
   detail::byte_table shared(std::string_view topic);
 
   std::shared_ptr<worker::call_state> state_;
+  std::shared_ptr<worker::caf_turn> turn_; ///< null: it is valid in every call
 };
 
 } // namespace troupe

@@ -20,6 +20,10 @@
 
 namespace troupe {
 
+namespace worker {
+class task_runner;
+}
+
 /// Of a call's result: the id that context::call() has returned.
 constexpr std::string_view call_header = "troupe.call";
 
@@ -35,11 +39,16 @@ public:
   std::chrono::milliseconds timeout() const noexcept { return timeout_; }
   /// From 1. A number can repeat after a failover.
   std::int64_t number() const noexcept { return number_; }
+  /// Blocks the task. In a test_cluster it returns at once, and the task's outcome is delayed in virtual time instead.
+  void sleep_for(std::chrono::milliseconds time) const;
 
 private:
+  friend class worker::task_runner;
+
   std::string id_;
   std::chrono::milliseconds timeout_;
   std::int64_t number_;
+  std::shared_ptr<std::chrono::milliseconds> virtual_sleep_; ///< null if the task has a thread
 };
 
 /// Throw it from a task when the service has refused for good. The call then fails without another attempt.
@@ -51,10 +60,20 @@ public:
 /// The result of a task that returns void.
 struct call_done {};
 
+enum class call_failure : std::uint8_t {
+  refused,   ///< the task has thrown call_refused
+  deadline,  ///< no attempt has succeeded before the call's deadline
+  cancelled, ///< by `troupe actor cancel`
+  crashed,   ///< the task has crashed its process max_attempts times
+  result_too_large,
+};
+
 struct call_failed {
   std::string task{};
   std::string error{};
   bool may_have_happened = true; ///< false if no attempt has run, or if the only one was refused
+  call_failure reason = call_failure::refused;
+  std::string argument{}; ///< encoded; empty unless the task has task_options::returns_argument
 };
 
 template <>
@@ -68,10 +87,13 @@ struct task_options {
   std::chrono::milliseconds timeout{30'000}; ///< of one attempt
   std::chrono::milliseconds backoff{100};    ///< doubles with each failed attempt
   std::chrono::milliseconds backoff_max{30'000};
+  bool returns_argument = false; ///< in call_failed
 };
 
 struct call_options {
   std::chrono::milliseconds deadline = std::chrono::hours{1}; ///< from now
+  /// The call starts only after the earlier ordered calls of its key have ended. Its deadline runs meanwhile.
+  bool is_ordered = false;
 };
 
 namespace detail {

@@ -2,14 +2,18 @@
 //
 // clang-format off
 //     key               sized(the calling key) | id
-//     __troupe.call     made at | next attempt at | deadline | failed attempts | 'W' (the result is wanted) or 'D'
+//     __troupe.call     made at | next attempt at | deadline | failed attempts | wanted
 //                       | sized(task) | sized(last error) | argument
 //     __troupe.result   made at | sized(the type of message) | value
+//     wanted            'W' (the result is wanted), 'A' (likewise, and a failure returns the argument) or 'D' (it is dropped)
+//     a call_failed     "failed" or "unknown" | ' ' | task | ' ' | error | optionally: NUL | reason (a digit) | argument
 // clang-format on
 #pragma once
 
 #include "runtime/worker/sized_text.hpp"
 #include "runtime/worker/stored_time.hpp"
+
+#include <troupe/task.hpp>
 
 namespace troupe::worker {
 
@@ -28,6 +32,7 @@ struct open_call {
   std::string task{};
   std::string error{};
   std::string argument{};
+  bool returns_argument = false;
 
   friend bool operator==(const open_call&, const open_call&) = default;
 };
@@ -35,6 +40,10 @@ struct open_call {
 std::string encode_call(const open_call& call);
 /// Accepts any bytes.
 open_call parse_call(std::string_view row);
+
+/// Ends a call with a call_failed. Its error is the standard text of the reason, followed by `detail`.
+call_outcome failed_outcome(std::string row_key, const open_call& call, call_failure reason, std::string_view detail,
+                            bool may_have_happened);
 
 /// Stores the outcome, unless its call has ended. False if a result is dropped because its entity is deleted.
 bool store_outcome(state_store& stores, const call_outcome& outcome);

@@ -2,25 +2,7 @@
 
 #include "runtime/base/backoff.hpp"
 #include "runtime/base/text.hpp"
-
-namespace troupe {
-
-// "failed" or "unknown", a space, the task, a space and the error.
-std::string codec<call_failed>::encode(const call_failed& why) {
-  return (why.may_have_happened ? "unknown " : "failed ") + why.task + ' ' + why.error;
-}
-
-call_failed codec<call_failed>::decode(std::string_view data) {
-  auto take_word = [&] {
-    const auto word = data.substr(0, data.find(' '));
-    data.remove_prefix(std::min(data.size(), word.size() + 1));
-    return std::string{word};
-  };
-  const auto may_have_happened = take_word() != "failed";
-  return {take_word(), std::string{data}, may_have_happened};
-}
-
-} // namespace troupe
+#include "runtime/worker/call_ids.hpp"
 
 namespace troupe::worker {
 
@@ -38,45 +20,67 @@ void call_schedule::restored(const std::string& row_key, std::string_view row) {
 void call_schedule::committed(const std::string& row_key, const std::optional<std::string>& row) {
   const auto [call, is_new] = calls_.try_emplace(row_key);
   auto& known = call->second;
-  if (!row) {
-    enter(*call, stage::finished);
-    by_age_.erase({known.row.made_ms, row_key});
-    calls_.erase(call);
-    return;
-  }
+  if (!row)
+    return remove(*call);
   auto next = parse_call(*row);
   if (!is_new && (known.now != stage::reported || next.failed_attempts == known.row.failed_attempts))
     return;
   known.row = std::move(next);
   by_age_.emplace(known.row.made_ms, row_key);
+  if (known.row.failed_attempts > 0)
+    failing_.emplace(known.row.made_ms, row_key);
+  if (is_ordered_call(split_sized(row_key).rest))
+    ordered_.insert(row_key);
   enter(*call, stage::waiting, known.row.next_attempt_ms);
 }
 
+void call_schedule::remove(entry& call) {
+  const auto row_key = call.first;
+  enter(call, stage::gone);
+  by_age_.erase({call.second.row.made_ms, row_key});
+  failing_.erase({call.second.row.made_ms, row_key});
+  calls_.erase(row_key);
+  if (const auto* first = ordered_.erase(row_key) > 0 ? first_ordered(row_key) : nullptr)
+    if (auto& next = *calls_.find(*first); next.second.now == stage::waiting)
+      enter(next, stage::waiting, next.second.row.next_attempt_ms);
+}
+
+const std::string* call_schedule::first_ordered(const std::string& row_key) const {
+  const auto prefix = sized(split_sized(row_key).text);
+  const auto first = ordered_.lower_bound(prefix);
+  return first != ordered_.end() && first->starts_with(prefix) ? &*first : nullptr;
+}
+
 void call_schedule::enter(entry& call, stage next, std::int64_t until_ms) {
+  using use = task_slots::use;
+  auto use_in = [](stage at) {
+    return at == stage::queued    ? use::queued
+           : at == stage::running ? use::running
+           : at < stage::finished ? use::idle
+                                  : use::ended;
+  };
+  auto unsettled_in = [](stage at) { return at >= stage::running && at < stage::gone ? 1 : 0; };
   auto& [key, one] = call;
-  auto& slots = slots_[one.row.task];
   due_.erase({one.due_ms, key});
-  slots.queued.erase({one.row.made_ms, key});
-  slots.running += (next == stage::running ? 1 : 0) - (one.now == stage::running ? 1 : 0);
+  slots_[one.row.task].change(key, one.row.made_ms, use_in(one.now), use_in(next));
+  unsettled_ += unsettled_in(next) - unsettled_in(one.now);
   one.now = next;
   one.due_ms = std::min(until_ms, one.row.deadline_ms);
   if (next < stage::reported)
     due_.emplace(one.due_ms, key);
-  if (next == stage::queued)
-    slots.queued.emplace(one.row.made_ms, key);
 }
 
 std::vector<task_start> call_schedule::advance(std::int64_t now_ms) {
   while (!due_.empty() && due_.begin()->first <= now_ms)
     on_due(*calls_.find(due_.begin()->second), now_ms);
   std::vector<task_start> starts;
-  for (auto& [name, slots] : slots_)
-    while (!slots.queued.empty() && slots.running < tasks_.at(name).options.concurrency) {
-      auto& call = *calls_.find(slots.queued.begin()->second);
+  for (const auto& [name, task] : tasks_)
+    while (const auto next = is_draining_ ? std::nullopt : slots_[name].next(task.options.concurrency)) {
+      auto& call = *calls_.find(*next);
       auto& [key, one] = call;
-      enter(call, stage::running, now_ms + tasks_.at(name).options.timeout.count());
+      enter(call, stage::running, now_ms + task.options.timeout.count());
       ++one.starts;
-      starts.push_back({key, tasks_.at(name), one.row.argument,
+      starts.push_back({key, task, one.row.argument,
                         attempt{std::string{split_sized(key).rest}, std::chrono::milliseconds{one.due_ms - now_ms},
                                 one.row.failed_attempts + 1}});
     }
@@ -85,10 +89,15 @@ std::vector<task_start> call_schedule::advance(std::int64_t now_ms) {
 
 void call_schedule::on_due(entry& call, std::int64_t now_ms) {
   const auto& row = call.second.row;
-  if (now_ms >= row.deadline_ms)
-    give_up(call, "the deadline has passed" + (row.error.empty() ? "" : "; the last error was: " + row.error));
-  else if (call.second.now == stage::running)
+  if (now_ms >= row.deadline_ms) {
+    ++expired_;
+    enter(call, stage::reported); // an attempt that is still running counts as failed
+    return give_up(call, call_failure::deadline, row.error.empty() ? "" : "; the last error was: " + row.error);
+  }
+  if (call.second.now == stage::running)
     retry(call, "the task did not return within its timeout", now_ms);
+  else if (ordered_.contains(call.first) && *first_ordered(call.first) != call.first)
+    enter(call, stage::waiting);
   else if (!tasks_.contains(row.task))
     retry(call, "this program has no such task", now_ms);
   else
@@ -103,8 +112,9 @@ void call_schedule::ended(const task_end& end, std::int64_t now_ms) {
   auto& one = call->second;
   if (end.how == task_end::kind::returned) {
     if (end.text.size() + end.row_key.size() > call_value_max_bytes)
-      return give_up(*call, "the result of " + std::to_string(end.text.size()) + " bytes exceeds the limit of "
-                                + std::to_string(call_value_max_bytes));
+      return give_up(*call, call_failure::result_too_large,
+                     std::to_string(end.text.size()) + " bytes exceeds the limit of "
+                         + std::to_string(call_value_max_bytes));
     enter(*call, stage::finished);
     return outcomes_.push_back({end.row_key, std::string{tasks_.at(one.row.task).result_type}, end.text});
   }
@@ -114,7 +124,7 @@ void call_schedule::ended(const task_end& end, std::int64_t now_ms) {
   if (end.how == task_end::kind::failed)
     return retry(*call, why, now_ms, end.delay_ms);
   --one.starts;
-  give_up(*call, why);
+  give_up(*call, call_failure::refused, why);
 }
 
 void call_schedule::retry(entry& call, const std::string& why, std::int64_t now_ms, std::int64_t delay_ms) {
@@ -125,24 +135,33 @@ void call_schedule::retry(entry& call, const std::string& why, std::int64_t now_
   outcomes_.push_back({call.first, {}, why, now_ms + std::max(backoff_ms, delay_ms)});
 }
 
-void call_schedule::give_up(entry& call, const std::string& why) {
+void call_schedule::give_up(entry& call, call_failure reason, const std::string& detail) {
   enter(call, stage::finished);
-  outcomes_.push_back({call.first, std::string{troupe::detail::message_name<call_failed>()},
-                       encoded(call_failed{call.second.row.task, why, call.second.starts > 0})});
+  outcomes_.push_back(failed_outcome(call.first, call.second.row, reason, detail, call.second.starts > 0));
 }
 
 std::optional<std::int64_t> call_schedule::due_at_ms() const {
   return due_.empty() ? std::nullopt : std::optional{due_.begin()->first};
 }
 
-void call_schedule::describe(instance_status& status) const {
-  const auto* oldest = by_age_.empty() ? nullptr : &calls_.at(by_age_.begin()->second).row;
+std::string call_schedule::missing_task() const {
+  for (const auto& [name, slots] : slots_)
+    if (slots.has_calls() && !tasks_.contains(name))
+      return name;
+  return {};
+}
+
+void call_schedule::describe(instance_status& status) {
+  const auto* failing = failing_.empty() ? nullptr : &calls_.at(failing_.begin()->second).row;
   status.open_calls = calls_.size();
-  status.oldest_call_ms = oldest != nullptr ? oldest->made_ms : -1;
-  status.call_error = oldest == nullptr || oldest->error.empty()
+  status.oldest_call_ms = by_age_.empty() ? -1 : by_age_.begin()->first;
+  status.failing_calls = failing_.size();
+  status.failing_since_ms = failing == nullptr ? -1 : failing->made_ms;
+  status.expired_calls += std::exchange(expired_, 0);
+  status.call_error = failing == nullptr
                           ? ""
-                          : printable("task " + oldest->task + ", attempt " + std::to_string(oldest->failed_attempts)
-                                      + ": " + oldest->error);
+                          : printable("task " + failing->task + ", attempt " + std::to_string(failing->failed_attempts)
+                                      + ": " + failing->error);
 }
 
 } // namespace troupe::worker

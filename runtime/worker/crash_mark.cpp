@@ -1,6 +1,7 @@
 #include "runtime/worker/crash_mark.hpp"
 
 #include "runtime/base/crc32c.hpp"
+#include "runtime/base/strings.hpp"
 
 #include <algorithm>
 #include <array>
@@ -17,8 +18,10 @@ struct mark_word {
 };
 
 constexpr std::string_view skip_word = "skip";
+constexpr std::string_view call_word = "call";
+constexpr std::string_view cut_word = "cut";
 constexpr std::int64_t mark_count_max = 1'000'000;
-constexpr std::array<mark_word, 11> mark_words{{{"starts", &crash_mark::starts, mark_count_max},
+constexpr std::array<mark_word, 14> mark_words{{{"starts", &crash_mark::starts, mark_count_max},
                                                 {"faults", &crash_mark::faults, mark_count_max},
                                                 {"epoch", &crash_mark::epoch, INT64_MAX},
                                                 {"suspect", &crash_mark::suspect, INT64_MAX},
@@ -28,7 +31,12 @@ constexpr std::array<mark_word, 11> mark_words{{{"starts", &crash_mark::starts, 
                                                 {"unread", &crash_mark::unread, 1},
                                                 {"time", &crash_mark::time, INT64_MAX},
                                                 {"reset", &crash_mark::reset, INT64_MAX},
+                                                {"timer", &crash_mark::timer, INT64_MAX},
+                                                {"skip_timer", &crash_mark::skip_timer, INT64_MAX},
+                                                {"answered", &crash_mark::answered, INT64_MAX},
                                                 {"renamed", &crash_mark::renamed, INT64_MAX}}};
+constexpr std::array numbered_words{std::pair{std::string_view{"ask"}, &crash_mark::failed_asks},
+                                    std::pair{std::string_view{"was"}, &crash_mark::former_names}};
 
 void read_mark_word(std::string_view word, crash_mark& into) {
   auto equals = word.find('=');
@@ -41,6 +49,15 @@ void read_mark_word(std::string_view word, crash_mark& into) {
   auto name = word.substr(0, equals);
   if (name == skip_word && into.skip.size() < skips_max)
     into.skip.insert(number);
+  if (name == call_word && into.calls.size() < crashed_calls_max)
+    into.calls[number / mark_count_max] = number % mark_count_max;
+  if (name.starts_with(cut_word))
+    if (const auto stage = strings::to_number<std::int32_t>(name.substr(cut_word.size())))
+      into.cuts[*stage] = number;
+  for (const auto& [prefix, member] : numbered_words)
+    if (name.starts_with(prefix))
+      if (const auto key = strings::to_number<std::int64_t>(name.substr(prefix.size())); key && *key >= 0)
+        (into.*member)[*key] = number;
   for (const auto& known : mark_words)
     if (known.name == name)
       into.*known.member = std::min(number, known.most);
@@ -49,6 +66,16 @@ void read_mark_word(std::string_view word, crash_mark& into) {
 } // namespace
 
 std::int64_t name_hash(std::string_view actor) { return std::int64_t{crc32c(actor)} + 1; }
+
+bool crash_mark::has_failed_ask(std::int64_t record_offset) const {
+  const auto next = failed_asks.upper_bound(record_offset);
+  return next != failed_asks.begin() && record_offset - std::prev(next)->first < std::prev(next)->second;
+}
+
+bool crash_mark::was_named(std::string_view name, std::int64_t record_offset) const {
+  const auto found = former_names.find(name_hash(name));
+  return found != former_names.end() && record_offset < found->second;
+}
 
 crash_mark parse_crash_mark(std::string_view metadata) {
   crash_mark mark;
@@ -71,6 +98,13 @@ std::string to_words(const crash_mark& mark) {
       add(known.name, mark.*known.member);
   for (auto record_offset : mark.skip)
     add(skip_word, record_offset);
+  for (const auto& [hash, crashes] : mark.calls)
+    add(call_word, hash * mark_count_max + crashes);
+  for (const auto& [stage, cut] : mark.cuts)
+    add(std::string{cut_word} + std::to_string(stage), cut);
+  for (const auto& [prefix, member] : numbered_words)
+    for (const auto& [key, number] : mark.*member)
+      add(std::string{prefix} + std::to_string(key), number);
   return words;
 }
 

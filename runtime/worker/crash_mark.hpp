@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -15,6 +16,8 @@ namespace troupe::worker {
 
 /// Keeps the metadata below the default of offset.metadata.max.bytes.
 constexpr std::size_t skips_max = 100;
+constexpr std::size_t failed_ask_runs_max = 100;
+constexpr std::size_t crashed_calls_max = 20;
 constexpr std::int64_t no_record = -1;
 
 struct crash_mark {
@@ -31,14 +34,33 @@ struct crash_mark {
   std::set<std::int64_t> skip{};   ///< set by `troupe actor skip`; one word each
 
   // Not about crashes.
-  std::int64_t time = 0;    ///< the latest event time that the instance has read; see shared_watermark.hpp
+  std::int64_t time = 0;    ///< the latest event time that the instance has read; see stream_progress.hpp
   std::int64_t reset = 0;   ///< when `troupe actor reset` last moved the offsets; see replayed_letter.hpp
   std::int64_t renamed = 0; ///< a hash of the actor's former name, until an instance commits under the new one
+  /// Offsets by stage, each as a word such as "cut12=500"; see rescale_cuts.hpp.
+  std::map<std::int32_t, std::int64_t> cuts{};
+
+  /// The crashes of tasks, by the name_hash() of the call's id. Each is a word `call` of hash * 1,000,000 + crashes.
+  std::map<std::int64_t, std::int64_t> calls{};
+
+  // Stored timers, windows and results, by due_row::id(). The same for all inputs of an instance.
+  std::int64_t timer = 0;      ///< the one whose call had the last of the `faults`
+  std::int64_t skip_timer = 0; ///< set by `troupe actor skip`
+
+  /// The first offset and the length of each run in which every ask has failed, as in "ask500=3". A reset keeps them.
+  std::map<std::int64_t, std::int64_t> failed_asks{};
+  std::int64_t answered = 0; ///< the asks below this offset were answered before a reset
+  /// The name_hash() of each former name, and where the partition ended at that rename, as in "was7731=500".
+  std::map<std::int64_t, std::int64_t> former_names{};
+
+  bool has_failed_ask(std::int64_t record_offset) const;
+  /// Whether the actor may have had this name when the record was written.
+  bool was_named(std::string_view name, std::int64_t record_offset) const;
 
   friend bool operator==(const crash_mark&, const crash_mark&) = default;
 };
 
-/// For crash_mark::renamed. Never 0.
+/// For crash_mark::renamed and crash_mark::calls. Never 0.
 std::int64_t name_hash(std::string_view actor);
 
 /// Ignores whatever is not a valid word.

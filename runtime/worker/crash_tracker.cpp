@@ -1,5 +1,7 @@
 #include "runtime/worker/crash_tracker.hpp"
 
+#include "runtime/base/text.hpp"
+
 #include <algorithm>
 
 namespace troupe::worker {
@@ -8,6 +10,7 @@ namespace {
 
 /// Unfinished starts before each further one is a trial.
 constexpr std::int64_t starts_before_trial = 2;
+constexpr const char* skipped_text = "skipped by `troupe actor skip`";
 
 std::string times_text(std::int64_t count) { return count == 1 ? "once" : std::to_string(count) + " times"; }
 
@@ -36,6 +39,7 @@ void forget_below(crash_mark& record, offset next) {
     clear_suspect(record);
   if (record.trying < next.value())
     record.trying = no_record;
+  std::erase_if(record.former_names, [next](const auto& name) { return name.second <= next.value(); });
   record.skip.erase(record.skip.begin(), record.skip.lower_bound(next.value()));
 }
 
@@ -55,6 +59,10 @@ void crash_tracker::load(const client::named_partition& input, const client::gro
   }
   starts_ = found_starts_ = std::max(found_starts_, found.starts);
   faults_ = std::max(faults_, found.faults);
+  for (const auto& [call, crashes] : found.calls)
+    calls_[call] = found.epoch == policy_.epoch ? crashes : 0;
+  crashed_timer_ = std::max(crashed_timer_, static_cast<std::uint64_t>(found.timer));
+  skipped_timer_ = std::max(skipped_timer_, static_cast<std::uint64_t>(found.skip_timer));
   forget_below(found, commit.next);
   records_[input] = std::move(found);
 }
@@ -65,8 +73,11 @@ crash_mark crash_tracker::mark(const client::named_partition& input, offset next
   forget_below(mark, next);
   mark.starts = is_trying() ? 0 : starts_; // if the process ends now, that record explains it
   mark.faults = faults_;
+  mark.timer = static_cast<std::int64_t>(crashed_timer());
+  mark.skip_timer = static_cast<std::int64_t>(skipped_timer_);
+  mark.calls = calls_;
   mark.unread = mark.renamed = 0;
-  auto has_counts = mark.starts > 0 || mark.faults > 0 || mark.suspect != no_record || mark.trying != no_record;
+  auto has_counts = mark.starts > 0 || has_faults() || mark.suspect != no_record || mark.trying != no_record;
   mark.epoch = has_counts ? policy_.epoch : 0;
   return mark;
 }
@@ -83,9 +94,14 @@ crash_verdict crash_tracker::judge_start() const {
   using enum crash_verdict::kind;
   if (has_begun_ && !is_on_probation_)
     return {};
-  if (faults_ > 0)
+  if (!exhausted_call_.empty())
+    return {refuse, "the task of call " + exhausted_call_ + " crashed the process " + times_text(attempts_allowed(true))
+                        + "; fix the task, set dead_letter_topic, or run `troupe actor cancel` with that --id"};
+  if (faults_ > 0 && !dead_timers().contains(crashed_timer_))
     return {faults_ >= attempts_allowed(true) ? refuse : certain_trial,
             "the handler crashed the process " + times_text(faults_) + " in start(), flush() or a timer"};
+  if (!calls_.empty())
+    return {certain_trial, "the task of an open call has crashed the process"};
   if (found_starts_ < starts_before_trial)
     return {};
   return {found_starts_ >= starts_before_trial + attempts_allowed(false) ? refuse : presumed_trial,
@@ -101,7 +117,7 @@ void crash_tracker::begin_probation(client::partition_set inputs) {
 }
 
 void crash_tracker::running_for(std::int64_t time_ms) {
-  if (time_ms >= probation_ms || (behind_.empty() && faults_ == 0))
+  if (time_ms >= probation_ms || (behind_.empty() && !has_faults()))
     end_probation();
   if (time_ms >= fault_memory_ms && std::exchange(faults_, 0) > 0)
     has_changed_ = true;
@@ -153,7 +169,7 @@ failed_records crash_tracker::dead_letters(const client::named_partition& input)
     return dead;
   const auto& record = found->second;
   for (auto skipped : record.skip)
-    dead[skipped] = {skipped == record.suspect ? record.crashes : 0, "skipped by `troupe actor skip`", true};
+    dead[skipped] = {skipped == record.suspect ? record.crashes : 0, skipped_text, true};
   if (record.suspect != no_record && is_exhausted(record) && policy_.has_dead_letters)
     dead[record.suspect] = {record.crashes, crash_text(record), true};
   return dead;
@@ -191,15 +207,54 @@ void crash_tracker::crashed(const std::optional<client::named_partition>& input,
   starts_ = 0;
   if (input)
     count_crash(records_[*input], record_offset, signal);
+  else if (blamed_call_ && (calls_.size() < crashed_calls_max || calls_.contains(*blamed_call_)))
+    ++calls_[*blamed_call_];
   else
     ++faults_;
 }
 
 void crash_tracker::forgive() {
   starts_ = faults_ = 0;
+  calls_.clear();
   for (auto& [input, record] : records_)
     record.crashes = 0;
   has_changed_ = true;
+}
+
+// --- durable calls ---
+
+std::vector<std::size_t> crash_tracker::judge_calls(const std::vector<std::string_view>& open_ids) {
+  std::vector<std::size_t> given_up;
+  auto known = std::exchange(calls_, {});
+  for (std::size_t i = 0; i < open_ids.size() && !known.empty(); ++i) {
+    const auto kept = calls_.insert(known.extract(name_hash(open_ids[i])));
+    if (!kept.inserted || kept.position->second < attempts_allowed(true))
+      continue;
+    if (policy_.has_dead_letters)
+      given_up.push_back(i);
+    else
+      exhausted_call_ = printable(open_ids[i]);
+  }
+  return given_up;
+}
+
+// --- stored timers, windows and results ---
+
+/// If the crashes go on before a dead letter is committed, the timer was not to blame, and the instance fails.
+failed_timers crash_tracker::dead_timers() const {
+  failed_timers dead;
+  if (skipped_timer_ != 0)
+    dead[skipped_timer_] = {0, skipped_text, true};
+  if (crashed_timer_ != 0 && policy_.has_dead_letters && faults_ == attempts_allowed(true))
+    dead[crashed_timer_] = {faults_, "the handler crashed the process " + times_text(faults_), true};
+  return dead;
+}
+
+void crash_tracker::gave_up(std::uint64_t timer) {
+  if (timer == skipped_timer_)
+    skipped_timer_ = 0;
+  if (timer == crashed_timer_)
+    faults_ = 0;
 }
 
 } // namespace troupe::worker

@@ -15,6 +15,7 @@
 #include "runtime/worker/failure_tracker.hpp"
 
 #include <utility>
+#include <vector>
 
 namespace troupe::worker {
 
@@ -73,7 +74,7 @@ public:
   /// The instance stops in order.
   void end_probation();
   /// Whether all of the handler's work is a trial, and not just its suspect records.
-  bool is_on_trial() const { return is_on_probation_ && (found_starts_ > 1 || faults_ > 0); }
+  bool is_on_trial() const { return is_on_probation_ && (found_starts_ > 1 || has_faults()); }
 
   // --- records ---
 
@@ -90,7 +91,27 @@ public:
   /// Grants new attempts to the next process.
   void forgive();
 
+  // --- stored timers, windows and results, by due_row::id() ---
+
+  /// With crashed() outside a record. 0: the call was for none of them.
+  void crashed_in(std::uint64_t timer) { crashed_timer_ = timer; }
+  std::uint64_t crashed_timer() const { return faults_ > 0 ? crashed_timer_ : 0; }
+  /// Those that are not given to the handler.
+  failed_timers dead_timers() const;
+  void gave_up(std::uint64_t timer);
+
+  // --- durable calls, by their ids ---
+
+  /// The next crashed() outside a record counts against this call.
+  void blame_call(std::string_view id) { blamed_call_ = name_hash(id); }
+  /// Before the start. Forgets the crashes of other calls, and returns the positions of the calls to give up. Without a
+  /// dead-letter topic there are none, and judge_start() refuses instead.
+  std::vector<std::size_t> judge_calls(const std::vector<std::string_view>& open_ids);
+  /// Its task has returned, or the call has ended.
+  void forget_call(std::string_view id) { calls_.erase(name_hash(id)); }
+
 private:
+  bool has_faults() const { return faults_ > 0 || !calls_.empty(); }
   bool is_trying() const;
   /// An end without a signal may have had another cause, so it takes two of them.
   std::int64_t attempts_allowed(bool is_certain) const;
@@ -99,10 +120,15 @@ private:
   crash_policy policy_;
   std::map<client::named_partition, crash_mark> records_;
   client::partition_set behind_;
+  std::map<std::int64_t, std::int64_t> calls_; ///< as crash_mark::calls
+  std::optional<std::int64_t> blamed_call_;
+  std::string exhausted_call_;
   std::int64_t found_starts_ = 0;
   std::int64_t starts_ = 0;
   std::int64_t faults_ = 0;
   std::uint64_t handled_ = 0;
+  std::uint64_t crashed_timer_ = 0;
+  std::uint64_t skipped_timer_ = 0;
   bool has_begun_ = false;
   bool is_on_probation_ = false;
   bool has_changed_ = false;

@@ -1,6 +1,7 @@
 // Commit metadata and worker reports: whatever is read can be written and read again unchanged. Any rows of
 // timers and windows can be restored.
 #include "runtime/base/check.hpp"
+#include "runtime/worker/call_ids.hpp"
 #include "runtime/worker/call_schedule.hpp"
 #include "runtime/worker/changelog_mark.hpp"
 #include "runtime/worker/crash_mark.hpp"
@@ -32,7 +33,7 @@ void restore_and_drain(std::string_view text) {
   CHECK(watermark_floor_ms(store, "key") >= 0);
   stored_time times{store};
   times.expire(0);
-  times.note_activity(0);
+  times.restore_activity(0);
   times.advance_idle(INT64_MAX);
   for (auto left = times.pending_count() + store.table(result_table).size(); auto due = times.take_due(0);) {
     CHECK(left-- > 0);
@@ -64,7 +65,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   CHECK(worker::parse_standby_list(to_words(standbys)) == standbys);
   restore_and_drain(text);
   CHECK(worker::parse_call(encode_call(worker::parse_call(text))) == worker::parse_call(text));
-  CHECK(text.ends_with(codec<call_failed>::decode(text).error));
+  const auto failure = codec<call_failed>::decode(text);
+  CHECK(text.ends_with(failure.error) || text.find(failure.error + '\0') != std::string::npos);
+  const auto again = codec<call_failed>::decode(encoded(failure));
+  CHECK(again.error == failure.error && again.reason == failure.reason && again.argument == failure.argument);
+  CHECK(worker::sequence_of_call(text) == 0 || worker::is_ordered_call(text));
   CHECK(worker::split_sized(worker::sized(text, "rest")).text == text);
   if (const auto plan = worker::plan_rescale({{{"__troupe." + text, text}}}, {.instances = 3}))
     CHECK(plan->moved_rows <= 1 && plan->discarded_rows == 0);

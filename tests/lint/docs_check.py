@@ -25,6 +25,8 @@ FILE_PATH = re.compile(r"(?<![\w/.$<-])([\w.]+)/[\w/-]+\.(?:[ch]pp|py|sh|toml|ya
 # A C++ block after a paragraph that links to an example.
 EXCERPT = re.compile(r"\]\((?:\.\./)*(examples/\w+\.cpp)\)(?:(?!\n\n).)*\n\n```cpp\n(.*?)```", re.S)
 MESSAGE_TABLE = re.compile(r"^\|(.*[Mm]essage.*)\|\n\|[-|]+\n((?:\|.*\n)+)", re.M)
+SNIPPET_PAGES = [f"docs/{name}.md" for name in ("actors", "actor-state", "calls", "entities", "sagas")]
+SNIPPET_TEST = "tests/integration/worker/manual_snippets.cpp"
 INDEX, TROUBLESHOOTING = "docs/README.md", "docs/troubleshooting.md"
 PRODUCT = ("actors/", "cli/", "config/", "runtime/")
 TARGET = re.compile(r"`make ([a-z-]+)`|^\s+make ([a-z-]+)\b", re.M)
@@ -116,6 +118,21 @@ def excerpt_problems(root):
                     yield f"{path}: {example} does not contain: {line}"
 
 
+def snippet_problems(root):
+    """Each C++ snippet of these pages is in one program that a test runs, apart from layout, comments and `...`."""
+
+    def bare(code):
+        return re.sub(r"//.*|/\*|\*/|\s", "", code)
+
+    programs = [path for path in files(root) if path == SNIPPET_TEST or re.fullmatch(r"examples/.*pp", path)]
+    sources = [bare(read(root, path)) for path in programs]
+    for page in sorted(set(SNIPPET_PAGES) & set(documents(root))):
+        for code in re.findall(r"```cpp\n(.*?)```", read(root, page), re.S):
+            parts = [part for line in code.splitlines() for part in bare(line).rstrip(";").split("...")]
+            if missing := min(([part for part in parts if part not in source] for source in sources), key=len):
+                yield f"{page}: neither an example nor {SNIPPET_TEST} has the snippet with: {missing[0]}"
+
+
 def message_problems(root):
     """In a column of messages, each part between two `...` must be in a source file, where literals may span lines."""
     sources = (read(root, path) for path in files(root) if path.startswith(PRODUCT) and path.endswith("pp"))
@@ -129,6 +146,7 @@ def message_problems(root):
 
 def check(root):
     problems = [*link_problems(root), *path_problems(root), *excerpt_problems(root), *message_problems(root)]
+    problems += snippet_problems(root)
     mapped = MAP.search(read(root, "README.md"))
     named = set(ENTRY.findall(mapped.group(1))) if mapped else set()
     problems += [f"README.md: the map lacks {name}/" for name in sorted(folders(root) - named)]
@@ -150,12 +168,13 @@ def self_test():
     tree = {
         "README.md": "<!-- map: begin -->\n    docs/   text\n    cli/   code\n    examples/   code\n<!-- map: end -->\n"
                      "`make test` [x](docs/a.md#b) [y](https://z) [a](examples/a.cpp)\n\n```cpp\nf();\n```\n",
-        "docs/README.md": "[a](a.md#b-1) [b](b.md) [t](troubleshooting.md)\n",
+        "docs/README.md": "[a](a.md#b-1) [b](b.md) [c](calls.md) [t](troubleshooting.md)\n",
         "docs/troubleshooting.md": "| Error | Message |\n|---|---|\n| `E` | `the disk ... is nearly full` |\n",
         "cli/a.cpp": '// docs/a.md#b\nwarn("the disk {} is "\n     "nearly full");\n',
         "Makefile": "test: ## runs\n",
         "docs/a.md": "# B\n    make test   # all\n[up](../README.md) `cli/a.cpp`\n## B\n```\n# c\n```\n",
         "docs/b.md": "b\n",
+        "docs/calls.md": "c\n",
         "examples/a.cpp": "f();" + "\n" * 99,
     }
     bad = {
@@ -173,6 +192,7 @@ def self_test():
         "a missing source file": ("docs/b.md", "    python3 cli/b.py\n"),
         "a reworded message": ("cli/a.cpp", 'warn("the disk {} is almost full");\n'),
         "an outdated excerpt in a page": ("docs/b.md", "[a](../examples/a.cpp):\n\n```cpp\ng();\n```\n"),
+        "a snippet that is not compiled": ("docs/calls.md", "```cpp\ng();\n```\n"),
         "an unlisted page": ("docs/design/c.md", "c\n"),
         "an outdated excerpt": ("examples/a.cpp", "g();\n"),
         "an example of a hundred lines": ("examples/a.cpp", "f();" + "\n" * 100),

@@ -3,6 +3,8 @@
 
 #include "actors/application/actor_moves.hpp"
 #include "actors/application/actor_replay.hpp"
+#include "actors/application/open_calls.hpp"
+#include "actors/supervision/supervisor.hpp"
 #include "tests/integration/worker/shop.hpp"
 #include "tests/support/check_contains.hpp"
 
@@ -27,7 +29,8 @@ struct dialer {
       in.send("out", input.key(), input.value());
       return ++calls;
     }
-    in.call(in.option("task").value_or("echo"), input.value(), {.deadline = 30s});
+    in.call(in.option("task").value_or("echo"), input.value(),
+            {.deadline = in.option("ordered") ? 600s : 30s, .is_ordered = in.option("ordered").has_value()});
     in.schedule_named("reminder", 5s);
     if (input.value() == "undone")
       throw std::runtime_error{"undone"};
@@ -45,16 +48,20 @@ struct dialing {
     cluster.place([](auto& actor) { actor.dead_letter_topic = "dead"; });
   }
 
-  handler_type program() {
+  handler_type program(const std::string& task = "echo") {
     auto echo = [this](const std::string& word, const attempt& current) {
       attempts[word].push_back(current.id());
+      started.push_back(word);
+      current.sleep_for(word == "hang" ? 1h : word.starts_with("slow") ? 1s : 0s);
+      if (word.ends_with("flaky") && current.number() < 3)
+        throw std::runtime_error{"500"};
       if (word == "refuse")
         throw call_refused{"no"};
       if (word.starts_with("down"))
         throw retry_later{"503", 10s};
       return word == "large" ? std::string(900'000, 'x') : word;
     };
-    return application{}.add_task("echo", echo).add_entity<dialer>("dialer").types().at("dialer");
+    return application{}.add_task(task, echo, {.timeout = 4s}).add_entity<dialer>("dialer").types().at("dialer");
   }
 
   lines outputs(std::size_t count) {
@@ -65,6 +72,7 @@ struct dialing {
   }
 
   std::map<std::string, lines> attempts;
+  lines started;
   shop cluster{{program()}};
 };
 
@@ -97,6 +105,35 @@ caf::behavior asking_source(caf::event_based_actor* self) {
           [](caf::ok_atom) {}};
 }
 
+/// Uses its context in a continuation without a response promise, in the way that the record names. The call of "open"
+/// lasts a second.
+caf::behavior late_user(caf::event_based_actor* self) {
+  return {[self](const message& input, context& in) {
+    auto use = [&in, copy = in, &store = in.store<int, int>("s"), how = input.value<std::string>()]() mutable {
+      if (how == "copy")
+        copy.send("out", "late", 1);
+      else if (how == "reference")
+        in.send("out", "late", 1);
+      else
+        store.put(1, 1);
+    };
+    if (input.value() != "open")
+      return supervision::run_after(self, 100ms, use);
+    supervision::run_after(self, 1s, [done = self->make_response_promise()]() mutable { done.deliver(caf::unit); });
+  }};
+}
+
+caf::behavior asking_handler(caf::event_based_actor* self) {
+  return {[self](const message& input, context& in) {
+    in.send("out", input.key(), "before");
+    request(self, actor_calls{in}, entity_ref<dialer>{"a"}["ada"], input.value()).then([&in](int /*calls*/) {
+      if (in.key() == "throws")
+        throw std::runtime_error{"in the continuation"};
+      in.send("out", in.key(), "after");
+    });
+  }};
+}
+
 } // namespace
 
 CAF_TEST(each call ends with one message) {
@@ -125,7 +162,7 @@ CAF_TEST(a failed result is replayed without its task and a failed ask is not ) 
   CAF_REQUIRE(run.cluster.run_until([&] { return run.cluster.records("dead").size() == 2; }));
   run.cluster.place([](auto& actor) { actor.options["fixed"] = "yes"; });
   run.cluster.advance(2s);
-  CAF_CHECK(command::count_waiting_letters(run.cluster.admin, run.cluster.actor).value() == 1);
+  CAF_CHECK(command::count_waiting_letters(run.cluster.admin, run.cluster.actor).value() == 2);
   CAF_CHECK(command::replay_dead_letters(run.cluster.admin, "a").value().asks == 1);
   CAF_CHECK_EQUAL(run.outputs(1), lines{"a=poison"});
   CAF_CHECK(run.attempts["poison"].size() == 1);
@@ -199,4 +236,140 @@ CAF_TEST(a CAF source asks an entity and sends its reply) {
   run.cluster.advance(5s);
   run.cluster.define({.name = "s", .type = "source", .outputs = {"out"}});
   CAF_CHECK_EQUAL(run.outputs(3), (lines{"ada=hello", "source=1", "source=99"}));
+}
+
+CAF_TEST(a failed ask or continuation of a CAF actor fails its own record) {
+  dialing run;
+  run.cluster.upgrade("n1", application{}.add("tested", run.program()).add("asking", actor_handler(asking_handler)));
+  run.cluster.advance(5s);
+  CAF_REQUIRE(run.cluster.admin.create_topic({"bills"}));
+  run.cluster.define({.name = "b", .type = "asking", .inputs = {"bills"}, .dead_letter_topic = "dead"});
+  run.cluster.write("bills", {{"throws", "down"}, {"fails", "undone"}, {"fine", "down"}});
+  CAF_CHECK_EQUAL(run.outputs(2), (lines{"fine=after", "fine=before"}));
+  for (const auto* letter : {"throws=down", "fails=undone"})
+    CAF_CHECK(std::ranges::count(run.cluster.contents("dead"), letter) == 1);
+}
+
+CAF_TEST(a context that is used after its call is an error that blames no record) {
+  for (const auto& values : std::vector<lines>{{"copy"}, {"store"}, {"copy", "open"}, {"reference", "open"}}) {
+    shop cluster{{actor_handler(late_user)}};
+    for (const auto& value : values)
+      cluster.write("in", {{"k", value}});
+    cluster.place([](auto& actor) { actor.dead_letter_topic = "dead", actor.max_attempts = 1; });
+    CAF_CHECK(cluster.reports("call make_response_promise()") && cluster.commits(std::ssize(values)));
+    CAF_CHECK(cluster.contents("out").empty() && cluster.contents("dead").empty());
+  }
+}
+
+CAF_TEST(a key that hangs delays the others by one timeout at most) {
+  dialing run;
+  run.cluster.write("in", {100, {"broken", "hang"}});
+  CAF_REQUIRE(run.cluster.run_until([&] { return run.started.size() == 16; }));
+  for (const auto limit : {4'100ms, 200ms, 200ms}) {
+    run.attempts.clear();
+    run.cluster.write("in", {{"healthy", "fine"}});
+    CAF_CHECK(run.cluster.run_until([&] { return run.attempts.contains("fine"); }, limit));
+    run.cluster.advance(2'500ms);
+  }
+}
+
+CAF_TEST(ordered calls keep their order through retries and a kill and a rescale and a clock step) {
+  for (const auto store : {metadata::actor_store::memory, metadata::actor_store::disk}) {
+    dialing run{store};
+    auto& cluster = run.cluster;
+    cluster.place(
+        [](auto& actor) { actor.options["ordered"] = "yes", actor.guarantee = actor_guarantee::exactly_once; });
+    cluster.advance(2s);
+    std::map<char, lines> made;
+    auto call_more = [&] {
+      for (const auto key : std::string_view{"abcabcabcabcabcabc"}) {
+        auto& words = made[key];
+        words.push_back(std::string{"slow"} + key + std::to_string(words.size())
+                        + (words.size() % 3 == 0 ? "flaky" : ""));
+        CAF_REQUIRE(cluster.client().ask("a", std::string{key}, words.back(), {.timeout = 60s}));
+      }
+    };
+    call_more();
+    cluster.kill("n1");
+    cluster.start("n1");
+    cluster.step_clock("n1", -30s);
+    call_more();
+    CAF_REQUIRE(command::rescale_actor(cluster.admin, "a", {.instances = 3}));
+    call_more();
+    run.outputs(54);
+    std::map<char, lines> seen;
+    for (const auto& word : run.started)
+      if (auto& words = seen[word.at(4)]; words.empty() || words.back() != word)
+        words.push_back(word);
+    std::map<char, lines> results;
+    for (const auto& line : cluster.contents("out"))
+      results[line.at(0)].push_back(line.substr(2));
+    CAF_CHECK_EQUAL(seen, made);
+    CAF_CHECK_EQUAL(results, made);
+  }
+}
+
+CAF_TEST(a planned stop waits for running attempts but not for one that hangs) {
+  for (const std::string other : {"fine", "hang"}) {
+    dialing run;
+    run.cluster.write("in", {{"b", other}});
+    run.cluster.write("in", {20, {"a", "slow"}});
+    CAF_REQUIRE(run.cluster.run_until([&] { return run.attempts["slow"].size() >= 15; }));
+    const auto before = run.cluster.now();
+    run.cluster.stop("n1");
+    CAF_CHECK(run.cluster.now() - before < (other == "hang" ? 3'500ms : 2s) && run.attempts["slow"].size() <= 16);
+    run.cluster.start("n1");
+    CAF_CHECK(run.outputs(21).size() == 21 && run.attempts["slow"].size() == 20);
+  }
+}
+
+CAF_TEST(open calls of a missing task are reported and continue with the fix) {
+  dialing run;
+  run.cluster.write("in", {{"a", "slow and flaky"}});
+  CAF_REQUIRE(run.cluster.run_until([&] { return !run.started.empty(); }));
+  run.cluster.upgrade("n1", application{}.add("tested", run.program("renamed")));
+  CAF_REQUIRE(run.cluster.reports("this program has no task 'echo'"));
+  CAF_CHECK(run.cluster.instances("a").at(0).needs_operator);
+  run.cluster.upgrade("n1", application{}.add("tested", run.program()));
+  CAF_CHECK_EQUAL(run.outputs(1), lines{"a=slow and flaky"});
+}
+
+CAF_TEST(a cancelled call fails once and lets the next ordered one start) {
+  for (const auto store : {metadata::actor_store::memory, metadata::actor_store::disk}) {
+    dialing run{store};
+    auto& admin = run.cluster.admin;
+    run.cluster.place([](auto& actor) { actor.options["ordered"] = "yes"; });
+    run.cluster.advance(2s);
+    run.cluster.write("in", {{"a", "down"}, {"a", "fine"}, {"b", "down"}});
+    run.cluster.advance(2s);
+    const auto calls = command::list_calls(admin, "a", {.key = "a"}).value();
+    CAF_REQUIRE(calls.size() == 2 && calls[0].row.error == "503" && calls[1].row.failed_attempts == 0);
+    CAF_CHECK(command::list_calls(admin, "a", {.task = "other"}).value().empty()
+              && !command::list_calls(admin, "none"));
+    for (const auto count : {1U, 0U})
+      CAF_CHECK(command::cancel_calls(admin, "a", {calls[0]}).value().size() == count);
+    CAF_CHECK_EQUAL(run.outputs(2), (lines{"a=fine", "a=unknown echo cancelled by `troupe actor cancel`"}));
+    CAF_CHECK(command::list_calls(admin, "a").value().size() == 1);
+  }
+}
+
+CAF_TEST(a handler turns a failed call into a failed ask or a dead letter) {
+  auto relay = [](const message& input, context& in) {
+    if (!input.header(call_header))
+      return void(in.call("refuse", in.reply_later().id));
+    if (const auto why = input.value<call_failed>(); !in.fail_reply({why.argument}, why.error))
+      in.dead_letter({.value = "again"}, why.error);
+  };
+  auto refuse = [](const std::string&, const attempt&) { throw call_refused{"404"}; };
+  shop cluster{{application{}.add_task("refuse", refuse, {.returns_argument = true}).add("r", relay).types().at("r")}};
+  cluster.place();
+  CHECK_CONTAINS(cluster.client().ask("a", "k", "").error().detail, "404");
+  cluster.write("in", {{"k", ""}});
+  CAF_REQUIRE(cluster.reports("needs a dead_letter_topic"));
+  cluster.place([](auto& actor) { actor.dead_letter_topic = "dead"; });
+  cluster.advance(5s);
+  CAF_CHECK(cluster.instances("a").at(0).dead_letters == 1);
+  CAF_CHECK(command::replay_dead_letters(cluster.admin, "a").value().records.at("in") == 1);
+  CAF_REQUIRE(cluster.run_until([&] { return cluster.records("dead").size() == 2; }));
+  CAF_CHECK(cluster.records("dead").back().header("troupe.error") == "404"); // a record without a key has called
 }

@@ -153,6 +153,35 @@ def crashing_records():
 
 
 @cases.case
+def crashing_tasks():
+    """A call whose task aborts is cancelled by an operator, or fails by itself if there is a dead-letter topic."""
+    text = TOPOLOGY.replace("unruly", "caller") + "max_attempts = 1\n"
+    with Application(process.workdir("tasks"), UNRULY, 1, peers=False) as app:
+
+        def crash(key):
+            app.produce("in", [(key, "boom")])
+            process.wait_until(lambda: not app.alive(), 60, "a crash", 0.1)
+            app.members[0].start()
+
+        def await_failure(key, error):
+            process.wait_until(lambda: (key, f"unknown fragile {error}") in app.records("out"), 60, error, 0.2)
+
+        app.apply(text)
+        crash("x")
+        await_failure("x", "the task crashed the process")
+        app.apply(text.replace('dead_letter_topic = "dead"', ""))
+        crash("y")
+        failed = app.await_actor("counter", "a failed instance", lambda status: "failed" in status["state"])
+        (call,) = app.run("actor", "calls", "counter", "--json").rows
+        check(call["argument"] == "boom" and call["id"] in str(failed), f"{call} in {failed}")
+        check_equal(app.run("actor", "calls", "counter", "--key", "", "--json").rows, [], "the calls of the empty key")
+        for flag, verb in ("--dry-run", "would cancel"), ("--yes", "cancelled"):
+            said = app.command("actor", "cancel", "counter", "--id", call["id"], flag)
+            check_equal(said, [f"actor counter: {verb} 1 call"], "the output")
+        await_failure("y", "cancelled by `troupe actor cancel`")
+
+
+@cases.case
 def crashing_consumer():
     """A consumer's attempts are counted across its processes."""
     with node.broker(process.workdir("consumer")) as broker:

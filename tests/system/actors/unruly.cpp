@@ -47,6 +47,19 @@ void fragile_worker(const troupe::message& input, troupe::context& context) {
   context.send("out", input.value(), input.delivery_count());
 }
 
+std::string fragile_task(const std::string& word, const troupe::attempt& /*attempt*/) {
+  if (word == "boom")
+    std::abort();
+  return word;
+}
+
+void call_fragile_task(const troupe::message& input, troupe::context& context) {
+  if (input.header(troupe::call_header))
+    context.send("out", input.key(), input.value());
+  else
+    context.call("fragile", input.value());
+}
+
 int main(int argc, char** argv) {
   const std::string_view command = argc == 3 ? argv[1] : "";
   if (command == "tick")
@@ -66,7 +79,12 @@ int main(int argc, char** argv) {
                                             crash_on_request)
                                    .run_until_signal());
   if (command != "job")
-    return troupe::application{}.add<unruly_counter>("unruly").add("fragile", crash_on_request).run(argc, argv);
+    return troupe::application{}
+        .add<unruly_counter>("unruly")
+        .add("fragile", crash_on_request)
+        .add("caller", call_fragile_task)
+        .add_task("fragile", fragile_task)
+        .run(argc, argv);
   const troupe::actor_definition counter{
       .name = "counter", .inputs = {"in"}, .guarantee = troupe::actor_guarantee::exactly_once};
   return troupe::exit_status(troupe::cluster{argv[2]}.run(counter, unruly_counter{}).run_until_signal());

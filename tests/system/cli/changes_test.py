@@ -17,13 +17,13 @@ cases = Cases("changes")
 
 # By their first or last word: the commands that read, send records, run nodes or write the user's own files.
 UNCHANGING = set(
-    "ask bench bundle cert check completion consume describe doctor draw dump get help init list man moves node offsets "
-    "ok-to-stop plan produce profile search show status tell up verify version".split()
+    "ask bench bundle calls cert check completion consume describe doctor draw dump get help init list man moves node "
+    "offsets ok-to-stop plan produce profile search show status tell up verify version".split()
 )
 # These need several nodes or a disaster, so the tests of their features run them. A "!" marks what discards data.
 ELSEWHERE = (
     "!bootstrap, !recover, !restore, !log set-aside, !link repair, !link failback, !tier attach, !tier clean, !tier own, "
-    "!tier repair, !cluster elect-leaders, cluster reassign, cluster upgrade, actor replay"
+    "!tier repair, !cluster elect-leaders, cluster reassign, cluster upgrade, actor replay, !actor cancel"
 ).split(", ")
 
 ACL = {"principal": "User:u", "permission": "allow", "operation": "read", "resource": "topic", "pattern": "literal"}

@@ -1,8 +1,8 @@
 #define CAF_SUITE call_schedule
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/worker/call_ids.hpp"
 #include "runtime/worker/call_schedule.hpp"
-#include "runtime/worker/input_barrier.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;
@@ -26,16 +26,51 @@ CAF_TEST(an attempt that hangs frees its slot and its late result counts once) {
                                                     "failed t the deadline has passed"}));
 }
 
-CAF_TEST(a barrier waits for a partition for as long as it moves) {
-  const client::named_partition input{"in", partition_id{0}};
-  input_barrier barrier;
-  auto passes = [&](std::int64_t position, std::int64_t now_ms) {
-    barrier.await({input});
-    barrier.note_ends({{input, offset{9}}});
-    barrier.check([&](const auto&) { return offset{position}; }, now_ms);
-    return barrier.is_passed();
-  };
-  CAF_CHECK(!passes(1, 0) && !passes(2, 70'000) && !passes(2, 129'999));
-  CAF_CHECK(passes(2, 130'000) && passes(2, 130'001));
-  CAF_CHECK(!passes(3, 130'002) && passes(9, 130'003));
+CAF_TEST(keys take turns whatever their backlogs) {
+  for (std::uint64_t seed = 0; seed < 20; ++seed) {
+    random_source random{seed};
+    const auto concurrency = 1 + static_cast<int>(random.below(8));
+    call_schedule schedule{{{"t", {{}, "", "done", {.concurrency = concurrency}}}}};
+    const auto keys = 2 + random.below(20);
+    for (std::size_t i = 0; i < 50 * keys; ++i)
+      schedule.committed(sized(std::to_string(i / 50), unordered_call_id(random)),
+                         encode_call({.deadline_ms = 9, .task = "t"}));
+    std::map<std::string, int> starts;
+    for (int round = 0; round < 10; ++round) {
+      const auto started = schedule.advance(0);
+      CAF_REQUIRE(std::ssize(started) == concurrency);
+      for (const auto& one : started) {
+        ++starts[std::string{split_sized(one.row_key).text}];
+        schedule.ended({one.row_key, 1, task_end::kind::returned}, 0);
+      }
+    }
+    for (std::size_t key = 1; key < keys; ++key)
+      CAF_CHECK(std::abs(starts[std::to_string(key)] - starts["0"]) <= 1);
+  }
+}
+
+CAF_TEST(ordered ids rise whatever the clock does) {
+  random_source random{1};
+  std::string last;
+  for (int i = 0; i < 10'000; ++i) {
+    auto sequence = sequence_of_call(last);
+    const auto id = ordered_call_id(random, sequence, 1'800'000'000'000 - static_cast<std::int64_t>(random.below(9)));
+    CAF_REQUIRE(id > last && is_ordered_call(id) && !is_ordered_call(unordered_call_id(random)));
+    last = id;
+  }
+}
+
+CAF_TEST(a failure keeps its reason and one of an older release gets it) {
+  using enum call_failure;
+  for (const auto reason : {refused, deadline, cancelled, crashed, result_too_large})
+    for (const auto returns : {false, true}) {
+      const open_call call{.task = "t", .argument = {"a\0b", 3}, .returns_argument = returns};
+      const auto why = codec<call_failed>::decode(
+          failed_outcome("", parse_call(encode_call(call)), reason, "the deadline has passed", true).value);
+      CAF_CHECK(why.reason == reason && why.argument == (returns ? call.argument : "")
+                && why.error.ends_with("passed"));
+    }
+  CAF_CHECK(codec<call_failed>::decode("unknown t the deadline has passed; the last error was: 503").reason
+            == deadline);
+  CAF_CHECK(codec<call_failed>::decode("failed t no").reason == refused);
 }

@@ -31,6 +31,26 @@ CAF_TEST(a healthy instance commits no word once it has caught up) {
   CAF_CHECK_EQUAL(to_words(tracker.mark(input, offset{9})), "");
 }
 
+CAF_TEST(a timer that crashes max_attempts processes is a dead letter or can be skipped) {
+  for (const auto has_dead_letters : {true, false}) {
+    const crash_policy policy{2, has_dead_letters};
+    crash_tracker tracker{policy};
+    for (int i = 0; i < 2; ++i) {
+      CAF_CHECK(tracker.dead_timers().empty());
+      tracker.crashed_in(77);
+      tracker.crashed(std::nullopt, 0, 6);
+      tracker = successor(tracker, policy);
+    }
+    if (!has_dead_letters) {
+      CAF_CHECK(tracker.judge_start().what == kind::refuse && tracker.crashed_timer() == 77);
+      tracker.load(input, {offset{0}, no_leader_epoch, " skip_timer=77"});
+    }
+    CAF_CHECK(tracker.judge_start().what == kind::run && tracker.dead_timers().contains(77));
+    tracker.gave_up(77);
+    CAF_CHECK_EQUAL(to_words(tracker.mark(input, offset{0})), "");
+  }
+}
+
 CAF_TEST(a record that crashes max_attempts processes is a dead letter or is refused) {
   for (auto has_dead_letters : {true, false}) {
     const crash_policy policy{2, has_dead_letters};
@@ -130,4 +150,24 @@ CAF_TEST(marks share the metadata with the changelog mark and ignore foreign tex
   CAF_CHECK(
       !has_lost_changelog(topic_id{}, {{input, {offset{5}, no_leader_epoch, changelog_mark(changelog, offset{0})}}}));
   CAF_CHECK(parse_crash_mark("starts=1 new=2 crashes=-1 suspect=1x skip= =") == crash_mark{});
+}
+
+CAF_TEST(the crashes of tasks count for each call) {
+  for (const auto has_dead_letters : {true, false}) {
+    const crash_policy policy{2, has_dead_letters};
+    crash_tracker tracker{policy};
+    for (const auto* id : {"a", "b", "c", "b"}) {
+      CAF_CHECK(tracker.judge_calls({"a", "b", "c"}).empty() && tracker.judge_start().what != kind::refuse);
+      tracker.blame_call(id);
+      tracker.crashed(std::nullopt, 0, 6);
+      tracker = successor(tracker, policy);
+    }
+    CAF_CHECK(tracker.judge_calls({"a", "b"}) == std::vector<std::size_t>(has_dead_letters ? 1 : 0, 1));
+    CAF_CHECK(tracker.judge_start().what == (has_dead_letters ? kind::certain_trial : kind::refuse));
+    auto restarted = successor(tracker, {2, has_dead_letters, 1});
+    CAF_CHECK(restarted.judge_calls({"b"}).empty() && restarted.judge_start().what == kind::certain_trial);
+    auto cancelled = successor(tracker, policy);
+    CAF_CHECK(cancelled.judge_calls({"d"}).empty() && cancelled.judge_start().what == kind::run);
+    CAF_CHECK_EQUAL(to_words(cancelled.mark(input, offset{0})), "");
+  }
 }

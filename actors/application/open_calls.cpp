@@ -1,0 +1,78 @@
+#include "actors/application/open_calls.hpp"
+
+#include "actors/admin_client/actor_recovery.hpp"
+#include "actors/application/committed_state.hpp"
+#include "actors/worker/output_buffer.hpp"
+#include "runtime/worker/changelog_mark.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+std::string call_row_prefix() { return std::string{worker::call_table} + worker::state_name_separator; }
+
+std::vector<listed_call> calls_in(const committed_state& state,
+                                  const std::function<bool(const listed_call&)>& matches) {
+  std::vector<listed_call> calls;
+  for (std::size_t instance = 0; instance < state.rows.size(); ++instance)
+    for (const auto& [changelog_key, row] : state.rows[instance]) {
+      const auto [key, id] = worker::split_sized(std::string_view{changelog_key}.substr(call_row_prefix().size()));
+      if (listed_call call{static_cast<std::int32_t>(instance), std::string{key}, std::string{id},
+                           worker::parse_call(row)};
+          matches(call))
+        calls.push_back(std::move(call));
+    }
+  std::ranges::stable_sort(calls, {}, [](const auto& call) { return call.row.made_ms; });
+  return calls;
+}
+
+/// The records are those that the instance would write for this outcome.
+void add_cancellation(const listed_call& call, std::vector<client::new_record>& changelog) {
+  const auto row_key = worker::sized(call.key, call.id);
+  worker::state_store scratch{worker::open_calls_max_bytes};
+  (void)scratch.restore(call_row_prefix() + row_key, encode_call(call.row)); // the key is well-formed
+  store_outcome(scratch, failed_outcome(row_key, call.row, call_failure::cancelled, {}, true));
+  scratch.take_changes([&](std::string_view key, std::optional<std::string_view> value) {
+    changelog.push_back(worker::to_record({.key = key, .value = value, .partition = call.instance}));
+  });
+}
+
+} // namespace
+
+result<std::vector<listed_call>> list_calls(admin_client& admin, const std::string& actor, const call_filter& filter) {
+  if (auto target = find_recovery_target(admin, actor); !target || target->actor.is_queue())
+    return target.map([](const auto&) { return std::vector<listed_call>{}; });
+  return read_committed_state(admin, actor, false, call_row_prefix()).map([&](const committed_state& state) {
+    return calls_in(state, [&](const listed_call& call) {
+      return filter.id.value_or(call.id) == call.id && filter.key.value_or(call.key) == call.key
+             && filter.task.value_or(call.row.task) == call.row.task;
+    });
+  });
+}
+
+result<std::vector<listed_call>> cancel_calls(admin_client& admin, const std::string& actor,
+                                              std::vector<listed_call> calls) {
+  std::set<std::string> ids;
+  for (const auto& call : calls)
+    ids.insert(call.id);
+  auto cancel = [&]() -> result<void> {
+    auto state = read_committed_state(admin, actor, true, call_row_prefix());
+    if (!state)
+      return fail(std::move(state));
+    calls = calls_in(*state, [&](const listed_call& call) { return ids.contains(call.id); });
+    if (calls.empty())
+      return {};
+    auto marked = state->commits; // the position in the dead-letter topic is not that of an instance
+    std::erase_if(marked, [](const auto& one) { return !worker::parse_changelog_mark(one.second.metadata); });
+    auto offsets = [marked, changelog = *state->changelog, ends = state->ends](const auto& written) {
+      return with_marks(marked, changelog, ends, written);
+    };
+    atomic_write write{move_transaction(actor), {}, actor, std::move(offsets), state->commits};
+    for (const auto& call : calls)
+      add_cancellation(call, write.records[state->changelog->name]);
+    return write_atomically(admin, std::move(write));
+  };
+  return while_stopped(admin, actor, cancel).map([&] { return std::move(calls); });
+}
+
+} // namespace troupe::command

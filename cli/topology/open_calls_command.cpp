@@ -1,0 +1,109 @@
+#include "cli/topology/open_calls_command.hpp"
+
+#include "actors/admin_client/actor_recovery.hpp"
+#include "actors/application/open_calls.hpp"
+#include "cli/common/client_command.hpp"
+#include "cli/common/confirmation.hpp"
+#include "cli/common/json.hpp"
+#include "cli/common/text_table.hpp"
+#include "runtime/worker/call_ids.hpp"
+
+#include <ostream>
+
+namespace troupe::command {
+
+namespace {
+
+struct open_calls_arguments {
+  connection_arguments connection;
+  bool is_json = false;
+  bool is_dry_run = false;
+  bool is_confirmed = false;
+  std::string name;
+  call_filter filter;
+};
+
+void print_calls(const std::vector<listed_call>& calls, bool is_json, const streams& to, std::int64_t now_ms) {
+  auto seconds = [](std::int64_t span_ms) { return std::to_string(std::max<std::int64_t>(span_ms, 0) / 1'000) + " s"; };
+  text_table table;
+  if (!is_json)
+    table.row({"ID", "KEY", "TASK", "AGE", "DEADLINE-IN", "FAILURES", "LAST-ERROR"});
+  for (const auto& [instance, key, id, row] : calls)
+    if (is_json) {
+      json line{{"id", id},
+                {"instance", instance},
+                {"task", row.task},
+                {"ordered", worker::is_ordered_call(id)},
+                {"made_ms", row.made_ms},
+                {"deadline_ms", row.deadline_ms},
+                {"failures", row.failed_attempts},
+                {"last_error", row.error}};
+      set_bytes(line, "key", key);
+      set_bytes(line, "argument", row.argument);
+      to.out << to_line(std::move(line));
+    } else {
+      table.row({id, key, row.task, seconds(now_ms - row.made_ms), seconds(row.deadline_ms - now_ms),
+                 std::to_string(row.failed_attempts), row.error.empty() ? "-" : row.error});
+    }
+  to.out << table.str();
+}
+
+int show_open_calls(const open_calls_arguments& arguments, const streams& to, admin_client& admin) {
+  const auto calls = list_calls(admin, arguments.name, arguments.filter);
+  if (!calls)
+    return report(to, calls.error());
+  print_calls(*calls, arguments.is_json, to, wall_ms_of(admin));
+  return exit_done;
+}
+
+int cancel_open_calls(const open_calls_arguments& arguments, const streams& to, admin_client& admin) {
+  auto calls = list_calls(admin, arguments.name, arguments.filter);
+  if (!calls)
+    return report(to, calls.error());
+  if (calls->empty())
+    return report(to, "no open call of actor '" + arguments.name + "' matches; `troupe actor calls` lists them");
+  auto count = [&] { return std::to_string(calls->size()) + (calls->size() == 1 ? " call" : " calls"); };
+  if (!arguments.is_dry_run) {
+    if (!arguments.is_confirmed && !ask_for_yes(to, admin, "This cancels " + count() + ". Type yes to continue: "))
+      return report(to, "nothing was changed: to cancel " + count() + ", confirm it on a terminal or with --yes");
+    if (calls = cancel_calls(admin, arguments.name, std::move(*calls)); !calls)
+      return report(to, calls.error());
+  } else if (auto allowed = control_actor(admin, arguments.name, actor_control::pause, true); !allowed) {
+    return report(to, allowed.error());
+  }
+  if (arguments.is_json)
+    print_calls(*calls, true, to, wall_ms_of(admin));
+  else
+    to.out << "actor " << arguments.name << (arguments.is_dry_run ? ": would cancel " : ": cancelled ") << count()
+           << '\n';
+  return exit_done;
+}
+
+} // namespace
+
+void add_open_calls_commands(CLI::App& actor, invocation& chosen) {
+  auto list =
+      add_listing_command(actor, chosen, "calls", "List an actor's open calls to outside services, oldest first.",
+                          "  troupe actor calls sales --key s1\n", show_open_calls);
+  auto cancel = add_listing_command(
+      actor, chosen, "cancel",
+      "Cancel an actor's open calls to outside services. Each key gets a call_failed. The actor is paused\n"
+      "for a moment.",
+      "  troupe actor cancel sales --key s1 --yes\n", cancel_open_calls);
+  for (const auto& added : {list, cancel}) {
+    auto& filter = added.arguments->filter;
+    added->add_option("ACTOR", added.arguments->name, "The name of the actor")->required();
+    // CLI11 would leave an optional unset for an empty value, which would select all calls.
+    auto add_filter = [&](const std::string& name, std::optional<std::string>& into, const std::string& description) {
+      return added->add_option_function<std::string>(
+          name, [&into](const std::string& text) { into = text; }, description);
+    };
+    add_filter("--id", filter.id, "Only this call")->type_name("ID");
+    add_filter("--key", filter.key, "Only the calls of this key")->type_name("KEY");
+    add_filter("--task", filter.task, "Only the calls of this task")->type_name("TASK");
+  }
+  add_dry_run_flag(*cancel.app, cancel.arguments->is_dry_run);
+  cancel->add_flag("-y,--yes", cancel.arguments->is_confirmed, "Cancel without asking");
+}
+
+} // namespace troupe::command
