@@ -24,14 +24,13 @@ struct cart {
     if (!country)
       return context.reply("unknown customer");
     context.tell("revenue", *country, cents);
-    context.unschedule(customer);
     context.reply("paid " + std::to_string(cents));
-    *this = {};
+    context.delete_entity();
   }
 
   void expired(const troupe::timer& timeout, troupe::context& context) {
     context.send("abandoned-carts", timeout.key(), *this);
-    *this = {};
+    context.delete_entity();
   }
 };
 

@@ -65,6 +65,9 @@ result<std::set<worker::record_id>> failing_records(admin_client& admin, const r
       auto mark = worker::parse_crash_mark(position.metadata);
       if (auto suspect = std::max(mark.suspect, mark.trying); suspect != worker::no_record)
         found.insert({input.topic, input.partition.value(), suspect});
+      if (mark.timer != 0)
+        found.insert({"", target.actor.placement == metadata::actor_placement::singleton ? 0 : input.partition.value(),
+                      mark.timer});
     }
     return found;
   });
@@ -129,6 +132,22 @@ result<void> drop_repartitioned(admin_client& admin, const actor_reset& plan, cl
   return {};
 }
 
+void skip_timer(const worker::record_id& timer, client::offset_map& commits, client::offset_map& changed) {
+  for (auto& [input, position] : commits)
+    if (auto mark = worker::parse_crash_mark(position.metadata); input.partition.value() == timer.partition) {
+      mark.skip_timer = timer.offset;
+      position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);
+      changed[input] = position;
+    }
+}
+
+/// A reset keeps what callers were told, so that an ask that has failed has no effect when it is read again.
+std::string words_after_reset(const client::group_offset& before, std::int64_t reset_ms) {
+  const auto mark = worker::parse_crash_mark(before.metadata);
+  return to_words(worker::crash_mark{
+      .reset = reset_ms, .failed_asks = mark.failed_asks, .answered = std::max(mark.answered, before.next.value())});
+}
+
 std::vector<std::string> reset_warnings(admin_client& admin, const metadata::actor_definition& actor) {
   std::vector<std::string> warnings;
   for (const auto& input : actor.inputs)
@@ -143,6 +162,12 @@ std::vector<std::string> reset_warnings(admin_client& admin, const metadata::act
       }))
     warnings.emplace_back(
         "open calls are dropped, and records that are read again call their tasks again, with new ids");
+  for (const auto& [input, position] : fetch_group_commits(admin, actor.name, false).value_or(client::offset_map{}))
+    if (const auto runs = worker::parse_crash_mark(position.metadata).failed_asks;
+        runs.size() >= worker::failed_ask_runs_max)
+      warnings.push_back("asks that failed before " + input.to_string() + " offset "
+                         + std::to_string(runs.begin()->first)
+                         + " are no longer known, and may take effect when they are read again");
   return warnings;
 }
 
@@ -208,6 +233,10 @@ result<void> skip_records(admin_client& admin, const std::string& name, const st
       return fail(std::move(commits));
     client::offset_map changed;
     for (const auto& record : records) {
+      if (record.topic.empty()) {
+        skip_timer(record, *commits, changed);
+        continue;
+      }
       const client::named_partition input{record.topic, partition_id{record.partition}};
       const client::group_offset placeholder{offset{0}, no_leader_epoch, to_words(worker::crash_mark{.unread = 1})};
       auto& position = commits->try_emplace(input, placeholder).first->second;
@@ -284,12 +313,14 @@ result<void> reset_actor(admin_client& admin, const actor_reset& plan) {
     const auto has_replays = plan.offsets && std::ranges::any_of(*commits, [&](const auto& one) {
                                return !plan.offsets->contains(one.first.topic);
                              });
-    const auto reset_words = to_words(worker::crash_mark{.reset = has_replays ? wall_ms_of(admin) : 0});
+    const auto reset_ms = has_replays ? wall_ms_of(admin) : 0;
+    auto before = *commits;
     for (auto& [input, position] : *commits)
       position.metadata = plan.offsets ? "" : to_words(worker::parse_crash_mark(position.metadata));
     for (const auto& [topic, offsets] : plan.offsets.value_or(admin_client::topic_offsets{}))
       for (auto [partition, next] : offsets)
-        (*commits)[{topic, partition}] = {next, no_leader_epoch, reset_words};
+        (*commits)[{topic, partition}] = {next, no_leader_epoch,
+                                          words_after_reset(before[{topic, partition}], reset_ms)};
     if (auto stored = store_group_commits(admin, plan.name, *commits); !stored)
       return stored;
     pass_dead_letters(admin, plan);

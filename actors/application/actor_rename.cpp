@@ -6,6 +6,7 @@
 #include "actors/worker/actor_topics.hpp"
 #include "actors/worker/output_buffer.hpp"
 #include "runtime/worker/crash_mark.hpp"
+#include "runtime/worker/rescale_cuts.hpp"
 
 namespace troupe::command {
 
@@ -73,9 +74,9 @@ private:
     if (has_copy_ && state->commits.empty()) // its deletion was interrupted, so the copy has the only offsets
       return {};
     auto commits = std::move(state->commits);
-    auto letters = take_letter_positions(actor.dead_letter_topic, commits);
-    if (!letters)
-      return fail(std::move(letters));
+    if (auto noted = note_former_name(actor, commits); !noted)
+      return noted;
+    const auto letters = take_letter_positions(actor.dead_letter_topic, commits);
     auto changelog = create_like(state->changelog, metadata::changelog_topic(to_));
     atomic_write write{move_transaction(to_), {}, to_, {}};
     if (auto copied = changelog.and_then([&](const auto&) {
@@ -98,7 +99,7 @@ private:
       mark.renamed = origin_;
       position.metadata = to_words(mark);
     }
-    write.offsets = [commits, letters = *letters, changelog = *changelog](const auto& written) {
+    write.offsets = [commits, letters, changelog = *changelog](const auto& written) {
       auto all = changelog ? with_marks(commits, *changelog, {}, written) : commits;
       all.insert(letters.begin(), letters.end());
       return all;
@@ -106,18 +107,35 @@ private:
     return write_atomically(admin_, std::move(write));
   }
 
-  /// No instance commits these, so they go on telling `troupe actor replay` the former name.
-  result<client::offset_map> take_letter_positions(const std::string& topic, client::offset_map& commits) {
-    return (topic.empty() ? optional_topic{} : topic_if_any(admin_, topic)).map([&](const optional_topic& found) {
-      client::offset_map positions;
-      for (std::int32_t number = 0; number < partitions_of(found); ++number) {
-        const client::named_partition letters{topic, partition_id{number}};
-        const auto replayed = commits.extract(letters);
-        positions[letters] = {replayed ? replayed.mapped().next : offset{0}, no_leader_epoch,
-                              to_words(worker::crash_mark{.renamed = origin_})};
+  /// The dead letters and the replayed copies that are written by now have the former name.
+  result<void> note_former_name(const metadata::actor_definition& actor, client::offset_map& commits) {
+    auto topics = actor.inputs;
+    if (!actor.dead_letter_topic.empty())
+      topics.push_back(actor.dead_letter_topic);
+    for (const auto& topic : topics) {
+      auto ends = topic_if_any(admin_, topic).and_then([&](const optional_topic& found) {
+        return found ? admin_.list_offsets(topic, admin_client::latest) : admin_client::partition_offsets{};
+      });
+      if (!ends)
+        return fail(std::move(ends));
+      for (const auto& [partition, end] : *ends) {
+        const auto [position, is_new] = commits.try_emplace({topic, partition}, client::group_offset{offset{0}});
+        auto mark = is_new ? worker::crash_mark{.unread = 1} : worker::parse_crash_mark(position->second.metadata);
+        mark.renamed = origin_;
+        if (end > position->second.next)
+          mark.former_names[origin_] = end.value();
+        position->second.metadata = to_words(mark);
       }
-      return positions;
-    });
+    }
+    return {};
+  }
+
+  /// No instance commits these, so they go on telling `troupe actor replay` the former names.
+  static client::offset_map take_letter_positions(const std::string& topic, client::offset_map& commits) {
+    auto positions = commits;
+    std::erase_if(positions, [&](const auto& one) { return one.first.topic != topic; });
+    std::erase_if(commits, [&](const auto& one) { return one.first.topic == topic; });
+    return positions;
   }
 
   /// Replaces an earlier copy, because the old actor may have run since.
@@ -152,7 +170,10 @@ private:
       return fail(std::move(ends));
     for (const auto& [partition, end] : *ends) {
       const auto handled = commits.extract({old_topic, partition});
+      auto cuts = worker::parse_crash_mark(handled ? handled.mapped().metadata : "").cuts;
+      std::int64_t before_cut = 0;
       auto add = [&, number = partition.value()](const client::received_record& one) {
+        before_cut += one.offset.value() < cuts[worker::forwarded_stage] ? 1 : 0;
         write.records[new_topic].push_back(
             worker::to_record({one.key, one.value, one.headers(), one.timestamp.value(), number}));
       };
@@ -160,6 +181,9 @@ private:
                                              handled ? handled.mapped().next : offset{0}, end, add);
           !read)
         return read;
+      if (before_cut > 0)
+        commits[{new_topic, partition}] = {
+            offset{0}, no_leader_epoch, to_words(worker::crash_mark{.cuts = {{worker::forwarded_stage, before_cut}}})};
     }
     return {};
   }

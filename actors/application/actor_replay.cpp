@@ -5,25 +5,59 @@
 #include "actors/application/bulk_records.hpp"
 #include "actors/worker/output_buffer.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/metadata/metadata_version.hpp"
+#include "runtime/wire/api_versions.hpp"
 #include "runtime/worker/crash_mark.hpp"
 #include "runtime/worker/replayed_letter.hpp"
 #include "runtime/worker/replies.hpp"
+
+#include <troupe/task.hpp>
 
 namespace troupe::command {
 
 namespace {
 
 constexpr std::int64_t counted_letters_max = 1'000;
+constexpr std::string_view letter_origin_prefix = "troupe.origin.";
 
 bool is_of_letter(const message_header& header) {
-  return header.key.starts_with("troupe.origin.") || header.key == "troupe.group" || header.key == "troupe.attempts"
+  return header.key.starts_with(letter_origin_prefix) || header.key == "troupe.group" || header.key == "troupe.attempts"
          || header.key == "troupe.error" || header.key == worker::ask_header || header.key == worker::replay_header;
+}
+
+/// An earlier release would take the copy of a timer or a window for a record.
+result<bool> can_replay_timers(admin_client& admin) {
+  return admin
+      .call_broker<wire::api_versions_response>(admin_client::any_broker,
+                                                wire::api_versions_request{"troupe-replay", "1"})
+      .map([](const wire::api_versions_response& versions) {
+        return std::ranges::any_of(versions.finalized_features, [](const auto& feature) {
+          return feature.name == metadata::metadata_version_feature
+                 && metadata::metadata_level{feature.max_version_level} >= metadata::metadata_level::release_0_6;
+        });
+      });
+}
+
+/// For each instance, an input that takes its timers and windows. In a compacted one, they would replace a record.
+result<std::vector<std::string>> inputs_for_timers(admin_client& admin, const metadata::actor_definition& actor) {
+  std::vector<std::string> inputs;
+  for (const auto& input : actor.inputs) {
+    auto topic = admin.describe_topic(input);
+    auto configs = topic.and_then([&](const auto&) { return admin.describe_configs({.name = input}); });
+    if (!configs)
+      return fail(std::move(configs));
+    if (std::ranges::any_of(*configs,
+                            [](const auto& one) { return one.name == "cleanup.policy" && one.value == "delete"; }))
+      inputs.resize(std::max(inputs.size(), topic->partitions.size()), input);
+  }
+  return can_replay_timers(admin).map([&](bool can) { return can ? inputs : std::vector<std::string>{}; });
 }
 
 struct replay_target {
   const metadata::actor_definition& actor;
-  std::int64_t former_name = 0; ///< as crash_mark::renamed
+  worker::crash_mark position; ///< it has the former names
   std::int64_t now_ms = 0;
+  std::function<std::string(std::size_t instance)> timer_input; ///< empty if there is none
 };
 
 void add_replayed(const replay_target& to, const client::received_record& letter, atomic_write& write,
@@ -34,10 +68,17 @@ void add_replayed(const replay_target& to, const client::received_record& letter
   for (const auto& header : headers)
     last[header.key] = header.value.value_or("");
   const auto author = last["troupe.group"];
-  if (author != actor.name && worker::name_hash(author) != to.former_name)
+  if (author != actor.name && worker::name_hash(author) != to.position.renamed
+      && !to.position.was_named(author, letter.offset.value()))
     return;
   // Any producer of the dead-letter topic can write the header, so it must not lead to another topic.
   std::string topic{last["troupe.origin.topic"]};
+  const auto is_row = !last.contains("troupe.origin.offset") && (topic.empty() || last.contains(call_header));
+  const auto partition =
+      strings::to_number<std::int32_t>(last[topic.empty() ? "troupe.origin.instance" : "troupe.origin.partition"])
+          .value_or(-1);
+  if (topic.empty() && (last.contains("troupe.origin.timer") || last.contains("troupe.origin.window")))
+    topic = to.timer_input(static_cast<std::size_t>(std::max(partition, 0)));
   if (topic == metadata::repartition_topic(author))
     topic = metadata::repartition_topic(actor.name);
   if (std::ranges::count(actor.inputs, topic) == 0 && topic != metadata::repartition_topic(actor.name)) {
@@ -49,12 +90,19 @@ void add_replayed(const replay_target& to, const client::received_record& letter
     return;
   }
   std::erase_if(headers, is_of_letter);
+  std::map<std::string, std::string_view> of_row{{std::string{worker::replayed_row_header}, "true"}};
+  for (const auto& header : letter.headers())
+    if (header.key.starts_with(letter_origin_prefix))
+      of_row[std::string{"troupe.replay."}.append(header.key.substr(letter_origin_prefix.size()))] =
+          header.value.value_or("");
+  if (is_row)
+    for (const auto& [name, value] : of_row)
+      headers.push_back({name, value});
   const auto target = worker::replay_header_value(actor.name, topic, to.now_ms);
   headers.push_back({worker::replay_header, target});
   write.records[topic].push_back(
       worker::to_record({letter.key, letter.value, headers,
-                         strings::to_number<std::int64_t>(last["troupe.origin.timestamp"]).value_or(-1),
-                         strings::to_number<std::int32_t>(last["troupe.origin.partition"]).value_or(-1)}));
+                         strings::to_number<std::int64_t>(last["troupe.origin.timestamp"]).value_or(-1), partition}));
   ++report.records[topic];
 }
 
@@ -74,9 +122,15 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
     return fail(std::move(starts));
   replay_report report;
   client::offset_map positions;
+  std::optional<result<std::vector<std::string>>> timer_inputs;
+  auto timer_input = [&](std::size_t instance) {
+    const auto& inputs = timer_inputs ? *timer_inputs : timer_inputs.emplace(inputs_for_timers(admin, actor));
+    return inputs && instance < inputs->size() ? (*inputs)[instance] : "";
+  };
   for (const auto& [partition, end] : *ends) {
     const client::named_partition letters{actor.dead_letter_topic, partition};
-    const replay_target to{actor, worker::parse_crash_mark((*commits)[letters].metadata).renamed, wall_ms_of(admin)};
+    const replay_target to{actor, worker::parse_crash_mark((*commits)[letters].metadata), wall_ms_of(admin),
+                           timer_input};
     auto add = [&](const client::received_record& letter) { add_replayed(to, letter, write, report); };
     const auto from = std::max({(*commits)[letters].next, (*starts)[partition], offset{0}});
     const auto until = from + std::min(end.value() - from.value(), records_max);
@@ -85,7 +139,9 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
     write.expected_offsets[letters] = (*commits)[letters];
     positions[letters] = {end};
   }
-  if (only_checks || write.records.empty())
+  if (timer_inputs && !*timer_inputs)
+    return fail(std::move(*timer_inputs));
+  if (only_checks || (write.records.empty() && report.asks + report.timers == 0))
     return report;
   write.offsets = [positions](const auto&) { return positions; };
   return write_atomically(admin, std::move(write)).map([&] { return report; });
@@ -95,7 +151,7 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
 
 result<std::size_t> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor) {
   return replay_letters(admin, actor, true, counted_letters_max).map([](const replay_report& report) {
-    std::size_t count = 0;
+    auto count = report.asks + report.timers;
     for (const auto& [topic, records] : report.records)
       count += records;
     return count;

@@ -9,14 +9,14 @@ namespace troupe::command {
 
 struct replay_report {
   std::map<std::string, std::size_t> records{}; ///< by topic
-  std::size_t timers = 0;                       ///< letters of timers and windows, which have no record to send
+  std::size_t timers = 0;                       ///< letters of timers and windows that no input can take
   std::size_t asks = 0;                         ///< whose callers may have repeated them
 };
 
 /// Each letter is sent once: the actor's group commits its position in the dead-letter topic in the same transaction.
 result<replay_report> replay_dead_letters(admin_client& admin, const std::string& name, bool only_checks = false);
 
-/// The letters that a replay would send, among the next 1,000 records of each partition of the dead-letter topic.
+/// The letters that no replay has passed yet, among the next 1,000 records of each partition of the dead-letter topic.
 result<std::size_t> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor);
 
 } // namespace troupe::command

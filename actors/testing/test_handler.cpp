@@ -55,11 +55,12 @@ public:
         record.key = new_key = handler_->key_of(input);
     const auto input = to_message(topic, worker::to_record(record));
     ++next_offset_;
+    const auto arrived = worker::arrival_of(*state_, input);
     std::int64_t time_ms = 0;
-    call([&] { time_ms = stored_.observe(input); });
+    call([&] { time_ms = stored_.observe(input, arrived); });
     fire({worker::handler_step::kind::records});
     call([&] {
-      stored_.observe(input); // the calls of timers have ended what it has begun
+      stored_.observe(input, arrived); // the calls of timers have ended what it has begun
       const auto kind = stored_.begin_record(input, time_ms);
       if (kind == worker::request_kind::conflicting)
         throw std::invalid_argument{worker::conflict_error(input)};
@@ -67,8 +68,9 @@ public:
         handler_->handle_prepared(input, handler_->prepare(input).get(), context_);
       else if (kind == worker::request_kind::fresh)
         handler_->handle(input, context_);
-      stored_.end_record();
+      stored_.end_record(arrived);
     });
+    stored_.end_step();
     call([this] { handler_->flush(context_); });
   }
 

@@ -1,5 +1,7 @@
 #include "actors/worker/call_state.hpp"
 
+#include "runtime/worker/requests.hpp"
+
 namespace troupe::worker {
 
 context::timer_id timer_queue::add(std::int64_t due_ms, std::int64_t period_ms, context::timer_action action) {
@@ -54,7 +56,7 @@ void call_state::warn_once(std::string text) {
 }
 
 bool call_state::trails_shared_watermark() {
-  return shares_watermark && times.watermark().value_or(INT64_MAX) < progress.shared_watermark_ms.load();
+  return times.watermark().value_or(INT64_MAX) < progress.shared_watermark_ms.load();
 }
 
 void call_state::end_call() {
@@ -68,11 +70,17 @@ void call_state::end_call() {
   has_replied = false;
   is_migrating = false;
   deletes_entity = false;
+  times.call = {};
   progress.timer.store(0, std::memory_order_relaxed);
   progress.is_ask.store(false, std::memory_order_relaxed);
 }
 
 void call_state::accept() {
+  if (deletes_entity && key) {
+    times.unschedule_all(*key);
+    if (const auto count = deletions_of(stores, *key))
+      store_deletions(stores, *key, *count + 1, wall_ms());
+  }
   stores.accept();
   outputs.accept();
   late_records += std::exchange(tentative_late_records, 0);

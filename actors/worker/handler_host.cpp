@@ -7,7 +7,6 @@
 #include "actors/worker/state_actor.hpp"
 #include "actors/worker/stored_calls.hpp"
 #include "runtime/base/text.hpp"
-#include "runtime/worker/replayed_letter.hpp"
 #include "runtime/worker/state_version.hpp"
 
 #include <troupe/blocking.hpp>
@@ -82,15 +81,15 @@ private:
       on_failure({.error = "the handler threw an exception that is not a std::exception"});
     }
     state_.progress.thread = 0;
-    if (step_.handled > 0 && !awaits_actor() && state_.times.is_used())
-      state_.times.note_activity(state_.monotonic_ms());
+    if (step_.handled > 0 && !awaits_actor())
+      stored_.end_step();
     if (!awaits_actor())
       self_->send(settings_.processor, std::exchange(step_, {}));
   }
 
   /// On another thread, while this one waits in its signal handler.
   void on_crash(const crash_report& report) {
-    handler_crashed crash{.of = &state_, .report = report};
+    handler_crashed crash{.of = &state_, .report = report, .timer = state_.progress.timer};
     if (step_.cursor && !step_.cursor->is_at_end() && !step_.failure && state_.progress.timer == 0) {
       crash.input = step_.cursor->input();
       crash.record_offset = step_.cursor->position().next.value();
@@ -115,7 +114,7 @@ private:
     } catch (const request_refused& thrown) {
       state_.roll_back();
       state_.warn_once(std::string{"an ask was refused: "} + thrown.what());
-      stored_.fail_record(step_.cursor->current(), thrown.what());
+      fail_ask(step_.cursor->current(), thrown.what());
       record_handled();
     }
   }
@@ -171,13 +170,14 @@ private:
   }
 
   void accept_call() {
+    step_.dropped_late_records += state_.times.call.dropped_late_records;
     state_.accept();
     count_call();
   }
 
   bool should_yield() const {
     return state_.wants_stop || state_.stores.needs_commit() || state_.outputs.size_bytes() >= step_output_bytes
-           || state_.progress.should_yield.load(std::memory_order_relaxed);
+           || step_.given_up_timer != 0 || state_.progress.should_yield.load(std::memory_order_relaxed);
   }
 
   void create_handler() {
@@ -228,8 +228,10 @@ private:
     handler_.reset();
   }
 
-  /// Only a record can wait. Elsewhere the handler is replaced, which backs off too.
+  /// Only what a key receives can wait. Elsewhere the handler is replaced, which backs off too.
   void on_retry(const retry_later& thrown) {
+    if (state_.progress.timer != 0)
+      return stored_.postpone(thrown, step_);
     if (!step_.cursor)
       return on_failure({.error = thrown.what(), .is_instance_fault = true});
     step_.retry = {thrown.what(), thrown.delay().count()};
@@ -317,9 +319,12 @@ private:
       if (step_.handled == step_.records_max || input.offset() >= step_.end_offset)
         return;
       state_.progress.record_offset.store(input.offset(), std::memory_order_relaxed);
+      arrival_ = arrival_of(state_, input);
       if (auto dead = step_.dead_letters.find(input.offset()); dead != step_.dead_letters.end())
         return send_dead_letter(input, dead->second);
-      if (is_surplus_replay(input, context_.name(), state_.reset_at_ms))
+      if (arrival_ == arrival::failed_ask)
+        stored_.fail_record(input, "an ask at this offset has failed before");
+      if (arrival_ == arrival::failed_ask || arrival_ == arrival::surplus_replay)
         record_handled();
       else if (!route(input))
         return;
@@ -328,7 +333,17 @@ private:
 
   /// Handles the record, or a timer that comes before it. False if the step must end or wait.
   bool take(const message& input) {
-    const auto time_ms = stored_.observe(input);
+    if ((arrival_ == arrival::replayed_record || arrival_ == arrival::replayed_row)
+        && is_for_deleted_entity(state_, input)) {
+      context_.warn("dropping a replayed dead letter of the deleted entity '" + std::string{input.key()} + "'");
+      return end_call(&handler_host::record_handled);
+    }
+    if (arrival_ == arrival::replayed_row) {
+      state_.outputs.set_origin(offset{input.offset()});
+      stored_.fire_replayed(input);
+      return end_call(&handler_host::record_handled);
+    }
+    const auto time_ms = stored_.observe(input, arrival_);
     if (stored_.fire_next(step_))
       return end_call(&handler_host::accept_call) && !should_yield();
     if (actor_ != nullptr)
@@ -370,7 +385,7 @@ private:
       return take(input);
     }
     state_.has_come_back = is_repartitioned(settings, input);
-    const auto needs_key = must_repartition(settings, input);
+    const auto needs_key = arrival_ != arrival::replayed_row && must_repartition(settings, input);
     const auto due_ms = state_.has_come_back ? forwarded_timer(settings, input) : std::nullopt;
     if (settings.forwards && state_.has_come_back && !due_ms
         && !is_forwarded(input)) // it would be deleted once handled
@@ -386,7 +401,7 @@ private:
       stored_.expire();
       stored_.call_expired({input.key()}, *due_ms);
     } else {
-      stored_.observe_forwarded(input);
+      stored_.observe_forwarded(input, arrival_);
       repartition(state_, input, needs_key ? handler_->key_of(input) : std::string{input.key()});
     }
     record_handled();
@@ -402,36 +417,25 @@ private:
   }
 
   void record_handled() {
-    stored_.end_record();
+    stored_.end_record(arrival_);
+    step_.has_passed_ask |= (arrival_ == arrival::ask || arrival_ == arrival::failed_ask) && !step_.failed_ask;
     step_.cursor->advance();
     accept_call();
     ++step_.handled;
   }
 
-  /// It gets a new timestamp, so that retention counts from the failure.
+  /// Does nothing for any other record. The step must end with it.
+  void fail_ask(const message& input, std::string_view why) {
+    stored_.fail_record(input, why);
+    if (is_or_was_ask(state_, input))
+      step_.failed_ask = input.offset();
+  }
+
   void send_dead_letter(const message& input, const failed_record& failure) {
-    const auto& definition = state_.settings.definition;
-    stored_.fail_record(input, failure.error);
-    if (definition.dead_letter_topic.empty()) {
-      spdlog::warn("actor {}: dropping {} offset {}: {}", definition.name, step_.cursor->input().to_string(),
-                   input.offset(), failure.error);
-      return record_handled();
-    }
-    const std::pair<std::string_view, std::string> origin[] = {
-        {"troupe.origin.topic", std::string{input.topic()}},
-        {"troupe.origin.partition", std::to_string(input.partition())},
-        {"troupe.origin.offset", std::to_string(input.offset())},
-        {"troupe.origin.timestamp", std::to_string(input.timestamp())},
-        {"troupe.group", definition.name},
-        {"troupe.attempts", std::to_string(failure.attempts)},
-        {"troupe.error", failure.error}};
-    auto letter = whole_copy(input);
-    letter.timestamp = no_timestamp.value();
-    for (const auto& [key, value] : origin)
-      letter.headers.push_back({key, value});
-    state_.outputs.add(definition.dead_letter_topic, to_record(letter));
+    fail_ask(input, failure.error);
+    const auto is_kept = give_up(state_, input, failure);
     record_handled();
-    ++step_.dead_lettered;
+    step_.dead_lettered += is_kept ? 1U : 0U;
   }
 
   caf::event_based_actor* self_;
@@ -441,6 +445,7 @@ private:
   stored_calls stored_{state_, context_};
   std::shared_ptr<troupe::detail::any_handler> handler_;
   handler_step step_;
+  arrival arrival_ = arrival::record; ///< of the record at the cursor
   client::partition_set told_;
   caf_handler* actor_ = nullptr; ///< `handler_`, if that is a CAF actor
   void (handler_host::*on_response_)() = nullptr;

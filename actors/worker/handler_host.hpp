@@ -19,6 +19,7 @@ struct handler_crashed {
   std::int64_t record_offset = 0;
   crash_report report{};
   bool is_in_prepare = false; ///< which also runs between steps
+  std::uint64_t timer = 0;    ///< as in handler_failure
 };
 
 struct handler_host_settings {

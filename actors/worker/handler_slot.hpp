@@ -12,12 +12,15 @@ namespace troupe::worker {
 
 std::shared_ptr<instance_history> make_history(const metadata::actor_definition& definition, status_entry entry);
 
+class progress_tracker;
+
 struct handler_settings {
   handler_type type;
   call_settings calls;
   std::shared_ptr<instance_history> history;
   bool has_own_thread = true;
   std::shared_ptr<trial_gate> trials = std::make_shared<trial_gate>();
+  progress_tracker* progress = nullptr; ///< outlives the slot; null: time waits for no input
 };
 
 class handler_slot {
@@ -40,6 +43,7 @@ public:
   struct due_timers {
     bool is_due = false;
     bool is_due_if_idle = false; ///< if there is no input to wait for
+    bool holds_records = false;
   };
   /// Only while it is not busy. If a timer is due later, events::wake follows then.
   due_timers check_timers();
@@ -64,7 +68,7 @@ private:
   void show_slow_call(std::int64_t running_ms);
   /// False if the wait for prepare(), over all the steps that have yielded, has timed out.
   bool note_wait(const handler_step& step);
-  bool has_cleared_timer();
+  std::size_t waiting_keys() const;
   void time_out();
   void on_timer();
 
@@ -79,6 +83,7 @@ private:
   std::optional<client::named_partition> input_; ///< of the current step
   deadline_timer timer_{self_, [this] { on_timer(); }, [this] { return state_->monotonic_ms(); }};
   std::uint64_t steps_ = 0;
+  std::size_t shown_waiting_keys_ = 0; ///< only a step corrects the status, also if the rows that waited are gone
   std::optional<std::int64_t> awaits_prepare_since_ms_;
   bool is_busy_ = false;
   bool is_watched_ = false;

@@ -4,6 +4,9 @@
 #include "actors/worker/actor_topics.hpp"
 #include "runtime/client/fetched_offsets.hpp"
 #include "runtime/wire/list_offsets.hpp"
+#include "runtime/worker/crash_mark.hpp"
+
+#include <troupe/blocking.hpp>
 
 namespace troupe::worker {
 
@@ -71,6 +74,39 @@ void list_commits(caf::event_based_actor* self, const placed_settings& actor, bo
                                           client::fetch_all_offsets({group}, false),
                                           {progress_request_timeout_ms, client::offsets_by_name_version, !is_retry},
                                           [done](const auto& response) { done(commits_in(response)); });
+}
+
+/// The stable ends come last, so that one is below its end only if a transaction is open.
+void survey_inputs(caf::event_based_actor* self, const placed_settings& actor, const metadata::image_ptr& image,
+                   const survey_query& query, const std::function<void(input_survey&)>& done) {
+  const auto partitions = query.own ? *query.own : all_partitions_of(*image, actor.definition.inputs);
+  const auto survey =
+      std::make_shared<input_survey>(input_survey{actor.wall_ms(), client::monotonic_ms(self->system()), !query.own});
+  for (const auto& input : partitions)
+    survey->partitions.try_emplace(input);
+  auto on_stable_ends = [survey, done](const end_offsets& ends) {
+    for (const auto& [input, end] : ends)
+      survey->partitions[input].stable_end = end;
+    done(*survey);
+  };
+  auto on_ends = [=, &actor](const end_offsets& ends) {
+    for (const auto& [input, end] : ends)
+      survey->partitions[input].end = end;
+    list_ends(self, *actor.cluster, *image, {query.finds_transactions ? partitions : client::partition_set{}, true},
+              on_stable_ends);
+  };
+  if (query.own)
+    return list_ends(self, *actor.cluster, *image, {partitions}, on_ends);
+  list_commits(self, actor, query.is_retry, [=, &actor](const std::optional<client::offset_map>& commits) {
+    for (const auto& [input, position] : commits.value_or(client::offset_map{}))
+      if (partitions.contains(input))
+        survey->partitions[input] = {.committed = position.next, .event_ms = parse_crash_mark(position.metadata).time};
+    list_ends(self, *actor.cluster, *image, {partitions}, on_ends);
+  });
+}
+
+bool lacks_commits(const input_survey& survey) {
+  return std::ranges::none_of(survey.partitions, [](const auto& one) { return one.second.committed.has_value(); });
 }
 
 } // namespace troupe::worker

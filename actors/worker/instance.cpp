@@ -3,15 +3,15 @@
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/caf_handler.hpp"
 #include "actors/worker/instance_reads.hpp"
-#include "actors/worker/processor.hpp"
-#include "actors/worker/registry_link.hpp"
+#include "actors/worker/instance_setup.hpp"
+#include "actors/worker/progress_tracker.hpp"
 #include "actors/worker/repartition.hpp"
+#include "actors/worker/rescale_gate.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "actors/worker/task_runner.hpp"
-#include "actors/worker/timer_gate.hpp"
-#include "actors/worker/watermark_poll.hpp"
 #include "runtime/worker/changelog_mark.hpp"
 #include "runtime/worker/homes.hpp"
+#include "runtime/worker/instance_offsets.hpp"
 #include "runtime/worker/state_version.hpp"
 
 #include <troupe/transactional_producer.hpp>
@@ -29,22 +29,6 @@ constexpr std::chrono::seconds restore_stall_time{30};
 constexpr std::chrono::milliseconds commit_retry_time{20};
 /// An idle instance notes this often that its local state is complete.
 constexpr std::chrono::minutes local_state_interval{1};
-constexpr std::chrono::seconds purge_interval{30};
-
-processor_settings instance_processor_settings(const instance_settings& instance) {
-  processor_settings settings{.handler = handler_settings_of(instance), .stream = {.is_job = !instance.actor->node}};
-  for (const auto& topic : instance.actor->definition.inputs)
-    for (const auto& input : instance.partitions)
-      if (input.topic == topic)
-        settings.stream.merged_inputs.push_back(input);
-  // A singleton's partitions of one topic are merged only for the watermark's sake. One input does not wait for
-  // forwarded records.
-  if (auto& all = settings.stream.merged_inputs;
-      all.size() < (instance.actor->forwards ? 3U : 2U)
-      || (all.front().topic == all.back().topic && !instance.actor->type.traits().keeps_time))
-    all.clear();
-  return settings;
-}
 
 class actor_instance final : processor_owner {
 public:
@@ -55,7 +39,7 @@ public:
         actor_(*settings_.actor), changelog_{metadata::changelog_topic(actor_.definition.name),
                                              partition_id{settings_.number}},
         children_(self, name), writer_(self),
-        processor_(self, children_, writer_, *this, instance_processor_settings(settings_)) {}
+        processor_(self, children_, writer_, *this, instance_processor_settings(settings_, progress_, marks_)) {}
 
   caf::behavior start() {
     children_.log_to(actor_.log);
@@ -76,11 +60,8 @@ public:
         [this](const handler_crashed& crash) { processor_.on_crash(crash); },
         [this](const identity_changed& change) { settings_.identity = change.identity; },
         [this](state_read& asked) { on_read(std::move(asked.read)); },
-        [this](const watermark_found& found) { on_watermark(found); },
-        [this](finish_work) {
-          tasks_.stop();
-          processor_.finish();
-        },
+        [this](const survey_ptr& survey) { progress_.add(*survey); },
+        [this](finish_work) { tasks_.finish([this] { processor_.finish(); }); },
     };
   }
 
@@ -132,32 +113,33 @@ private:
 
   void on_commit_fetched(client::offset_map found) {
     has_commit_ = !found.empty();
-    offsets_ = std::move(found);
+    offsets_.load(std::move(found), settings_.partitions);
+    auto commit = offsets_.positions();
+    rescale_.load(commit);
     auto is_first = !std::exchange(settings_.history->has_loaded_crashes, true); // else this process has survived
-    for (const auto& one : settings_.partitions) {
-      auto [position, is_new] = offsets_.try_emplace(one, client::group_offset{offset{0}});
-      if (is_new || parse_crash_mark(position->second.metadata).unread)
-        unread_.insert(one);
-      input_time_ms_ = std::max(input_time_ms_, parse_crash_mark(position->second.metadata).time);
-      processor_.note_reset(parse_crash_mark(position->second.metadata).reset);
+    for (const auto& [input, position] : commit) {
+      const auto mark = parse_crash_mark(position.metadata);
+      processor_.note_reset(mark.reset);
+      if (mark.answered > position.next.value() || !mark.former_names.empty()) // else no record ahead needs it
+        marks_->emplace(input, mark);
       if (is_first)
-        processor_.crashes().load(one, position->second);
+        processor_.crashes().load(input, position);
     }
     if (!actor_.has_changelog())
       return start_processing();
-    if (has_lost_changelog(settings_.changelog, offsets_))
+    if (has_lost_changelog(settings_.changelog, commit))
       return fail_without_state();
     if (!has_commit_ && actor_.definition.inputs.empty() && !actor_.type.is_stateless()
         && !settings_.deleted_changelog.is_zero()) {
       // Its commit was deleted with the changelog. The new one makes the loss outlive this process.
-      offsets_.begin()->second.metadata = changelog_mark(settings_.deleted_changelog, offset{1});
-      return ask<client::offsets_committed>(settings_.member, client::commit_offsets{offsets_},
+      commit.begin()->second.metadata = changelog_mark(settings_.deleted_changelog, offset{1});
+      return ask<client::offsets_committed>(settings_.member, client::commit_offsets{commit},
                                             [this](const auto& outcome) {
                                               if (!failed("commit", outcome.what))
                                                 fail_without_state();
                                             });
     }
-    changelog_end_ = marked_changelog_end(settings_.changelog, offsets_);
+    changelog_end_ = marked_changelog_end(settings_.changelog, commit);
     settings_.history->status->set_state(instance_state::restoring);
     auto from = restorer_.open(settings_.standby.get());
     if (!from)
@@ -248,6 +230,7 @@ private:
       return;
     if (step.needs_newer_node && settings_.step_aside)
       settings_.step_aside("only other nodes know the type of a message");
+    offsets_.note_step(step);
     processor_.on_step(step);
     tasks_.start();
   }
@@ -276,7 +259,7 @@ private:
 
   void on_batch(client::handed_batch& batch) {
     if (!is_changelog(batch.records.topic()))
-      return processor_.on_batch(batch);
+      return rescale_.on_batch(batch);
     if (restore_reader_ == 0)
       return;
     if (auto applied = restorer_.on_batch(batch.records); !applied)
@@ -291,8 +274,7 @@ private:
   void on_notice(const client::partition_notice& notice) {
     using enum client::partition_notice::kind;
     if (!is_changelog(notice.topic)) {
-      if (auto taken = processor_.on_notice(notice, unread_.contains({notice.topic, notice.partition})); !taken)
-        quit(taken.error().detail);
+      rescale_.on_notice(notice);
     } else if (auto taken = restorer_.on_notice(notice); !taken) {
       quit(taken.error().detail);
     } else if (restore_reader_ != 0 && notice.what == end_of_partition) {
@@ -304,18 +286,16 @@ private:
 
   bool is_changelog(const std::string& topic) const { return actor_.has_changelog() && topic == changelog_.topic; }
 
-  offset position_in(const client::named_partition& input) const {
-    for (const auto* known : {&processor_.positions(), &offsets_})
-      if (const auto found = known->find(input); found != known->end())
-        return found->second.next;
-    return offset{0};
+  void on_input_notice(const client::partition_notice& notice) {
+    using enum client::partition_notice::kind;
+    const client::named_partition input{notice.topic, notice.partition};
+    if ((notice.what == truncated || notice.what == reset) && notice.next < notice.from)
+      offsets_.note_truncation(input, notice.next);
+    if (auto taken = processor_.on_notice(notice, offsets_.is_unread(input)); !taken)
+      quit(taken.error().detail);
   }
 
   void start_processing() {
-    if (auto& state = processor_.state(); settings_.image && !actor_.definition.inputs.empty()) {
-      state.timers_cleared_ms = INT64_MIN;
-      state.clear_timers = [this] { return timers_.cleared_ms(processor_.state().shares_watermark); };
-    }
     processor_.hold_for_commit(transactions_);
     if (actor_.forwards) // once, whatever the guarantee
       processor_.divert(actor_.definition.inputs.back(), transactions_);
@@ -329,19 +309,16 @@ private:
       return;
     processor_.assign(settings_.partitions);
     std::vector<client::assignment> inputs;
-    for (const auto& [input, position] : offsets_)
+    for (const auto& [input, position] : offsets_.positions())
       inputs.push_back({input.topic, input.partition, client::start_point::at(position.next, position.last_epoch)});
-    read(std::move(inputs));
+    progress_.start(offsets_.positions(), [this, inputs] { read(inputs); });
   }
 
   // --- committing ---
 
   void commit(const client::offset_map& offsets) override {
-    for (const auto& [input, position] : offsets) {
-      offsets_[input] = position;
-      unread_.erase(input);
-    }
-    input_time_ms_ = std::max(input_time_ms_, processor_.input_time_ms());
+    offsets_.move_to(offsets,
+                     settings_.homes > 1 ? std::max(processor_.input_time_ms(), progress_.released_event_ms()) : 0);
     std::vector<client::new_record> changes;
     processor_.stores().take_changes([&](std::string_view key, std::optional<std::string_view> value) {
       changes.push_back(to_record({.key = key, .value = value, .partition = settings_.number}));
@@ -368,36 +345,37 @@ private:
       processor_.advance();
   }
 
-  void mark_offsets() {
-    for (auto& [input, position] : offsets_) {
-      if (is_changelog(input.topic))
+  client::offset_map marked_offsets() {
+    auto all = offsets_.positions();
+    for (auto& [input, position] : all) {
+      auto mark = offsets_.mark(input, processor_.crashes());
+      mark.cuts = rescale_.cuts_of(input);
+      if (is_changelog(input.topic)) {
         position.next = changelog_end_;
-      auto mark = processor_.crashes().mark(input, position.next);
-      mark.unread = unread_.contains(input) && !is_changelog(input.topic);
-      mark.time = settings_.homes > 1 ? input_time_ms_ : 0;
+        mark.unread = 0;
+      }
       // A singleton's other partitions may get instances of their own, which start with an empty changelog partition.
       auto end = input.partition == changelog_.partition ? changelog_end_ : offset{0};
       position.metadata = (actor_.has_changelog() ? changelog_mark(settings_.changelog, end) : "") + to_words(mark);
     }
+    return all;
   }
 
   /// No commit is in flight, so the offsets are the committed ones.
   void commit_crash(const handler_crashed& crash) override {
-    mark_offsets();
-    ask<client::offsets_committed>(settings_.member, client::commit_offsets{offsets_},
+    ask<client::offsets_committed>(settings_.member, client::commit_offsets{marked_offsets()},
                                    [report = crash.report](const auto&) {});
   }
 
   void commit_offsets() {
-    mark_offsets();
     if (!transactions_)
-      return ask<client::offsets_committed>(settings_.member, client::commit_offsets{offsets_},
+      return ask<client::offsets_committed>(settings_.member, client::commit_offsets{marked_offsets()},
                                             [this](const auto& outcome) {
                                               if (!failed("commit", outcome.what))
                                                 processor_.committed();
                                             });
     client::commit_transaction request{
-        .offsets = offsets_, .group = settings_.identity, .keep_open_on_rebalance = true};
+        .offsets = marked_offsets(), .group = settings_.identity, .keep_open_on_rebalance = true};
     ask<client::transaction_result>(transactions_, std::move(request), [this](const auto& outcome) {
       if (outcome.what == errc::illegal_generation || outcome.what == errc::rebalance_in_progress)
         supervision::run_after(self_, commit_retry_time,
@@ -408,52 +386,12 @@ private:
   }
 
   void on_committed() {
-    if (actor_.has_repartition_topic() && has_read_repartitioned())
-      purge_later();
-    pass_watermarks();
+    if (actor_.has_repartition_topic())
+      purger_.committed(actor_.definition.inputs.back(), offsets_.positions());
     must_persist_ = true;
     serve_reads();
     tasks_.committed();
     processor_.committed();
-  }
-
-  bool has_read_repartitioned() const {
-    return std::ranges::any_of(offsets_, [this](const auto& one) {
-      return one.first.topic == actor_.definition.inputs.back() && one.second.next > offset{0};
-    });
-  }
-
-  void purge_later() {
-    purgeable_ = offsets_;
-    if (!std::exchange(is_purge_scheduled_, true))
-      supervision::run_after(self_, purge_interval, [this] {
-        is_purge_scheduled_ = false;
-        purge_repartitioned(self_, *actor_.cluster, actor_.definition.inputs.back(), purgeable_);
-      });
-  }
-
-  // --- the shared watermark ---
-
-  client::named_partition repartition_partition() const {
-    return {actor_.definition.inputs.back(), partition_id{settings_.number}};
-  }
-
-  void on_watermark(const watermark_found& found) {
-    const auto end = found.repartition_ends.find(repartition_partition());
-    if (end == found.repartition_ends.end())
-      watermarks_.note_unknown();
-    else
-      watermarks_.add(end->second, found.time_ms, found.is_all_input_read);
-    pass_watermarks();
-    processor_.advance();
-  }
-
-  /// The offsets are those of the latest commit, so all records before them are handled.
-  void pass_watermarks() {
-    const auto handled = actor_.has_repartition_topic() ? offsets_.find(repartition_partition()) : offsets_.end();
-    if (handled != offsets_.end())
-      processor_.share_watermark(watermarks_.time_ms_at(handled->second.next),
-                                 watermarks_.is_idle_at(handled->second.next));
   }
 
   // --- reads ---
@@ -492,49 +430,36 @@ private:
   client::named_partition changelog_;
   supervision::supervisor children_;
   output_writer writer_;
+  std::shared_ptr<input_marks> marks_ = std::make_shared<input_marks>(); ///< constant once the handler runs
+  progress_tracker progress_{self_,
+                             settings_,
+                             {[this]() -> const client::offset_map& { return processor_.positions(); },
+                              [this] { return rescale_.is_closed(); }, [this] { processor_.advance(); }}};
   processor processor_;
   instance_reads reads_{self_, *actor_.cluster, settings_.identity};
   task_runner tasks_{self_, settings_, processor_.state(), [this] { processor_.advance(); }};
-  timer_gate timers_{
-      self_,
-      settings_,
-      {[this](const client::named_partition& input) { return position_in(input); }, [this] { processor_.advance(); }}};
+  rescale_gate rescale_{self_,
+                        settings_,
+                        {[this](client::handed_batch& batch) { processor_.on_batch(batch); },
+                         [this](const client::partition_notice& notice) { on_input_notice(notice); },
+                         [this] { processor_.advance(); }}};
+  repartition_purger purger_{self_, *actor_.cluster};
   client::transactional_producer_actor transactions_;
   supervision::child_id transactions_id_ = 0;
   restorer restorer_{settings_.actor, settings_.number, settings_.changelog};
   supervision::child_id restore_reader_ = 0;
   std::unique_ptr<changelog_copy> copy_; ///< once the stores are restored
   std::vector<caf::actor_addr> readers_;
-  client::offset_map offsets_;
-  client::offset_map purgeable_; ///< as last committed
-  client::partition_set unread_; ///< their offsets are placeholders
+  instance_offsets offsets_;
   offset changelog_end_{0};
-  std::int64_t input_time_ms_ = 0;
-  watermark_queue watermarks_;
   bool has_commit_ = false;
   bool has_seen_changelog_end_ = false;
   bool is_state_ahead_ = false; ///< the changelog has committed records beyond the mark, as after a loss of offsets
   bool awaits_changelog_ = false;
   bool must_persist_ = false;
-  bool is_purge_scheduled_ = false;
 };
 
 } // namespace
-
-handler_settings handler_settings_of(const instance_settings& instance) {
-  const auto& actor = *instance.actor;
-  call_settings calls{actor.definition, instance.number, actor.cluster->clock, actor.has_changelog()};
-  calls.actors = actor.actors;
-  calls.schemas = schemas_for_handler(actor.schemas, actor.definition.handler_timeout_ms);
-  calls.tables = instance.tables;
-  calls.cluster = actor.cluster;
-  calls.repartitions = actor.repartitions();
-  calls.forwards = actor.forwards;
-  calls.is_entity = actor.type.traits().is_entity;
-  calls.homes = instance.homes;
-  calls.idempotency_ms = bounded_delay(actor.type.traits().idempotency_retention).count();
-  return {actor.type, std::move(calls), instance.history, actor.has_own_threads, actor.trials};
-}
 
 caf::actor spawn_instance(caf::actor_system& system, instance_settings settings) {
   const auto may_block = settings.actor->blocks_on_disk();

@@ -2,15 +2,16 @@
 
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/actor_topics.hpp"
+#include "actors/worker/input_progress.hpp"
 #include "actors/worker/instance.hpp"
 #include "actors/worker/instance_reads.hpp"
 #include "actors/worker/ownership.hpp"
 #include "actors/worker/queue_worker.hpp"
 #include "actors/worker/required_configs.hpp"
+#include "actors/worker/stall_watch.hpp"
 #include "actors/worker/standbys.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "actors/worker/table_loaders.hpp"
-#include "actors/worker/watermark_poll.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/wire/error_code.hpp"
@@ -23,6 +24,7 @@ namespace troupe::worker {
 namespace {
 
 constexpr std::chrono::milliseconds changelog_retry_time{500};
+constexpr std::chrono::milliseconds shared_survey_interval{200};
 constexpr std::chrono::milliseconds configs_retry_time{50};
 /// A repartition topic that was created this often and is still not in the metadata is hidden by the ACLs.
 constexpr int forwarding_attempts_max = 20;
@@ -73,6 +75,8 @@ public:
     });
     self_->send(views, view_subscription{caf::actor_cast<view_subscriber>(self_)});
     check_topics();
+    if (actor_->node && !actor_->definition.is_queue() && !actor_->definition.inputs.empty())
+      stalls_.start();
     return {
         [this](const view_update& update) {
           image_ = update.view->image;
@@ -127,7 +131,7 @@ private:
     has_topics_ = missing && !*missing && configured_for_ == changelog_id();
     if (has_topics_ && !std::exchange(has_shared_settings_, true) && actor_->is_keyed()
         && actor_->has_repartition_topic())
-      watermarks_.start();
+      survey_later(false);
     if (has_topics_ && !is_finishing_)
       tables_.follow(*image_);
     if (!missing || has_topics_)
@@ -416,15 +420,28 @@ private:
     }
   }
 
-  metadata::image_ptr image_for_watermarks() const {
-    const auto uses_time = [](const auto& one) { return one.second.history->status->get().watermark_ms >= 0; };
-    return homes() > 1 && std::ranges::any_of(instances_, uses_time) ? image_ : nullptr;
+  /// The shared watermark needs a steady series of surveys, so the instances of a node share them.
+  void survey_later(bool is_retry) {
+    supervision::run_after(self_, shared_survey_interval, [this, is_retry] {
+      const auto uses_time = [](const auto& one) { return one.second.history->status->get().watermark_ms >= 0; };
+      if (homes() < 2 || std::ranges::none_of(instances_, uses_time))
+        return survey_later(false);
+      survey_inputs(self_, *actor_, image_, {.is_retry = is_retry}, [this](input_survey& found) {
+        const auto survey = std::make_shared<const input_survey>(std::move(found));
+        for (const auto& [number, one] : instances_)
+          if (one.running)
+            self_->send(one.running, survey);
+        survey_later(lacks_commits(*survey));
+      });
+    });
   }
 
-  void pass_watermark(const watermark_found& found) {
+  stall_watch::watched_inputs watched_inputs() const {
+    stall_watch::watched_inputs all;
     for (const auto& [number, one] : instances_)
-      if (one.running)
-        self_->send(one.running, found);
+      for (const auto& input : one.partitions)
+        all.emplace(input, one.history->status);
+    return all;
   }
 
   void report_error(const error& why) {
@@ -459,10 +476,7 @@ private:
   table_loaders tables_{self_, children_, actor_};
   std::set<std::int32_t> standby_for_;
   standbys standbys_{self_, children_, actor_, [this] { announce(); }};
-  watermark_poll watermarks_{
-      self_,
-      actor_,
-      {[this] { return image_for_watermarks(); }, [this](const watermark_found& found) { pass_watermark(found); }}};
+  stall_watch stalls_{self_, *actor_, {[this] { return image_; }, [this] { return watched_inputs(); }}};
   caf::error exit_reason_;
   std::optional<topic_id> configured_for_; ///< the changelog with which require_configs() has succeeded
   topic_id deleted_changelog_;

@@ -46,6 +46,7 @@ public:
   std::int64_t input_time_ms() { return driver_.state().input_time_ms; }
   /// Before start().
   void note_reset(std::int64_t at_ms) { driver_.state().reset_at_ms = std::max(driver_.state().reset_at_ms, at_ms); }
+  /// Unused; kept for programs of 0.5.0.
   void share_watermark(std::int64_t time_ms, bool are_others_idle) {
     driver_.state().progress.shared_watermark_ms = time_ms;
     driver_.state().progress.are_others_idle = are_others_idle;

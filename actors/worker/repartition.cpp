@@ -1,12 +1,13 @@
 #include "actors/worker/repartition.hpp"
 
+#include "actors/supervision/supervisor.hpp"
 #include "actors/worker/actor_request.hpp"
+#include "actors/worker/dead_letters.hpp"
 #include "actors/worker/request_calls.hpp"
 #include "runtime/wire/delete_records.hpp"
 #include "runtime/wire/error_code.hpp"
 #include "runtime/wire/metadata.hpp"
 #include "runtime/worker/homes.hpp"
-#include "runtime/worker/replayed_letter.hpp"
 #include "runtime/worker/replies.hpp"
 
 #include <spdlog/spdlog.h>
@@ -18,11 +19,37 @@ namespace {
 constexpr std::string_view repartitioned_from_header = "troupe.input";
 constexpr std::string_view forwarded_timer_header = "troupe.timer";
 constexpr std::int32_t purge_timeout_ms = 5'000;
+constexpr std::chrono::seconds purge_interval{30};
 
 void send_home(call_state& state, outgoing_message record) {
   if (state.settings.homes > 0)
     record.partition = home_of(record.key.value_or(""), state.settings.homes);
   state.outputs.add(state.settings.definition.inputs.back(), to_record(record));
+}
+
+void purge_repartitioned(caf::scheduled_actor* self, const cluster_access& cluster, const std::string& topic,
+                         const client::offset_map& committed) {
+  auto warn = [topic](const result<wire::delete_records_response>& response) {
+    if (response && !response->topics.empty() && !response->topics[0].partitions.empty()
+        && wire::error_code{response->topics[0].partitions[0].error_code}
+               == wire::error_code::topic_authorization_failed)
+      spdlog::warn("topic '{}' grows without limit: its actor lacks the ACL Delete", topic);
+  };
+  auto purge = [=, &cluster](const result<wire::metadata_response>& response) {
+    if (!response || response->topics.empty())
+      return;
+    for (const auto& one : response->topics[0].partitions)
+      if (auto at = committed.find({topic, partition_id{one.partition_index}});
+          at != committed.end() && one.leader_id >= 0)
+        request_in<wire::delete_records_response>(
+            self, cluster, client::destination::broker(node_id{one.leader_id}),
+            wire::delete_records_request{{{topic, {{one.partition_index, at->second.next.value()}}}}, purge_timeout_ms},
+            {}, warn);
+  };
+  wire::metadata_request request;
+  request.topics.emplace().emplace_back().name = topic;
+  request.allow_auto_topic_creation = false;
+  request_in<wire::metadata_response>(self, cluster, client::destination::any_broker(), std::move(request), {}, purge);
 }
 
 } // namespace
@@ -60,7 +87,9 @@ message as_input(const call_settings& settings, const message& input) {
 
 std::optional<message> as_handled(const call_state& state, const message& input) {
   const auto& settings = state.settings;
-  if (is_surplus_replay(input, settings.definition.name, state.reset_at_ms) || forwarded_timer(settings, input)
+  const auto kind = arrival_of(state, input);
+  if (kind == arrival::surplus_replay || kind == arrival::failed_ask || kind == arrival::replayed_row
+      || forwarded_timer(settings, input)
       || (settings.has_repartition_topic() && input.has_key() && is_foreign(settings, input.key())))
     return std::nullopt;
   return as_input(settings, input);
@@ -84,29 +113,12 @@ void share_watermark(call_state& state) {
   state.shares_watermark = true;
 }
 
-void purge_repartitioned(caf::scheduled_actor* self, const cluster_access& cluster, const std::string& topic,
-                         const client::offset_map& committed) {
-  auto warn = [topic](const result<wire::delete_records_response>& response) {
-    if (response && !response->topics.empty() && !response->topics[0].partitions.empty()
-        && wire::error_code{response->topics[0].partitions[0].error_code}
-               == wire::error_code::topic_authorization_failed)
-      spdlog::warn("topic '{}' grows without limit: its actor lacks the ACL Delete", topic);
-  };
-  auto purge = [=, &cluster](const result<wire::metadata_response>& response) {
-    if (!response || response->topics.empty())
-      return;
-    for (const auto& one : response->topics[0].partitions)
-      if (auto at = committed.find({topic, partition_id{one.partition_index}});
-          at != committed.end() && one.leader_id >= 0)
-        request_in<wire::delete_records_response>(
-            self, cluster, client::destination::broker(node_id{one.leader_id}),
-            wire::delete_records_request{{{topic, {{one.partition_index, at->second.next.value()}}}}, purge_timeout_ms},
-            {}, warn);
-  };
-  wire::metadata_request request;
-  request.topics.emplace().emplace_back().name = topic;
-  request.allow_auto_topic_creation = false;
-  request_in<wire::metadata_response>(self, cluster, client::destination::any_broker(), std::move(request), {}, purge);
+void repartition_purger::committed(const std::string& topic, const client::offset_map& offsets) {
+  auto is_read = [&](const auto& one) { return one.first.topic == topic && one.second.next > offset{0}; };
+  if (std::ranges::any_of(offsets, is_read) && std::exchange(purgeable_, offsets).empty())
+    supervision::run_after(self_, purge_interval, [this, topic] {
+      purge_repartitioned(self_, cluster_, topic, std::exchange(purgeable_, {}));
+    });
 }
 
 } // namespace troupe::worker

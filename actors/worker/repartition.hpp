@@ -32,8 +32,16 @@ std::optional<std::int64_t> forwarded_timer(const call_settings& settings, const
 /// Notes in the state that this instance exchanges records with others. Only between calls.
 void share_watermark(call_state& state);
 
-/// Deletes the records of the repartition topic that are handled. A failure is only logged.
-void purge_repartitioned(caf::scheduled_actor* self, const cluster_access& cluster, const std::string& topic,
-                         const client::offset_map& committed);
+/// Deletes the handled records of the repartition topic from time to time. A failure is only logged.
+class repartition_purger {
+public:
+  repartition_purger(caf::event_based_actor* self, const cluster_access& cluster) : self_(self), cluster_(cluster) {}
+  void committed(const std::string& topic, const client::offset_map& offsets);
+
+private:
+  caf::event_based_actor* self_;
+  const cluster_access& cluster_;
+  client::offset_map purgeable_; ///< empty unless a purge is scheduled
+};
 
 } // namespace troupe::worker

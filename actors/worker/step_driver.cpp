@@ -57,6 +57,7 @@ step_surroundings step_driver::observe() {
     const auto timers = handler_.check_timers();
     seen.has_due_timer = timers.is_due;
     seen.has_idle_timer = timers.is_due_if_idle;
+    seen.holds_records = timers.holds_records;
     seen.next_timer_ms = state().timers.next_due_ms();
     seen.store_bytes = state().stores.size_bytes();
   }
@@ -121,7 +122,7 @@ void step_driver::on_crash(const handler_crashed& crash) {
   if (crash_ || machine_.current_phase() == step_machine::phase::ended || !handler_.is_current(crash))
     return;
   crash_ = crash;
-  machine_.crashed({crash.input, crash.record_offset, crash.report->signal});
+  machine_.crashed({crash.input, crash.record_offset, crash.report->signal, crash.timer});
   advance();
 }
 

@@ -1,8 +1,10 @@
 #include "actors/worker/stored_calls.hpp"
 
 #include "actors/worker/repartition.hpp"
+#include "runtime/base/backoff.hpp"
 #include "runtime/worker/call_rows.hpp"
 #include "runtime/worker/homes.hpp"
+#include "runtime/worker/waiting_rows.hpp"
 #include "runtime/worker/window_table.hpp"
 
 namespace troupe::worker {
@@ -13,15 +15,6 @@ window::parts window_parts_of(const due_row& due) {
   auto row = parse_window({due.key, due.value});
   return {std::string_view{due.table->name()}.substr(window_table_prefix.size()), row.key, row.start_ms, row.end_ms,
           row.value};
-}
-
-outgoing_message result_record(const due_row& due) {
-  const auto [key, id] = split_sized(due.key);
-  const auto [type, value] = split_sized(std::string_view{due.value}.substr(std::min(time_bytes, due.value.size())));
-  outgoing_message record{key, value, {{call_header, id}}};
-  if (!type.empty())
-    record.headers.push_back({type_header, type});
-  return record;
 }
 
 std::string first_input_of(const metadata::actor_definition& actor) {
@@ -35,7 +28,8 @@ void stored_calls::adopt(troupe::detail::any_handler& handler) {
   state_.takes_timers = handler.has_expired();
   state_.takes_windows = handler.has_closed();
   state_.shares_watermark = state_.settings.homes > 1 && has_forwarded(state_.stores);
-  state_.times.note_activity(state_.monotonic_ms());
+  state_.times.restore_activity(state_.wall_ms());
+  state_.stores.accept();
 }
 
 // --- time ---
@@ -47,28 +41,49 @@ void stored_calls::expire() {
   state_.stores.accept();
 }
 
-std::int64_t stored_calls::observe(const message& input) {
+std::int64_t stored_calls::observe(const message& input, arrival kind) {
   expire();
-  state_.progress.is_ask.store(ask_id(state_, input).has_value(), std::memory_order_relaxed); // time_of() may fail
+  const auto is_ask = kind == arrival::ask;
+  state_.progress.is_ask.store(is_ask && ask_id(state_, input), std::memory_order_relaxed); // time_of() may fail
   const auto time_ms = handler_->time_of(input);
-  note_input_time(time_ms);
-  if (state_.times.is_used() && !state_.shares_watermark && state_.times.watermark().value_or(INT64_MAX) < time_ms) {
-    state_.times.observe(time_ms, state_.wall_ms());
+  if (!is_ask || time_ms != input.timestamp() || state_.times.are_events_asks()) {
+    note_event(time_ms, is_ask && state_.times.are_events_asks());
     state_.stores.accept();
   }
   return time_ms;
 }
 
-void stored_calls::observe_forwarded(const message& input) {
-  state_.progress.is_ask.store(ask_id(state_, input).has_value(), std::memory_order_relaxed);
-  if (state_.settings.homes > 1 && !state_.has_come_back)
+void stored_calls::observe_forwarded(const message& input, arrival kind) {
+  state_.progress.is_ask.store(kind == arrival::ask && ask_id(state_, input), std::memory_order_relaxed);
+  if (state_.settings.homes > 1 && !state_.has_come_back && kind != arrival::replayed_row && !state_.progress.is_ask)
     note_input_time(handler_->time_of(input));
 }
 
+void stored_calls::note_event(std::int64_t time_ms, bool is_ask) {
+  note_input_time(time_ms);
+  auto& times = state_.times;
+  if (!times.is_used())
+    return;
+  times.note_event(is_ask);
+  if (!state_.shares_watermark && times.watermark().value_or(INT64_MAX) < time_ms)
+    times.observe(time_ms, state_.wall_ms());
+}
+
 void stored_calls::note_input_time(std::int64_t time_ms) {
-  if (state_.settings.has_repartition_topic() && !state_.has_come_back && time_ms > state_.input_time_ms
-      && time_ms <= state_.wall_ms() + event_time_ahead_max_ms)
+  has_event_ = true;
+  if (!state_.settings.has_repartition_topic() || state_.has_come_back || time_ms <= state_.input_time_ms)
+    return;
+  if (state_.times.is_held())
+    state_.times.observe(time_ms, state_.wall_ms());
+  else if (time_ms <= state_.wall_ms() + event_time_ahead_max_ms)
     state_.input_time_ms = time_ms;
+}
+
+void stored_calls::end_step() {
+  if (!std::exchange(has_event_, false) || !state_.times.is_used())
+    return;
+  state_.times.note_activity(state_.wall_ms());
+  state_.stores.accept();
 }
 
 bool stored_calls::fire_next(handler_step& step) {
@@ -79,11 +94,11 @@ bool stored_calls::fire_next(handler_step& step) {
     expire();
   if (state_.trails_shared_watermark()) {
     state_.times.set_watermark(state_.progress.shared_watermark_ms);
-    state_.times.note_activity(state_.monotonic_ms());
+    state_.times.note_activity(state_.wall_ms());
     state_.stores.accept();
   }
   if (step.is_input_idle) {
-    state_.times.advance_idle(state_.monotonic_ms());
+    state_.times.advance_idle(state_.clock().expiry_wall().value());
     state_.stores.accept();
   }
   auto due = state_.times.take_due(is_timer_step ? std::optional{std::min(state_.wall_ms(), state_.timers_cleared_ms)}
@@ -95,14 +110,32 @@ bool stored_calls::fire_next(handler_step& step) {
   ++step.timers_fired;
   const auto id = due->id();
   state_.progress.timer.store(id, std::memory_order_relaxed);
+  state_.progress.is_ask.store(false, std::memory_order_relaxed);
+  if (state_.times.waiting)
+    state_.times.waiting->begin(*due);
   if (auto dead = step.dead_timers.find(id); dead != step.dead_timers.end()) {
-    send_dead_letter(*due, dead->second);
-    ++step.timers_dead_lettered;
-  } else {
-    state_.held_row = std::move(*due);
-    call_handler(state_.held_row);
+    step.timers_dead_lettered += give_up(state_, *due, dead->second) ? 1U : 0U;
+    step.given_up_timer = id;
+    return true;
   }
+  step.needs_newer_node = !due->is_result() && !(due->is_window() ? state_.takes_windows : state_.takes_timers);
+  state_.outputs.set_origin(origin_of_timer(id));
+  state_.held_row = std::move(*due);
+  call_handler(state_.held_row);
   return true;
+}
+
+void stored_calls::postpone(const retry_later& why, handler_step& step) {
+  state_.roll_back();
+  if (!state_.times.waiting)
+    state_.times.waiting = std::make_shared<waiting_rows>();
+  state_.times.waiting->postpone(state_.held_row, state_.wall_ms(), [&](std::int64_t retries) {
+    const auto& actor = state_.settings.definition;
+    const auto backoff_ms =
+        doubled_backoff(retries - 1, std::max<std::int64_t>(actor.restart_backoff_ms, 1), actor.restart_backoff_max_ms);
+    return state_.monotonic_ms() + std::max(backoff_ms, std::min(why.delay().count(), retry_delay_max_ms));
+  });
+  step.postponed = state_.held_row.to_string() + ": retrying later: " + why.what();
 }
 
 bool stored_calls::store_outcomes() {
@@ -113,34 +146,52 @@ bool stored_calls::store_outcomes() {
                     + std::string{split_sized(one.row_key).text}
                     + "' has failed: " + codec<call_failed>::decode(one.value).error);
   state_.stores.accept();
+  state_.has_new_replies |= !outcomes.empty(); // the next ordered call and a planned stop wait for this commit
   return !outcomes.empty();
 }
 
-void stored_calls::deliver_result(const due_row& due) {
+void stored_calls::call_handler(const due_row& due) {
+  if (due.is_window())
+    return call_closed(*due.table, window_parts_of(due));
+  if (due.domain == time_domain::event)
+    state_.record_time_ms = due.due_ms();
+  if (!due.is_result())
+    return call_expired(due.timer(), due.due_ms());
   auto record = result_record(due);
   record.timestamp = state_.wall_ms();
   const auto batch = client::make_batch(first_input_of(state_.settings.definition),
                                         partition_id{state_.settings.instance}, offset{0}, {to_record(record)});
-  state_.held_record = batch_cursor{batch.value()}.current();
+  call_with_result(batch_cursor{batch.value()}.current());
+}
+
+void stored_calls::fire_replayed(const message& letter) {
+  expire();
+  auto time_in = [&](std::string_view name) {
+    return std::max<std::int64_t>(strings::to_number<std::int64_t>(letter.header(name).value_or("")).value_or(0), 0);
+  };
+  if (const auto name = letter.header("troupe.replay.window"))
+    return call_closed(state_.stores.table(timer_table), {*name, letter.key(), time_in("troupe.replay.window.start"),
+                                                          time_in("troupe.replay.window.end"), letter.value()});
+  if (!letter.header("troupe.replay.timer"))
+    return call_with_result(letter);
+  if (letter.header("troupe.replay.timer.event"))
+    state_.record_time_ms = time_in("troupe.replay.timer");
+  call_expired({letter.key(), letter.header("troupe.replay.timer.name").value_or("")}, time_in("troupe.replay.timer"));
+}
+
+void stored_calls::call_with_result(const message& outcome) {
+  state_.held_record = outcome;
   state_.record = &state_.held_record;
   state_.key = state_.record->key();
   handler_->handle(*state_.record, context_);
 }
 
-void stored_calls::call_handler(const due_row& due) {
-  if (due.is_result())
-    return deliver_result(due);
-  if (!due.is_window()) {
-    if (due.domain == time_domain::event)
-      state_.record_time_ms = due.due_ms();
-    return call_expired(due.timer(), due.due_ms());
-  }
+void stored_calls::call_closed(state_table& from, const window::parts& parts) {
   if (!state_.takes_windows)
     troupe::detail::reject_use(context_, "the state has windows, but the type has no closed()");
-  const auto parts = window_parts_of(due);
   state_.record_time_ms = std::max(parts.start_ms, parts.end_ms - 1);
   state_.key = parts.key;
-  handler_->closed({troupe::detail::byte_store{*due.table}, parts}, context_);
+  handler_->closed({troupe::detail::byte_store{from}, parts}, context_);
 }
 
 void stored_calls::call_expired(timer_key of, std::int64_t due_ms) {
@@ -153,31 +204,6 @@ void stored_calls::call_expired(timer_key of, std::int64_t due_ms) {
   handler_->expired({troupe::detail::byte_store{state_.stores.table(timer_table)}, of.key, due_ms, of.name}, context_);
 }
 
-void stored_calls::send_dead_letter(const due_row& due, const failed_record& failure) {
-  const auto& definition = state_.settings.definition;
-  outgoing_message letter{.key = due.timer().key};
-  std::vector<std::pair<std::string_view, std::string>> origin{{"troupe.origin.timer", std::to_string(due.due_ms())}};
-  if (const auto name = due.timer().name; !name.empty())
-    origin.emplace_back("troupe.origin.timer.name", name);
-  if (due.is_window()) {
-    const auto parts = window_parts_of(due);
-    letter = {.key = parts.key, .value = parts.value};
-    origin = {{"troupe.origin.window", std::string{parts.name}},
-              {"troupe.origin.window.start", std::to_string(parts.start_ms)},
-              {"troupe.origin.window.end", std::to_string(parts.end_ms)}};
-  }
-  if (due.is_result()) { // a replay sends it to the input
-    letter = result_record(due);
-    origin = {{"troupe.origin.topic", first_input_of(definition)}};
-  }
-  origin.insert(origin.end(), {{"troupe.group", definition.name},
-                               {"troupe.attempts", std::to_string(failure.attempts)},
-                               {"troupe.error", failure.error}});
-  for (const auto& [key, value] : origin)
-    letter.headers.push_back({key, value});
-  state_.outputs.add(definition.dead_letter_topic, to_record(letter));
-}
-
 // --- records ---
 
 request_kind stored_calls::begin_record(const message& input, std::int64_t time_ms) {
@@ -188,6 +214,12 @@ request_kind stored_calls::begin_record(const message& input, std::int64_t time_
   if (kind == request_kind::conflicting)
     state_.record = nullptr;
   return kind;
+}
+
+void stored_calls::end_record(arrival kind) {
+  finish_request(state_);
+  if (kind == arrival::ask && state_.times.call.is_event && state_.record_time_ms)
+    note_event(*state_.record_time_ms, true);
 }
 
 } // namespace troupe::worker

@@ -68,6 +68,9 @@ int rescale_actor_state(const actor_move_arguments& arguments, const streams& to
            << done->instances_before << " to " << done->instances
            << " instances; entries moved: " << done->moved_entries << ", discarded: " << done->discarded_entries
            << '\n';
+  if (done->backlog > 0)
+    to.err << "to keep each key's order, newer input waits until a backlog of " << done->backlog
+           << " is handled; `troupe status` shows what is left\n";
   if (arguments.partitions > done->instances_before && !arguments.only_shows)
     to.err << "if a topology declares its inputs, set partitions = " << done->instances << " there too\n";
   note_pause(to, arguments.name, done->stays_paused);
@@ -105,7 +108,9 @@ int replay_actor_letters(const actor_move_arguments& arguments, const streams& t
   if (done->asks > 0)
     to.err << "failed asks are not sent back, because their callers may have repeated them: " << done->asks << '\n';
   if (done->timers > 0)
-    to.err << "letters of timers and windows are not sent back: " << done->timers << '\n';
+    to.err << "letters of timers and windows are not sent back without metadata.version 12 and an input that is not "
+              "compacted: "
+           << done->timers << '\n';
   return exit_done;
 }
 

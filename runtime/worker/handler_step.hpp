@@ -8,6 +8,14 @@ namespace troupe::worker {
 
 using start_offsets = std::map<client::named_partition, offset>;
 
+constexpr std::int64_t retry_delay_max_ms = 3'600'000;
+
+/// The outputs of a stored timer, window or result have its id in place of an offset, below no_offset.
+inline offset origin_of_timer(std::uint64_t id) { return offset{no_offset.value() - static_cast<std::int64_t>(id)}; }
+inline std::uint64_t timer_of_origin(offset origin) {
+  return origin < no_offset ? static_cast<std::uint64_t>(no_offset.value() - origin.value()) : 0;
+}
+
 /// The handler has thrown retry_later.
 struct retry_request {
   std::string why;
@@ -51,6 +59,14 @@ struct handler_step {
   std::string warning{};                       ///< for the log and the status
   bool awaits_prepare = false;                 ///< it has yielded while prepare() runs for the record at the cursor
   bool needs_newer_node = false;               ///< only another node's program knows the type of the message
+  std::uint64_t dropped_late_records = 0;
+  std::uint64_t given_up_timer = 0; ///< one of `dead_timers`, which ends the step
+  std::uint64_t waiting_timer = 0;  ///< the one that has waited longest for a retry
+  std::int64_t waiting_since_ms = -1;
+  std::uint64_t waiting_keys = 0;
+  std::string postponed{};                  ///< why one has just begun to wait
+  std::optional<std::int64_t> failed_ask{}; ///< its offset; it ends the step
+  bool has_passed_ask = false;              ///< any other ask was handled
 };
 
 } // namespace troupe::worker

@@ -26,6 +26,8 @@ void from_json(const nlohmann::json& in, instance_state& state) {
 }
 
 std::string record_id::to_string() const {
+  if (topic.empty())
+    return "the timer, window or result " + std::to_string(offset) + " of instance " + std::to_string(partition);
   return topic + "-" + std::to_string(partition) + " offset " + std::to_string(offset);
 }
 
@@ -57,6 +59,18 @@ void to_json(nlohmann::json& out, const instance_status& status) {
                 {"call_error", status.call_error}});
   if (status.blocked_at)
     out["blocked_at"] = *status.blocked_at;
+  if (status.stalled_input)
+    out["stalled_input"] = *status.stalled_input;
+  if (status.dropped_late_records > 0)
+    out["dropped_late_records"] = status.dropped_late_records;
+  if (status.waiting_keys > 0)
+    out.update({{"waiting_keys", status.waiting_keys}, {"waiting_since_ms", status.waiting_since_ms}});
+  if (status.failing_calls > 0)
+    out.update({{"failing_calls", status.failing_calls}, {"failing_since_ms", status.failing_since_ms}});
+  if (status.expired_calls > 0)
+    out["expired_calls"] = status.expired_calls;
+  if (status.rescale_backlog != 0)
+    out["rescale_backlog"] = status.rescale_backlog;
 }
 
 void from_json(const nlohmann::json& in, instance_status& status) {
@@ -81,6 +95,15 @@ void from_json(const nlohmann::json& in, instance_status& status) {
   status.call_error = in.value("call_error", "");
   if (in.contains("blocked_at"))
     status.blocked_at = in.at("blocked_at").get<record_id>();
+  if (in.contains("stalled_input"))
+    status.stalled_input = in.at("stalled_input").get<record_id>();
+  status.dropped_late_records = in.value("dropped_late_records", std::uint64_t{0});
+  status.waiting_keys = in.value("waiting_keys", std::uint64_t{0});
+  status.waiting_since_ms = status.waiting_keys > 0 ? in.at("waiting_since_ms").get<std::int64_t>() : -1;
+  status.failing_calls = in.value("failing_calls", std::uint64_t{0});
+  status.failing_since_ms = status.failing_calls > 0 ? in.at("failing_since_ms").get<std::int64_t>() : -1;
+  status.rescale_backlog = in.value("rescale_backlog", std::int64_t{0});
+  status.expired_calls = in.value("expired_calls", std::uint64_t{0});
 }
 
 void to_json(nlohmann::json& out, const node_report& report) {

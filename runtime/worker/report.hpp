@@ -25,6 +25,10 @@ std::string_view name(instance_state state) noexcept;
 /// The number in a status that is about the actor as a whole, such as a group that cannot be joined.
 constexpr std::int32_t no_instance = -1;
 
+/// An instance, a key or a call that makes no progress for this long is reported.
+constexpr std::int64_t progress_patience_ms = 60'000;
+
+/// Without a topic, it names a stored timer, window or result by its instance and its due_row::id().
 struct record_id {
   std::string topic{};
   std::int32_t partition = 0;
@@ -58,6 +62,16 @@ struct instance_status {
   std::uint64_t open_calls = 0;
   std::int64_t oldest_call_ms = -1; ///< when it was made
   std::string call_error{};         ///< the last one of the oldest call
+
+  // What `troupe status` judges progress by. Counters start when the instance is placed on this node.
+  std::optional<record_id> stalled_input{}; ///< a committed offset that has not moved for a minute, despite lag
+  std::uint64_t dropped_late_records = 0;   ///< those of late_records that went to no topic
+  std::uint64_t waiting_keys = 0;           ///< whose timer, window or result waits for a retry
+  std::int64_t waiting_since_ms = -1;       ///< of the key that has waited longest
+  std::uint64_t failing_calls = 0;          ///< open calls whose last attempt has failed
+  std::int64_t failing_since_ms = -1;       ///< when the oldest of them was made
+  std::uint64_t expired_calls = 0;          ///< calls that have reached their deadline
+  std::int64_t rescale_backlog = 0;         ///< the offsets of all instances that its newer input waits for
 
   friend bool operator==(const instance_status&, const instance_status&) = default;
 };

@@ -10,6 +10,7 @@ namespace troupe::worker {
 namespace {
 
 constexpr std::size_t request_head_bytes = 2 * time_bytes + 1;
+constexpr std::int64_t deletions_retention_ms = 30 * 86'400'000LL;
 
 } // namespace
 
@@ -43,6 +44,15 @@ result<void> store_request(state_store& stores, std::string_view request_key, co
     for (const auto& caller : std::span{request.callers}.last(std::min(request.callers.size(), waiting_callers_max)))
       row += sized(caller);
   return stores.table(request_table).set(request_key, row);
+}
+
+std::optional<std::int64_t> deletions_of(state_store& stores, std::string_view key) {
+  const auto row = stores.has_table(request_table) ? find_request(stores, sized(key, "d")) : std::nullopt;
+  return row ? std::optional{row->digest} : std::nullopt;
+}
+
+void store_deletions(state_store& stores, std::string_view key, std::int64_t count, std::int64_t wall_ms) {
+  (void)store_request(stores, sized(key, "d"), {count}, wall_ms + deletions_retention_ms); // fails only for a huge key
 }
 
 } // namespace troupe::worker

@@ -2,6 +2,8 @@
 //
 //     key = sized(the record's key) | 'k' and the idempotency key, or 'r' and an id of the record
 //     value = expires at | digest | 'R' and the reply, or 'P' and a sized() address for each caller that waits
+//
+// An entity with dead letters has a row with the key sized(its key) | 'd', whose digest counts its deletions.
 #pragma once
 
 #include "runtime/worker/sized_text.hpp"
@@ -36,5 +38,9 @@ std::optional<stored_request> find_request(state_store& stores, std::string_view
 /// Errors as state_table::set().
 result<void> store_request(state_store& stores, std::string_view request_key, const stored_request& request,
                            std::int64_t expires_at_ms);
+
+/// How often the entity was deleted since its first dead letter. Nothing if it has no recent one.
+std::optional<std::int64_t> deletions_of(state_store& stores, std::string_view key);
+void store_deletions(state_store& stores, std::string_view key, std::int64_t count, std::int64_t wall_ms);
 
 } // namespace troupe::worker

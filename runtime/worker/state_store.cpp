@@ -169,6 +169,16 @@ std::optional<state_row> state_table::earliest() {
   return state_row{first->first, *first->second.value};
 }
 
+void state_table::set_aside(std::string_view key) {
+  if (const auto* found = load(key); times_ && found != nullptr && found->second.value)
+    times_->erase({read_time(*found->second.value), found});
+}
+
+void state_table::put_back(std::string_view key) {
+  if (const auto* found = load(key); times_ && found != nullptr && found->second.value)
+    times_->emplace(read_time(*found->second.value), found);
+}
+
 /// The next search starts at the earliest row, and so does not pass over all that were deleted before it.
 void state_table::drop_cache() {
   if (times_ && !times_->empty())

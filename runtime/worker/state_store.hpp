@@ -70,6 +70,9 @@ public:
   std::optional<state_row> first_after(key_order order, std::string_view key);
   /// Of a table whose values start with a time: the row with the lowest one, and of those the lowest key.
   std::optional<state_row> earliest();
+  /// Leaves the row out of earliest() until put_back(), or until it is changed or read from the backend again.
+  void set_aside(std::string_view key);
+  void put_back(std::string_view key);
   std::size_t size() const noexcept { return totals_.entries; }
   std::size_t size_bytes() const noexcept { return totals_.size_bytes; }
   const std::string& name() const noexcept { return name_; }

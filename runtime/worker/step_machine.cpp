@@ -7,7 +7,6 @@ namespace troupe::worker {
 namespace {
 
 constexpr std::int64_t trial_poll_ms = 100;
-constexpr std::int64_t retry_delay_max_ms = 3'600'000;
 /// Steps run on for this long while a caller waits, or a stream of reads and asks would leave them no time.
 constexpr std::int64_t read_patience_ms = 10;
 
@@ -70,7 +69,7 @@ void step_machine::run_next() {
     return;
   if (is_backing_off())
     wake_at(retry_at_ms_);
-  else if (run_records() || on_idle())
+  else if (!seen_.holds_records && (run_records() || on_idle()))
     return;
   if (!run_timers() && seen_.has_idle_timer && is_caught_up())
     run({.what = handler_step::kind::timers, .is_input_idle = true});
@@ -94,6 +93,7 @@ void step_machine::run(handler_step step) {
   if (step.what != handler_step::kind::flush)
     timers_had_turn_ = step.what == handler_step::kind::timers;
   step.dead_timers = history_.failures.dead_timers();
+  step.dead_timers.merge(history_.crashes.dead_timers());
   is_busy_ = true;
   schedule_commit();
   emit(effect::run_step{std::move(step)});

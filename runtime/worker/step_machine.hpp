@@ -39,6 +39,7 @@ struct step_surroundings {
   std::size_t store_bytes = 0;
   bool has_idle_timer = false; ///< one that is due once all input is handled
   bool has_held_outputs = false;
+  bool holds_records = false; ///< a window or an event timer that comes before them waits for a retry
 };
 
 struct output_failure {
@@ -53,6 +54,7 @@ struct handler_crash {
   std::optional<client::named_partition> input{}; ///< empty outside a record
   std::int64_t record_offset = 0;
   int signal = 0;
+  std::uint64_t timer = 0; ///< as in handler_failure
 };
 
 class step_machine {

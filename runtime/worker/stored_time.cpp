@@ -1,7 +1,9 @@
 #include "runtime/worker/stored_time.hpp"
 
 #include "runtime/base/crc32c.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/worker/sized_text.hpp"
+#include "runtime/worker/waiting_rows.hpp"
 
 #include <algorithm>
 #include <span>
@@ -12,6 +14,8 @@ namespace {
 
 /// Keeps sums of stored times from overflowing.
 constexpr std::int64_t stored_time_max_ms = INT64_MAX / 4;
+/// After an outage, producers get this long to reconnect before a window closes for idleness.
+constexpr std::int64_t idle_after_start_max_ms = 10'000;
 
 std::string encoded_time(std::int64_t time_ms) {
   std::string text;
@@ -75,7 +79,18 @@ std::vector<std::string> rows_of_key(state_store& stores, std::string_view table
 }
 
 std::uint64_t due_row::id() const {
-  return (std::uint64_t{crc32c(table->name() + value.substr(0, time_bytes))} | 1u) << 32 | crc32c(key);
+  return (std::uint64_t{crc32c(table->name() + value.substr(0, time_bytes))} | 1u << 31) << 21 ^ crc32c(key);
+}
+
+std::string_view due_row::owner() const {
+  return table->name() == timer_table || table->name() == event_timer_table ? std::string_view{key}
+                                                                            : split_sized(key).text;
+}
+
+std::string due_row::to_string() const {
+  constexpr std::size_t key_max_bytes = 100;
+  const auto* kind = is_window() ? "a window" : "a timer";
+  return std::string{is_result() ? "a result" : kind} + " of key '" + printable(owner().substr(0, key_max_bytes)) + "'";
 }
 
 timer_key due_row::timer() const {
@@ -104,6 +119,8 @@ void stored_time::refresh() {
       expiring_.push_back({table, table});
     else if (name.starts_with(expiry_table_prefix))
       expiring_.push_back({table, &stores_.table(name.substr(expiry_table_prefix.size()))});
+    if (name == request_table)
+      requests_ = table;
     if (has_event_timers || name.starts_with(window_table_prefix) || name.starts_with(join_table_prefix))
       event_tables_.insert(std::ranges::upper_bound(event_tables_, table->name(), {}, &state_table::name), table);
   }
@@ -115,6 +132,7 @@ result<void> stored_time::schedule(std::string_view key, time_domain domain, std
                                    std::string_view name) {
   refresh();
   const bool is_wall = domain == time_domain::wall;
+  call.is_event |= !is_wall;
   const std::size_t kind = name.empty() ? 0 : 1;
   const auto tables =
       is_wall ? std::array{timer_table, named_timer_table} : std::array{event_timer_table, named_event_timer_table};
@@ -133,9 +151,12 @@ void stored_time::unschedule(std::string_view key, std::string_view name) {
 
 void stored_time::unschedule_all(std::string_view key) {
   unschedule(key);
-  for (const auto table : {named_timer_table, named_event_timer_table})
-    for (const auto& row_key : rows_of_key(stores_, table, key))
-      stores_.table(table).erase(row_key);
+  auto tables = event_tables_;
+  tables.push_back(timers_[1]);
+  for (auto* table : tables)
+    if (table != nullptr && table != event_timers_[0])
+      for (const auto& row_key : rows_of_key(stores_, table->name(), key))
+        table->erase(row_key);
 }
 
 std::optional<std::int64_t> stored_time::scheduled(std::string_view key) {
@@ -175,8 +196,17 @@ result<void> stored_time::start_watermark(std::optional<std::int64_t> record_ms,
 }
 
 void stored_time::observe(std::int64_t record_ms, std::int64_t wall_ms) {
-  if (auto now = watermark(); now && record_ms > *now && record_ms <= wall_ms + event_time_ahead_max_ms)
+  if (record_ms > wall_ms + event_time_ahead_max_ms)
+    return;
+  if (is_held_)
+    held_event_ms_ = std::max(held_event_ms_, record_ms);
+  else if (record_ms > watermark().value_or(INT64_MAX))
     set_watermark(record_ms);
+}
+
+void stored_time::note_event(bool is_ask) {
+  if (is_ask != are_events_asks() && watermark()) // without room, each ask counts only after its call
+    (void)watermark_->set("asks", is_ask ? std::optional{std::string_view{""}} : std::nullopt);
 }
 
 result<void> stored_time::set_idle(std::string_view name, std::int64_t idle_ms) {
@@ -186,9 +216,27 @@ result<void> stored_time::set_idle(std::string_view name, std::int64_t idle_ms) 
   return stores_.table(idle_table).set(name, idle_ms > 0 ? std::optional{encoded_time(idle_ms)} : std::nullopt);
 }
 
-void stored_time::note_activity(std::int64_t monotonic_ms) {
-  active_at_ms_ = monotonic_ms;
+void stored_time::note_activity(std::int64_t wall_ms) {
+  active_at_ms_ = wall_ms;
   active_watermark_ms_ = watermark().value_or(0);
+  store_activity();
+}
+
+/// Earlier releases read only the watermark of this row, and drop the rest when they move it. So does a full store.
+void stored_time::store_activity() {
+  if (const auto now = watermark(); now && idle_ != nullptr && idle_->size() > 0)
+    (void)watermark_->set({}, encoded_time(*now) + encoded_time(active_at_ms_) + encoded_time(active_watermark_ms_));
+}
+
+void stored_time::restore_activity(std::int64_t wall_ms) {
+  if (started_ms_ != INT64_MIN)
+    return;
+  started_ms_ = wall_ms;
+  const auto row = watermark() ? std::string_view{*watermark_->find({})} : "";
+  if (row.size() < 3 * time_bytes)
+    return note_activity(wall_ms);
+  active_at_ms_ = std::min(wall_ms, bounded_time(row.substr(time_bytes)));
+  active_watermark_ms_ = bounded_time(row.substr(2 * time_bytes));
 }
 
 std::optional<std::int64_t> stored_time::idle_due_ms() {
@@ -196,12 +244,15 @@ std::optional<std::int64_t> stored_time::idle_due_ms() {
   auto idle_ms = earliest_time(idle_);
   if (!event_ms || !idle_ms || !watermark())
     return std::nullopt;
-  return active_at_ms_ + std::max(*idle_ms, *event_ms - active_watermark_ms_);
+  return std::max(active_at_ms_ + std::max(*idle_ms, *event_ms - active_watermark_ms_),
+                  started_ms_ + std::clamp<std::int64_t>(*idle_ms, 0, idle_after_start_max_ms));
 }
 
-void stored_time::advance_idle(std::int64_t monotonic_ms) {
-  if (auto due_ms = idle_due_ms(); due_ms && *due_ms <= monotonic_ms && !has_due_event())
+void stored_time::advance_idle(std::int64_t wall_ms) {
+  if (auto due_ms = idle_due_ms(); due_ms && *due_ms <= std::min(wall_ms, handled_ms_) && !has_due_event()) {
     set_watermark(*earliest_time(earliest_event_table()));
+    store_activity();
+  }
 }
 
 // --- what is due ---
@@ -214,7 +265,7 @@ bool stored_time::has_expiring_entries() {
 void stored_time::expire(std::int64_t wall_ms) {
   refresh();
   for (auto [times, entries] : expiring_)
-    while (earliest_time(times).value_or(INT64_MAX) <= wall_ms)
+    while (earliest_time(times).value_or(INT64_MAX) <= std::min(wall_ms, expiry_limit_ms(times)))
       entries->erase(take_earliest(*times, time_domain::wall).key);
 }
 
@@ -226,8 +277,15 @@ std::optional<std::int64_t> stored_time::wall_due_ms(std::int64_t expiry_delay_m
 
 std::optional<std::int64_t> stored_time::timer_due_ms() { return earliest_time(earliest_timer_table()); }
 
+std::optional<std::int64_t> stored_time::request_due_ms() {
+  refresh();
+  return earliest_time(requests_);
+}
+
 bool stored_time::has_result() {
   refresh();
+  if (waiting && results_ != nullptr)
+    waiting->pass_over(*results_);
   return results_ != nullptr && results_->earliest();
 }
 
@@ -235,18 +293,21 @@ std::optional<std::int64_t> stored_time::expiry_due_ms(std::int64_t delay_ms) {
   refresh();
   std::optional<std::int64_t> due_ms;
   for (auto [times, entries] : expiring_)
-    if (auto one = earliest_time(times))
+    if (auto one = earliest_time(times); one && *one <= expiry_limit_ms(times))
       due_ms = std::min(*one + delay_ms, due_ms.value_or(INT64_MAX));
   return due_ms;
 }
 
 state_table* stored_time::earliest_event_table() {
   refresh();
-  return earliest_table(event_tables_);
+  return waiting && waiting->holds_records() ? nullptr : earliest_table(event_tables_);
 }
 
 state_table* stored_time::earliest_timer_table() {
   refresh();
+  for (auto* table : timers_)
+    if (waiting && table != nullptr)
+      waiting->pass_over(*table);
   return earliest_table(timers_);
 }
 

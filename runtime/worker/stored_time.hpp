@@ -12,7 +12,8 @@
 //     __troupe.result         see call_rows.hpp
 //     __troupe.expiry.NAME    a key of NAME       when it expires, by the wall clock
 //     __troupe.reply          see replies.hpp
-//     __troupe.watermark      empty               the watermark
+//     __troupe.watermark      empty               the watermark [| when the last event was handled | its watermark]
+//                             "asks"              empty; the last event was an ask
 //     __troupe.idle           a name of windows   their idle time
 // clang-format on
 #pragma once
@@ -67,9 +68,15 @@ struct due_row {
   bool is_result() const { return table->name() == result_table; }
   /// Of a timer. It refers to this row.
   timer_key timer() const;
-  /// The same in each attempt, and never 0.
+  /// The key that gets it. It refers to this row.
+  std::string_view owner() const;
+  /// "a timer of key 'ada'"
+  std::string to_string() const;
+  /// The same in each attempt. It is never 0, and below 2^53, so that JSON holds it.
   std::uint64_t id() const;
 };
+
+class waiting_rows;
 
 class stored_time {
 public:
@@ -85,11 +92,22 @@ public:
   /// Replaces the key's timer. Errors as state_table::set().
   result<void> schedule(std::string_view key, time_domain domain, std::int64_t due_ms, std::string_view name = {});
   void unschedule(std::string_view key, std::string_view name = {});
+  /// Also erases the key's open windows, and its records in joins.
   void unschedule_all(std::string_view key);
   /// When the key's timer is due.
   std::optional<std::int64_t> scheduled(std::string_view key);
   /// Timers and open windows.
   std::size_t pending_count();
+
+  /// The input is handled up to `handled_ms`, which bounds idleness and the expiry of idempotency keys. With `is_held`,
+  /// records move held_event_ms() instead of the watermark. See stream_progress.hpp.
+  void set_progress(std::int64_t handled_ms, bool is_held) {
+    handled_ms_ = handled_ms;
+    is_held_ = is_held;
+  }
+  std::int64_t handled_ms() const noexcept { return handled_ms_; }
+  bool is_held() const noexcept { return is_held_; }
+  std::int64_t held_event_ms() const noexcept { return held_event_ms_; }
 
   /// Nothing until start_watermark().
   std::optional<std::int64_t> watermark();
@@ -98,15 +116,20 @@ public:
   void observe(std::int64_t record_ms, std::int64_t wall_ms);
   /// Only after start_watermark().
   void set_watermark(std::int64_t time_ms);
+  /// An ask has its caller's clock, so it moves the watermark only while the stream's events are asks too.
+  bool are_events_asks() const noexcept { return watermark_ != nullptr && watermark_->size() > 1; }
+  void note_event(bool is_ask);
 
   /// 0: these windows close only by records. The shortest time of all names applies. Errors as state_table::set().
   result<void> set_idle(std::string_view name, std::int64_t idle_ms);
-  /// Without further records, the watermark follows the monotonic clock from here, once the idle time has passed.
-  void note_activity(std::int64_t monotonic_ms);
+  /// Without further records, the watermark follows the clock from here, once the idle time has passed.
+  void note_activity(std::int64_t wall_ms);
+  /// Continues from the stored activity. Only the first call counts.
+  void restore_activity(std::int64_t wall_ms);
   /// When advance_idle() next makes something due.
   std::optional<std::int64_t> idle_due_ms();
   /// Moves the watermark no further than needed for that, so that as few records as possible are late.
-  void advance_idle(std::int64_t monotonic_ms);
+  void advance_idle(std::int64_t wall_ms);
 
   bool has_expiring_entries();
   /// Erases the entries whose time to live has passed.
@@ -115,10 +138,20 @@ public:
   std::optional<std::int64_t> wall_due_ms(std::int64_t expiry_delay_ms = 0);
   std::optional<std::int64_t> timer_due_ms();
   std::optional<std::int64_t> expiry_due_ms(std::int64_t delay_ms);
+  /// When the next idempotency key expires, whether or not the input is handled up to then.
+  std::optional<std::int64_t> request_due_ms();
   bool has_result();
   bool has_due_event();
   /// Erases and returns the earliest row that is due. Without `wall_ms`, only those of event time count.
   std::optional<due_row> take_due(std::optional<std::int64_t> wall_ms);
+
+  /// What the current call has done with event time.
+  struct call_effects {
+    bool is_event = false; ///< it has added to a window or a join, or has set an event timer
+    std::uint64_t dropped_late_records = 0;
+  };
+  call_effects call;
+  std::shared_ptr<waiting_rows> waiting; ///< null until a row has had to wait
 
 private:
   struct expiring_table {
@@ -128,6 +161,8 @@ private:
 
   /// Finds the reserved tables that were added since the last call.
   void refresh();
+  void store_activity();
+  std::int64_t expiry_limit_ms(const state_table* table) const { return table == requests_ ? handled_ms_ : INT64_MAX; }
   state_table* earliest_event_table();
   state_table* earliest_timer_table();
 
@@ -138,10 +173,15 @@ private:
   state_table* watermark_ = nullptr;
   state_table* idle_ = nullptr;
   state_table* results_ = nullptr;
+  state_table* requests_ = nullptr;
   std::vector<state_table*> event_tables_; ///< by name
   std::vector<expiring_table> expiring_;
   std::int64_t active_at_ms_ = 0;
   std::int64_t active_watermark_ms_ = 0;
+  std::int64_t started_ms_ = INT64_MIN;
+  std::int64_t handled_ms_ = INT64_MAX;
+  std::int64_t held_event_ms_ = 0;
+  bool is_held_ = false;
 };
 
 } // namespace troupe::worker

@@ -157,7 +157,7 @@ bool stream_machine::run_start() {
   if (!stream_.keeps_batches) {
     auto verdict = crashes_.judge_start();
     if (verdict.what == verdict_kind::refuse) {
-      refuse(verdict.why, std::nullopt);
+      refuse(verdict.why, timer_id(crashes_.crashed_timer()));
       return true;
     }
     if (verdict.what != verdict_kind::run && !enter_trial(verdict.why, verdict.what == verdict_kind::certain_trial))
@@ -244,10 +244,12 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
     is_trying_alone_ = false;
   }
   // Else the next failure could repeat a dead letter.
-  if (step.records_max != UINT64_MAX || step.dead_lettered > 0 || step.timers_dead_lettered > 0 || step.needs_commit)
+  if (step.records_max != UINT64_MAX || step.dead_lettered > 0 || step.given_up_timer != 0 || step.needs_commit)
     request_commit();
-  if (step.timers_dead_lettered > 0)
+  if (step.given_up_timer != 0) {
     history().failures.dead_timers_written();
+    crashes_.gave_up(step.given_up_timer);
+  }
   if (step.failure && has_flush()
       && (has_uncommitted_ || step.handled > 0 || step.timers_fired > 0 || step.what == timers))
     return std::nullopt; // its buffered work is gone
@@ -267,27 +269,42 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
   has_uncommitted_ |= step.has_outputs || step.has_store_changes || !step.manual_commits.empty();
   for (auto& [input, position] : step.manual_commits)
     manual_commits_[input] = std::move(position);
+  show_result(step);
+  return output_source{step.cursor ? std::optional{step.cursor->input()} : std::nullopt};
+}
+
+void stream_machine::show_result(const handler_step& step) {
   if (!step.warning.empty())
     emit(effect::warn{"actor " + settings().actor + ": instance " + std::to_string(settings().instance) + ": "
                       + step.warning});
   history().status->update([&](instance_status& status) {
     if (!step.warning.empty())
       status.last_error = step.warning;
+    if (!step.postponed.empty())
+      status.last_error = handler_failure{step.postponed}.to_string();
+    if (step.what != handler_step::kind::start && step.what != handler_step::kind::assignment
+        && (!status.blocked_at || status.blocked_at->topic.empty()))
+      status.blocked_at = timer_id(step.waiting_timer);
     status.handled += step.handled - step.dead_lettered - step.repartitioned;
     status.dead_letters += step.dead_lettered + step.timers_dead_lettered;
     status.timers = step.stored_timers;
     status.late_records += step.late_records;
+    status.dropped_late_records += step.dropped_late_records;
+    status.waiting_keys = step.waiting_keys;
+    status.waiting_since_ms = step.waiting_since_ms;
     status.watermark_ms = step.watermark_ms.value_or(-1);
     status.store_bytes = step.store_bytes;
   });
-  return output_source{step.cursor ? std::optional{step.cursor->input()} : std::nullopt};
 }
 
 /// Any other failure is left to the owner. So a consumer that has nowhere to put the input ends with the error.
 void stream_machine::output_failed(const output_failure& failure) {
-  auto has_origin = failure.origin != no_offset;
+  auto has_origin = failure.origin > no_offset;
   if (failure.is_fault_of_record && (!stream_.keeps_batches || (has_origin && settings().has_dead_letter_topic)))
-    reject_output({failure.error, has_origin ? failure.source.input : std::nullopt, failure.origin.value()});
+    reject_output({.error = failure.error,
+                   .input = has_origin ? failure.source.input : std::nullopt,
+                   .record_offset = failure.origin.value(),
+                   .timer = timer_of_origin(failure.origin)});
 }
 
 // --- commits ---
@@ -334,7 +351,14 @@ bool stream_machine::commit_crash_marks() {
 // --- crashes, failures and the end ---
 
 void stream_machine::on_crash(const handler_crash& crash) {
+  if (!crash.input)
+    crashes_.crashed_in(crash.timer);
   crashes_.crashed(crash.input, crash.record_offset, crash.signal);
+}
+
+std::optional<record_id> stream_machine::timer_id(std::uint64_t timer) const {
+  return timer != 0 ? std::optional{record_id{"", settings().instance, static_cast<std::int64_t>(timer)}}
+                    : std::nullopt;
 }
 
 void stream_machine::show_blocked(const std::optional<record_id>& record) {
@@ -363,6 +387,8 @@ void stream_machine::on_failure(const handler_failure& failure, failure_cause, b
     crashes_.cancel_try();
   if (failure.input)
     show_blocked(record_id{failure.input->topic, failure.input->partition.value(), failure.record_offset});
+  else if (failure.timer != 0)
+    show_blocked(timer_id(failure.timer));
   if (!lost_work)
     return;
   if (current_phase() == phase::finishing && stream_.keeps_batches) // there will be no retry

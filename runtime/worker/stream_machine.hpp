@@ -66,6 +66,9 @@ private:
   bool commit_crash_marks();
   bool enter_record_trial(const crash_verdict& verdict, const record_id& record);
   void refuse(const std::string& why, const std::optional<record_id>& record);
+  /// Nothing for 0.
+  std::optional<record_id> timer_id(std::uint64_t timer) const;
+  void show_result(const handler_step& step);
   void show_blocked(const std::optional<record_id>& record);
 
   const stream_settings stream_;

@@ -341,9 +341,11 @@ CAF_TEST(a cancelled call fails once and lets the next ordered one start) {
     run.cluster.place([](auto& actor) { actor.options["ordered"] = "yes"; });
     run.cluster.advance(2s);
     run.cluster.write("in", {{"a", "down"}, {"a", "fine"}, {"b", "down"}});
+    CAF_REQUIRE(run.cluster.commits(3));
     run.cluster.advance(2s);
     const auto calls = command::list_calls(admin, "a", {.key = "a"}).value();
-    CAF_REQUIRE(calls.size() == 2 && calls[0].row.error == "503" && calls[1].row.failed_attempts == 0);
+    CAF_REQUIRE_EQUAL(calls.size(), 2U);
+    CAF_CHECK(calls[0].row.error == "503" && calls[1].row.failed_attempts == 0);
     CAF_CHECK(command::list_calls(admin, "a", {.task = "other"}).value().empty()
               && !command::list_calls(admin, "none"));
     for (const auto count : {1U, 0U})

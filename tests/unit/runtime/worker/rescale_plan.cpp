@@ -4,7 +4,6 @@
 #include "runtime/worker/rescale_plan.hpp"
 
 #include "runtime/worker/homes.hpp"
-#include "runtime/worker/shared_watermark.hpp"
 #include "runtime/worker/sized_text.hpp"
 #include "tests/support/check_contains.hpp"
 
@@ -77,15 +76,4 @@ CAF_TEST(equal states of a key are still two) {
 CAF_TEST(state of two versions is not mixed) {
   CHECK_CONTAINS(plan_rescale({{{"__troupe.version/state", "2"}}, {{"state/ada", "1"}}}, {3}).error().detail,
                  "versions 1 and 2");
-}
-
-CAF_TEST(only an instance that is behind holds the shared watermark) {
-  const client::named_partition first{"in", partition_id{0}};
-  const client::named_partition second{"in", partition_id{1}};
-  const client::offset_map commits{{first, {offset{5}, no_leader_epoch, " time=50"}},
-                                   {second, {offset{9}, no_leader_epoch, " time=90"}}};
-  CAF_CHECK_EQUAL(shared_watermark_ms(commits, {{first, offset{6}}, {second, offset{10}}}), 50);
-  CAF_CHECK_EQUAL(shared_watermark_ms(commits, {{first, offset{5}}, {second, offset{9}}}), 90);
-  CAF_CHECK_EQUAL(shared_watermark_ms(commits, {{second, offset{9}}, {{"in", partition_id{2}}, offset{0}}}), 90);
-  CAF_CHECK_EQUAL(shared_watermark_ms(commits, {{second, offset{9}}, {{"in", partition_id{2}}, offset{1}}}), 0);
 }

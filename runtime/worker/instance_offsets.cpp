@@ -1,0 +1,60 @@
+#include "runtime/worker/instance_offsets.hpp"
+
+namespace troupe::worker {
+
+void instance_offsets::load(client::offset_map committed, const client::partition_set& partitions) {
+  positions_ = std::move(committed);
+  for (const auto& input : partitions) {
+    const auto [position, is_new] = positions_.try_emplace(input, client::group_offset{offset{0}});
+    marks_[input] = is_new ? crash_mark{.unread = 1} : parse_crash_mark(position->second.metadata);
+    event_ms_ = std::max(event_ms_, marks_[input].time);
+  }
+}
+
+void instance_offsets::note_step(const handler_step& step) {
+  if (!step.cursor)
+    return;
+  const auto& input = step.cursor->input();
+  if (step.has_passed_ask)
+    open_runs_.erase(input);
+  if (step.failed_ask && *step.failed_ask >= marks_[input].answered) {
+    const auto first = open_runs_.try_emplace(input, *step.failed_ask).first->second;
+    uncommitted_runs_[{input, first}] = *step.failed_ask - first + 1;
+  }
+}
+
+void instance_offsets::note_truncation(const client::named_partition& input, offset next) {
+  auto& mark = marks_[input];
+  mark.failed_asks.erase(mark.failed_asks.lower_bound(next.value()), mark.failed_asks.end());
+  for (auto& [first, length] : mark.failed_asks)
+    length = std::min(length, next.value() - first);
+  mark.answered = std::min(mark.answered, next.value());
+  open_runs_.erase(input);
+}
+
+void instance_offsets::move_to(const client::offset_map& handled, std::int64_t event_ms) {
+  event_ms_ = std::max(event_ms_, event_ms);
+  for (const auto& [input, position] : handled) {
+    positions_[input] = position;
+    marks_[input].unread = 0;
+  }
+  for (const auto& [start, length] : std::exchange(uncommitted_runs_, {})) {
+    auto& runs = marks_[start.first].failed_asks;
+    runs[start.second] = length;
+    if (runs.size() > failed_ask_runs_max)
+      runs.erase(runs.begin());
+  }
+}
+
+crash_mark instance_offsets::mark(const client::named_partition& input, const crash_tracker& crashes) const {
+  const auto& own = marks_.at(input);
+  const auto next = positions_.at(input).next;
+  auto mark = crashes.mark(input, next);
+  mark.unread = own.unread;
+  mark.time = event_ms_;
+  mark.failed_asks = own.failed_asks;
+  mark.answered = own.answered > next.value() ? own.answered : 0;
+  return mark;
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,108 @@
+#define CAF_SUITE progress
+#include "caf/test/unit_test.hpp"
+
+#include "tests/integration/worker/meter.hpp"
+
+#include <troupe/blocking.hpp>
+#include <troupe/test_handler.hpp>
+#include <troupe/transactional_producer.hpp>
+
+using namespace troupe;
+using namespace troupe::test;
+using namespace std::chrono_literals;
+
+namespace {
+
+int windowed(shop& cluster) {
+  int sum = 0;
+  for (const auto& one : cluster.records("out"))
+    sum += one.value<int>();
+  return sum;
+}
+
+/// Runs `meanwhile` while a transaction is open in partition 0 of "in".
+void behind_transaction(shop& cluster, const std::function<void()>& meanwhile) {
+  const auto& access = cluster.client().access();
+  const auto other =
+      client::spawn_transactional_producer(access.system(), access, {.topic = "in"}, {"other", 300'000}).value();
+  auto record = client::make_record("other", "window");
+  record.partition = partition_id{0};
+  caf::anon_send(other, client::send_records{0, {record}});
+  CAF_REQUIRE(client::ask<client::producer_flushed>(access, other, client::flush_producer{}));
+  meanwhile();
+  CAF_REQUIRE(client::ask<client::producer_closed>(access, other, client::close_producer{}));
+}
+
+} // namespace
+
+CAF_TEST(records behind an open transaction count in their windows) {
+  for (const std::string_view layout : {"one partition", "forwarding", "singleton"}) {
+    metering cluster{layout == "one partition" ? 1 : 2};
+    if (layout == "singleton")
+      cluster.actor.placement = metadata::actor_placement::singleton;
+    cluster.place();
+    producer writer{cluster.client()};
+    auto use = [&](int times) {
+      for (; times > 0; --times, cluster.advance(2s))
+        for (const auto partition : {0, layout == "one partition" ? 0 : 1})
+          writer.send("in", {.key = "ada", .value = "window", .partition = partition});
+    };
+    use(1);
+    behind_transaction(cluster, [&] { use(9); });
+    cluster.advance(20s);
+    CAF_CHECK_EQUAL(windowed(cluster), 20);
+  }
+}
+
+CAF_TEST(a timer waits for a transaction of more than a minute) {
+  metering cluster;
+  cluster.place();
+  CAF_REQUIRE(cluster.client().ask("a", "ada", "timer"));
+  behind_transaction(cluster, [&] {
+    cluster.write("in", {{"ada", "delete"}, {"bob", "timer"}});
+    cluster.advance(65s);
+  });
+  cluster.advance(5s);
+  CAF_CHECK_EQUAL(cluster.contents("out"), lines{"bob=timer"});
+}
+
+CAF_TEST(neither restarts nor asks keep an idle window open) {
+  metering cluster;
+  cluster.advance(std::chrono::milliseconds{10'000 - cluster.wall_ms() % 10'000});
+  cluster.write("in", {{"ada", "window"}});
+  for (int seconds = 3; seconds <= 15; seconds += 3) {
+    cluster.place([](auto& actor) { ++actor.restart_epoch; });
+    cluster.advance(3s);
+    if (seconds != 12)
+      CAF_CHECK_EQUAL(cluster.deliveries("ada"), seconds / 12);
+  }
+}
+
+CAF_TEST(an ask moves the watermark only if it is an event) {
+  auto meters = testing::test_handler::entity<meter>();
+  for (const auto time_ms : {1'000, 2'000}) {
+    meters.handle("tested", {.key = "ada", .value = "window", .timestamp = time_ms});
+    CAF_CHECK(meters.ask("ada", "read") == "0");
+  }
+  meters.ask("bob", "window");
+  CAF_CHECK(meters.ask("ada", "read") == "1" && meters.sent("out").at(0).value() == "2");
+  meters.advance(12s);
+  CAF_CHECK(meters.sent("out").at(0).key() == "bob");
+}
+
+CAF_TEST(an idempotency key outlasts a pause and a blocked record) {
+  for (const auto is_paused : {true, false}) {
+    metering cluster;
+    cluster.set_trouble("throws");
+    CAF_REQUIRE(cluster.client().ask("a", "ada", "record", {.idempotency_key = "once"}));
+    cluster.place([&](auto& actor) { actor.paused = is_paused; });
+    cluster.write("in", {{"bad", "record"}});
+    CAF_REQUIRE(cluster.client().tell("a", "ada", "record", {.idempotency_key = "once"}));
+    cluster.advance(90s);
+    cluster.actor.paused = false;
+    cluster.set_trouble("none");
+    CAF_CHECK_EQUAL(cluster.deliveries("ada"), 1);
+    cluster.advance(2s);
+    CAF_CHECK_EQUAL(cluster.client().ask("a", "ada", "record", {.idempotency_key = "once"}).value(), "2");
+  }
+}
