@@ -1,14 +1,19 @@
 #include "actors/application/actor_moves.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
+#include "actors/admin_client/poll_timer.hpp"
 #include "actors/application/committed_state.hpp"
 #include "actors/worker/actor_topics.hpp"
 #include "actors/worker/output_buffer.hpp"
 #include "runtime/worker/crash_mark.hpp"
+#include "runtime/worker/rescale_cuts.hpp"
 
 namespace troupe::command {
 
 namespace {
+
+/// Troupe's producers refresh their metadata every second. What they write until then belongs before the cuts.
+constexpr std::int64_t metadata_spread_ms = 1'200;
 
 result<void> grow_topic(admin_client& admin, const std::string& name, std::int32_t partitions) {
   auto has_all = [&] {
@@ -47,8 +52,9 @@ result<void> require_current_nodes(admin_client& admin, const metadata::actor_de
 
 class actor_rescale {
 public:
-  actor_rescale(admin_client& admin, std::string name, worker::rescale_choices choices)
-      : admin_(admin), name_(std::move(name)), choices_(std::move(choices)) {}
+  actor_rescale(admin_client& admin, std::string name, worker::rescale_choices choices,
+                admin_client::topic_offsets former_ends)
+      : admin_(admin), name_(std::move(name)), choices_(std::move(choices)), former_ends_(std::move(former_ends)) {}
 
   result<rescale_report> run(bool only_checks) {
     auto checked = check();
@@ -144,18 +150,34 @@ private:
     const auto& changelog = *state_.changelog;
     const auto replicas = static_cast<std::int16_t>(changelog.partitions.at(0).replicas.size());
     auto done = ensure_topic(admin_, {repartition_, 1, replicas, worker::repartition_configs()});
-    growing_.insert(growing_.begin(), changelog.name);
+    done = done.and_then([&] { return grow_topic(admin_, changelog.name, choices_.instances); });
     for (const auto& topic : growing_)
-      done = done.and_then([&] { return grow_topic(admin_, topic, choices_.instances); });
+      done = done.and_then([&] { return admin_.list_offsets(topic, admin_client::latest); })
+                 .and_then([&](const auto& ends) {
+                   former_ends_[topic] = ends;
+                   return grow_topic(admin_, topic, choices_.instances);
+                 });
     return done.and_then([this] { return write_moves(); }).and_then([this] {
       return grow_topic(admin_, repartition_, choices_.instances);
     });
   }
 
   result<void> write_moves() {
+    const poll_timer since_growth{&admin_, metadata_spread_ms};
+    std::vector<client::new_record> records;
+    records.reserve(writes_.size());
+    std::ranges::stable_sort(writes_, {}, &worker::changelog_write::instance);
+    for (const auto& one : std::exchange(writes_, {}))
+      records.push_back(worker::to_record({.key = one.key, .value = one.value, .partition = one.instance}));
+    since_growth.pause(metadata_spread_ms);
     auto commits = commits_of_all_inputs();
     if (!commits)
       return fail(std::move(commits));
+    if (auto cut = cut_topics(*commits, {repartition_}, worker::forwarded_stage).and_then([&] {
+          return cut_topics(*commits, inputs_, choices_.instances);
+        });
+        !cut)
+      return cut;
     atomic_write write{move_transaction(name_),
                        {},
                        name_,
@@ -164,11 +186,7 @@ private:
     write.expected_offsets = state_.commits;
     write.new_topics.push_back(*state_.changelog);
     write.new_topics.back().partitions.resize(static_cast<std::size_t>(choices_.instances));
-    auto& records = write.records[state_.changelog->name];
-    records.reserve(writes_.size());
-    std::ranges::stable_sort(writes_, {}, &worker::changelog_write::instance);
-    for (const auto& one : std::exchange(writes_, {}))
-      records.push_back(worker::to_record({.key = one.key, .value = one.value, .partition = one.instance}));
+    write.records[state_.changelog->name] = std::move(records);
     return write_atomically(admin_, std::move(write));
   }
 
@@ -188,9 +206,60 @@ private:
     return commits;
   }
 
+  result<void> cut_topics(client::offset_map& commits, const std::vector<std::string>& topics, std::int32_t stage) {
+    worker::partition_offsets cuts;
+    for (const auto& topic : topics) {
+      auto ends = admin_.list_offsets(topic, admin_client::latest);
+      auto stable = ends.and_then([&](const auto&) { return admin_.list_offsets(topic, admin_client::latest, true); });
+      if (!stable)
+        return fail(std::move(stable));
+      for (const auto& [partition, end] : *ends) {
+        const client::named_partition input{topic, partition};
+        auto cut = find_cut(input, end, (*stable)[partition]);
+        if (!cut)
+          return fail(std::move(cut));
+        commits.try_emplace(input, unread_position());
+        cuts[input] = *cut;
+      }
+    }
+    worker::add_stage(commits, stage, cuts);
+    report_.backlog += worker::backlog_of_stage(commits, stage, cuts);
+    return {};
+  }
+
+  /// Producers learn of added partitions a little later, so the cut is where the keys show that one has. If the keys
+  /// show nothing, it is the end from before the topic grew, or else the current one.
+  result<offset> find_cut(const client::named_partition& input, offset end, offset stable_end) {
+    const auto& former_ends = former_ends_[input.topic];
+    const auto former_count = static_cast<std::int32_t>(
+        former_ends.empty()
+            ? std::ranges::count(state_.commits, input.topic, [](const auto& one) { return one.first.topic; })
+            : std::ssize(former_ends));
+    if (input.topic == repartition_ || former_count == 0 || former_count == choices_.instances)
+      return end;
+    if (input.partition.value() >= former_count)
+      return offset{0};
+    const auto commit = state_.commits.contains(input) ? state_.commits.at(input) : unread_position();
+    auto from =
+        std::max(commit.next, former_ends.contains(input.partition) ? former_ends.at(input.partition) : offset{0});
+    for (const auto& [stage, cut] : worker::parse_crash_mark(commit.metadata).cuts)
+      from = std::max(from, offset{cut});
+    worker::cut_finder finder{input.partition.value(), former_count, choices_.instances};
+    auto add = [&finder](const client::received_record& one) {
+      if (one.key)
+        finder.add(one.offset, *one.key);
+    };
+    return read_committed_records(admin_, input, from, stable_end, add).map([&] {
+      if (former_ends.empty())
+        return finder.cut().value_or(end);
+      return finder.has_other_partitioner() ? from : finder.cut().value_or(std::max(from, stable_end));
+    });
+  }
+
   admin_client& admin_;
   std::string name_;
   worker::rescale_choices choices_;
+  admin_client::topic_offsets former_ends_;
   std::string repartition_ = metadata::repartition_topic(name_);
   std::vector<std::string> inputs_;
   std::vector<std::string> growing_;
@@ -203,8 +272,8 @@ private:
 } // namespace
 
 result<rescale_report> rescale_actor(admin_client& admin, const std::string& name, worker::rescale_choices choices,
-                                     bool only_checks) {
-  return actor_rescale{admin, name, std::move(choices)}.run(only_checks);
+                                     bool only_checks, admin_client::topic_offsets former_ends) {
+  return actor_rescale{admin, name, std::move(choices), std::move(former_ends)}.run(only_checks);
 }
 
 } // namespace troupe::command

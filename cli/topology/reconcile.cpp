@@ -27,6 +27,7 @@ struct operation_runner {
   admin_client& admin;
   const reconcile_options& options;
   std::string name;
+  std::shared_ptr<admin_client::topic_offsets> former_ends; ///< of the topics that earlier steps have grown
 
   static result<void> all_succeeded(const admin_client::outcomes& all) {
     auto failed = std::ranges::find_if_not(all, &admin_client::outcome::ok);
@@ -53,6 +54,8 @@ struct operation_runner {
   }
 
   result<void> operator()(topology::add_partitions how) const {
+    if (const auto readers = stateful_readers(admin, name); readers && !readers->empty())
+      (*former_ends)[name] = admin.list_offsets(name, admin_client::latest).value_or(admin_client::partition_offsets{});
     return admin.create_partitions({{name, how.total}}).and_then(&all_succeeded);
   }
 
@@ -71,7 +74,7 @@ struct operation_runner {
     return rename_actor(admin, how.from, name).map([](bool) {});
   }
   result<void> operator()(topology::rescale_actor how) const {
-    return rescale_actor(admin, name, {how.instances}).map([](const rescale_report&) {});
+    return rescale_actor(admin, name, {how.instances}, false, *former_ends).map([](const rescale_report&) {});
   }
 
   result<void> operator()(const topology::move_partitions& how) const {
@@ -181,10 +184,10 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
   auto planned = topology::make_plan(desired, *actual, options.scope, options.prune);
   if (options.explains_discards)
     explain_discards(admin, planned);
+  const auto former_ends = std::make_shared<admin_client::topic_offsets>();
   for (auto& one : planned.changes)
-    made.steps.push_back({one.what, [run = operation_runner{admin, options, one.what.name}, how = std::move(one.how)] {
-                            return std::visit(run, how);
-                          }});
+    made.steps.push_back({one.what, [run = operation_runner{admin, options, one.what.name, former_ends},
+                                     how = std::move(one.how)] { return std::visit(run, how); }});
   check_rescales(admin, desired, *actual, planned);
   defer_topics_to_links(admin, file, made.steps);
   for (auto& problem : planned.problems)

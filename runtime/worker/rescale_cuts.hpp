@@ -1,0 +1,44 @@
+// The cuts that keep each key's order through a rescale. Pure.
+//
+// After a rescale, a key's earlier records may wait in one partition while its later ones arrive in another. The
+// rescale therefore stores a cut with each committed offset. No instance reads an input past its cut until all
+// partitions have reached theirs, and it has handled what they forwarded to it.
+//
+// Cuts belong to stages, which are passed in ascending order. Stage 0 has the records that were already forwarded to
+// former homes. Stage N has the input from before the rescale to N instances.
+#pragma once
+
+#include <troupe/group_types.hpp>
+
+namespace troupe::worker {
+
+constexpr std::int32_t forwarded_stage = 0;
+
+using partition_offsets = std::map<client::named_partition, offset>;
+
+/// Adds a stage unless it has no records. A partition that lacks a cut of any stage gets its committed offset as one.
+void add_stage(client::offset_map& commits, std::int32_t stage, const partition_offsets& cuts);
+
+/// The number of offsets that are left before the cuts of this stage, in the partitions of `ends`.
+std::int64_t backlog_of_stage(const client::offset_map& commits, std::int32_t stage, const partition_offsets& ends);
+
+/// Finds the first record of a partition whose producer already knew of the added partitions.
+class cut_finder {
+public:
+  cut_finder(std::int32_t partition, std::int32_t former_count, std::int32_t count)
+      : partition_(partition), former_count_(former_count), count_(count) {}
+
+  void add(offset at, std::string_view key);
+  /// Nothing if there is no such record, or if the keys show another partitioner than that of Java and Troupe.
+  std::optional<offset> cut() const { return has_other_partitioner_ ? std::nullopt : first_moved_; }
+  bool has_other_partitioner() const { return has_other_partitioner_; }
+
+private:
+  std::int32_t partition_;
+  std::int32_t former_count_;
+  std::int32_t count_;
+  std::optional<offset> first_moved_;
+  bool has_other_partitioner_ = false;
+};
+
+} // namespace troupe::worker
