@@ -1,5 +1,5 @@
 // The requests behind a cluster_status.
-#include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/link_admin.hpp"
 #include "actors/admin_client/placement_admin.hpp"
 #include "actors/application/actor_replay.hpp"
@@ -83,6 +83,9 @@ void check_actors(admin_client& client, cluster_status& status) {
       status.actor_problems = topology::actor_problems(*workers, *actors);
       if (status.actor_problems.empty() && status.missing.empty())
         status.actor_problems = unassigned_instances(client, *actors, *workers);
+      for (const auto& [name, actor] : *actors)
+        std::ranges::move(topology::actor_warnings(*workers, actor, wall_ms_of(client)),
+                          std::back_inserter(status.warnings));
     }
 }
 

@@ -246,6 +246,34 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Actor {{ $labels.actor }} has sent records to its dead letter topic."
+      - alert: TroupeActorStalled
+        expr: sum by (job, actor) (troupe_placed_actor_stalled) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "An instance of {{ $labels.actor }} has lag and makes no progress."
+      - alert: TroupeActorKeysWaiting
+        expr: sum by (job, actor) (troupe_placed_actor_waiting_keys) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Keys of {{ $labels.actor }} keep waiting for a retry."
+      - alert: TroupeActorLateRecordsDropped
+        expr: sum by (job, actor) (increase(troupe_placed_actor_late_records_dropped_total[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Actor {{ $labels.actor }} has dropped late records."
+      - alert: TroupeActorCallsFailing
+        expr: sum by (job, actor) (troupe_placed_actor_calls_failing) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Calls of {{ $labels.actor }} keep failing. Run `troupe actor calls`."
+      - alert: TroupeActorCallsExpired
+        expr: sum by (job, actor) (increase(troupe_placed_actor_calls_expired_total[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Actor {{ $labels.actor }} has given up calls at their deadline."
       - alert: TroupeDeadLettersRefused
         expr: increase(troupe_share_dead_letter_failures_total[5m]) > 0
         for: 10m

@@ -375,6 +375,56 @@ tests:
             exp_annotations: {summary: "Actor copier has sent records to its dead letter topic."}
   - interval: 1m
     input_series:
+      - {series: 'troupe_placed_actor_stalled{job="troupe",instance="n1",actor="copier"}', values: 0x28 1x62}
+    alert_rule_test:
+      - {alertname: TroupeActorStalled, eval_time: 30m}
+      - alertname: TroupeActorStalled
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, actor: copier}
+            exp_annotations: {summary: "An instance of copier has lag and makes no progress."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_placed_actor_waiting_keys{job="troupe",instance="n1",actor="copier"}', values: 0x28 1x62}
+    alert_rule_test:
+      - {alertname: TroupeActorKeysWaiting, eval_time: 30m}
+      - alertname: TroupeActorKeysWaiting
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, actor: copier}
+            exp_annotations: {summary: "Keys of copier keep waiting for a retry."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_placed_actor_late_records_dropped_total{job="troupe",instance="n1",actor="copier"}', values: 3x30 4+1x60}
+    alert_rule_test:
+      - {alertname: TroupeActorLateRecordsDropped, eval_time: 30m}
+      - alertname: TroupeActorLateRecordsDropped
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, actor: copier}
+            exp_annotations: {summary: "Actor copier has dropped late records."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_placed_actor_calls_failing{job="troupe",instance="n1",actor="copier"}', values: 0x28 1x62}
+    alert_rule_test:
+      - {alertname: TroupeActorCallsFailing, eval_time: 30m}
+      - alertname: TroupeActorCallsFailing
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, actor: copier}
+            exp_annotations: {summary: "Calls of copier keep failing. Run `troupe actor calls`."}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_placed_actor_calls_expired_total{job="troupe",instance="n1",actor="copier"}', values: 3x30 4+1x60}
+    alert_rule_test:
+      - {alertname: TroupeActorCallsExpired, eval_time: 30m}
+      - alertname: TroupeActorCallsExpired
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, actor: copier}
+            exp_annotations: {summary: "Actor copier has given up calls at their deadline."}
+  - interval: 1m
+    input_series:
       - {series: 'troupe_share_dead_letter_failures_total{job="troupe",instance="n1"}', values: 3x30 4+60x60}
     alert_rule_test:
       - {alertname: TroupeDeadLettersRefused, eval_time: 30m}

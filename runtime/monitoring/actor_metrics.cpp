@@ -19,6 +19,7 @@ void actor_metrics::update(const std::vector<worker::instance_status>& instances
   std::lock_guard lock{mutex_};
   for (auto& [name, sum] : actors_) {
     sum.store_bytes = sum.timers = sum.state_lost = sum.open_calls = sum.failing_calls = sum.waiting = 0;
+    sum.stalled = sum.waiting_keys = 0;
     sum.states = {{worker::instance_state::running, 0}};
   }
   auto previous = std::exchange(counted_, {});
@@ -28,7 +29,8 @@ void actor_metrics::update(const std::vector<worker::instance_status>& instances
       continue;
     auto& before = previous[{now.actor, now.instance}];
     if (now.handled < before.handled || now.restarts < before.restarts || now.dead_letters < before.dead_letters
-        || now.input_gaps < before.input_gaps || now.late_records < before.late_records)
+        || now.input_gaps < before.input_gaps || now.late_records < before.late_records
+        || now.dropped_late_records < before.dropped_late_records || now.expired_calls < before.expired_calls)
       before = {}; // it was placed here again
     auto& sum = known->second;
     sum.handled += now.handled - before.handled;
@@ -36,6 +38,10 @@ void actor_metrics::update(const std::vector<worker::instance_status>& instances
     sum.dead_letters += now.dead_letters - before.dead_letters;
     sum.input_gaps += now.input_gaps - before.input_gaps;
     sum.late_records += now.late_records - before.late_records;
+    sum.dropped_late_records += now.dropped_late_records - before.dropped_late_records;
+    sum.expired_calls += now.expired_calls - before.expired_calls;
+    sum.stalled += now.stalled_input ? 1 : 0;
+    sum.waiting_keys += now.waiting_keys;
     sum.timers += now.timers;
     sum.open_calls += now.open_calls;
     sum.failing_calls += now.call_error.empty() ? 0 : 1;
@@ -78,9 +84,17 @@ void actor_metrics::collect(metrics::sink& to) const {
   by_actor("troupe_placed_actor_open_calls", kind::gauge, "Durable calls on this node that have not ended.",
            &totals::open_calls);
   by_actor("troupe_placed_actor_calls_failing", kind::gauge,
-           "Instances on this node whose oldest open call has an error.", &totals::failing_calls);
+           "Instances on this node that have an open call with an error.", &totals::failing_calls);
   by_actor("troupe_placed_actor_late_records_total", kind::counter, "Records whose windows had all closed.",
            &totals::late_records);
+  by_actor("troupe_placed_actor_late_records_dropped_total", kind::counter, "Late records that were sent to no topic.",
+           &totals::dropped_late_records);
+  by_actor("troupe_placed_actor_calls_expired_total", kind::counter, "Durable calls that have reached their deadline.",
+           &totals::expired_calls);
+  by_actor("troupe_placed_actor_stalled", kind::gauge,
+           "Instances on this node that have lag and have made no progress for a minute.", &totals::stalled);
+  by_actor("troupe_placed_actor_waiting_keys", kind::gauge,
+           "Keys on this node whose timer, window or result waits for a retry.", &totals::waiting_keys);
   by_actor("troupe_placed_actor_input_gaps_total", kind::counter, "Times that input was deleted before it was read.",
            &totals::input_gaps);
   by_actor("troupe_placed_actor_state_lost", kind::gauge, "Instances on this node whose state is lost.",

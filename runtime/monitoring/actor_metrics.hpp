@@ -32,6 +32,10 @@ private:
     std::uint64_t input_gaps = 0;
     std::uint64_t state_lost = 0;
     std::uint64_t waiting = 0;
+    std::uint64_t stalled = 0;
+    std::uint64_t waiting_keys = 0;
+    std::uint64_t dropped_late_records = 0;
+    std::uint64_t expired_calls = 0;
     std::map<worker::instance_state, std::size_t> states{};
   };
 

@@ -56,6 +56,12 @@ std::string missing_host(const metadata::actor_definition& actor, const std::vec
   return std::ranges::any_of(workers, can_host) ? "" : "none of its nodes is running with the type " + actor.type;
 }
 
+std::string describe_stall(const worker::record_id& next, const worker::instance_status& status) {
+  const auto& cause = status.slow_call.empty() ? status.last_error : status.slow_call;
+  return "has made no progress at " + next.to_string() + " for over a minute" + (cause.empty() ? "" : ": " + cause)
+         + "; see `troupe actor describe " + status.actor + "`";
+}
+
 } // namespace
 
 std::vector<std::string> actor_problems(const std::vector<worker::node_report>& workers,
@@ -71,6 +77,8 @@ std::vector<std::string> actor_problems(const std::vector<worker::node_report>& 
         by_actor.emplace(status.actor, subject + "cannot continue: " + status.last_error);
       else if (status.state == worker::instance_state::restarting && status.restarts >= restarts_of_a_problem)
         by_actor.emplace(status.actor, subject + "keeps failing: " + status.last_error);
+      else if (status.stalled_input)
+        by_actor.emplace(status.actor, subject + describe_stall(*status.stalled_input, status));
       else if (status.input_gaps > 0)
         gaps.emplace(status.actor,
                      subject + "has missed input that was deleted before it was read; `troupe actor describe "
@@ -84,6 +92,41 @@ std::vector<std::string> actor_problems(const std::vector<worker::node_report>& 
   for (const auto& [actor, text] : by_actor)
     problems.push_back("actor " + actor + ": " + text);
   return problems;
+}
+
+std::vector<std::string> actor_warnings(const std::vector<worker::node_report>& workers,
+                                        const metadata::actor_definition& actor, std::int64_t wall_ms) {
+  worker::instance_status sum;
+  for (const auto& [number, one] : instances_of(actor.name, workers)) {
+    const auto& status = one.status;
+    sum.dropped_late_records += status.dropped_late_records;
+    sum.expired_calls += status.expired_calls;
+    sum.dead_letters += status.dead_letters;
+    sum.rescale_backlog = std::max(sum.rescale_backlog, status.rescale_backlog);
+    if (status.failing_calls > 0 && status.failing_since_ms <= wall_ms - worker::progress_patience_ms) {
+      sum.failing_calls += status.failing_calls;
+      sum.call_error = status.call_error;
+    }
+    if (status.waiting_keys > 0 && status.waiting_since_ms <= wall_ms - worker::progress_patience_ms) {
+      sum.waiting_keys += status.waiting_keys;
+      sum.last_error = status.last_error;
+    }
+  }
+  std::vector<std::string> warnings;
+  auto warn = [&](auto count, const std::string& what, const std::string& advice) {
+    if (count > 0)
+      warnings.push_back("actor " + actor.name + " " + what + " (" + std::to_string(count) + ")" + advice);
+  };
+  const auto clearing = "; `troupe actor restart " + actor.name + "` clears this";
+  warn(sum.dropped_late_records, "has dropped late records", ": raise `grace`, or name a `late` topic" + clearing);
+  warn(sum.failing_calls, "has calls that keep failing",
+       ": " + sum.call_error + "; see `troupe actor calls " + actor.name + "`");
+  warn(sum.expired_calls, "has given up calls at their deadline", clearing);
+  warn(sum.waiting_keys, "has keys that keep waiting for a retry", ": " + sum.last_error);
+  warn(sum.rescale_backlog, "has a backlog from before its rescale", ", which newer input waits for");
+  if (actor.is_queue()) // the letters of other actors are counted in their topic, until they are replayed
+    warn(sum.dead_letters, "has given up records of its queue", clearing);
+  return warnings;
 }
 
 nlohmann::ordered_json actor_status(const metadata::actor_definition& actor,
@@ -126,6 +169,7 @@ nlohmann::ordered_json actor_status(const metadata::actor_definition& actor,
                     {"open_calls", status.open_calls},
                     {"oldest_call_ms", status.open_calls == 0 ? json() : json(status.oldest_call_ms)},
                     {"call_error", status.call_error},
+                    {"stalled", status.stalled_input.has_value()},
                     {"state_lost", status.is_state_lost},
                     {"slow_call", status.slow_call.empty() ? json() : json(status.slow_call)},
                     {"version", one.node.empty() || number == worker::no_instance ? json() : json(status.version)},

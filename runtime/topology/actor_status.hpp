@@ -11,10 +11,14 @@ namespace troupe::topology {
 /// A queue's instances share one lag, which is under worker::no_instance.
 using lag_by_instance = std::map<std::int32_t, std::int64_t>;
 
-/// One sentence for each actor that has failed, has lost state or input, or waits for a topic or node, and
+/// One sentence for each actor that has failed or stalled, has lost state or input, or waits for a topic or node, and
 /// for each of `actors` that is not paused and that no node can run.
 std::vector<std::string> actor_problems(const std::vector<worker::node_report>& workers,
                                         const std::map<std::string, metadata::actor_definition>& actors = {});
+
+/// Sentences about actors that run, but drop records, have calls or keys that get nowhere, or work off a rescale.
+std::vector<std::string> actor_warnings(const std::vector<worker::node_report>& workers,
+                                        const metadata::actor_definition& actor, std::int64_t wall_ms);
 
 nlohmann::ordered_json actor_status(const metadata::actor_definition& actor,
                                     const std::vector<worker::node_report>& workers,

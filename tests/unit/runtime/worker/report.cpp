@@ -22,6 +22,10 @@ CAF_TEST(members that are newer than 0.2.0 are optional) {
                 .value()
             == report);
   report.instances = {{"a", 0, instance_state::failed, 0, 0, 0, 0, "", 3, true, true, record_id{"in", 1, 2}}};
+  auto& status = report.instances.front();
+  status.stalled_input = {"in", 1, 3};
+  status.dropped_late_records = status.waiting_keys = status.failing_calls = status.expired_calls = 4;
+  status.waiting_since_ms = status.failing_since_ms = status.rescale_backlog = 5;
   report.trial = trial_claim::waiting;
   report.crashed = {{5, "a", {"in", 1, 2}}};
   CAF_CHECK(decode_report(encode_report(report)).value() == report);
