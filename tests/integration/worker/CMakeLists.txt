@@ -1,4 +1,5 @@
-troupe_test(worker SLOW actor_runs invariants rule_runs saga_runs ROOMS actors/testing runtime/topology)
+set_source_files_properties(model_runs.cpp progress_status.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+troupe_test(worker SLOW actor_runs invariants model_runs rule_runs saga_runs ROOMS actors/operations actors/testing runtime/monitoring runtime/topology)
 troupe_slow(worker/saga_runs)
 
 add_test(NAME worker/mutants-apply COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ledger/mutants.sh --check)
