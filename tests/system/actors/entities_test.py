@@ -85,7 +85,7 @@ def a_killed_rescale_and_a_rename_lose_nothing():
             command = process.launch(
                 [PROGRAM, "actor", "rescale", "a", "-p", 5, "--server", app.address], app.folder / "rescale.log"
             )
-            time.sleep(0.1 + step / 10)
+            time.sleep(0.1 + step / 4)
             command.kill()
             command.wait()
             app.run("actor", "resume", "a")
