@@ -22,7 +22,7 @@ std::vector<listed_call> calls_in(const committed_state& state,
           matches(call))
         calls.push_back(std::move(call));
     }
-  std::ranges::stable_sort(calls, {}, [](const auto& call) { return call.row.made_ms; });
+  std::ranges::sort(calls, {}, [](const auto& call) { return std::tie(call.row.made_ms, call.id); });
   return calls;
 }
 

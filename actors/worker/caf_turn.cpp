@@ -1,7 +1,5 @@
 #include "actors/worker/caf_turn.hpp"
 
-#include <troupe/entity_request.hpp>
-
 #include <spdlog/spdlog.h>
 
 namespace troupe::worker {
@@ -37,17 +35,3 @@ void caf_turn::end_if_complete() {
 }
 
 } // namespace troupe::worker
-
-namespace troupe {
-
-void detail::turn_hold::acquire() const {
-  if (turn_)
-    turn_->hold();
-}
-
-void detail::turn_hold::release(const caf::error& failure) const {
-  if (turn_)
-    turn_->release(failure);
-}
-
-} // namespace troupe

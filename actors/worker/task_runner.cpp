@@ -60,6 +60,9 @@ void task_runner::restore(state_store& stores) {
     if (const auto* row = calls.find(row_key))
       schedule_.restored(row_key, *row);
   }
+  if (stores.has_table(result_table)) // later results must not overtake those that wait
+    for (const auto& row_key : stores.table(result_table).sorted_keys())
+      state_.call_ids.sequence = std::max(state_.call_ids.sequence, sequence_of_call(split_sized(row_key).rest));
   for (const auto position : instance_.history->crashes.judge_calls(ids))
     schedule_.give_up_crashing(row_keys[position]);
 }

@@ -97,6 +97,7 @@ ROOMS = {
     "actors/simulated": ["actors/interface", "runtime/base"],
     "actors/testing": ["*"],
     "cli": ["actors/operations", "runtime/directories", "actors/application:public", "actors/application:actor_moves", "actors/application:actor_replay",
+            "actors/application:open_calls",
             "actors/worker", "actors/node", "actors/admin_client", "actors/client:public", "actors/remote:public", "runtime/client:public", "runtime/base",
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
                             "runtime/metrics", "config", "actors/builtin", "runtime/recovery", "runtime/topology", "runtime/worker",
