@@ -1,4 +1,3 @@
-set_source_files_properties(model_runs.cpp progress_status.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 troupe_test(worker SLOW actor_runs invariants model_runs rule_runs saga_runs ROOMS actors/operations actors/testing runtime/monitoring runtime/topology)
 troupe_slow(worker/saga_runs)
 
