@@ -57,7 +57,7 @@ struct replay_target {
   const metadata::actor_definition& actor;
   worker::crash_mark position; ///< it has the former names
   std::int64_t now_ms = 0;
-  std::function<std::string(std::size_t instance)> timer_input; ///< empty if there is none
+  const std::vector<std::string>& timer_inputs; ///< by instance
 };
 
 void add_replayed(const replay_target& to, const client::received_record& letter, atomic_write& write,
@@ -77,8 +77,10 @@ void add_replayed(const replay_target& to, const client::received_record& letter
   const auto partition =
       strings::to_number<std::int32_t>(last[topic.empty() ? "troupe.origin.instance" : "troupe.origin.partition"])
           .value_or(-1);
-  if (topic.empty() && (last.contains("troupe.origin.timer") || last.contains("troupe.origin.window")))
-    topic = to.timer_input(static_cast<std::size_t>(std::max(partition, 0)));
+  const auto instance = static_cast<std::size_t>(std::max(partition, 0));
+  if (topic.empty() && instance < to.timer_inputs.size()
+      && (last.contains("troupe.origin.timer") || last.contains("troupe.origin.window")))
+    topic = to.timer_inputs[instance];
   if (topic == metadata::repartition_topic(author))
     topic = metadata::repartition_topic(actor.name);
   if (std::ranges::count(actor.inputs, topic) == 0 && topic != metadata::repartition_topic(actor.name)) {
@@ -107,6 +109,7 @@ void add_replayed(const replay_target& to, const client::received_record& letter
 }
 
 result<replay_report> replay_letters(admin_client& admin, const metadata::actor_definition& actor, bool only_checks,
+                                     const result<std::vector<std::string>>& inputs,
                                      std::int64_t records_max = INT64_MAX) {
   if (actor.is_queue() || actor.dead_letter_topic.empty())
     return fail(errc::invalid_argument, actor.is_queue() ? "it is a queue" : "it has no dead_letter_topic");
@@ -122,15 +125,11 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
     return fail(std::move(starts));
   replay_report report;
   client::offset_map positions;
-  std::optional<result<std::vector<std::string>>> timer_inputs;
-  auto timer_input = [&](std::size_t instance) {
-    const auto& inputs = timer_inputs ? *timer_inputs : timer_inputs.emplace(inputs_for_timers(admin, actor));
-    return inputs && instance < inputs->size() ? (*inputs)[instance] : "";
-  };
+  const auto timer_inputs = inputs.value_or(std::vector<std::string>{});
   for (const auto& [partition, end] : *ends) {
     const client::named_partition letters{actor.dead_letter_topic, partition};
     const replay_target to{actor, worker::parse_crash_mark((*commits)[letters].metadata), wall_ms_of(admin),
-                           timer_input};
+                           timer_inputs};
     auto add = [&](const client::received_record& letter) { add_replayed(to, letter, write, report); };
     const auto from = std::max({(*commits)[letters].next, (*starts)[partition], offset{0}});
     const auto until = from + std::min(end.value() - from.value(), records_max);
@@ -139,8 +138,8 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
     write.expected_offsets[letters] = (*commits)[letters];
     positions[letters] = {end};
   }
-  if (timer_inputs && !*timer_inputs)
-    return fail(std::move(*timer_inputs));
+  if (!inputs && report.timers > 0) // only their letters need the permission for this lookup
+    return fail(inputs.error().code, inputs.error().detail);
   if (only_checks || (write.records.empty() && report.asks + report.timers == 0))
     return report;
   write.offsets = [positions](const auto&) { return positions; };
@@ -150,17 +149,18 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
 } // namespace
 
 result<std::size_t> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor) {
-  return replay_letters(admin, actor, true, counted_letters_max).map([](const replay_report& report) {
-    auto count = report.asks + report.timers;
-    for (const auto& [topic, records] : report.records)
-      count += records;
-    return count;
-  });
+  return replay_letters(admin, actor, true, std::vector<std::string>{}, counted_letters_max)
+      .map([](const replay_report& report) {
+        auto count = report.asks + report.timers;
+        for (const auto& [topic, records] : report.records)
+          count += records;
+        return count;
+      });
 }
 
 result<replay_report> replay_dead_letters(admin_client& admin, const std::string& name, bool only_checks) {
   return find_actor(admin, name).and_then([&](const metadata::actor_definition& actor) {
-    return replay_letters(admin, actor, only_checks).map_error([&](const error& why) {
+    return replay_letters(admin, actor, only_checks, inputs_for_timers(admin, actor)).map_error([&](const error& why) {
       return error{why.code, "cannot replay the dead letters of actor '" + name + "': " + why.detail};
     });
   });
