@@ -106,3 +106,13 @@ CAF_TEST(an idempotency key outlasts a pause and a blocked record) {
     CAF_CHECK_EQUAL(cluster.client().ask("a", "ada", "record", {.idempotency_key = "once"}).value(), "2");
   }
 }
+
+CAF_TEST(a record that waits for room among the idempotency keys does not keep them from expiring) {
+  metering cluster;
+  cluster.place([](auto& actor) { actor.store_max_bytes = 1'024; });
+  producer writer{cluster.client()};
+  for (int i = 0; i < 25; ++i)
+    writer.send("in", {"ada", "record", {{idempotency_header, std::string(700, 'k') + std::to_string(i)}}});
+  CAF_REQUIRE(cluster.reports("16 times store_max_bytes"));
+  CAF_CHECK(cluster.commits(25));
+}
