@@ -32,8 +32,6 @@ struct consume_arguments {
   bool is_queue = false;
   client::acknowledge_type verdict = client::acknowledge_type::accept;
   selection_arguments selecting;
-  byte_format key_format = byte_format::text;
-  byte_format value_format = byte_format::text;
 };
 
 result<read_options> to_read_options(const consume_arguments& arguments) {
@@ -117,8 +115,8 @@ struct record_printer {
     if (!is_selected.value_or(false))
       return is_selected.has_value();
     std::array<std::string, 2> converted;
-    if (!convert(arguments.key_format, shown, shown.key, shown.decoded_key, converted[0])
-        || !convert(arguments.value_format, shown, shown.value, shown.decoded_value, converted[1]))
+    if (!convert(arguments.selecting.key_format, shown, shown.key, shown.decoded_key, converted[0])
+        || !convert(arguments.selecting.value_format, shown, shown.value, shown.decoded_value, converted[1]))
       return false;
     if (arguments.is_json)
       append_json(shown, text);
@@ -269,7 +267,8 @@ void add_consume_command(CLI::App& app, invocation& chosen) {
                    "size, %h headers, "
                    "%% a percent sign; \\n \\t \\r \\0 \\\\ \\xHH ['%s\\n']")
       ->type_name("TEXT");
-  for (auto [noun, format] : {std::pair{"key", &arguments->key_format}, {"value", &arguments->value_format}})
+  for (auto [noun, format] :
+       {std::pair{"key", &arguments->selecting.key_format}, {"value", &arguments->selecting.value_format}})
     add_choice(*consume.app, "--" + std::string{noun} + "-format", *format, byte_formats_by_name(),
                "Print it as text, hex, base64, int16, int32 or int64 [text]")
         ->type_name("FORMAT");

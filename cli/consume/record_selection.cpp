@@ -102,8 +102,15 @@ result<bool> record_selection::take(const client::received_record& record, shown
     for (auto part : {schema_client::record_part::key, schema_client::record_part::value})
       if (auto done = decode(record, part, shown); !done)
         return fail(std::move(done));
-  auto key = shown.decoded_key.or_else(shown.key);
-  auto value = shown.decoded_value.or_else(shown.value);
+  if (!arguments_.pattern && arguments_.conditions.empty())
+    return true;
+  auto formatted = [](byte_format format, std::optional<std::string_view> data) {
+    return data && format != byte_format::text ? format_bytes(format, *data) : std::nullopt;
+  };
+  const auto key_text = formatted(arguments_.key_format, shown.key);
+  const auto value_text = formatted(arguments_.value_format, shown.value);
+  auto key = key_text ? std::optional<std::string_view>{*key_text} : shown.decoded_key.or_else(shown.key);
+  auto value = value_text ? std::optional<std::string_view>{*value_text} : shown.decoded_value.or_else(shown.value);
   auto has_pattern = [&](std::optional<std::string_view> text) {
     return text && RE2::PartialMatch({text->data(), text->size()}, *arguments_.pattern);
   };

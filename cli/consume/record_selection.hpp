@@ -1,6 +1,7 @@
 // Decodes consumed records by their schemas, and filters them.
 #pragma once
 
+#include "actors/operations/byte_format.hpp"
 #include "cli/common/session.hpp"
 #include "cli/consume/record_format.hpp"
 #include "runtime/schema_client/record_filter.hpp"
@@ -22,6 +23,9 @@ struct selection_arguments {
   std::string registry{};
   std::shared_ptr<const re2::RE2> pattern{};
   std::vector<schema_client::field_condition> conditions{};
+  /// Filters see a key or value as it is printed.
+  byte_format key_format = byte_format::text;
+  byte_format value_format = byte_format::text;
 
   void add_to(CLI::App& consume);
 };

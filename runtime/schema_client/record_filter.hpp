@@ -3,11 +3,10 @@
 //   condition := path operator literal         customer.country=DE, total>=100, key.id!=7
 //   operator  := "=" | "==" | "!=" | "<" | "<=" | ">" | ">="
 //
-// A path starts in the value, unless it starts with `key` or `value`. In an array, a number selects an element, and
-// otherwise any element may match. A missing field equals null.
+// Where a path meets an array without selecting an element, any element may match. A missing field equals null.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include "runtime/schema_client/field_path.hpp"
 
 #include <optional>
 #include <vector>
@@ -17,15 +16,24 @@ namespace troupe::schema_client {
 struct field_condition {
   enum class relation : std::uint8_t { equal, unequal, less, at_most, greater, at_least };
 
-  bool is_on_key = false;
-  std::string path{}; ///< empty: the whole key or value
+  field_path field{};
   relation wanted = relation::equal;
   std::string literal{};
   bool is_quoted = false; ///< it is a string, even if it looks like a number, a boolean or null
 
   /// Error: invalid_argument.
   static result<field_condition> parse(std::string_view text);
+
+  /// `document` is the key or the value, whichever the field is in.
+  bool holds_in(const schema::json::value& document) const;
 };
+
+/// By JSON's grammar, so that a postcode such as 01234 is text.
+bool is_number_text(const std::string& text);
+/// Of two such texts. Integers are compared exactly, whatever their size.
+std::partial_ordering compare_numbers(const std::string& a, const std::string& b);
+/// An RFC 3339 timestamp as the time since 1970, in units of 10^-digits seconds.
+std::optional<std::int64_t> parse_instant(std::string_view text, std::size_t digits);
 
 /// Whether all conditions hold. A key or value that is not JSON counts as one string.
 bool meets_all(const std::vector<field_condition>& conditions, std::optional<std::string_view> key,

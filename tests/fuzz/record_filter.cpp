@@ -1,4 +1,4 @@
-// A condition, a line break and a record. Of = and !=, exactly one holds.
+// A condition, a line break and a record. Of = and !=, exactly one holds. Choosing fields leaves valid JSON.
 #include "runtime/schema_client/record_filter.hpp"
 #include "runtime/base/check.hpp"
 
@@ -16,5 +16,11 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     return troupe::schema_client::meets_all({*condition}, input.substr(end), input.substr(end));
   };
   CHECK(holds(field_condition::relation::equal) != holds(field_condition::relation::unequal));
+  namespace json = troupe::schema::json;
+  for (const auto choice : {troupe::schema_client::field_choice::keep, troupe::schema_client::field_choice::drop})
+    if (auto document = json::parse(input.substr(end), json::input::schemaless_record)) {
+      choose_fields(*document, {condition->field.steps}, choice);
+      CHECK(json::parse(to_text(*document), json::input::record).has_value());
+    }
   return 0;
 }

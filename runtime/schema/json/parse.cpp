@@ -3,15 +3,25 @@
 #include "runtime/schema/json/value.hpp"
 #include "runtime/schema/limits.hpp"
 
+#include <map>
 #include <nlohmann/json.hpp>
 
 namespace troupe::schema::json {
 
 namespace {
 
+void keep_last_of_each_key(value& object) {
+  std::map<std::string, std::size_t> remaining;
+  for (const auto& member : object.items)
+    ++remaining[member.key];
+  std::erase_if(object.items, [&](const value& member) { return --remaining[member.key] > 0; });
+  object.index_members();
+}
+
 class tree_builder {
 public:
-  tree_builder(errc mistake, std::size_t max_values) : mistake_(mistake), max_values_(max_values) {}
+  tree_builder(errc mistake, std::size_t max_values, bool allows_repeated_keys)
+      : mistake_(mistake), max_values_(max_values), allows_repeated_keys_(allows_repeated_keys) {}
 
   bool null() { return add(kind::null, "null"); }
   bool boolean(bool truth) { return add(kind::boolean, truth ? "true" : "false"); }
@@ -38,7 +48,9 @@ public:
   }
 
   bool end_object() {
-    if (auto repeated = open_.back()->index_members())
+    if (auto repeated = open_.back()->index_members(); repeated && allows_repeated_keys_)
+      keep_last_of_each_key(*open_.back());
+    else if (repeated)
       return stop(mistake_, "the key " + in_quotes(open_.back()->items[*repeated].key) + " appears twice");
     return end_array();
   }
@@ -99,6 +111,7 @@ private:
 
   errc mistake_;
   std::size_t max_values_;
+  bool allows_repeated_keys_;
   std::size_t values_ = 0;
   std::vector<value*> open_;
   std::string key_;
@@ -107,14 +120,15 @@ private:
 } // namespace
 
 result<value> parse(std::string_view text, input what) {
-  auto is_record = what == input::record;
+  auto is_record = what == input::record || what == input::schemaless_record;
   auto mistake = is_record ? errc::invalid_record : errc::malformed;
   if (text.size() > limits::record_bytes)
     return fail(errc::too_large, "the JSON has " + std::to_string(text.size()) + " bytes; the limit is "
                                      + std::to_string(limits::record_bytes));
   if (auto zero = text.find('\0'); zero != text.npos) // the lexer would take it for the end
     return fail(mistake, "invalid JSON at byte " + std::to_string(zero) + ": a zero byte");
-  tree_builder builder{mistake, is_record ? limits::record_values : limits::schema_values};
+  tree_builder builder{mistake, is_record ? limits::record_values : limits::schema_values,
+                       what == input::schemaless_record};
   if (!nlohmann::json::sax_parse(text.begin(), text.end(), &builder, nlohmann::json::input_format_t::json, true,
                                  what == input::schema_with_comments))
     return tl::unexpected{std::move(builder.failure)};

@@ -32,9 +32,10 @@ struct value {
   std::optional<std::size_t> index_members() { return members.build(items, &value::key); }
 };
 
-enum class input : std::uint8_t { schema, schema_with_comments, record };
+enum class input : std::uint8_t { schema, schema_with_comments, record, schemaless_record };
 
-/// Applies the limits and the error code of the kind of input. Repeated keys are an error.
+/// Applies the limits and the error code of the kind of input. Repeated keys are an error, except in a
+/// schemaless_record, which keeps the last.
 result<value> parse(std::string_view text, input what);
 
 enum class spelling : std::uint8_t {

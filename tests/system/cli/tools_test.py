@@ -75,6 +75,9 @@ def binary_formats_agree(broker):
         console_of(broker)("records/produce", topic=name, key=text, value=text, key_format=name, value_format=name)
         shown = broker.consume(name, "--key-format", name, "--value-format", "hex", "-f", "%k %s %S;").out
         check_equal(shown, f"{text} {digits} {len(digits) // 2};" * 2, name)
+        filters = ["--where", f"key={text}", "--where", f"value={text}", "--filter", f"^{text}$"]
+        shown = broker.consume(name, "--key-format", name, "--value-format", name, *filters).out
+        check_equal(shown.split(), [text] * 2, f"filters on {name}")
         console_of(broker).refuses(400, "the value is not", "records/produce", topic=name, value="?", value_format=name)
     console_of(broker).refuses(400, "16 bits", "records/produce", topic="hex", value="32768", value_format="int16")
     check_contains(broker.refused("consume", "hex", "-o", 0, "-e", "--value-format", "int64"), "2 bytes")

@@ -50,6 +50,8 @@ CAF_TEST(a missing field is null) {
   CAF_CHECK(!holds("id=1", "not json"));
 }
 
+CAF_TEST(the last of repeated keys counts) { CAF_CHECK(holds("a=3", R"({"a":1,"b":2,"a":3})")); }
+
 CAF_TEST(a deeply nested record matches nothing) {
   CAF_CHECK(!holds("value=1", std::string(100'000, '[') + "1" + std::string(100'000, ']')));
 }
