@@ -2,6 +2,7 @@
 #include "actors/typed_records/codec_session.hpp"
 #include "actors/typed_records/generated_schema.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/schema/framing.hpp"
 #include "runtime/schema/protobuf/message_indexes.hpp"
 #include "runtime/schema/protobuf/protobuf_schema.hpp"
 
@@ -144,3 +145,14 @@ void parse_protobuf(std::string_view data, google::protobuf::Message& value) {
 }
 
 } // namespace troupe::detail
+
+namespace troupe {
+
+decoded_text codec<decoded_text>::decode(std::string_view data, const detail::record_site& site) {
+  if (!site.id_header && schema::unframe(data).value_or(schema::framed{}).id <= 0)
+    return {std::string{data}};
+  auto read = [&](typed_records::codec_session& session) { return session.schemas().decode(data, site.id_header); };
+  return {detail::read_record(site, "a record with a schema", data, read).json};
+}
+
+} // namespace troupe

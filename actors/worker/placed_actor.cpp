@@ -481,6 +481,7 @@ private:
 
 caf::actor spawn_placed_actor(placed_settings settings, std::function<void(const error&)> on_error) {
   auto& system = settings.cluster->system();
+  settings.type = settings.type.for_options(settings.definition.options);
   if (settings.repartitions()) {
     settings.definition.inputs.push_back(metadata::repartition_topic(settings.definition.name));
     settings.definition.guarantee = metadata::actor_guarantee::exactly_once; // or a store could count a record twice

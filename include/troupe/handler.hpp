@@ -406,10 +406,14 @@ constexpr handler_traits traits_of() {
 
 } // namespace detail
 
+class application;
+
 /// Creates a handler for each instance and each restart.
 class handler_type {
 public:
   using factory = std::function<std::unique_ptr<detail::any_handler>()>;
+  using option_map = std::map<std::string, std::string, std::less<>>;
+  using task_source = std::function<void(application& tasks, const option_map& options)>;
 
   /// Each handler is a copy of `prototype`.
   template <detail::handler_code T>
@@ -433,12 +437,19 @@ public:
   /// Of the application that it belongs to.
   const detail::task_table& tasks() const noexcept { return tasks_; }
 
+  /// For tasks that depend on the `options` of an actor. `add` calls add_task() whenever such an actor starts on a
+  /// node.
+  handler_type with_tasks(task_source add) const;
+  /// The type with those tasks. If adding them throws, so does the creation of each handler.
+  handler_type for_options(const option_map& options) const;
+
 private:
   friend class application;
 
   factory make_;
   handler_traits traits_;
   detail::task_table tasks_;
+  task_source task_source_;
 };
 
 } // namespace troupe

@@ -92,4 +92,17 @@ struct json_record_codec : Plain {
 
 } // namespace detail
 
+/// Reads a key or value as `troupe consume --decode` prints it: JSON if it names a schema of any format, and otherwise
+/// its own bytes.
+struct decoded_text {
+  std::string text;
+};
+
+template <>
+struct codec<decoded_text> {
+  static constexpr bool uses_schema_registry = true;
+
+  static decoded_text decode(std::string_view data, const detail::record_site& site);
+};
+
 } // namespace troupe

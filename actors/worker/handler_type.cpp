@@ -1,0 +1,29 @@
+// Tasks that depend on the options of an actor.
+#include <troupe/application.hpp>
+
+namespace troupe {
+
+handler_type handler_type::with_tasks(task_source add) const {
+  auto type = *this;
+  type.task_source_ = std::move(add);
+  return type;
+}
+
+handler_type handler_type::for_options(const option_map& options) const {
+  auto type = *this;
+  if (!task_source_)
+    return type;
+  try {
+    application own;
+    task_source_(own, options);
+    type.tasks_ = own.add("own", handler_type{make_, false}).types().at("own").tasks_;
+    type.tasks_.insert(tasks_.begin(), tasks_.end());
+  } catch (...) {
+    type.make_ = [thrown = std::current_exception()]() -> std::unique_ptr<detail::any_handler> {
+      std::rethrow_exception(thrown);
+    };
+  }
+  return type;
+}
+
+} // namespace troupe
