@@ -317,6 +317,9 @@ struct node_options {
   /// Names and passwords from JAAS or an image's variables. They are created as bootstrap_user is.
   std::vector<std::pair<std::string, std::string>> bootstrap_users{};
 
+  // --- built-in actors: docs/builtin-actors.md ---
+  std::string allowed_urls{}; ///< separated by commas; empty: http actors may call none
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }

@@ -35,6 +35,9 @@ struct entry_places {
   place of(std::string_view key) const;
 };
 
+/// The items of an actor's options that were written as lists. Its definition has them joined by commas.
+using option_lists = std::map<std::string, std::vector<std::string>, std::less<>>;
+
 struct actor_entry {
   metadata::actor_definition definition;
   entry_places places;
@@ -67,6 +70,8 @@ struct topology {
   std::vector<schema_entry> schemas = {};
   std::map<std::string, entry_places> schema_places = {}; ///< by subject
   link_entries links = {};
+  std::map<std::string, option_lists> actor_lists = {}; ///< by actor
+  std::set<std::string> builtin_actors = {};            ///< filled by prepare_builtin_actors()
 
   const node_options* find(std::string_view name) const;
   /// "n1, n2 and n3"

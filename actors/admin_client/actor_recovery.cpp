@@ -139,7 +139,7 @@ std::vector<std::string> reset_warnings(admin_client& admin, const metadata::act
       warnings.push_back("the oldest records of topic '" + input
                          + "' are deleted, so the state cannot be rebuilt from it");
   if (std::ranges::any_of(list_workers(admin).value_or(std::vector<worker::node_report>{}), [&](const auto& host) {
-        return host.has_tasks && std::ranges::count(host.types, actor.type) > 0;
+        return (host.has_tasks || actor.type == "http") && std::ranges::count(host.types, actor.type) > 0;
       }))
     warnings.emplace_back(
         "open calls are dropped, and records that are read again call their tasks again, with new ids");

@@ -1,1 +1,3 @@
-troupe_library(actors/builtin DEPENDS actors/worker config runtime/base runtime/metadata LINK re2)
+troupe_library(actors/builtin
+  DEPENDS actors/typed_records actors/worker config runtime/base runtime/metadata runtime/schema runtime/schema_client runtime/security
+  LINK re2)

@@ -1,6 +1,9 @@
 #include "actors/builtin/builtin_actors.hpp"
 
-#include "actors/builtin/file_tail.hpp"
+#include "actors/builtin/aggregate_actor.hpp"
+#include "actors/builtin/copy_actor.hpp"
+#include "actors/builtin/file_source.hpp"
+#include "actors/builtin/http_actor.hpp"
 #include "actors/builtin/line_writer.hpp"
 
 #include <troupe/application.hpp>
@@ -11,50 +14,7 @@ namespace troupe {
 
 namespace {
 
-using namespace std::chrono_literals;
 using directory_list = std::vector<std::string>;
-
-void send_to_outputs(context& in, const outgoing_message& what) {
-  for (auto& topic : in.outputs())
-    in.send(topic, what);
-}
-
-/// Null if the option is not set.
-std::unique_ptr<RE2> pattern_option(const context& in, const std::string& key) {
-  auto text = in.option(key);
-  auto pattern = text ? std::make_unique<RE2>(*text, RE2::Quiet) : nullptr;
-  if (pattern && !pattern->ok())
-    throw std::invalid_argument{"options." + key + " is not a valid regular expression: " + pattern->error()};
-  return pattern;
-}
-
-/// Newer versions of RE2 take Abseil's string_view, to which the standard one does not convert.
-bool contains_match(std::string_view text, const RE2& pattern) {
-  return RE2::PartialMatch({text.data(), text.size()}, pattern);
-}
-
-class copy_actor {
-public:
-  static constexpr bool stateless = true;
-
-  void start(context& in) {
-    filter_ = pattern_option(in, "filter");
-    key_filter_ = pattern_option(in, "key_filter");
-    exclude_ = pattern_option(in, "exclude");
-  }
-
-  void operator()(const message& input, context& in) const {
-    if ((!filter_ || contains_match(input.value(), *filter_))
-        && (!key_filter_ || contains_match(input.key(), *key_filter_))
-        && (!exclude_ || !contains_match(input.value(), *exclude_)))
-      send_to_outputs(in, input.forwarded());
-  }
-
-private:
-  std::unique_ptr<RE2> filter_;
-  std::unique_ptr<RE2> key_filter_;
-  std::unique_ptr<RE2> exclude_;
-};
 
 auto& mark_store(context& in) { return in.store<std::string, std::string>("files"); }
 
@@ -67,36 +27,6 @@ void store_mark(context& in, const std::string& key, const builtin::file_mark& m
   if (stored_mark(in, key) != mark)
     mark_store(in).put(key, mark.to_string());
 }
-
-class file_source {
-public:
-  explicit file_source(directory_list allowed) : allowed_(std::move(allowed)) {}
-
-  void start(context& in) {
-    builtin::file_location location{allowed_, in.option("path").value_or("")};
-    name_ = location.name(); // not the path, which has many spellings; a position also has a checksum
-    key_ = in.option("key").value_or(name_);
-    stored_ = mark_store(in).get(name_);
-    tail_.emplace(std::move(location), stored_);
-    poll(in);
-  }
-
-private:
-  void poll(context& in) {
-    auto lines = tail_->read();
-    for (auto& line : lines)
-      send_to_outputs(in, {.key = key_.empty() ? std::nullopt : std::optional<std::string_view>{key_}, .value = line});
-    if (auto position = tail_->position(); position != stored_)
-      mark_store(in).put(name_, stored_.emplace(std::move(position)));
-    in.after(lines.empty() ? 100ms : 1ms, [this](context& later) { poll(later); });
-  }
-
-  directory_list allowed_;
-  std::string name_;
-  std::string key_;
-  std::optional<std::string> stored_;
-  std::optional<builtin::file_tail> tail_;
-};
 
 class file_sink {
 public:
@@ -132,65 +62,117 @@ private:
   std::optional<builtin::line_writer> writer_;
 };
 
+using builtin::node_permissions;
+using builtin::option_reader;
+
+enum class topic_use : std::uint8_t { none, optional, required };
+
 struct builtin_type {
-  std::string name;
-  bool has_inputs;
-  bool has_outputs;
-  std::string_view options;
-  handler_type (*make)(const directory_list& allowed);
+  std::string_view name;
+  topic_use inputs;
+  topic_use outputs;
+  void (*read_options)(option_reader& read, const metadata::actor_definition& actor);
+  handler_type (*make)(const node_permissions& node);
 };
 
 template <class Actor>
-handler_type file_actor(const directory_list& allowed) {
-  return handler_type::from([allowed] { return Actor{allowed}; });
+handler_type file_actor(const node_permissions& node) {
+  return handler_type::from([allowed = node.directories] { return Actor{allowed}; });
 }
 
-std::vector<builtin_type> builtin_types() {
-  return {{"copy", true, true, "filter, key_filter, exclude",
-           [](const directory_list&) { return handler_type::from([] { return copy_actor{}; }); }},
-          {"file_source", false, true, "path, key", file_actor<file_source>},
-          {"file_sink", true, false, "path, key_separator", file_actor<file_sink>}};
+void read_file_source_options(option_reader& read, const metadata::actor_definition& /*actor*/) {
+  read.required_text("path");
+  read.text("key");
+  read.pattern("multiline");
 }
 
-config::mistakes check_against(const builtin_type& type, const config::actor_entry& entry) {
+void read_file_sink_options(option_reader& read, const metadata::actor_definition& /*actor*/) {
+  read.required_text("path");
+  read.text("key_separator");
+}
+
+const std::array<builtin_type, 5> builtin_types{{
+    {"copy", topic_use::required, topic_use::required, [](auto& read, const auto&) { builtin::copy_options{read}; },
+     [](const auto&) { return builtin::copy_type(); }},
+    {"aggregate", topic_use::required, topic_use::optional,
+     [](auto& read, const auto& actor) {
+       builtin::aggregate_options{read, actor.outputs};
+     },
+     [](const auto&) { return builtin::aggregate_type(); }},
+    {"http", topic_use::required, topic_use::optional, [](auto& read, const auto&) { builtin::http_options{read}; },
+     builtin::http_type},
+    {"file_source", topic_use::none, topic_use::required, read_file_source_options, file_actor<builtin::file_source>},
+    {"file_sink", topic_use::required, topic_use::none, read_file_sink_options, file_actor<file_sink>},
+}};
+
+const builtin_type* find_builtin_type(std::string_view name) {
+  const auto* found = std::ranges::find(builtin_types, name, &builtin_type::name);
+  return found == builtin_types.end() ? nullptr : found;
+}
+
+config::mistakes check_against(const builtin_type& type, const config::actor_entry& entry, option_reader& read) {
   config::mistakes found;
   auto& actor = entry.definition;
   auto add = [&](const std::string& key, const std::string& hint) {
-    found.push_back({entry.places.of(key), "actor '" + actor.name + "' is invalid", type.name + ' ' + hint});
+    found.push_back({entry.places.of(key), "actor '" + actor.name + "' is invalid", hint});
   };
-  if (actor.inputs.empty() == type.has_inputs)
-    add("inputs", type.has_inputs ? "requires inputs" : "takes no inputs");
-  if (actor.outputs.empty() == type.has_outputs)
-    add("outputs", type.has_outputs ? "requires outputs" : "takes no outputs");
+  for (auto [key, use, is_empty] :
+       {std::tuple{"inputs", type.inputs, actor.inputs.empty()}, {"outputs", type.outputs, actor.outputs.empty()}})
+    if (use == (is_empty ? topic_use::required : topic_use::none))
+      add(key, actor.type + (is_empty ? " requires " : " takes no ") + key);
   if (std::ranges::find_first_of(actor.inputs, actor.outputs) != actor.inputs.end())
-    add("outputs", "would read its own output forever");
-  if (type.options.starts_with("path") && !actor.options.contains("path"))
-    add("type", "requires options.path");
-  for (auto& [key, value] : actor.options)
-    if (std::ranges::count(metadata::split_list(type.options), key) == 0)
-      add("options." + key, "has no option '" + key + "', only " + std::string{type.options});
-    else if (RE2 pattern{value, RE2::Quiet}; type.name == "copy" && !pattern.ok())
-      add("options." + key, "requires a regular expression: " + pattern.error());
+    add("outputs", actor.type + " would read its own output forever");
+  if (actor.is_queue() && type.make(node_permissions{config::node_options{}}).traits().is_keyed())
+    add("mode", actor.type + " keeps state, so it cannot be a queue");
+  type.read_options(read, actor);
+  read.reject_unknown();
+  for (const auto& [key, message] : read.problems())
+    add(read.has(key) ? "options." + key : "type", message);
   return found;
+}
+
+/// Only a warning, because a node can also get the option from its environment.
+void warn_of_forbidden_url(config::topology& file, const config::actor_entry& entry) {
+  const auto& actor = entry.definition;
+  for (const auto& node : file.nodes)
+    if ((node.is_broker() || node.is_worker_only())
+        && (actor.nodes.empty() || std::ranges::count(actor.nodes, node.name) > 0)
+        && !node_permissions{node}.allows(actor.options.at("url")))
+      return file.warnings.push_back({entry.places.of("options.url"),
+                                      "actor '" + actor.name + "' cannot run on node " + node.name,
+                                      "add its URL to the node's allowed_urls"});
 }
 
 } // namespace
 
 void add_builtin_actors(application& to, const config::node_options& options) {
-  directory_list allowed;
-  for (auto directory : metadata::split_list(options.file_directories))
-    if (!directory.empty())
-      allowed.emplace_back(directory);
-  for (auto& type : builtin_types())
+  const node_permissions node{options};
+  for (const auto& type : builtin_types)
     if (!to.types().contains(type.name))
-      to.add(type.name, type.make(allowed));
+      to.add(std::string{type.name}, type.make(node));
 }
 
 config::mistakes check_builtin_actor(const config::actor_entry& actor) {
-  for (auto& type : builtin_types())
-    if (type.name == actor.definition.type)
-      return check_against(type, actor);
-  return {};
+  const auto* type = find_builtin_type(actor.definition.type);
+  option_reader read{actor.definition.options};
+  return type ? check_against(*type, actor, read) : config::mistakes{};
+}
+
+config::mistakes prepare_builtin_actors(config::topology& file, const application& program) {
+  config::mistakes found;
+  for (auto& entry : file.actors) {
+    auto& actor = entry.definition;
+    const auto* type = find_builtin_type(actor.type);
+    if (!type || program.types().contains(actor.type))
+      continue;
+    option_reader read{actor.options, file.actor_lists[actor.name]};
+    config::append(found, check_against(*type, entry, read));
+    actor.options = read.stored();
+    file.builtin_actors.insert(actor.name);
+    if (actor.type == "http" && file.declares_nodes && found.empty())
+      warn_of_forbidden_url(file, entry);
+  }
+  return found;
 }
 
 } // namespace troupe

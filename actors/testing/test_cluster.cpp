@@ -34,6 +34,8 @@ config::topology read_topology(const test_cluster_options& options) {
                                    : config::load_topology(options.file, request);
   if (!read)
     throw std::runtime_error{read.error().front().message()};
+  if (const auto mistakes = prepare_builtin_actors(*read, options.actors); !mistakes.empty())
+    throw std::runtime_error{mistakes.front().message()};
   auto types = options.actors;
   add_builtin_actors(types, read->nodes.front());
   for (const auto& [actor, places, former_name] : read->actors)

@@ -18,11 +18,9 @@ namespace troupe::command {
 namespace {
 
 /// For a running cluster the planner checks the brokers' limits, because it knows their values.
-config::mistakes check_resources(config::topology file, bool for_running_cluster) {
-  config::mistakes found;
-  for (auto& actor : file.actors)
-    if (!program_types().types().contains(actor.definition.type))
-      config::append(found, check_builtin_actor(actor));
+config::mistakes check_resources(config::topology& loaded, bool for_running_cluster) {
+  auto found = prepare_builtin_actors(loaded, program_types());
+  auto file = loaded;
   file.declares_nodes |= !for_running_cluster; // the default node
   auto desired = desired_state_of(file);
   auto problems = topology::check_definitions(desired);

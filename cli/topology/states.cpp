@@ -193,6 +193,7 @@ topology::desired_state desired_state_of(const config::topology& file) {
                                      node.joins()};
   for (const auto& [name, link] : file.links)
     desired.linked_topics.emplace_back(link.topics, link.excluded_topics);
+  desired.builtin_actors = file.builtin_actors;
   desired.has_all_nodes = file.declares_all_nodes;
   return desired;
 }

@@ -65,6 +65,17 @@ std::string former_actor_name(section_context& context, const toml::table& table
   return former;
 }
 
+option_lists option_lists_of(const toml::table& table) {
+  option_lists lists;
+  for (auto& [key, node] : flatten(table, {}))
+    if (node->is_array() && key.str().starts_with(metadata::actor_option_prefix)) {
+      auto& items = lists[std::string{key.str().substr(metadata::actor_option_prefix.size())}];
+      for (auto& item : *node->as_array())
+        items.push_back(item.value_or(std::string{}));
+    }
+  return lists;
+}
+
 } // namespace
 
 void take_actor(section_context& context, const toml::table& table) {
@@ -85,6 +96,7 @@ void take_actor(section_context& context, const toml::table& table) {
   auto renamed_from = former_actor_name(context, table, name);
   if (found.size() > errors_before)
     return;
+  context.into.actor_lists[name] = option_lists_of(table);
   auto actor = metadata::parse_actor(name, configs);
   if (actor)
     return context.into.actors.push_back({std::move(*actor), std::move(places), std::move(renamed_from)});

@@ -10,6 +10,7 @@
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
 #include "runtime/directories/directory_paths.hpp"
+#include "runtime/security/http_client.hpp"
 
 #include <filesystem>
 #include <utility>
@@ -74,6 +75,15 @@ void node_reading::check_allowed_hosts() {
       hosts.append(hosts.empty() ? "" : ",").append(host);
   }
   options.admin_allowed_hosts = std::move(hosts);
+}
+
+void node_reading::check_allowed_urls() {
+  for (auto url : split_trimmed(options.allowed_urls, ','))
+    if (url.find_first_of("*?#") != url.npos)
+      found.push_back({where("allowed_urls"), "'allowed_urls' contains a wildcard, a query or a fragment",
+                       "write a URL such as https://example.com/hooks, which also allows the paths below it"});
+    else if (auto valid = security::comparable_url(std::string{url}); !valid && !url.empty())
+      found.push_back({where("allowed_urls"), "'allowed_urls' contains an invalid URL", valid.error().detail});
 }
 
 void node_reading::check_cluster() {
@@ -189,6 +199,7 @@ void node_reading::check() {
     found.push_back({where("memory_bytes"), "'memory_bytes' is " + format_size(options.memory_bytes),
                      "it must be 0 or at least " + format_size(memory_min_bytes)});
   check_allowed_hosts();
+  check_allowed_urls();
   for (auto& problem : check_security_options(options))
     found.push_back({where(problem.option), "'" + std::string{problem.option} + "' is invalid", problem.message});
   check_cluster();

@@ -118,6 +118,7 @@ private:
   void supersede_kafka_listeners();
   void take_listeners(const toml::node& node);
   void check_allowed_hosts();
+  void check_allowed_urls();
   void check_cluster();
   void check_peer_address(const std::string& option, const std::string& text, bool may_be_wildcard);
   void check_join();

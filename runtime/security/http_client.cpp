@@ -2,6 +2,7 @@
 
 #include "runtime/base/bundle.hpp"
 #include "runtime/base/secrets.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/net/ip_range.hpp"
 #include "runtime/security/curl_request.hpp"
@@ -75,10 +76,20 @@ void set_content(curl_request& transfer, const http_request& request) {
   auto content = request.body;
   for (const auto& [key, value] : request.form)
     content += (content.empty() ? "" : "&") + key + "=" + percent_encoded(value);
-  if (!content.empty()) {
+  if (!content.empty() || request.method == "POST") {
     curl_easy_setopt(handle, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(content.size()));
     curl_easy_setopt(handle, CURLOPT_COPYPOSTFIELDS, content.data());
   }
+}
+
+/// libcurl cannot share connections between threads.
+CURLSH* connections_of_thread() {
+  thread_local const auto share = [] {
+    std::unique_ptr<CURLSH, freed_by<curl_share_cleanup>> created{curl_share_init()};
+    curl_share_setopt(created.get(), CURLSHOPT_SHARE, CURL_LOCK_DATA_CONNECT);
+    return created;
+  }();
+  return share.get();
 }
 
 error failure_of(CURLcode code, const std::string& cause) {
@@ -179,6 +190,22 @@ result<split_url> split_login(const std::string& url) {
   return split;
 }
 
+result<std::string> comparable_url(const std::string& url) {
+  if (!url.starts_with("http://") && !url.starts_with("https://"))
+    return fail(errc::invalid_config, "a URL must start with http:// or https://");
+  parsed_url parsed{curl_url()};
+  if (auto code = curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), CURLU_PATH_AS_IS); code != CURLUE_OK)
+    return fail(errc::invalid_config, curl_url_strerror(code));
+  if (!url_part(parsed, CURLUPART_USER).empty() || !url_part(parsed, CURLUPART_PASSWORD).empty())
+    return fail(errc::invalid_config, "a URL must not contain a user or a password");
+  const auto decoded = url_part(parsed, CURLUPART_PATH, CURLU_URLDECODE); // empty if it has a control character
+  if (decoded.empty() || decoded.find("/..") != decoded.npos || decoded.find_first_of("\\%") != decoded.npos)
+    return fail(errc::invalid_config, "a URL's path must not contain /.., %25, a backslash or a control character");
+  const auto path = url_part(parsed, CURLUPART_PATH);
+  return url_part(parsed, CURLUPART_SCHEME) + "://" + strings::lower(url_part(parsed, CURLUPART_HOST)) + ':'
+         + url_part(parsed, CURLUPART_PORT, CURLU_DEFAULT_PORT) + path + (path.ends_with('/') ? "" : "/");
+}
+
 result<http_response> http_fetch(const http_request& request) {
   curl_request transfer{request.url};
   auto* handle = transfer.handle();
@@ -188,6 +215,8 @@ result<http_response> http_fetch(const http_request& request) {
   curl_easy_setopt(handle, CURLOPT_TIMEOUT_MS, static_cast<long>(request.timeout_ms));
   curl_easy_setopt(handle, CURLOPT_WRITEFUNCTION, append_body);
   curl_easy_setopt(handle, CURLOPT_WRITEDATA, &body);
+  if (request.keeps_connection)
+    curl_easy_setopt(handle, CURLOPT_SHARE, connections_of_thread());
   set_tls_options(handle, request.security);
   if (request.allows_cleartext_login || is_private_url(request.url))
     if (auto set = set_credentials(handle, request.security); !set)
@@ -201,7 +230,9 @@ result<http_response> http_fetch(const http_request& request) {
   if (char* target = nullptr;
       request.redirects_max > 0 && curl_easy_getinfo(handle, CURLINFO_REDIRECT_URL, &target) == CURLE_OK && target)
     return follow_redirect(handle, request, target);
-  return http_response{transfer.status(), std::move(body.text)};
+  curl_off_t retry_after_s = 0;
+  curl_easy_getinfo(handle, CURLINFO_RETRY_AFTER, &retry_after_s);
+  return http_response{transfer.status(), std::move(body.text), retry_after_s};
 }
 
 } // namespace troupe::security

@@ -24,11 +24,14 @@ struct http_request {
   std::string body = {};
   /// Sends the password or token also if the URL is not private.
   bool allows_cleartext_login = false;
+  /// Leaves the connection open for later requests of this thread.
+  bool keeps_connection = false;
 };
 
 struct http_response {
   int status = 0;
   std::string body;
+  std::int64_t retry_after_s = 0; ///< from the header Retry-After
 };
 
 /// Whether the URL uses HTTPS, or HTTP to a loopback address.
@@ -48,6 +51,10 @@ struct split_url {
 
 /// Takes the login out of an http: or https: URL without a query. The error does not quote the URL.
 result<split_url> split_login(const std::string& url);
+
+/// The URL as SCHEME://HOST:PORT/PATH/, so that one is below another if it starts with it. Refuses a login, and a path
+/// that a server could resolve to another directory. The error does not quote the URL.
+result<std::string> comparable_url(const std::string& url);
 
 /// Errors: timed_out, io_error; too_large for the response; invalid_config for a TLS setting.
 result<http_response> http_fetch(const http_request& request);

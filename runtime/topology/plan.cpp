@@ -1,6 +1,7 @@
 #include "runtime/topology/plan.hpp"
 
 #include "runtime/metadata/topic_traits.hpp"
+#include "runtime/topology/builtin_plan.hpp"
 #include "runtime/topology/checks.hpp"
 #include "runtime/topology/node_plan.hpp"
 #include "runtime/worker/report.hpp"
@@ -69,6 +70,8 @@ public:
       if (former)
         rename(*former, name);
       check_topics(wanted);
+      if (auto older = check_older_hosts(wanted, actual_); older && desired_.builtin_actors.contains(name))
+        plan_.problems.push_back(std::move(*older));
       // While a cluster starts, the node with the type may not be up yet.
       if (scope_ == plan_scope::everything)
         check_hosts(wanted, existing && existing->type == wanted.type && existing->nodes == wanted.nodes);
@@ -304,6 +307,8 @@ private:
     }
     if (what.discards_data)
       what.details.emplace_back("keys move to other instances, but their state does not");
+    if (existing && has_state(owner) && desired_.builtin_actors.contains(wanted.name))
+      note_unfit_state(*existing, wanted, what);
     if (!wanted.is_queue() && !is_singleton(wanted) && input_sizes(wanted).size() > 1)
       what.details.emplace_back(
           "warning: the inputs differ in their partition counts, so equal keys reach different instances");

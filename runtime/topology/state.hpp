@@ -36,6 +36,7 @@ struct desired_state {
   bool has_all_nodes = false;
   std::vector<metadata::name_filter> linked_topics = {}; ///< what each declared link selects
   std::map<std::string, std::string> former_names = {};  ///< of actors, by the declared name
+  std::set<std::string> builtin_actors = {};             ///< those whose type the program has not replaced
 };
 
 struct partition_state {

@@ -1,4 +1,6 @@
-// The actor types of actors.py and keyed_count.py, and a client:  compare-actor-load MEASUREMENT SERVERS SECONDS
+// The actor types of actors.py, builtin_actors.py and keyed_count.py, and a client:
+//
+//     compare-actor-load MEASUREMENT SERVERS SECONDS
 #include "examples/transfers.hpp"
 
 #include <algorithm>
@@ -7,6 +9,8 @@
 #include <random>
 #include <semaphore>
 #include <thread>
+
+#include <re2/re2.h>
 
 namespace {
 
@@ -42,6 +46,45 @@ void join_name(const troupe::message& order, troupe::context& context) {
   context.send("order-counts", order.key(),
                context.table<std::string, std::string>("customers").get(order.key()).value());
 }
+
+struct web_request {
+  std::int64_t status = 0;
+  std::int64_t bytes = 0;
+};
+TROUPE_JSON(web_request, status, bytes)
+
+void parse_request(const troupe::message& line, troupe::context& context) {
+  static const RE2 pattern{context.option("parse").value()};
+  std::string path;
+  web_request request;
+  if (!RE2::PartialMatch({line.value().data(), line.value().size()}, pattern, &path, &request.status, &request.bytes))
+    throw troupe::decode_error{"a request", line.value()};
+  context.send("out", path, request);
+}
+
+struct traffic {
+  std::int64_t count = 0;
+  std::int64_t sum = 0;
+};
+TROUPE_JSON(traffic, count, sum)
+
+struct sum_traffic {
+  troupe::windows<traffic> seconds{"seconds",
+                                   troupe::tumbling{std::chrono::seconds{1}},
+                                   {.grace = std::chrono::seconds{5}, .idle = std::chrono::seconds{5}}};
+
+  static troupe::new_key key_of(const troupe::message& input) {
+    return {std::to_string(input.value<web_request>().status)};
+  }
+  void operator()(const troupe::message& input, troupe::context& context) const {
+    seconds.update(input, context, [&](traffic& total) {
+      total = {total.count + 1, total.sum + input.value<web_request>().bytes};
+    });
+  }
+  static void closed(const troupe::window& done, troupe::context& context) {
+    context.send("out", done.key(), done.value());
+  }
+};
 
 /// Each record adds its value's number of entries, of 10,000 random bytes each.
 struct hoarder {
@@ -237,6 +280,8 @@ int main(int argc, char** argv) {
       .add("answer_count", answer_count)
       .add<windowed_counter>("windows")
       .add("join", join_name)
+      .add("parse_request", parse_request)
+      .add<sum_traffic>("sum_traffic")
       .add<hoarder>("hoarder")
       .run(argc, argv);
 }

@@ -1,1 +1,2 @@
 troupe_system_tests(topology)
+troupe_slow(topology/builtin_actors)

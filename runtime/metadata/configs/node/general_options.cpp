@@ -18,6 +18,8 @@ constexpr node_row general_rows[] = {
         "A Kafka client.properties with the credentials with which node, up, plan and apply connect to the cluster."},
     node_row{"file_directories", option_kind::list, &node_options::file_directories, 0, 0, "",
              "Directories that file_source and file_sink may use on this node; none by default."},
+    node_row{"allowed_urls", option_kind::list, &node_options::allowed_urls, 0, 0, "",
+             "URLs that http actors may call from this node, each with the paths below it; none by default."},
     node_row{"rack", text, &node_options::rack, 0, 0, "",
              "The node's rack. A partition's replicas are spread across racks."},
     node_row{"data_directory", text, &node_options::data_directory, 0, 0, "",

@@ -1,1 +1,1 @@
-troupe_test(builtin ROOMS actors/builtin)
+troupe_test(builtin ROOMS actors/builtin actors/testing)

@@ -67,6 +67,28 @@ CAF_TEST(partitions can only be added) {
   CAF_CHECK_EQUAL(summary(), "?topic t partitions");
 }
 
+CAF_TEST(new options of an aggregate are marked unless its state fits them) {
+  actual.workers[1].types.insert("aggregate");
+  actual.topics["a-changelog"] = actual.topics["t"];
+  auto& actor = desired.actors["a"] = actual.actors["a"] = {"a", "aggregate", {"t"}};
+  desired.builtin_actors = {"a"};
+  actor.options = {{"grace", "1s"}};
+  CAF_CHECK(summary().starts_with("~a["));
+  actor.options = {{"sum", "bytes"}};
+  CAF_CHECK(summary().starts_with("~a![") && summary().find("troupe actor reset a") != std::string::npos);
+  desired.builtin_actors.clear();
+  CAF_CHECK(summary().starts_with("~a["));
+}
+
+CAF_TEST(an option is refused while an older node would ignore it) {
+  actual.workers[1].types.insert("aggregate");
+  auto& actor = desired.actors["a"] = {.name = "a", .type = "copy", .inputs = {"t"}, .options = {{"drop", "password"}}};
+  desired.builtin_actors = {"a"};
+  CAF_CHECK_EQUAL(summary(), "?actor a options.drop");
+  actor.nodes = {"n1"};
+  CAF_CHECK(summary().starts_with("+a["));
+}
+
 CAF_TEST(configs that discard records are marked) {
   auto& configs = desired.topics["t"].configs;
   configs = {{"retention.ms", "-1"}};

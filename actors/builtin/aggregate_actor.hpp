@@ -1,0 +1,26 @@
+// The type `aggregate`, which keeps totals for each group of records, in windows or for ever.
+#pragma once
+
+#include "actors/builtin/totals.hpp"
+
+#include <troupe/windows.hpp>
+
+namespace troupe::builtin {
+
+struct aggregate_options {
+  aggregate_options(option_reader& read, const std::vector<std::string>& outputs);
+
+  std::vector<field_condition> where;
+  bool is_by_record_key;
+  std::vector<field_path> by;
+  totals figures;
+  std::chrono::milliseconds window; ///< 0: running totals
+  std::chrono::milliseconds advance;
+  window_options closing;
+  std::vector<field_path> time; ///< at most one
+  std::string time_format;
+};
+
+handler_type aggregate_type();
+
+} // namespace troupe::builtin

@@ -1,0 +1,25 @@
+// The type `copy`, which filters, parses, re-keys and trims records.
+#pragma once
+
+#include "actors/builtin/record_fields.hpp"
+
+namespace troupe::builtin {
+
+/// The steps apply in the order of the members.
+struct copy_options {
+  explicit copy_options(option_reader& read);
+
+  std::unique_ptr<RE2> filter;
+  std::unique_ptr<RE2> key_filter;
+  std::unique_ptr<RE2> exclude;
+  std::unique_ptr<RE2> parse;
+  std::vector<field_path> numbers;
+  std::vector<field_condition> where;
+  std::vector<field_path> key;
+  std::vector<field_path> fields;
+  std::vector<field_path> drop;
+};
+
+handler_type copy_type();
+
+} // namespace troupe::builtin

@@ -1,0 +1,60 @@
+// Reads the options of a built-in actor. The same code checks a topology file and configures a running actor.
+//
+// A definition holds only text. It has a list as a JSON array, and a list of expressions as their alternation.
+#pragma once
+
+#include "config/topology.hpp"
+#include "runtime/schema_client/record_filter.hpp"
+
+#include <chrono>
+
+#include <re2/re2.h>
+
+namespace troupe::builtin {
+
+using schema_client::field_condition;
+using schema_client::field_path;
+
+/// A getter notes an invalid value as a problem and returns a harmless one.
+class option_reader {
+public:
+  /// Of an option's key, and a message that names it.
+  using problem_list = std::vector<std::pair<std::string, std::string>>;
+
+  explicit option_reader(metadata::actor_configs options, config::option_lists lists = {})
+      : options_(std::move(options)), lists_(std::move(lists)) {}
+
+  bool has(std::string_view key) const { return options_.contains(key); }
+  std::string text(const std::string& key, const std::string& by_default = {});
+  std::string required_text(const std::string& key);
+  std::chrono::milliseconds duration(const std::string& key, std::chrono::milliseconds by_default,
+                                     std::int64_t least_ms = 1);
+  /// Null if the option is not set. A list matches what any of its items matches.
+  std::unique_ptr<RE2> pattern(const std::string& key);
+  std::vector<field_path> fields(const std::string& key);
+  /// Refuses a field of the record's key.
+  std::vector<field_path> value_fields(const std::string& key);
+  std::vector<field_condition> conditions(const std::string& key);
+
+  /// `why` continues "options.KEY".
+  void reject(const std::string& key, const std::string& why);
+  /// Rejects the options that no getter has asked for.
+  void reject_unknown();
+  const problem_list& problems() const { return problems_; }
+  /// Throws std::invalid_argument with the first problem.
+  void require_valid() const;
+  /// The options as a definition holds them.
+  const metadata::actor_configs& stored() const { return options_; }
+
+private:
+  std::vector<std::string> list(const std::string& key);
+  template <class Item>
+  std::vector<Item> parsed_list(const std::string& key);
+
+  metadata::actor_configs options_;
+  config::option_lists lists_;
+  std::vector<std::string> known_;
+  problem_list problems_;
+};
+
+} // namespace troupe::builtin

@@ -1,0 +1,14 @@
+// What a plan must know about the options of the built-in actor types.
+#pragma once
+
+#include "runtime/topology/plan.hpp"
+
+namespace troupe::topology {
+
+/// Marks a change of an aggregate's options that its stored results do not fit.
+void note_unfit_state(const metadata::actor_definition& before, const metadata::actor_definition& after, change& what);
+
+/// A node of release 0.5.0 or earlier would ignore newer options, and copy a field that is to be dropped.
+std::optional<problem> check_older_hosts(const metadata::actor_definition& actor, const cluster_state& actual);
+
+} // namespace troupe::topology

@@ -1,0 +1,205 @@
+#define CAF_SUITE records
+
+#include "actors/builtin/builtin_actors.hpp"
+#include "actors/builtin/http_endpoint.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/schema/framing.hpp"
+
+#include <troupe/test_cluster.hpp>
+#include <troupe/test_handler.hpp>
+
+#include "caf/test/unit_test.hpp"
+
+using namespace troupe;
+using namespace std::chrono_literals;
+
+namespace {
+
+/// The options start at line 7.
+std::string file_with(const std::string& type, const std::string& options) {
+  return "[[actor]]\nname = 'a'\ntype = '" + type + "'\ninputs = ['in']\noutputs = ['out', 'late']\n[actor.options]\n"
+         + options + "\n[[topic]]\nname = 'in'\n[[topic]]\nname = 'out'\n[[topic]]\nname = 'late'\n";
+}
+
+std::string lines_of(const std::vector<message>& records) {
+  return strings::join(records, "\n", [](const message& one) {
+    return std::string{one.key()}.append(" ").append(one.has_value() ? one.value() : "tombstone");
+  });
+}
+
+testing::test_handler started(const std::string& type, const std::string& options) {
+  auto file = config::parse_topology(file_with(type, options), "f").value();
+  CAF_REQUIRE(prepare_builtin_actors(file, {}).empty());
+  application program;
+  add_builtin_actors(program, {});
+  return testing::test_handler{program.types().at(type), file.actors.front().definition};
+}
+
+using value_list = std::vector<std::optional<std::string_view>>;
+
+/// What the last value has sent, or its error.
+std::string outcome(const std::string& type, const std::string& options, const value_list& values) {
+  auto actor = started(type, options);
+  try {
+    for (const auto& value : values) {
+      actor.sent("out");
+      actor.handle("in", {"k", value});
+    }
+  } catch (const decode_error& thrown) {
+    return thrown.what();
+  }
+  return lines_of(actor.sent("out"));
+}
+
+std::string copied(const std::string& options, std::optional<std::string_view> value) {
+  return outcome("copy", options, {value});
+}
+
+void check_has(const std::string& text, const std::string& part) {
+  CAF_CHECK_EQUAL(text.find(part) == text.npos ? text : part, part);
+}
+
+} // namespace
+
+CAF_TEST(a wrong option is reported with its line) {
+  for (const auto& [type, options, message] : std::vector<std::array<std::string, 3>>{
+           {"copy", "exlude = 'a'", "did you mean 'exclude'?"},
+           {"copy", "exclude = ['(', ')']", "not a valid regular expression"},
+           {"copy", "exclude = []", "empty list"},
+           {"copy", "fields = []", "empty list"},
+           {"copy", "parse = '(a)'", "named group"},
+           {"copy", "drop = 'b'\nparse = '(?P<a>.)'", "not a group"},
+           {"copy", "drop = 'key'", "value.key"},
+           {"copy", "drop = 'value'", "value.value"},
+           {"copy", "where = ['a=1', 'b']", "'b' is not a condition"},
+           {"aggregate", "window = 60", "with a unit"},
+           {"aggregate", "window = ['1s', '2s']", "not a list"},
+           {"aggregate", "grace = '1s'", "needs options.window"},
+           {"aggregate", "advance = '2s'\nwindow = '1s'", "must fit"},
+           {"aggregate", "late = 'other'\nwindow = '1s'", "one of the actor's outputs"},
+           {"http", "url = 'service.test/a'", "must start with"},
+           {"http", "url = 'http://ada:secret@service.test'", "password"},
+           {"http", "token_file = 't'\nurl = 'http://service.test'", "https://"},
+           {"http", "content_type = \"a/b\\nc: d\"\nurl = 'http://service.test'", "media type"},
+           {"http", "concurrency = 0\nurl = 'http://service.test'", "from 1 to"}}) {
+    auto file = config::parse_topology(file_with(type, options), "f").value();
+    const auto found = strings::join(prepare_builtin_actors(file, {}), "\n", &config::mistake::message);
+    check_has(found, "at line 7,");
+    check_has(found, message);
+  }
+}
+
+CAF_TEST(a type of the program keeps its name and its lists) {
+  auto file = config::parse_topology(file_with("aggregate", "sum = ['a', 'b']\nown = 1"), "f").value();
+  CAF_CHECK(prepare_builtin_actors(file, application{}.add("aggregate", [](const message&) {})).empty());
+  CAF_CHECK_EQUAL(file.actors.front().definition.options.at("sum"), "a,b");
+}
+
+CAF_TEST(each item of a list counts and may contain commas) {
+  for (const auto* value : {"PASSWORD=1", "token=2", "xx"})
+    CAF_CHECK_EQUAL(copied("exclude = ['(?i)password', 'token', 'x{2,3}']", value), "");
+  CAF_CHECK_EQUAL(copied("exclude = ['(?i)password', 'token']", "TOKEN"), "k TOKEN");
+  CAF_CHECK_EQUAL(copied("filter = ['a', 'b']\nkey_filter = ['j', 'k']", "b"), "k b");
+  CAF_CHECK_EQUAL(copied("where = ['value=a,b', 'key=k']", "a,b"), "k a,b");
+  CAF_CHECK_EQUAL(copied("where = ['value=a,b', 'key=j']", "a,b"), "");
+}
+
+CAF_TEST(copy parses and selects and sets the key) {
+  const std::string options = "parse = ['^(?P<path>/\\w*) (?P<n>\\S+)$', '^HEAD (?P<path>.*)']\nnumbers = 'n'\n"
+                              "where = 'path!=/health'\nkey = 'path'\nfields = 'n'";
+  for (const auto* line : {"/a 7", "/a +007\r", "\xEF\xBB\xBF/a 7"})
+    CAF_CHECK_EQUAL(copied(options, line), R"(/a {"n":7})");
+  CAF_CHECK_EQUAL(copied(options, "HEAD /b"), R"(/b {"n":null})");
+  CAF_CHECK_EQUAL(copied(options, "/health 1"), "");
+  check_has(copied(options, "other"), "does not match");
+  for (const auto* line : {"/a -", "/a 1,5", "/a nan", "/a 1e999"})
+    check_has(copied(options, line), "is not a number");
+}
+
+CAF_TEST(copy chooses fields and keeps the rest as it is) {
+  constexpr auto order = R"({"z":123456789012345678901.10,"a.b":1,"a":{"b":2},"items":[{"p":1,"q":2},{"p":3}]})";
+  CAF_CHECK_EQUAL(copied("drop = ['a.b', 'items.p', 'none']", order),
+                  R"(k {"z":123456789012345678901.10,"a":{},"items":[{"q":2},{}]})");
+  CAF_CHECK_EQUAL(copied("fields = 'items.1.p'\nkey = ['key', 'items.0.q']", order), R"(["k",2] {"items":[{"p":3}]})");
+  CAF_CHECK_EQUAL(copied("drop = 'p'", R"({"p":1,"p":2})"), "k {}");
+  CAF_CHECK_EQUAL(copied("drop = 'p'", std::nullopt), "k tombstone");
+  for (const auto* options : {"drop = 'p'", "fields = 'p'", "where = 'p=1'", "key = 'p'"})
+    check_has(copied(options, R"({"p":1)"), "invalid JSON");
+  check_has(copied("key = 'none'", order), "the field is missing");
+}
+
+CAF_TEST(sums are exact) {
+  for (const auto& [a, b, sum] :
+       std::vector<std::array<std::string, 3>>{{"9007199254740992", "1", "9007199254740993"},
+                                               {"9223372036854775807", "13", "9223372036854775820"},
+                                               {"0.1", "\"0.2\"", "0.3"},
+                                               {"-1.5", "1.5", "0"},
+                                               {"1e3", "-0.25", "999.75"},
+                                               {"99.5", "0.5", "100"}})
+    CAF_CHECK_EQUAL(outcome("aggregate", "sum = 'value'", {a, b}), R"(k {"count":2,"sum":{"value":)" + sum + "}}");
+}
+
+CAF_TEST(totals cover the selected records of a group) {
+  const std::string options = "by = 'g'\nwhere = ['key=k', 'skip=null']\nmin = 'n'\nmax = 'n'\nmean = 'n'\nlast = 'n'";
+  CAF_CHECK_EQUAL(
+      outcome("aggregate", options, {R"({"g":1,"n":10})", R"({"skip":1})", R"({"g":2,"n":5})", R"({"g":1,"n":9})"}),
+      R"(1 {"count":2,"sum":{"n":19},"min":{"n":9},"max":{"n":10},"mean":{"n":9.5},"last":{"n":9}})");
+  for (const auto* value : {R"({"g":1})", R"({"n":1})", R"({"g":1,"n":null})", R"({"g":1,"n":""})", "text"})
+    check_has(outcome("aggregate", options, {value}), "cannot decode");
+  CAF_CHECK_EQUAL(outcome("aggregate", "by = []", {"text", std::nullopt}), R"(all {"count":2})");
+  CAF_CHECK_EQUAL(started("aggregate", "").ask("k", "text").value(), R"({"count":1})");
+}
+
+CAF_TEST(a window closes on a quiet input whatever the format of its times) {
+  for (const auto& [format, time] : std::vector<std::array<std::string, 2>>{
+           {"", "61000"},
+           {"", "1970-01-01T01:01:01.123456+01:00"},
+           {"time_format = '%s'", "61.5"},
+           {"time_format = '%d/%b/%Y:%H:%M:%S %z'", "01/JAN/1970:02:01:01 +0200"}}) {
+    const auto options = "window = '1min'\ntime = 'value'\nlate = 'late'\n" + format;
+    auto actor = started("aggregate", options);
+    actor.tell("k", time);
+    actor.advance(2min);
+    actor.tell("k", time);
+    CAF_CHECK_EQUAL(lines_of(actor.sent("out")), R"(k {"start":60000,"end":120000,"count":1})");
+    CAF_CHECK_EQUAL(lines_of(actor.sent("late")), "k " + time);
+    check_has(outcome("aggregate", options, {"noon"}), "is not a time");
+  }
+}
+
+CAF_TEST(an excluded record closes windows but needs no time) {
+  CAF_CHECK_EQUAL(
+      outcome("aggregate", "window = '1s'\ntime = 't'\nwhere = 'n=1'", {R"({"t":5,"n":1})", "{}", R"({"t":9000})"}),
+      R"(k {"start":0,"end":1000,"count":1})");
+}
+
+CAF_TEST(records with a schema are summed and a sum that is added later is never partial) {
+  testing::test_cluster cluster{{.topology = file_with("aggregate", "by = 'n'")}};
+  cluster.call_schema_registry(
+      "POST", "/subjects/in-value/versions",
+      R"({"schema":"{\"type\":\"record\",\"name\":\"r\",\"fields\":[{\"name\":\"n\",\"type\":\"int\"}]}"})");
+  cluster.write("in", {{"k", schema::frame(1, "\x02")}});
+  CAF_REQUIRE(cluster.run_until([&] { return cluster.records("out").size() == 1; }));
+  auto changed = cluster.definition("a");
+  changed.options["sum"] = "n";
+  cluster.define(changed);
+  cluster.advance(5s);
+  cluster.write("in", {{"k", schema::frame(1, "\x02")}, {"k", schema::frame(1, "\x04")}});
+  CAF_REQUIRE(cluster.run_until([&] { return cluster.records("out").size() == 3; }));
+  CAF_CHECK_EQUAL(lines_of(cluster.records("out")),
+                  "1 {\"count\":1}\n1 {\"count\":2}\n2 {\"count\":1,\"sum\":{\"n\":2}}");
+}
+
+CAF_TEST(a node allows only the URLs below those that it lists) {
+  config::node_options options;
+  CAF_CHECK(!builtin::node_permissions{options}.allows("https://a.test/hooks"));
+  options.allowed_urls = "https://a.test/hooks,http://b.test:80";
+  const builtin::node_permissions node{options};
+  for (const auto* url : {"https://a.test/hooks", "https://A.test:443/hooks/x%20y?z=1", "http://b.test"})
+    CAF_CHECK(node.allows(url));
+  for (const auto* url : {"http://a.test/hooks", "https://a.test/hooks2", "https://a.test/?/hooks",
+                          "https://a.test/hooks/../x", "https://a.test/hooks/%2e%2E/x", "https://a.test/hooks/..;/x",
+                          "http://b.test:8080", "http://b.test.c.test", "http://b.test:80@c.test"})
+    CAF_CHECK(!node.allows(url));
+  CAF_CHECK(!config::parse_topology("[[node]]\nallowed_urls = ['a.test']", "f"));
+}
