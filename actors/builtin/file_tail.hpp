@@ -1,9 +1,11 @@
-// Reads the lines of a growing file, across rotation by rename or by copy and truncate.
+// Reads the lines of one growing file across its rotations: a log_follower for callers without a clock.
 #pragma once
 
 #include "actors/builtin/user_file.hpp"
 
 namespace troupe::builtin {
+
+class log_follower;
 
 class file_tail {
 public:
@@ -22,29 +24,9 @@ public:
   std::string position() const;
 
 private:
-  struct generation {
-    std::string name;
-    file_mark end;
-  };
-
-  struct finished_file {
-    user_file file;
-    file_mark end;
-  };
-
-  /// The files that have data: NAME.1, NAME-20260131 and so on, oldest first, then NAME.
-  std::vector<generation> generations() const;
-  std::optional<user_file> find_current() const;
-  std::optional<user_file> find_next() const;
-  bool is_rotated(const user_file& file) const;
-  bool is_finished(const generation& one) const;
-  void finish(user_file file, file_mark end);
-  std::vector<std::string> read_late_lines();
-
-  file_location location_;
-  file_mark position_;
-  std::optional<user_file> current_;    ///< the file of the position, if it still exists
-  std::vector<finished_file> finished_; ///< oldest first
+  std::shared_ptr<log_follower> follower_;
+  std::string position_;
+  std::int64_t now_ms_ = 0;
 };
 
 } // namespace troupe::builtin

@@ -1,5 +1,6 @@
 #include "actors/builtin/user_file.hpp"
 
+#include "actors/builtin/gzip_reader.hpp"
 #include "runtime/base/crc32c.hpp"
 
 #include <algorithm>
@@ -16,8 +17,6 @@ namespace fs = std::filesystem;
 
 constexpr std::int64_t checksummed_bytes = 1024;
 
-fs::path descriptor_path(const user_file& file) { return "/proc/self/fd/" + std::to_string(file.descriptor()); }
-
 user_file open_allowed_directory(const std::vector<std::string>& allowed, const fs::path& file) {
   if (allowed.empty())
     throw std::runtime_error{"cannot use " + file.string() + ": file_directories is not set on this node"};
@@ -31,7 +30,7 @@ user_file open_allowed_directory(const std::vector<std::string>& allowed, const 
   auto path = fs::weakly_canonical(fs::absolute(allowed.front() / file).parent_path());
   require_allowed(path);
   user_file directory{::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC), path};
-  require_allowed(fs::read_symlink(descriptor_path(directory))); // the path may have changed since the first check
+  require_allowed(fs::read_symlink(directory.descriptor_path())); // the path may have changed since the first check
   return directory;
 }
 
@@ -69,7 +68,15 @@ std::int64_t user_file::modified_ns() const {
   return time.tv_sec * 1'000'000'000 + time.tv_nsec;
 }
 
+void user_file::unpack(std::function<void()> on_progress) {
+  gzip_ = std::make_shared<gzip_reader>(*this, std::move(on_progress));
+}
+
+bool user_file::is_damaged() const { return gzip_ && gzip_->is_damaged(); }
+
 std::string user_file::read(std::int64_t offset, std::int64_t size) const {
+  if (gzip_)
+    return gzip_->read(offset, size);
   std::string data(static_cast<std::size_t>(std::clamp<std::int64_t>(status().st_size - offset, 0, size)), '\0');
   auto count = ::pread(descriptor(), data.data(), data.size(), offset);
   check(count, "read");
@@ -83,7 +90,8 @@ file_mark user_file::mark(std::int64_t offset) const {
 }
 
 bool user_file::matches(const file_mark& earlier) const {
-  return status().st_size >= earlier.offset && mark(earlier.offset).checksum == earlier.checksum;
+  return (earlier.offset == 0 || !read(earlier.offset - 1, 1).empty())
+         && mark(earlier.offset).checksum == earlier.checksum;
 }
 
 file_location::file_location(const std::vector<std::string>& allowed, const fs::path& path)
@@ -94,7 +102,7 @@ file_location::file_location(const std::vector<std::string>& allowed, const fs::
 
 std::vector<std::string> file_location::list() const {
   std::vector<std::string> names;
-  for (auto& entry : fs::directory_iterator{descriptor_path(directory_)})
+  for (auto& entry : fs::directory_iterator{directory_.descriptor_path()})
     if (!entry.is_symlink() && entry.is_regular_file())
       names.push_back(entry.path().filename());
   return names;
@@ -102,7 +110,12 @@ std::vector<std::string> file_location::list() const {
 
 std::optional<user_file> file_location::open(const std::string& name, int flags) const {
   auto path = directory_.path() + '/' + name;
-  auto descriptor = ::openat(directory_.descriptor(), name.c_str(), flags | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0666);
+  std::optional<user_file> parent;
+  auto parent_descriptor = [&] { return (parent ? *parent : directory_).descriptor(); };
+  for (const auto& part : fs::path{name}.parent_path())
+    parent = user_file{::openat(parent_descriptor(), part.c_str(), O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC), path};
+  const auto last = fs::path{name}.filename();
+  auto descriptor = ::openat(parent_descriptor(), last.c_str(), flags | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0666);
   if (descriptor < 0 && errno == ENOENT && (flags & O_CREAT) == 0)
     return std::nullopt;
   if (descriptor < 0 && errno == ELOOP)

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -26,6 +27,8 @@ struct file_mark {
   friend bool operator==(const file_mark&, const file_mark&) = default;
 };
 
+class gzip_reader;
+
 class user_file {
 public:
   /// Takes ownership of the descriptor. `path` is for messages.
@@ -33,6 +36,8 @@ public:
 
   int descriptor() const { return ::fileno(stream_.get()); }
   const std::string& path() const { return path_; }
+  /// Leads to this file even after a rename.
+  std::filesystem::path descriptor_path() const { return "/proc/self/fd/" + std::to_string(descriptor()); }
   struct stat status() const;
   std::int64_t modified_ns() const;
   /// Fewer bytes only at the end of the file.
@@ -43,9 +48,16 @@ public:
   /// Throws with errno if a system call returned -1.
   void check(std::int64_t result, const char* verb) const;
 
+  /// For a gzip file: reads and marks now refer to its content. `on_progress` is called for each MiB.
+  void unpack(std::function<void()> on_progress);
+  bool is_unpacked() const { return gzip_ != nullptr; }
+  /// Whether a read has ended early, because the gzip file is incomplete or corrupt.
+  bool is_damaged() const;
+
 private:
   std::unique_ptr<std::FILE, int (*)(std::FILE*)> stream_;
   std::string path_;
+  std::shared_ptr<gzip_reader> gzip_;
 };
 
 /// The place of a file. Its directory stays open, so that a symbolic link added later leads nowhere else.
@@ -58,7 +70,7 @@ public:
   const user_file& directory() const { return directory_; }
   /// The regular files in the directory.
   std::vector<std::string> list() const;
-  /// Nothing if it does not exist. Refuses a symbolic link and whatever is not a regular file.
+  /// Nothing if it does not exist. Refuses a symbolic link anywhere in `name`, and whatever is not a regular file.
   std::optional<user_file> open(const std::string& name, int flags) const;
 
 private:

@@ -1,0 +1,296 @@
+#include "actors/builtin/followed_log.hpp"
+
+#include "actors/builtin/file_tail.hpp"
+#include "actors/builtin/log_names.hpp"
+#include "runtime/base/file_format.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace troupe::builtin {
+
+namespace {
+
+/// Two files are compared by this many of their first bytes.
+constexpr std::int64_t log_sample_bytes = 64 * 1024;
+/// A copy may be older than the last write to its original by this much.
+constexpr std::int64_t copy_age_max_ns = 60'000'000'000;
+/// A record of several lines is complete after this time without a write.
+constexpr std::int64_t record_quiet_ms = 1'000;
+/// A deleted file is closed after this time without a write, which frees its disk space.
+constexpr std::int64_t deleted_quiet_ms = 5'000;
+
+std::string log_sample(const user_file& file) { return file.read(first_written_byte(file), log_sample_bytes); }
+
+file_mark first_line_end(const user_file& file) {
+  const auto sample = log_sample(file);
+  return file.mark(first_written_byte(file) + std::ssize(sample.substr(0, sample.find('\n', 1))));
+}
+
+bool has_compressed_name(const std::string& name) { return without_compression(name) != name; }
+
+} // namespace
+
+followed_log::followed_log(log_listing& listing, std::string name, const log_position& position)
+    : listing_(listing), name_(std::move(name)), since_ns_(position.since_ns), predates_gzip_(position.predates_gzip) {
+  for (const auto& file : position.files)
+    files_.push_back({file});
+}
+
+log_position followed_log::position() const { return {{files_.begin(), files_.end()}, since_ns_}; }
+
+// --- known files ---
+
+void followed_log::move_to(log_file& file, const std::string& name) {
+  listing_.claim(name);
+  file.name = name;
+  file.next.inode = listing_.files().at(name).inode;
+  if (has_compressed_name(name))
+    file.next.modified_ns = listing_.files().at(name).modified_ns;
+}
+
+void followed_log::find_by_inode() {
+  new_files_.clear();
+  undecided_.clear();
+  for (auto& file : files_) {
+    file.name.clear();
+    if (listing_.names_of(file.next.inode).empty())
+      listing_.add_directories_beside(name_);
+    for (const auto& name : listing_.names_of(file.next.inode)) {
+      const auto& stamp = listing_.files().at(name);
+      if (!S_ISREG(stamp.mode) || !listing_.is_unclaimed(name) || (name == name_ && !file.is_latest))
+        continue;
+      if (file.is_drained && has_compressed_name(name) && stamp.modified_ns == file.next.modified_ns)
+        file.seen = stamp; // saves decompressing it after a restart
+      if (stamp == file.seen || (file.head.offset + file.next.offset > 0 && file.is_in(listing_.open(name)))) {
+        move_to(file, name);
+        break;
+      }
+    }
+  }
+}
+
+bool followed_log::find_copy(log_file& file) {
+  listing_.add_directories_beside(name_);
+  auto names = listing_.relatives_of(name_);
+  auto age_ns = [&](const std::string& name) { return file.next.modified_ns - listing_.files().at(name).modified_ns; };
+  std::erase_if(names, [&](const std::string& name) {
+    return age_ns(name) > copy_age_max_ns || (name == name_ && !file.is_latest)
+           || (has_compressed_name(name) && listing_.files().contains(std::string{without_compression(name)}))
+           || (!name.starts_with(name_) && !is_numbered_name(name_, name) && matches_pattern(listing_.pattern(), name));
+  });
+  std::ranges::sort(names, {}, [&](const std::string& name) {
+    return std::pair{name == name_, std::abs(age_ns(name))};
+  });
+  auto found = std::ranges::find_if(names, [&](const std::string& name) { return file.is_in(listing_.open(name)); });
+  // The lines that were written between the copy and the truncation may have been read. The copy then ends earlier.
+  if (found == names.end() && (file.is_latest || file.handle) && file.head.offset > 0 && file.next.offset > 0)
+    found = std::ranges::find_if(names, [&](const std::string& name) {
+      auto copy = listing_.open(name);
+      if (name == name_ || -age_ns(name) > copy_age_max_ns || !copy.matches(file.head)
+          || !copy.read(file.next.offset - 1, 1).empty())
+        return false;
+      file.next = copy.is_unpacked() ? file.next : copy.mark(copy.status().st_size);
+      file.seen = listing_.files().at(name);
+      file.is_drained = true;
+      return true;
+    });
+  if (found == names.end())
+    return false;
+  move_to(file, *found);
+  file.handle.reset();
+  return true;
+}
+
+bool followed_log::keeps_missing(log_file& file, std::int64_t now_ms) {
+  const auto is_open = file.handle && file.is_in(*file.handle);
+  if (is_open && file_stamp::of(file.handle->status()) != file.seen)
+    file.is_drained = false;
+  if ((is_open && !file.is_drained) || (file.head.offset + file.next.offset > 0 && find_copy(file)))
+    return true;
+  listing_.require_current();
+  if (is_open)
+    return file.handle->status().st_nlink > 0 || now_ms - file.changed_at_ms < deleted_quiet_ms;
+  // It is no gap if a log that has been read to its end is deleted for good while it is watched.
+  if (!file.is_drained || (file.is_latest && (file.seen == file_stamp{} || listing_.files().contains(name_))))
+    listing_.options().warn(
+        "lines of " + listing_.path_of(name_) + " may be missing: a file was truncated, deleted or moved away after "
+        + std::to_string(file.next.offset) + " bytes were read, and no plain or gzip copy was found");
+  return false;
+}
+
+void followed_log::find_copies(std::int64_t now_ms) {
+  for (auto file = files_.end(); file != files_.begin();)
+    if (--file; file->name.empty() && !keeps_missing(*file, now_ms))
+      file = files_.erase(file);
+}
+
+// --- new files ---
+
+bool followed_log::is_rotated(const std::string& name) const {
+  return is_rotated_name(name_, name) || std::ranges::any_of(files_, [&](const log_file& file) {
+           return file.name != name_ && have_same_scheme(file.name, name);
+         });
+}
+
+/// Rotation copies the file that has the log's name, and compresses any plain one.
+bool followed_log::is_copy(std::string_view sample, bool is_compressed) const {
+  auto is_original = [&](const log_file& file) {
+    if (file.name.empty())
+      return file.handle && log_sample(*file.handle).starts_with(sample);
+    if (is_compressed ? has_compressed_name(file.name) : file.name != name_)
+      return false;
+    const auto original = listing_.open(file.name);
+    const auto is_same = log_sample(original).starts_with(sample);
+    if (!file.is_in(original))
+      throw outdated_listing{};
+    return is_same;
+  };
+  return std::ranges::any_of(files_, is_original) || std::ranges::any_of(new_files_, is_original);
+}
+
+/// A file that neither `belongs` to this log nor is a copy is left to become a log of its own.
+void followed_log::examine(const std::string& name, bool belongs) {
+  if (belongs)
+    listing_.claim(name);
+  const auto file = listing_.open(name);
+  const auto sample = log_sample(file);
+  const auto head = file.mark(first_written_byte(file) + std::ssize(sample));
+  const auto format = is_utf16(sample) ? "UTF-16" : compressor_of(sample);
+  if (!format.empty()) {
+    const auto problem =
+        "cannot read " + file.path() + ": its format is " + std::string{format} + "; use UTF-8 text or gzip";
+    if (name == name_)
+      throw std::runtime_error{problem};
+    listing_.report(problem);
+  } else if (sample.empty() || (name != name_ && is_copy(sample, file.is_unpacked()))) {
+    listing_.claim(name);
+    undecided_[name] = listing_.files().at(name);
+  } else if (belongs) {
+    new_files_.push_back({{file.mark(0), head, false, name == name_}, name});
+  }
+}
+
+void followed_log::skip(const std::string& name) {
+  const auto& stamp = listing_.files().at(name);
+  const auto end = has_compressed_name(name) ? file_mark{} : listing_.open(name).mark(stamp.size);
+  new_files_.push_back({{end, {}, true}, name, stamp});
+  move_to(new_files_.back(), name);
+}
+
+void followed_log::find_new_files(bool skips_rotated) {
+  const auto was_rotated = std::ranges::count(files_, name_, &log_file::name) == 0;
+  if (listing_.is_unclaimed(name_))
+    examine(name_, true);
+  for (const auto& name : listing_.relatives_of(name_)) {
+    const auto belongs = is_rotated(name);
+    if (matches_pattern(listing_.pattern(), name)) {
+      if (belongs || (is_numbered_name(name_, name) && directory_of(name) == directory_of(name_)))
+        examine(name, belongs);
+    } else if (belongs && (skips_rotated || (predates_gzip_ && has_compressed_name(name)))) {
+      skip(name);
+    } else if (belongs && was_rotated && listing_.files().at(name).modified_ns >= since_ns_) {
+      examine(name, true);
+    }
+  }
+}
+
+void followed_log::accept_new_files() {
+  predates_gzip_ = false;
+  std::ranges::sort(new_files_, [](const log_file& a, const log_file& b) { // NAME.2 is older than NAME.1
+    return std::tie(a.is_latest, a.next.modified_ns, b.name) < std::tie(b.is_latest, b.next.modified_ns, a.name);
+  });
+  if (!new_files_.empty() && !files_.empty() && !has_compressed_name(files_.back().name))
+    files_.back().is_drained = false; // its unfinished line is now complete
+  if (!new_files_.empty() && new_files_.back().is_latest)
+    since_ns_ = new_files_.back().next.modified_ns;
+  for (auto& file : files_)
+    file.is_latest = file.name == name_ || (file.is_latest && new_files_.empty());
+  std::ranges::move(std::exchange(new_files_, {}), std::back_inserter(files_));
+  auto surplus = std::ssize(files_) - 1 - static_cast<std::ptrdiff_t>(file_tail::finished_max);
+  std::erase_if(files_, [&](const log_file& file) {
+    const auto is_unneeded = file.name.empty() ? undecided_.empty()
+                                               : file.seen == listing_.files().at(file.name)
+                                                     && !matches_pattern(listing_.pattern(), file.name);
+    return file.is_drained && file.seen.modified_ns < since_ns_ && is_unneeded && surplus-- > 0;
+  });
+}
+
+// --- reading ---
+
+bool followed_log::check(bool includes_rotated) {
+  for (const auto& [name, stamp] : undecided_)
+    if (listing_.stamp_now(name) != stamp)
+      throw outdated_listing{};
+  for (auto& file : files_) {
+    if (!file.is_drained || !(includes_rotated || file.is_latest) || (file.name.empty() && !file.handle))
+      continue;
+    const auto stamp = file.handle ? file_stamp::of(file.handle->status()) : listing_.stamp_now(file.name);
+    if (stamp.inode != file.next.inode)
+      throw outdated_listing{};
+    file.is_drained = stamp == file.seen;
+  }
+  return !std::ranges::all_of(files_, &log_file::is_drained);
+}
+
+std::vector<std::string> followed_log::read_file(log_file& file, bool is_complete, std::int64_t now_ms) {
+  const auto is_opened = !file.handle;
+  const auto& content = is_opened ? file.handle.emplace(listing_.open(file.name)) : *file.handle;
+  const auto status = content.status();
+  const auto stamp = file_stamp::of(status);
+  if (stamp != file.seen)
+    file.changed_at_ms = now_ms;
+  const auto is_quiet = !listing_.options().starts_record || now_ms - file.changed_at_ms >= record_quiet_ms;
+  const auto end = is_complete || content.is_unpacked() || status.st_nlink == 0 ? file_end::complete
+                   : is_quiet                                                   ? file_end::quiet
+                                                                                : file_end::growing;
+  const auto head = file.next.offset == 0 || file.head.offset == 0 ? first_line_end(content) : file.head;
+  auto records = read_records(content, file.next.offset, listing_.options().starts_record, end);
+  const auto next = content.mark(records.end_offset);
+  // Checked last, because a plain file can be truncated at any moment.
+  if ((is_opened || !content.is_unpacked()) && !file.is_in(content)) {
+    file.seen = {};
+    file.handle.reset();
+    throw outdated_listing{};
+  }
+  file.seen = stamp;
+  file.is_drained = records.values.empty() && end != file_end::growing;
+  if (!records.values.empty()) {
+    file.head = head;
+    file.next = next;
+    since_ns_ = file.name == name_ ? stamp.modified_ns : since_ns_;
+  } else if (content.is_unpacked()) {
+    if (content.is_damaged())
+      listing_.report("lines of " + content.path() + " may be missing: the gzip file is incomplete or corrupt");
+    if (!file.name.empty())
+      file.handle.reset();
+  }
+  return std::move(records.values);
+}
+
+std::vector<std::string> followed_log::read(std::int64_t now_ms) {
+  for (auto file = files_.begin(); file != files_.end(); ++file) {
+    if (file->is_drained)
+      continue;
+    // A writer may append to a renamed file until it has written to the new one.
+    const auto is_complete = !file->is_latest && file + 1 != files_.end() && file[1].next.offset == 0;
+    if (auto records = read_file(*file, is_complete, now_ms); !records.empty())
+      return records;
+    if (file->is_drained && !file->name.empty() && files_.end() - file > 2)
+      file->handle.reset();
+  }
+  return {};
+}
+
+bool followed_log::is_unpacking() const {
+  return std::ranges::any_of(
+      files_, [](const log_file& file) { return !file.is_drained && file.handle && file.handle->is_unpacked(); });
+}
+
+void followed_log::close_files() {
+  for (auto& file : files_)
+    if (!file.name.empty())
+      file.handle.reset();
+}
+
+} // namespace troupe::builtin

@@ -1,0 +1,60 @@
+// One log: the files that have had one name, whatever they are called now.
+//
+// A file is known by its inode and content, or else by its content alone, which finds a copy or a compressed file.
+// Names only decide which unknown files belong to the log. Any call may throw outdated_listing.
+#pragma once
+
+#include "actors/builtin/log_listing.hpp"
+#include "actors/builtin/log_position.hpp"
+
+namespace troupe::builtin {
+
+class followed_log {
+public:
+  followed_log(log_listing& listing, std::string name, const log_position& position);
+
+  // After a new listing, every log takes each of these steps before any takes the next.
+  void find_by_inode();
+  void find_copies(std::int64_t now_ms);
+  /// With `skips_rotated`, rotated files that the pattern does not match are read from their end.
+  void find_new_files(bool skips_rotated);
+  void accept_new_files();
+
+  /// Looks for changes, and returns whether read() has work.
+  bool check(bool includes_rotated);
+  /// The next records of the oldest file that has any.
+  std::vector<std::string> read(std::int64_t now_ms);
+  void close_files();
+
+  log_position position() const;
+  bool has_files() const { return !files_.empty() || !undecided_.empty(); }
+  /// Closing the file now would mean decompressing it again.
+  bool is_unpacking() const;
+
+private:
+  struct log_file : file_position {
+    std::string name{}; ///< empty if it is not in the listing
+    file_stamp seen{};
+    std::optional<user_file> handle{};
+    std::int64_t changed_at_ms = 0;
+  };
+
+  void move_to(log_file& file, const std::string& name);
+  bool find_copy(log_file& file);
+  bool keeps_missing(log_file& file, std::int64_t now_ms);
+  bool is_rotated(const std::string& name) const;
+  bool is_copy(std::string_view sample, bool is_compressed) const;
+  void examine(const std::string& name, bool belongs);
+  void skip(const std::string& name);
+  std::vector<std::string> read_file(log_file& file, bool is_complete, std::int64_t now_ms);
+
+  log_listing& listing_;
+  std::string name_;
+  std::int64_t since_ns_;
+  bool predates_gzip_;
+  std::vector<log_file> files_; ///< oldest first
+  std::vector<log_file> new_files_;
+  std::map<std::string, file_stamp> undecided_; ///< empty files, and copies of files that still exist
+};
+
+} // namespace troupe::builtin

@@ -1,0 +1,27 @@
+// The names of logs and of their rotated files. All are relative paths.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace troupe::builtin {
+
+bool has_wildcard(std::string_view path);
+/// As in a shell, with `**` for any number of directories. A `path` that ends in '/' matches if a file below it can.
+bool matches_pattern(std::string_view pattern, std::string_view path);
+
+/// With its final '/'; empty at the top.
+std::string directory_of(std::string_view path);
+/// "app" for "web/app.log".
+std::string_view stem_of(std::string_view path);
+/// "app.log.1" for "app.log.1.gz".
+std::string_view without_compression(std::string_view path);
+
+/// Whether the file's name is the log's with numbers, such as app.log.1.gz or app-2.log, in any directory.
+bool is_numbered_name(std::string_view log, std::string_view path);
+/// Likewise in the same directory, but without names such as app-2.log, which may be another program's log.
+bool is_rotated_name(std::string_view log, std::string_view path);
+/// Whether the paths differ only in their numbers and their compression.
+bool have_same_scheme(std::string_view first, std::string_view second);
+
+} // namespace troupe::builtin
