@@ -5,18 +5,22 @@
 #include "cli/common/interruption.hpp"
 #include "cli/common/new_names.hpp"
 #include "cli/common/progress.hpp"
+#include "cli/consume/job_pool.hpp"
 #include "cli/consume/queue_reader.hpp"
 #include "cli/consume/record_format.hpp"
 #include "cli/consume/record_reader.hpp"
 #include "cli/consume/record_selection.hpp"
 
 #include <algorithm>
-#include <ostream>
+#include <iostream>
 #include <re2/re2.h>
+#include <unistd.h>
 
 namespace troupe::command {
 
 namespace {
+
+constexpr int parallel_jobs_max = 256;
 
 struct consume_arguments {
   connection_arguments connection;
@@ -26,10 +30,12 @@ struct consume_arguments {
   std::optional<std::string> until;
   bool until_end = false;
   std::uint64_t count = UINT64_MAX;
-  std::string format = "%s\\n";
+  std::optional<std::string> format;
   bool is_json = false;
   bool shows_progress = false;
   bool is_queue = false;
+  std::vector<std::string> job_command;
+  std::size_t parallel = 1;
   client::acknowledge_type verdict = client::acknowledge_type::accept;
   selection_arguments selecting;
 };
@@ -74,6 +80,7 @@ struct record_printer {
   const record_format& format;
   record_selection& selection;
   std::ostream& out;
+  job_pool* jobs; ///< if set, it gets each record's text instead of `out`
   std::uint64_t printed = 0;
   std::uint64_t size_bytes = 0;
   std::string text{};
@@ -122,15 +129,19 @@ struct record_printer {
       append_json(shown, text);
     else
       format.append(shown, text);
-    out << text;
+    if (!jobs)
+      out << text;
     ++printed;
     return true;
   }
 
   std::size_t operator()(const std::vector<client::acquired_record>& records) {
     std::size_t count = 0;
-    for (; count < records.size() && wants_more() && print(records[count].batch, *records[count].record); ++count)
+    for (; count < records.size() && wants_more() && print(records[count].batch, *records[count].record); ++count) {
       size_bytes += text.size();
+      if (jobs)
+        jobs->add(records[count], text);
+    }
     return out.flush() ? count : 0;
   }
 
@@ -156,12 +167,19 @@ int report_output(const streams& to, const record_printer& printer) {
 int run_consume(const consume_arguments& arguments, const streams& to, session& connected) {
   auto& client = connected.admin();
   auto options = to_read_options(arguments);
-  auto format = record_format::parse(arguments.format);
+  auto format = record_format::parse(arguments.format.value_or(arguments.job_command.empty() ? "%s\\n" : "%s"));
   if (!options || !format)
     return report_usage(to, options ? format.error() : options.error());
   if (auto matched = arguments.is_regex ? add_matching_topics(client, *options) : result<void>{}; !matched)
     return report(to, matched.error());
   auto warn = [&](const std::string& warning) { report(to, warning); };
+  std::unique_ptr<job_pool> jobs;
+  if (!arguments.job_command.empty())
+    jobs = std::make_unique<job_pool>(arguments.job_command, arguments.parallel, warn);
+  else if (&to.out == &std::cout && ::isatty(STDOUT_FILENO) == 1)
+    format->escape_controls();
+  if (jobs && !jobs->status())
+    return report(to, jobs->status().error());
   auto selection = record_selection::open(arguments.selecting, connected, warn);
   if (!selection)
     return report(to, selection.error());
@@ -172,15 +190,15 @@ int run_consume(const consume_arguments& arguments, const streams& to, session& 
     interrupted.emplace();
   if (arguments.is_queue) // a member that dies of a closed pipe would stay in its group
     ::signal(SIGPIPE, SIG_IGN);
-  record_printer printer{arguments, *format, *selection, to.out};
+  record_printer printer{arguments, *format, *selection, to.out, jobs.get()};
   progress shown{to.err, arguments.shows_progress};
   if (arguments.is_queue) {
     auto wanted = [&] {
       shown.show([&] { return printer.summary(); });
       return printer.wants_more() && !interrupted->has_come() ? arguments.count - printer.printed : 0;
     };
-    auto read =
-        read_queue(client, {*options, arguments.from.has_value(), arguments.verdict, wanted, std::ref(printer), warn});
+    auto read = read_queue(
+        client, {*options, arguments.from.has_value(), arguments.verdict, wanted, std::ref(printer), warn, jobs.get()});
     return !read ? report(to, read.error()) : report_output(to, printer);
   }
   record_reader reader{client, *options, std::ref(printer), warn};
@@ -239,16 +257,35 @@ void add_queue_options(CLI::App& consume, consume_arguments& arguments) {
   add_choice(consume, "--acknowledge", arguments.verdict, verdicts, "What to do with each printed record [accept]")
       ->needs(queue)
       ->type_name("TYPE");
+  // with_conventions() turns each word after "--" into --exec=:WORD, because the parser would take it for a topic.
+  auto add_word = [&arguments](const std::string& word) {
+    if (!word.starts_with(':'))
+      throw CLI::ValidationError("write the command at the end, as in `--exec -- ./job.sh`");
+    arguments.job_command.push_back(word.substr(1));
+  };
+  auto* exec = consume.add_flag("--exec")
+                   ->description("Run the command after -- for each record, with the value or --format as its input. "
+                                 "Exit status 0 accepts the record, 65 rejects it, and any other retries it")
+                   ->take_all()
+                   ->each(add_word)
+                   ->needs(queue)
+                   ->excludes("--acknowledge");
+  consume.add_option("--parallel", arguments.parallel, "Run up to this many commands at a time [1]")
+      ->check(CLI::Range(1, parallel_jobs_max).description(""))
+      ->needs(exec)
+      ->type_name("N");
 }
 
 } // namespace
 
 void add_consume_command(CLI::App& app, invocation& chosen) {
-  auto consume = add_client_command(
-      app, chosen, "consume",
-      "Print the records of topics, starting at their end or at --from. Runs until it has printed\n"
-      "--count records, reaches the end (--until-end) or is interrupted.",
-      "  troupe consume orders --from beginning --until-end --format '%p %o %k=%s\\n'\n", run_consume);
+  auto consume =
+      add_client_command(app, chosen, "consume",
+                         "Print the records of topics, starting at their end or at --from. Runs until it has printed\n"
+                         "--count records, reaches the end (--until-end) or is interrupted.",
+                         "  troupe consume orders --from beginning --until-end --format '%p %o %k=%s\\n'\n"
+                         "  troupe consume jobs --queue --group workers --parallel 4 --exec -- ./job.sh\n",
+                         run_consume);
   const auto& arguments = consume.arguments;
   consume->add_option("TOPIC", arguments->consuming.topics, "Names of topics")->required();
   consume->add_flag("-r,--regex", arguments->is_regex, "Each TOPIC is a regular expression that matches whole names");

@@ -1,5 +1,7 @@
 #include "cli/consume/queue_reader.hpp"
 
+#include "cli/consume/job_pool.hpp"
+
 #include <troupe/share_consumer.hpp>
 
 namespace troupe::command {
@@ -22,7 +24,7 @@ public:
                                           {.group_id = *reading_.group,
                                            .topics = reading_.topics,
                                            .topic_pattern = reading_.pattern,
-                                           .renew_locks = true, // the output may be a pager
+                                           .renew_locks = true, // the output may be a pager, and a job may be slow
                                            .fetch_max_wait_ms = queue_poll_ms},
                                           caf::actor_cast<client::share_worker>(self_));
     });
@@ -79,7 +81,11 @@ private:
             [this](const client::group_failed& failed) {
               status_ = fail(failed.why.code, "group '" + *reading_.group + "': " + failed.why.detail);
             },
-            [this](client::share_consumer_drained) { close(); },
+            [this](caf::ok_atom) { acquire({}); }, // a job has ended
+            [this](client::share_consumer_drained) {
+              is_drained_ = true;
+              acquire({});
+            },
             [this](client::share_consumer_closed) { consumer_ = nullptr; },
             [this](const caf::down_msg&) {
               status_ = fail(errc::shutting_down, "the consumer stopped unexpectedly");
@@ -93,16 +99,28 @@ private:
   }
 
   void acquire(std::vector<client::acknowledgement> done) {
+    if (is_closing_)
+      return;
+    auto* jobs = options_.jobs;
+    if (jobs) {
+      done = jobs->advance([self = caf::actor_cast<caf::actor>(self_)] { caf::anon_send(self, caf::ok_atom::value); });
+      status_ = status_ ? jobs->status() : status_;
+    }
     auto wanted = status_ && !is_at_end_ ? options_.wanted() : 0;
     client::acquire_records next{.acknowledgements = std::move(done)};
-    if (std::cmp_less(wanted, next.max_records))
-      next.max_records = static_cast<std::int32_t>(wanted);
+    if (auto room = jobs ? std::min<std::uint64_t>(wanted, jobs->free_places()) : wanted;
+        std::cmp_less(room, next.max_records))
+      next.max_records = static_cast<std::int32_t>(room);
     self_->send(consumer_, std::move(next));
     if (wanted == 0 && !std::exchange(is_draining_, true))
       self_->send(consumer_, client::drain_share_consumer{});
+    if (jobs && !jobs->is_idle()) {
+      received_at_ms_ = monotonic_ms();
+    } else if (is_drained_) {
+      is_closing_ = true;
+      self_->send(consumer_, client::close_share_consumer{admin_.options().timeout_ms});
+    }
   }
-
-  void close() { self_->send(consumer_, client::close_share_consumer{admin_.options().timeout_ms}); }
 
   /// The consumer retries for ever, and does not know what other members have finished.
   void check_group(std::int64_t interval_ms) {
@@ -142,6 +160,8 @@ private:
   std::int64_t checked_at_ms_ = received_at_ms_;
   bool is_at_end_ = false;
   bool is_draining_ = false;
+  bool is_drained_ = false;
+  bool is_closing_ = false;
 };
 
 } // namespace

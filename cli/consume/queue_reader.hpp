@@ -7,6 +7,8 @@
 
 namespace troupe::command {
 
+class job_pool;
+
 struct queue_read_options {
   read_options reading;    ///< has a group. An `until` means the current end
   bool sets_start = false; ///< `reading.from` applies instead of the group's share.auto.offset.reset
@@ -16,6 +18,7 @@ struct queue_read_options {
   /// Returns how many of the records it has written. Only those get the verdict.
   std::function<std::size_t(const std::vector<client::acquired_record>&)> on_records;
   record_reader::warning_sink on_warning;
+  job_pool* jobs = nullptr; ///< if on_records adds them to a pool, which then gives the verdicts
 };
 
 result<void> read_queue(admin_client& admin, const queue_read_options& options);

@@ -1,6 +1,8 @@
 #include "cli/consume/record_format.hpp"
 
 #include "cli/common/json.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
 
 #include <utility>
 
@@ -97,6 +99,12 @@ void append_part(char placeholder, const shown_record& record, std::string& out)
   }
 }
 
+std::string printable_lines(std::string_view text) {
+  return strings::join(strings::split(text, '\n'), "\n", [](std::string_view line) {
+    return strings::join(strings::split(line, '\t'), "\t", printable);
+  });
+}
+
 /// The JSON text is appended as it is, because parsing it would round large numbers.
 void set_part(json& line, std::string& decoded_members, const std::string& name, std::optional<std::string_view> raw,
               const decoded_part& decoded) {
@@ -140,7 +148,10 @@ result<record_format> record_format::parse(std::string_view text) {
 void record_format::append(const shown_record& record, std::string& out) const {
   for (auto& piece : pieces_) {
     out += piece.text;
+    const auto start = out.size();
     append_part(piece.placeholder, record, out);
+    if (escapes_controls_)
+      out.replace(start, out.npos, printable_lines(std::string_view{out}.substr(start)));
   }
 }
 

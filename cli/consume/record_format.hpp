@@ -45,6 +45,8 @@ public:
   static result<record_format> parse(std::string_view text);
 
   void append(const shown_record& record, std::string& out) const;
+  /// For a terminal: a record's control characters, except tabs and line feeds, are written as \xHH or \r.
+  void escape_controls() { escapes_controls_ = true; }
 
 private:
   struct piece {
@@ -53,6 +55,7 @@ private:
   };
 
   std::vector<piece> pieces_;
+  bool escapes_controls_ = false;
 };
 
 /// Replaces the escapes of a format. Any other backslash stays.

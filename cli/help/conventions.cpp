@@ -184,6 +184,12 @@ void add_conventional_options(CLI::App& command) {
 
 std::vector<std::string> with_conventions(const CLI::App& program, const std::vector<std::string>& arguments) {
   auto typed = read_typed_command(program, arguments);
+  if (typed.gives("--exec") && typed.literal.size() > 1) { // the colon keeps the parser from interpreting a word
+    std::erase_if(typed.words, [](const typed_word& one) { return one.name == "--exec"; });
+    for (auto word = typed.literal.begin() + 1; word != typed.literal.end(); ++word)
+      typed.words.push_back({"--exec", ':' + *word, true});
+    typed.literal.clear();
+  }
   auto all = typed.path;
   for (const auto& word : typed.words)
     for (const auto& [name, value, is_joined] : respell_word(typed, word)) {

@@ -11,10 +11,12 @@
 #include <filesystem>
 
 #include <fcntl.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 namespace troupe::command {
@@ -68,18 +70,21 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
 }
 
 /// In the child, between fork and exec: nothing that takes memory or a lock.
-[[noreturn]] void become(const char* program, int log, int parent, char* const* arguments, char* const* variables) {
+void prepare_child(int parent, int input) {
   if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != parent)
     ::_exit(exec_failed);
   ::setpgid(0, 0);
-  auto nothing = ::open("/dev/null", O_RDONLY);
-  ::dup2(nothing, STDIN_FILENO);
-  ::dup2(log, STDOUT_FILENO);
-  ::dup2(log, STDERR_FILENO);
+  ::dup2(input, STDIN_FILENO);
   ::signal(SIGPIPE, SIG_DFL);
   sigset_t none;
   sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
+}
+
+[[noreturn]] void become(const char* program, int log, int parent, char* const* arguments, char* const* variables) {
+  prepare_child(parent, ::open("/dev/null", O_RDONLY));
+  ::dup2(log, STDOUT_FILENO);
+  ::dup2(log, STDERR_FILENO);
   ::execve(program, arguments, variables);
   constexpr std::string_view sorry = "troupe: cannot execute the node process\n";
   [[maybe_unused]] auto written = ::write(STDERR_FILENO, sorry.data(), sorry.size());
@@ -111,6 +116,40 @@ result<child_process> start_child(const child_command& command) {
     return fail(errc::io_error, std::string{"cannot create a process: "} + std::strerror(errno));
   child.pid = pid;
   return child;
+}
+
+result<int> run_with_input(std::vector<std::string> arguments, std::vector<std::string> variables,
+                           std::string_view input) {
+  auto failure = [&](int code) {
+    return fail(errc::io_error, "cannot run '" + arguments.front() + "': " + std::strerror(code));
+  };
+  for (const auto& inherited : environment_for({}))
+    if (auto name = inherited.substr(0, inherited.find('=') + 1);
+        std::ranges::none_of(variables, [&](const std::string& one) { return one.starts_with(name); }))
+      variables.push_back(inherited);
+  const auto argument_pointers = pointers_to(arguments);
+  const auto variable_pointers = pointers_to(variables);
+  const open_file data{::memfd_create("input", MFD_CLOEXEC)}; // unlike a pipe, it need not be read
+  const open_file exec_error{::memfd_create("errno", MFD_CLOEXEC)};
+  if (data.descriptor < 0 || exec_error.descriptor < 0
+      || ::pwrite(data.descriptor, input.data(), input.size(), 0) != std::ssize(input))
+    return failure(errno);
+  const auto parent = ::getpid();
+  const auto pid = ::fork();
+  if (pid == 0) {
+    prepare_child(parent, data.descriptor);
+    ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
+    ::execve(argument_pointers.front(), argument_pointers.data(), variable_pointers.data());
+    [[maybe_unused]] auto written = ::write(exec_error.descriptor, &errno, sizeof(int));
+    ::_exit(exec_failed);
+  }
+  int status = 0;
+  while (pid < 0 || ::waitpid(pid, &status, 0) < 0)
+    if (errno != EINTR)
+      return failure(errno);
+  if (int code = 0; ::pread(exec_error.descriptor, &code, sizeof code, 0) > 0)
+    return failure(code);
+  return status;
 }
 
 std::string last_line(const std::string& path, std::int64_t from) {

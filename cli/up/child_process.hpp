@@ -1,4 +1,4 @@
-// Starts this program once more as a child that dies with it, its output appended to a file.
+// Starts children that die with this process: the program once more, or a user's command.
 #pragma once
 
 #include "runtime/base/error.hpp"
@@ -24,6 +24,11 @@ struct child_process {
 /// child has a process group of its own, so that Ctrl-C on a terminal does not reach it, and no standard input.
 /// io_error and the like: the sentence is ready for a person.
 result<child_process> start_child(const child_command& command);
+
+/// Runs the program at the path `arguments[0]` in a process group of its own, with `input` as its standard input and
+/// with `variables` ("NAME=VALUE") added. Returns the status of waitpid(), or an error if it could not be started.
+result<int> run_with_input(std::vector<std::string> arguments, std::vector<std::string> variables,
+                           std::string_view input);
 
 /// The last line behind `from` that is not empty, without its newline, with control characters left out and cut to a
 /// length that one can read; empty if there is none.

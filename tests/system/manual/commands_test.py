@@ -30,6 +30,8 @@ def problem_of(line, is_complete):
     path, given, arguments, words = (), [], [], words_of(line)
     while words:
         word = words.pop(0)
+        if word == "--" and "--exec" in given:
+            break
         is_family = all_commands()[path]["commands"]
         if re.match(r"--?[A-Za-z]", word):
             name = word.partition("=")[0] if word.startswith("--") else word[:2]
