@@ -1,5 +1,6 @@
 #include "cli/produce/input_format.hpp"
 
+#include "runtime/base/file_format.hpp"
 #include "runtime/base/input_file.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
@@ -157,8 +158,11 @@ bool input_format::is_filler(std::string_view line) const {
 result<std::string_view> input_format::clean(std::string_view line, bool is_first) const {
   if (is_raw || kind == input_kind::whole)
     return line;
-  auto has_utf16_mark = line.starts_with("\xff\xfe") || line.starts_with("\xfe\xff");
-  if (is_first && has_utf16_mark && line.substr(2, 2).find('\0') != line.npos)
+  if (auto format = is_first ? compressor_of(line) : ""; !format.empty())
+    return fail(errc::wrong_format, "the input is compressed: pipe it through `"
+                                        + (format == "zip" ? "funzip" : std::string{format} + " -dcf")
+                                        + "`, or use --input-format whole");
+  if (is_first && is_utf16(line))
     return fail(errc::wrong_format, "the input is UTF-16: convert it with `iconv -f UTF-16 -t UTF-8`, or use --raw");
   if (is_first && line.starts_with("\xef\xbb\xbf"))
     line.remove_prefix(3);

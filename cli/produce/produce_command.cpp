@@ -14,7 +14,8 @@
 #include "runtime/schema/framing.hpp"
 
 #include <algorithm>
-#include <ostream>
+#include <filesystem>
+#include <fstream>
 #include <set>
 
 #include <cstdio>
@@ -306,6 +307,18 @@ void produce_run::print_summary(std::ostream& out) const {
         << '\n';
 }
 
+/// Before anything is sent, so that the corrected command sends no file twice. A pipe can be read only once.
+result<void> check_file_formats(const produce_arguments& arguments) {
+  for (const auto& path : arguments.files)
+    if (std::error_code ignored; std::filesystem::is_regular_file(path, ignored)) {
+      std::string start(16, ' ');
+      std::ifstream{path}.read(start.data(), std::ssize(start));
+      if (auto clean = arguments.format.clean(start, true); !clean)
+        return fail(clean.error().code, path + ", " + clean.error().detail);
+    }
+  return {};
+}
+
 int run_produce(const produce_arguments& arguments, const streams& to, session& connected) {
   if (arguments.format.kind != input_kind::lines && !arguments.format.key_separator.empty())
     return report_usage(to, {errc::invalid_argument, "--key-separator applies only to --input-format lines"});
@@ -318,6 +331,8 @@ int run_produce(const produce_arguments& arguments, const streams& to, session& 
   if (const auto& separator = arguments.format.key_separator;
       std::ranges::any_of(separator, [](unsigned char c) { return std::isalnum(c); }))
     report(to, "warning: -k splits each line at '" + separator + "'; to give every record that key, use --key");
+  if (auto checked = check_file_formats(arguments); !checked)
+    return report(to, checked.error());
   auto encoder = record_encoder::open(arguments.encoding, connected);
   if (!encoder)
     return report(to, encoder.error());
