@@ -5,6 +5,7 @@
 #include "actors/application/bulk_records.hpp"
 #include "actors/worker/output_buffer.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/worker/crash_mark.hpp"
 #include "runtime/worker/replayed_letter.hpp"
 #include "runtime/worker/replies.hpp"
@@ -58,26 +59,23 @@ void add_replayed(const replay_target& to, const client::received_record& letter
   ++report.records[topic];
 }
 
-result<replay_report> replay_letters(admin_client& admin, const metadata::actor_definition& actor, bool only_checks,
-                                     std::int64_t records_max = INT64_MAX) {
-  if (actor.is_queue() || actor.dead_letter_topic.empty())
-    return fail(errc::invalid_argument, actor.is_queue() ? "it is a queue" : "it has no dead_letter_topic");
-  atomic_write write{actor.name + "-replay", {}, actor.name, {}};
+/// Also gets the metadata of the committed position in the letter's partition.
+using letter_visitor = std::function<void(const client::received_record&, const std::string&)>;
+
+/// Visits the letters after the position of `write.group`, and lets `write` commit the new position.
+result<void> read_new_letters(admin_client& admin, const std::string& topic, atomic_write& write, bool only_checks,
+                              std::int64_t records_max, const letter_visitor& visit) {
   auto commits = (only_checks ? result<void>{} : abort_earlier_write(admin, write.transactional_id)).and_then([&] {
-    return fetch_group_commits(admin, actor.name, false);
+    return fetch_group_commits(admin, write.group, false);
   });
-  auto ends = commits.and_then(
-      [&](const auto&) { return admin.list_offsets(actor.dead_letter_topic, admin_client::latest, true); });
-  auto starts =
-      ends.and_then([&](const auto&) { return admin.list_offsets(actor.dead_letter_topic, admin_client::earliest); });
+  auto ends = commits.and_then([&](const auto&) { return admin.list_offsets(topic, admin_client::latest, true); });
+  auto starts = ends.and_then([&](const auto&) { return admin.list_offsets(topic, admin_client::earliest); });
   if (!starts)
     return fail(std::move(starts));
-  replay_report report;
   client::offset_map positions;
   for (const auto& [partition, end] : *ends) {
-    const client::named_partition letters{actor.dead_letter_topic, partition};
-    const replay_target to{actor, worker::parse_crash_mark((*commits)[letters].metadata).renamed, wall_ms_of(admin)};
-    auto add = [&](const client::received_record& letter) { add_replayed(to, letter, write, report); };
+    const client::named_partition letters{topic, partition};
+    auto add = [&](const client::received_record& letter) { visit(letter, (*commits)[letters].metadata); };
     const auto from = std::max({(*commits)[letters].next, (*starts)[partition], offset{0}});
     const auto until = from + std::min(end.value() - from.value(), records_max);
     if (auto read = read_committed_records(admin, letters, from, until, add); !read)
@@ -85,13 +83,104 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
     write.expected_offsets[letters] = (*commits)[letters];
     positions[letters] = {end};
   }
-  if (only_checks || write.records.empty())
-    return report;
   write.offsets = [positions](const auto&) { return positions; };
-  return write_atomically(admin, std::move(write)).map([&] { return report; });
+  return {};
 }
 
+result<replay_report> replay_letters(admin_client& admin, const metadata::actor_definition& actor, bool only_checks,
+                                     std::int64_t records_max = INT64_MAX) {
+  if (actor.is_queue() || actor.dead_letter_topic.empty())
+    return fail(errc::invalid_argument, actor.is_queue() ? "it is a queue; use `troupe group replay " + actor.name + "`"
+                                                         : "it has no dead_letter_topic");
+  atomic_write write{actor.name + "-replay", {}, actor.name, {}};
+  replay_report report;
+  auto add = [&, now_ms = wall_ms_of(admin)](const client::received_record& letter, const std::string& mark) {
+    add_replayed({actor, worker::parse_crash_mark(mark).renamed, now_ms}, letter, write, report);
+  };
+  auto done = read_new_letters(admin, actor.dead_letter_topic, write, only_checks, records_max, add);
+  if (done && !only_checks && !write.records.empty())
+    done = write_atomically(admin, std::move(write));
+  return done.map([&] { return report; });
+}
+
+struct queue_replay {
+  const std::string& group;
+  const admin_client::share_positions& inputs;
+  std::int64_t now_ms = 0;
+  atomic_write write{group + "-replay", {}, group + "-replay", {}};
+  replay_report report{};
+  /// Under Kafka's rules, a letter may only say where its record is.
+  std::vector<std::pair<client::named_partition, offset>> originals{};
+
+  void add_job(const client::named_partition& to, const client::received_record& job) {
+    auto headers = job.headers();
+    std::erase_if(headers, [](const auto& one) {
+      return one.key.starts_with("__dlq.errors.") || one.key == worker::replay_header;
+    });
+    const auto target = worker::replay_header_value(group, to.topic, now_ms);
+    headers.push_back({worker::replay_header, target});
+    write.records[to.topic].push_back(worker::to_record({job.key, job.value, headers, -1, to.partition.value()}));
+    ++report.records[to.topic];
+  }
+
+  void add_letter(const client::received_record& letter) {
+    std::map<std::string_view, std::string_view> last;
+    for (const auto& header : letter.headers())
+      last[header.key] = header.value.value_or("");
+    const client::named_partition origin{
+        std::string{last["__dlq.errors.topic"]},
+        partition_id{strings::to_number<std::int32_t>(last["__dlq.errors.partition"]).value_or(-1)}};
+    if (last["__dlq.errors.group"] != group)
+      return;
+    if (!inputs.contains(origin.topic)
+        || !inputs.at(origin.topic).contains(origin.partition)) // any producer can write the headers
+      ++report.orphans;
+    else if (letter.key || letter.value)
+      add_job(origin, letter);
+    else
+      originals.emplace_back(origin,
+                             offset{strings::to_number<std::int64_t>(last["__dlq.errors.offset"]).value_or(-1)});
+  }
+
+  result<void> add_original(admin_client& admin, const client::named_partition& origin, offset at) {
+    ++report.orphans;
+    auto add = [&](const client::received_record& job) {
+      add_job(origin, job);
+      --report.orphans;
+    };
+    auto starts = admin.list_offsets(origin.topic, admin_client::earliest);
+    auto ends = starts ? admin.list_offsets(origin.topic, admin_client::latest) : starts;
+    if (!ends)
+      return fail(std::move(ends));
+    return at < (*starts)[origin.partition] || at >= (*ends)[origin.partition]
+               ? result<void>{}
+               : read_committed_records(admin, origin, at, at + 1, add);
+  }
+};
+
 } // namespace
+
+result<replay_report> replay_queue_letters(admin_client& admin, const std::string& group, bool only_checks) {
+  auto configs = admin.describe_configs({admin_client::resource_type::group, group});
+  if (!configs)
+    return fail(std::move(configs));
+  const std::string config_name{metadata::dead_letter_topic_config};
+  const auto topic = std::ranges::find(*configs, config_name, &admin_client::config_entry::name);
+  if (topic == configs->end() || topic->value.value_or("").empty())
+    return fail(errc::invalid_argument,
+                "group '" + group + "' has no dead-letter topic: " + config_name + " is not set");
+  auto inputs = admin.share_offsets(group);
+  if (!inputs)
+    return fail(std::move(inputs));
+  queue_replay replay{group, *inputs, wall_ms_of(admin)};
+  auto done = read_new_letters(admin, *topic->value, replay.write, only_checks, INT64_MAX,
+                               [&](const auto& letter, const auto&) { replay.add_letter(letter); });
+  for (const auto& [origin, at] : replay.originals)
+    done = done ? replay.add_original(admin, origin, at) : done;
+  if (done && !only_checks && !replay.write.records.empty())
+    done = write_atomically(admin, std::move(replay.write));
+  return done.map([&] { return replay.report; });
+}
 
 result<std::size_t> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor) {
   return replay_letters(admin, actor, true, counted_letters_max).map([](const replay_report& report) {

@@ -1,4 +1,4 @@
-// Sends an actor's dead letters back to the topics and partitions that they came from.
+// Sends the dead letters of an actor or a queue back to the topics and partitions that they came from.
 #pragma once
 
 #include "runtime/metadata/actor_definition.hpp"
@@ -11,10 +11,14 @@ struct replay_report {
   std::map<std::string, std::size_t> records{}; ///< by topic
   std::size_t timers = 0;                       ///< letters of timers and windows, which have no record to send
   std::size_t asks = 0;                         ///< whose callers may have repeated them
+  std::size_t orphans = 0;                      ///< letters of a queue whose record or partition is gone
 };
 
 /// Each letter is sent once: the actor's group commits its position in the dead-letter topic in the same transaction.
 result<replay_report> replay_dead_letters(admin_client& admin, const std::string& name, bool only_checks = false);
+
+/// Likewise for a share group, whose position is kept by the consumer group GROUP-replay.
+result<replay_report> replay_queue_letters(admin_client& admin, const std::string& group, bool only_checks);
 
 /// The letters that a replay would send, among the next 1,000 records of each partition of the dead-letter topic.
 result<std::size_t> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor);

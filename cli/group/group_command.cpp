@@ -1,4 +1,5 @@
 // troupe group: its subcommands, and list and delete.
+#include "actors/application/actor_replay.hpp"
 #include "actors/operations/group_offsets.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "cli/commands.hpp"
@@ -42,6 +43,26 @@ void add_reset(CLI::App& group, invocation& chosen) {
   reset->add_flag("--queue", reset.arguments->is_queue, "Create a missing group as a share group");
 }
 
+int replay_group_letters(const group_arguments& arguments, const streams& to, admin_client& client) {
+  const auto& group = arguments.groups.front();
+  const auto done = replay_queue_letters(client, group, arguments.only_shows);
+  if (!done)
+    return report(to, done.error());
+  for (const auto& [topic, count] : done->records)
+    if (arguments.is_json)
+      to.out << to_line({{"group", group}, {"topic", topic}, {"records", count}});
+    else
+      to.out << (arguments.only_shows ? "would send " : "sent ") << counted(count, "dead letter") << " back to "
+             << topic << '\n';
+  if (done->orphans > 0)
+    return report(to,
+                  "cannot send " + counted(done->orphans, "dead letter")
+                      + " back: the group no longer reads the partition, or the letter only names a deleted record");
+  if (done->records.empty())
+    report(to, "group '" + group + "' has no new dead letters to send back");
+  return exit_done;
+}
+
 void add_group_changes(CLI::App& group, invocation& chosen) {
   auto forget = add_listing_command(group, chosen, "delete-offsets", "Delete a group's offsets for some topics.",
                                     "  troupe group delete-offsets billing --topic orders\n", delete_offsets);
@@ -51,7 +72,11 @@ void add_group_changes(CLI::App& group, invocation& chosen) {
   auto offsets = add_listing_command(group, chosen, "offsets",
                                      "Print a group's offsets as TOPIC,PARTITION,OFFSET, for reset-offsets --to-file.",
                                      "  troupe group offsets billing > billing.csv\n", show_group_offsets);
-  for (const auto& added : {forget, config, offsets})
+  auto replay = add_listing_command(group, chosen, "replay",
+                                    "Send a share group's dead letters back to their topics, each of them once.",
+                                    "  troupe group replay workers --dry-run\n", replay_group_letters);
+  replay->add_flag("--dry-run", replay.arguments->only_shows, "Count the letters without sending them");
+  for (const auto& added : {forget, config, offsets, replay})
     added
         ->add_option_function<std::string>(
             "GROUP", [into = added.arguments](const std::string& name) { into->groups = {name}; },
