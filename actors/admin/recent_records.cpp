@@ -26,7 +26,8 @@ std::size_t whole_characters(std::string_view text) {
 bool is_text(std::string_view data) {
   for (std::size_t i = 0; i < data.size();) {
     auto first = static_cast<unsigned char>(data[i]);
-    if (first < 0x20 && first != '\n' && first != '\t' && first != '\r')
+    auto starts_colour = data.substr(i, 2) == "\033[" || data.substr(i, 2) == "\033(";
+    if (first < 0x20 && !starts_colour && first != '\n' && first != '\t' && first != '\r')
       return false;
     std::size_t more = 4; // no first byte of a character
     if (first < 0x80)
@@ -49,7 +50,7 @@ json to_json(const std::optional<shown_bytes>& data) {
     return nullptr;
   std::string_view content = data->content;
   if (content.size() < data->size_bytes)
-    content = content.substr(0, whole_characters(content));
+    content = content.substr(0, whole_characters(content) - (content.ends_with('\033') ? 1 : 0));
   json out{{"size_bytes", data->size_bytes}};
   if (is_text(content))
     out["text"] = content;

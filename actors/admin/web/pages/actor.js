@@ -8,6 +8,7 @@ import { bytes, count, plain, rate, sum, timestamp } from "../core/format.js";
 import { counterRate, sample } from "../core/history.js";
 import { h } from "../core/preact.js";
 import { AskAction, StateCard } from "./actor_state.js";
+import { windowsCard } from "./actor_windows.js";
 
 const CONTROLS = {
   Pause: "Its instances commit and stop handling records until it is resumed.",
@@ -60,6 +61,7 @@ export function ActorPage(props) {
       "State": stateBadge(actor.state), "Handled": rate(handledRate(actor)), "Lag": count(actor.lag), "Restarts": count(actor.restarts),
       "Dead letters": count(sum(actor.instances.map(instance => instance.dead_letters))),
     }),
+    windowsCard(actor),
     columns(lagChart(`lag actor ${actor.name}`), card("Definition",
       facts({ ...actor.configs, inputs: topicLinks(actor.inputs), outputs: topicLinks(actor.outputs), group: link("group", actor.name) }))),
     card("Instances", table("Instances", actor.instances, [

@@ -11,8 +11,11 @@ import { base64, readAlone, saveFile } from "./export.js";
 
 const INDENTED_MAX = 200000;
 
+/** Removes a terminal's colour codes. @param {string} text */
+const withoutColours = text => text.split("\x1b").map((part, i) => (i > 0 ? part.replace(/^(\[[\d;:]*[mK]|\(B)?/, code => (code ? "" : "␛")) : part)).join("");
+
 /** @param {Bytes} data */
-const textOf = data => (data ? data.decoded?.json ?? data.text ?? `0x${data.hex}` : h("i", { class: "note" }, "null"));
+const textOf = data => (data ? data.decoded?.json ?? withoutColours(data.text ?? `0x${data.hex}`) : h("i", { class: "note" }, "null"));
 
 /** @param {Bytes} data */
 export const preview = data => h("code", { class: "line" }, textOf(data));
@@ -42,7 +45,8 @@ function payload(title, data, view) {
   if (data.decoded && !view) return decodedPayload(title, data.size_bytes, data.decoded);
   const { text, hex = "", size_bytes: size } = data;
   const shownBytes = text === undefined ? hex.length / 2 : new Blob([text]).size;
-  const content = BINARY_VIEWS[view]?.(hex || hexOf(text)) ?? (text && !view ? indented(text) : text ?? BINARY_VIEWS.hex(hex));
+  const content = BINARY_VIEWS[view]?.(hex || hexOf(text))
+    ?? (text && !view ? indented(withoutColours(text)) : text?.replaceAll("\x1b", "␛") ?? BINARY_VIEWS.hex(hex));
   return [h("h3", null, title, h("span", { class: "note" }, ` ${bytes(size)}${hex && ", binary"}`)), h("pre", { "aria-label": title }, content),
     shownBytes < size && note(`Only the first ${bytes(shownBytes)} are shown.`), data.decode_error && problem(`Not decoded: ${data.decode_error}`)];
 }

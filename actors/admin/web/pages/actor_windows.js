@@ -1,0 +1,59 @@
+// The results of a windowed aggregate, read from its output topic.
+import { card, note, problem, toolbar } from "../components/basics.js";
+import { windowChart } from "../components/chart.js";
+import { input, select, valueOf } from "../components/forms.js";
+import { plural, sum } from "../core/format.js";
+import { h, useMemo, useState } from "../core/preact.js";
+import { useSearch } from "../records/search.js";
+
+const RESULTS_MAX = 500;
+const LINES_MAX = 6;
+
+/** @typedef {{key: string, start: number, end: number, numbers: Map<string, number>}} WindowResult */
+
+/** Empty for any other record. @param {LogRecord} record @returns {WindowResult[]} */
+function resultOf(record) {
+  try {
+    const { start, end, count, ...functions } = JSON.parse(record.value?.text ?? "");
+    const numbers = new Map([["count", count]]);
+    for (const [name, fields] of Object.entries(functions)) {
+      for (const [field, value] of Object.entries(fields)) if (typeof value === "number") numbers.set(`${name} of ${field}`, value);
+    }
+    return [start, end, count].every(Number.isFinite) ? [{ key: record.key?.text ?? record.key?.hex ?? "", start, end, numbers }] : [];
+  } catch {
+    return [];
+  }
+}
+
+/** A line has a gap where a window has no result. @param {WindowResult[]} results newest first @param {string} key @param {string} measure */
+function lineOf(results, key, measure) {
+  const latest = new Map(results.filter(one => one.key === key).reverse().map(one => [one.start, one]));
+  const data = [...latest.values()].sort((a, b) => a.start - b.start).flatMap((one, i, all) =>
+    [...(all[i - 1]?.end < one.start ? [{ x: all[i - 1].end, y: NaN }] : []), { x: one.start, y: one.numbers.get(measure) ?? NaN }]);
+  return { label: key, data, weight: sum(data.map(point => Math.abs(point.y) || 0)) };
+}
+
+/** @param {{topic: string}} props */
+function Windows({ topic }) {
+  const [measure, setMeasure] = useState("count");
+  const [filter, setFilter] = useState("");
+  const request = useMemo(() => ({ topic, newest_first: true, limit: RESULTS_MAX, field: "key", filter }), [topic, filter]);
+  const { data, error } = useSearch(request, true, false);
+  const results = data?.records.flatMap(resultOf) ?? [];
+  const unreadable = (data?.records.length ?? 0) - results.length;
+  const measures = new Set(["count", ...results.flatMap(one => [...one.numbers.keys()]), measure]);
+  const lines = [...new Set(results.map(one => one.key))].map(key => lineOf(results, key, measure));
+  const shown = lines.sort((a, b) => b.weight - a.weight).slice(0, LINES_MAX).sort((a, b) => a.label.localeCompare(b.label));
+  return card("Windows", problem(error ?? data?.errors[0]),
+    toolbar(select("Value", "measure", [...measures].map(one => [one, one]), { onChange: (/** @type {Event} */ event) => setMeasure(valueOf(event)) }),
+      input("Key contains", "group", { onInput: (/** @type {Event} */ event) => setFilter(valueOf(event)) })),
+    shown.length > 0 ? windowChart(shown) : data && note(filter ? "No result has such a key." : "No window has closed yet."),
+    lines.length > LINES_MAX && note(`The ${LINES_MAX} largest of ${lines.length} groups in the last ${plural(results.length, "result")}.`),
+    unreadable > 0 && note(`Left out: ${plural(unreadable, "record")} above 1 KiB or in another format.`));
+}
+
+/** @param {Actor} actor */
+export function windowsCard({ type, configs, outputs }) {
+  const topic = outputs.find(one => one !== configs["options.late"]);
+  return type === "aggregate" && configs["options.window"] && topic && h(Windows, { key: topic, topic });
+}
