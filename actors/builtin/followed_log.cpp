@@ -106,7 +106,12 @@ bool followed_log::keeps_missing(log_file& file, std::int64_t now_ms) {
   const auto is_open = file.handle && file.is_in(*file.handle);
   if (is_open && file_stamp::of(file.handle->status()) != file.seen)
     file.is_drained = false;
-  if ((is_open && !file.is_drained) || (file.head.offset + file.next.offset > 0 && find_copy(file)))
+  if (is_open && !file.is_drained) {
+    log_file start{{file.handle->mark(std::ssize(file.handle->read(0, log_sample_bytes))), file.head}};
+    file.copy_name = find_copy(start) ? start.name : "";
+    return true;
+  }
+  if (file.head.offset + file.next.offset > 0 && find_copy(file))
     return true;
   listing_.require_current();
   if (is_open)
@@ -129,16 +134,16 @@ void followed_log::find_copies(std::int64_t now_ms) {
 
 bool followed_log::is_rotated(const std::string& name) const {
   return is_rotated_name(name_, name) || std::ranges::any_of(files_, [&](const log_file& file) {
-           return file.name != name_ && have_same_scheme(file.name, name);
+           return file.name != name_ && have_same_scheme(file.name.empty() ? file.copy_name : file.name, name);
          });
 }
 
-/// Rotation copies the file that has the log's name, and compresses any plain one.
+/// Rotation copies a file before it has its number, and compresses any plain one.
 bool followed_log::is_copy(std::string_view sample, bool is_compressed) const {
   auto is_original = [&](const log_file& file) {
     if (file.name.empty())
       return file.handle && log_sample(*file.handle).starts_with(sample);
-    if (is_compressed ? has_compressed_name(file.name) : file.name != name_)
+    if (is_compressed ? has_compressed_name(file.name) : file.name != name_ && is_numbered_name(name_, file.name))
       return false;
     const auto original = listing_.open(file.name);
     const auto is_same = log_sample(original).starts_with(sample);
@@ -184,7 +189,9 @@ void followed_log::find_new_files(bool skips_rotated) {
     examine(name_, true);
   for (const auto& name : listing_.relatives_of(name_)) {
     const auto belongs = is_rotated(name);
-    if (matches_pattern(listing_.pattern(), name)) {
+    if (name == name_ + ".tmp") {
+      listing_.claim(name); // it is about to be copied or renamed, and is read then
+    } else if (matches_pattern(listing_.pattern(), name)) {
       if (belongs || (is_numbered_name(name_, name) && directory_of(name) == directory_of(name_)))
         examine(name, belongs);
     } else if (belongs && (skips_rotated || (predates_gzip_ && has_compressed_name(name)))) {

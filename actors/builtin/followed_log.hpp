@@ -37,6 +37,7 @@ private:
     file_stamp seen{};
     std::optional<user_file> handle{};
     std::int64_t changed_at_ms = 0;
+    std::string copy_name{}; ///< of a deleted file, which is faster to finish than a compressed copy
   };
 
   void move_to(log_file& file, const std::string& name);
