@@ -29,6 +29,7 @@ mkdir -p "$folder"/share/{bash-completion/completions,zsh/site-functions,man/man
 install -m 644 -t "$folder" LICENSE CHANGELOG.md
 install -D -m 644 -t "$folder/share/topologies" config/topologies/*.toml
 install -D -m 644 -t "$folder/share/monitoring" deploy/monitoring/{alerts.yaml,grafana.json}
+tar -c --exclude=troupe-data -C examples use-cases | tar -x -C "$folder/share"
 
 archive "$folder" > "$out/$name.tar.gz"
 python3 -B scripts/dist/build_wheel.py "$folder" "$version" "$level"
