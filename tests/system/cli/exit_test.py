@@ -54,6 +54,7 @@ ARGUMENTS = {
     "consume": "wide --from beginning --until-end",
     "group describe": "none",
     "group reset-offsets": "none --topic wide --to beginning --dry-run",
+    "group replay": "none",
     "group delete-offsets": "none --topic wide",
     "group config": "none",
     "group delete": "none",

@@ -99,6 +99,75 @@ def members_share_a_partition(broker):
     check_equal(described(broker, topic)["state"], "Empty", "the state")
 
 
+def work(broker, topic, *args, **options):
+    return broker.run("consume", topic, "--queue", "-g", topic, "--from-beginning", "-e", *args, **options)
+
+
+@cases.case
+def a_command_gets_its_words_and_the_value_unchanged(broker):
+    broker.create_topic("words")
+    value = b"$(exit 1); \0\xff\n" * 20_000
+    broker.run("produce", "words", "--input-format", "whole", input=value)
+    words = ["", "[a,b]", "--json", "--", "a b", "*"]
+    script = 'printf "%s|" "$@" $TROUPE_JOB_TOPIC $TROUPE_JOB_PARTITION $TROUPE_JOB_OFFSET; cat'
+    printed = work(broker, "words", "--exec", "--", "sh", "-c", script, "sh", *words).stdout
+    check(printed == "|".join([*words, "words|0|0|"]).encode() + value, printed[:200])
+
+
+@cases.case
+def a_command_that_cannot_start_fails_no_job(broker):
+    topic = filled(broker, "unstarted")
+    script = broker.folder / "no-interpreter"
+    script.write_text("#!/missing\n")
+    script.chmod(0o755)
+    for command in ("no-such-program", script):
+        check("cannot run" in work(broker, topic, "--exec", "--", command, code=1).err, command)
+    check("--exec --" in work(broker, topic, "--exec", "cat", code=2).err, "a command without --")
+    check_equal(take(broker, topic, "-e"), list(range(5)), "the jobs")
+
+
+@cases.case
+def parallel_jobs_end_before_the_worker_and_survive_its_death(broker):
+    topic = filled(broker, "parallel")
+    gate = broker.folder / "gate"
+    script = f'echo "job $(cat)"; until [ -e {gate} ]; do sleep 0.1; done'
+    options = ["--queue", "-g", topic, "--from-beginning", "-b", broker.address, "--parallel", 3]
+
+    def start(log):
+        worker = process.launch([node.BINARY, "consume", topic, *options, "--exec", "--", "sh", "-c", script], log)
+        process.wait_until(lambda: log.read_text().count("job ") == 3, 60, "three jobs at once")
+        return worker
+
+    start(broker.folder / "killed.log").kill()
+    worker = start(log := broker.folder / "stopped.log")
+    worker.terminate()
+    check_equal(described(broker, topic)["partitions"][0]["lag"], 5, "unfinished jobs")
+    gate.touch()
+    check_equal(worker.wait(30), 0, "exit code")
+    done = [int(line[4:]) for line in log.read_text().splitlines() if line.startswith("job ")]
+    check_equal((len(done), sorted(done + take(broker, topic, "-e"))), (3, list(range(5))), "the jobs")
+
+
+@cases.case
+def failed_jobs_are_retried_and_sent_back_once(broker):
+    if node.PEER == "kafka":
+        return
+    script = "n=$(cat); echo $n.$TROUPE_JOB_DELIVERY; case $n in 1) exit 1;; 2) exit 65;; 3) kill -9 $$;; esac"
+    broker.create_topic("failed")
+    broker.create_topic("dlq.bare", configs={"errors.deadletterqueue.group.enable": "true"})
+    for topic, letters in (("first", "failed"), ("second", "failed"), ("bare", "dlq.bare")):
+        filled(broker, topic, 4)
+        check("no dead-letter topic" in broker.refused("group", "replay", topic), "a replay without one")
+        configs = ["-c", f"errors.deadletterqueue.topic.name={letters}", "-c", "share.delivery.count.limit=2"]
+        broker.run("group", "config", topic, *configs)
+        runs = work(broker, topic, "--exec", "--", "sh", "-c", script).out.split()
+        check_equal(sorted(runs), ["0.1", "1.1", "1.2", "2.1", "3.1", "3.2"], "the deliveries")
+        sent = [broker.command("group", "replay", topic, *flags) for flags in (["--dry-run"], [], [])]
+        check_equal([[row["records"] for row in rows] for rows in sent], [[3], [3], []], "letters sent back")
+        again = work(broker, topic, "-f", "%k=%s ", "--exec", "--", "cat").out.split()
+        check_equal(sorted(again), ["1=1", "2=2", "3=3"], "the repeated jobs")
+
+
 @cases.case
 def bad_input_is_refused(broker):
     topic = filled(broker, "plain")
@@ -112,6 +181,7 @@ def bad_input_is_refused(broker):
         ["--queue", "--until", 1],
         ["--queue", "--isolation=committed"],
         ["--acknowledge=reject"],
+        ["--exec", "--", "cat"],
     ):
         check("--queue" in broker.refused("consume", topic, *flags, code=2), flags)
     broker.run("group", "delete-offsets", topic, "-t", topic)

@@ -1,14 +1,17 @@
 """What `troupe produce`, `consume`, `transaction` and `bench` do with records."""
 
+import bz2
+import gzip
 import itertools
 import json
+import lzma
 import signal
 import subprocess
 
 from cli import cases
 import node
 import process
-from commands import troupe
+from commands import on_terminal, troupe
 from report import check, check_equal, main
 
 NUMBERS = itertools.count()
@@ -55,6 +58,27 @@ def files_by_line_and_whole(broker):
         "whole",
     )
     check("missing" in broker.refused("produce", "x", files[0], broker.folder / "missing", code=2), "a missing file")
+
+
+@cases.case
+def control_characters_reach_a_pipe_but_no_terminal(broker):
+    broker.produce("coloured", ["\x1b[31mred\té"])
+    check_equal(broker.consume("coloured").out, "\x1b[31mred\té\n", "in a pipe")
+    _, screen = on_terminal(broker, "", "consume", "coloured", "-o", "0", "-e", "-f", "\\x1b[1m%s")
+    check("\x1b[1m\\x1b[31mred\té" in screen, repr(screen))
+
+
+@cases.case
+def a_compressed_file_is_refused_before_anything_is_sent(broker):
+    broker.create_topic("packed")
+    plain, packed = broker.folder / "app.log", broker.folder / "app.log.1"
+    plain.write_text("line\n")
+    for program, module in (("gzip", gzip), ("bzip2", bz2), ("xz", lzma)):
+        packed.write_bytes(module.compress(b"line\n"))
+        check(f"{program} -dcf" in broker.refused("produce", "packed", plain, packed), program)
+        check(f"{program} -dcf" in broker.refused("produce", "packed", input=packed.read_bytes()), program)
+    broker.run("produce", "packed", packed, "--input-format", "whole")
+    check_equal(broker.consume("packed", "-f", "%s").stdout, packed.read_bytes(), "the only record")
 
 
 @cases.case

@@ -4,6 +4,7 @@ Run alone: TROUPE_BIN=build/release/troupe tests/system/dashboard/run.sh [part o
 SCREENSHOTS=DIRECTORY saves a picture of each page.
 """
 import functools
+import json
 import pathlib
 import re
 import sys
@@ -505,6 +506,37 @@ def an_entity_is_asked_and_its_state_is_paged(bench):
         page.act("Ask", key="k000", type="deposit", value='{"amount": 41}')
         page.shows("42", "[aria-label=Reply]")
         page.tab.call("Page.navigate", url="about:blank")  # before its node stops
+
+
+@cases.case
+def windows_are_charted_as_they_close(bench):
+    def send(minutes):
+        rows = [{"at": 1769860800000 + minute * 60000, "path": path, "bytes": 10}
+                for minute in minutes for n, path in enumerate(["/", "/cart", MARKUP]) for _ in range(1 + minute * (n + 1) % 7)]
+        bench.node.produce("hits", map(json.dumps, rows))
+
+    file = bench.node.folder / "windows.toml"
+    file.write_text('[[topic]]\nname = "hits"\n[[topic]]\nname = "per-minute"\n[[actor]]\nname = "traffic"\ntype = "aggregate"\ninputs = ["hits"]\n'
+                    'outputs = ["per-minute"]\noptions = { by = "path", time = "at", window = "1min", grace = "0s", idle = "1h", sum = ["bytes"] }\n')
+    bench.node.run("apply", file)
+    page = bench.open(bench.admin).go("actor", name="traffic")
+    page.shows("No window has closed yet")
+    line = "Chart.getChart(document.querySelector('[aria-label=Windows] canvas')).data.datasets[0].data.map(point => point.y).join(' ')"
+    send(range(4))
+    page.until(f"{line} === '1 2 3'")
+    send(range(5, 10))
+    page.fill(measure="sum of bytes")
+    page.until(f"{line} === '10 20 30 40 NaN 60 70 10 20'")
+    page.shows(MARKUP, ".legend")
+    page.screenshot("windows")
+    page.fill(group="cart")
+    page.until(f"{line}.startsWith('10 30 50')")
+
+
+@cases.case
+def a_coloured_log_line_is_text(bench):
+    bench.node.produce("coloured", ["\x1b[1;31mERROR\x1b(B\x1b[m payment failed"])
+    bench.open(bench.admin).go("topic", name="coloured").shows("ERROR payment failed")
 
 
 cases.cases += change_cases.cases.cases + search_cases.cases.cases

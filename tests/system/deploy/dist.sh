@@ -17,6 +17,8 @@ python3 -m venv "$work/venv"
 cp tests/system/deploy/wheel_cases.py "$work/test_wheel.py"
 "${isolated[@]}" env -i -C "$work" TMPDIR="$work" timeout 600 venv/bin/pytest -q -n 2 -W error test_wheel.py
 
+TROUPE_ARCHIVE=$(echo build/dist/*.tar.gz) "${isolated[@]}" python3 tests/system/manual/use_cases_test.py
+
 mkdir -m 755 "$work/empty"
 TEST_ROOT=$work/empty "${isolated[@]}" python3 tests/system/deploy/archive.py
 for release in ${DEBIANS:-}; do

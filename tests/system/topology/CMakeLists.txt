@@ -1,2 +1,3 @@
 troupe_system_tests(topology)
 troupe_slow(topology/builtin_actors)
+troupe_slow(topology/logrotate)

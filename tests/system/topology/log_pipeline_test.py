@@ -4,7 +4,9 @@ Part of `make demo`. TROUPE_BIN names the program (default build/release/troupe)
 exact.
 """
 
+import collections
 import concurrent.futures
+import contextlib
 import json
 import os
 import pathlib
@@ -20,7 +22,7 @@ from commands import BINARY, troupe  # noqa: E402
 
 PIPELINE = str(ROOT / "examples/log_pipeline/pipeline.toml")
 PATTERN = "(?i)warranty|copyright"
-VICTIMS = ["reader", "filter", "archiver"]
+VICTIMS = ["reader", "filter", "archiver", "counter"]
 
 
 def node_running(actor: str) -> str | None:
@@ -49,11 +51,28 @@ def stream_and_kill(work: pathlib.Path, lines: list[bytes], actor: str) -> None:
     pid = int(re.findall(rf"{node}: started, process (\d+)", (work / "up.log").read_text())[-1])
     with concurrent.futures.ThreadPoolExecutor() as pool:
         writing = pool.submit(write_log, work / "app.log", lines)
-        time.sleep(0.7)
+        time.sleep(0.5)
         os.kill(pid, signal.SIGKILL)
         writing.result()
     (work / "app.log").rename(work / f"app.log-{time.time_ns()}")
     print(f"wrote {len(lines)} lines, killed {node} (-9) with actor {actor} on it, and rotated the log", flush=True)
+
+
+def count_of(kind: str) -> int:
+    return int(json.loads(troupe("actor", "get", "counter", kind, code=None).out or "{}").get("count", 0))
+
+
+def wrong_counts(lines: list[bytes]) -> int:
+    matches = (re.search(PATTERN.encode(), line) for line in lines)
+    expected = collections.Counter(match[0].decode() for match in matches if match)
+    with contextlib.suppress(process.DeadlineExceeded):
+        process.wait_until(lambda: all(count_of(kind) >= expected[kind] for kind in expected), 60, "the counts", 0.5)
+    found = {kind: count_of(kind) for kind in sorted(expected)}
+    for kind, count in found.items():
+        print(
+            f"lines of kind {kind}: counted {count} of {expected[kind]}, {'ok' if count == expected[kind] else 'WRONG'}"
+        )
+    return sum(count != expected[kind] for kind, count in found.items())
 
 
 def main() -> int:
@@ -87,8 +106,9 @@ def main() -> int:
         process.wait_until(is_in_sync, 60, "all replicas to be in sync", 0.2)
     finally:
         print(f"\n{troupe('actor', 'list', code=None).out}")
+    failures = wrong_counts(lines)
     up.terminate()
-    failures = int(up.wait(90) != 0)
+    failures += int(up.wait(90) != 0)
     for path, text in expected.items():
         found = path.read_bytes()
         failures += found != text
