@@ -56,6 +56,7 @@ def follow(name):
             if command.line.startswith("troupe up"):
                 servers.insert(0, terminal.start(command))
                 servers[0].await_output("all nodes are ready")
+                repeat_until_right(terminal, manual.Command(f"troupe plan {name}.toml --check"))
             elif command.line.endswith(" &"):
                 servers.append(terminal.start(manual.Command(command.line.removesuffix(" &"))))
             elif QUERY.match(command.line):
