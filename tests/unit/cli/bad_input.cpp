@@ -58,6 +58,7 @@ const words no_acks{"", "2", "-2", "some"};
 const refusals client_refusals[] = {
     {{"consume", "x"}, "--until", {"yesterday", "@-soon"}},
     {{"consume", "x", "--queue"}, "--acknowledge", {"", "renew"}},
+    {{"consume", "x", "--queue", "--exec=:cat"}, "--parallel", {"0", "-1", "257", "x"}},
     {{"actor", "skip", "x"}, "--partition", {"x"}},
     {{"actor", "skip", "x"}, "--offset", {"x"}},
     {{"actor", "get", "x"}, "--instance", {"x", "-1"}},
