@@ -9,7 +9,7 @@ namespace troupe::command {
 
 struct replay_report {
   std::map<std::string, std::size_t> records{}; ///< by topic
-  std::size_t timers = 0;                       ///< letters of timers and windows, which have no record to send
+  std::size_t timers = 0;                       ///< letters of timers and windows that no input can take
   std::size_t asks = 0;                         ///< whose callers may have repeated them
   std::size_t orphans = 0;                      ///< letters of a queue whose record or partition is gone
 };
@@ -20,7 +20,7 @@ result<replay_report> replay_dead_letters(admin_client& admin, const std::string
 /// Likewise for a share group, whose position is kept by the consumer group GROUP-replay.
 result<replay_report> replay_queue_letters(admin_client& admin, const std::string& group, bool only_checks);
 
-/// The letters that a replay would send, among the next 1,000 records of each partition of the dead-letter topic.
+/// The letters that no replay has passed yet, among the next 1,000 records of each partition of the dead-letter topic.
 result<std::size_t> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor);
 
 } // namespace troupe::command
