@@ -161,7 +161,9 @@ void followed_log::examine(const std::string& name, bool belongs) {
   const auto file = listing_.open(name);
   const auto sample = log_sample(file);
   const auto head = file.mark(first_written_byte(file) + std::ssize(sample));
-  const auto format = is_utf16(sample) ? "UTF-16" : compressor_of(sample);
+  auto format = is_utf16(sample) ? "UTF-16" : compressor_of(sample);
+  if (format.empty() && !sample.empty() && has_compressed_name(name) && !file.is_unpacked())
+    format = "unknown";
   if (!format.empty()) {
     const auto problem =
         "cannot read " + file.path() + ": its format is " + std::string{format} + "; use UTF-8 text or gzip";

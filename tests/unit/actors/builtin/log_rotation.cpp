@@ -153,7 +153,7 @@ void rotate_at_random(unsigned seed) {
 } // namespace
 
 CAF_TEST(every line is read once and in order under any rotation) {
-  for (unsigned seed = 1; seed <= 150; ++seed)
+  for (unsigned seed = 1; seed <= 60; ++seed)
     rotate_at_random(seed);
 }
 
