@@ -46,10 +46,16 @@ std::string record_fields::number(const field_path& field) {
 }
 
 std::string record_fields::key_from(const std::vector<field_path>& fields) {
-  if (fields.size() != 1)
-    return '[' + strings::join(fields, ",", [this](const field_path& field) { return to_text(get(field)); }) + ']';
-  const auto& found = get(fields.front());
-  return found.is(json::kind::string) ? found.text : to_text(found, json::spelling::sorted);
+  auto part = [&](const field_path& field) {
+    const auto& found = get(field);
+    auto text =
+        found.is(json::kind::string) && fields.size() == 1 ? found.text : to_text(found, json::spelling::sorted);
+    // Writers differ on 200 and 200.0, which must be one key.
+    if (found.is(json::kind::number) && text.find('.') != text.npos && text.find_first_of("eE") == text.npos)
+      text.erase(text.find_last_not_of('.', text.find_last_not_of('0')) + 1);
+    return text;
+  };
+  return fields.size() == 1 ? part(fields.front()) : '[' + strings::join(fields, ",", part) + ']';
 }
 
 bool record_fields::meets(const std::vector<field_condition>& conditions) {

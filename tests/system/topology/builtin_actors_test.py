@@ -180,7 +180,7 @@ def a_definition_reaches_only_what_the_node_allows():
         await_error(site, "b", "allowed_urls")
         await_error(site, "c", "file_directories")
         expect(lambda: values(site, "a-out"), ["done"], "the response")
-        check_equal([request.path for request in service.requests], ["/open/a"], "the requests")
+        check_equal([service.url + one.path for one in service.requests], [f"{service.url}/open/a"], "the requests")
         check_equal(rows(site, "failed"), [], "dead letters")
 
 

@@ -146,6 +146,7 @@ CAF_TEST(totals cover the selected records of a group) {
       R"(1 {"count":2,"sum":{"n":19},"min":{"n":9},"max":{"n":10},"mean":{"n":9.5},"last":{"n":9}})");
   for (const auto* value : {R"({"g":1})", R"({"n":1})", R"({"g":1,"n":null})", R"({"g":1,"n":""})", "text"})
     check_has(outcome("aggregate", options, {value}), "cannot decode");
+  CAF_CHECK_EQUAL(outcome("aggregate", "by = 'value'", {"200", "\"200\"", "200.00"}), R"(200 {"count":3})");
   CAF_CHECK_EQUAL(outcome("aggregate", "by = []", {"text", std::nullopt}), R"(all {"count":2})");
   CAF_CHECK_EQUAL(started("aggregate", "").ask("k", "text").value(), R"({"count":1})");
 }
