@@ -153,7 +153,6 @@ private:
   /// Tries the brokers in turn.
   template <class Response>
   bool call(const auto& request, int version, auto code_of) {
-    using enum wire::error_code;
     for (int attempt = 0; attempt < 1'000; ++attempt, runtime.advance(20ms)) {
       auto broker = 1 + attempt % nodes_;
       if (!node(broker).process.access())
@@ -162,8 +161,9 @@ private:
       if (!response)
         continue;
       auto code = wire::error_code{code_of(*response)};
-      if (code == none || code == producer_fenced || code == invalid_producer_epoch)
-        return code == none;
+      if (code == wire::error_code::none || code == wire::error_code::producer_fenced
+          || code == wire::error_code::invalid_producer_epoch)
+        return code == wire::error_code::none;
     }
     CAF_FAIL("no broker has accepted the request or fenced the producer");
   }
