@@ -3,6 +3,17 @@
 #include "runtime/base/input_file.hpp"
 #include "runtime/base/strings.hpp"
 
+#include <boost/type_traits/is_signed.hpp>
+#include <boost/type_traits/is_unsigned.hpp>
+
+// Boost 1.74 tests the sign of an enum of cpp_dec_float by casting -1 to it, which clang 20 and later reject.
+template <class T>
+concept enumeration = std::is_enum_v<T>;
+template <enumeration T>
+struct boost::is_signed<T> : boost::false_type {};
+template <enumeration T>
+struct boost::is_unsigned<T> : boost::false_type {};
+
 #include <boost/multiprecision/cpp_dec_float.hpp>
 
 namespace troupe::builtin {
