@@ -107,7 +107,7 @@ def conflicts_among(paths: set[str]) -> dict[str, set[str]]:
             scope = re.sub(r"(::)?__anon\w+", "", tag.get("scope", ""))
             if tag["kind"] != "function" or tag["path"].endswith(".cpp"):  # headers overload each other's functions
                 defined[suite_of(tag["path"]), scope, tag["name"]].add(tag["path"])
-    conflicts = defaultdict(set)
+    conflicts: dict[str, set[str]] = defaultdict(set)
     for files in defined.values():
         for path in files:
             conflicts[path] |= files
