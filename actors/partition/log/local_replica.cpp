@@ -10,6 +10,20 @@ namespace troupe {
 
 namespace {
 
+/// Expiry gives recovered producers the time that it is called with, which is too early while the clocks disagree.
+/// So a pass that expires nothing first gives them the latest time.
+timestamp_ms prepare_producer_expiry(storage::partition_log& log, const partition_context& context) {
+  const auto latest = context.latest_wall();
+  const auto earliest = context.expiry_wall();
+  if (latest > earliest)
+    log.evict_producers(latest, INT64_MAX, false);
+  return earliest;
+}
+
+} // namespace
+
+namespace {
+
 /// Of each partition that this node does not lead.
 constexpr std::uint64_t follower_cache_bytes = 4 * limits::mib;
 /// What a batch in memory costs beyond its size: its entry in the tail, and the headers of its request and allocation.
@@ -232,7 +246,7 @@ std::string_view local_replica::deletion_cause() const {
 
 void local_replica::schedule_housekeeping(const housekeep& message) {
   if (message.expire)
-    log_->expire_producers(context_.expiry_wall());
+    log_->expire_producers(prepare_producer_expiry(*log_, context_));
   log_->pack_producers();
   evict_producers();
   if (context_.options.remote_storage)
@@ -344,7 +358,7 @@ void local_replica::evict_producers() {
     auto is_copying =
         std::ranges::count(context_.role.state.isr, context_.environment.self) == 0 || !context_.why_reserved().empty();
     auto before = log_->producers().size();
-    log_->evict_producers(context_.expiry_wall(), *idle_ms, is_copying && !pool->admits(true));
+    log_->evict_producers(prepare_producer_expiry(*log_, context_), *idle_ms, is_copying && !pool->admits(true));
     pool->evictions += before - log_->producers().size();
   }
   account_for_producers();
