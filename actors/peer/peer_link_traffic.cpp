@@ -30,7 +30,7 @@ std::int64_t traffic_now_ns() { return system_clock{}.monotonic_ns(); }
 void peer_link_state::open_socket() {
   auto session = connection_->who.session;
   connection_->socket = std::make_unique<link_socket>(*connection_->over);
-  connection_->window = std::make_shared<net::send_window>();
+  connection_->window = std::make_shared<net::send_window>(default_lane_limits[1].window_bytes);
   auto watched = connection_->socket->watch(loop_, [address = self_->address(), session](net::socket_event event) {
     if (auto link = caf::actor_cast<peer_link_actor>(address))
       caf::anon_send<caf::message_priority::high>(link, link_ready{session, event});
@@ -170,7 +170,7 @@ void peer_link_state::on_credit(const credit& message) {
   connection_->out.give_back(lane::bulk, message.bulk_bytes);
   if (auto& window = connection_->window) {
     window->on_delivered(message.bulk_bytes, traffic_now_ns());
-    connection_->out.set_window(lane::bulk, default_lane_limits[1].window_bytes + window->size_bytes());
+    connection_->out.set_window(lane::bulk, window->size_bytes());
   }
   pump();
 }
@@ -236,8 +236,10 @@ void peer_link_state::on_heartbeat(const heartbeat& message) {
     return;
   }
   counters_->round_trips.observe(traffic_now_ns() - message.sent_ns);
-  if (connection_->window)
-    connection_->window->on_round_trip(traffic_now_ns() - message.sent_ns);
+  if (auto& window = connection_->window) {
+    window->on_round_trip(message.sent_ns, traffic_now_ns());
+    connection_->out.set_window(lane::bulk, window->size_bytes());
+  }
   if (drain_mark_ns_ != 0 && message.sent_ns == drain_mark_ns_)
     lose("this node is stopping");
 }
