@@ -251,6 +251,7 @@ json connections(const admin_environment& environment, const broker_view&, const
     out.push_back({{"number", one.number},
                    {"peer", one.peer},
                    {"client", one.client},
+                   {"user", one.user},
                    {"since_ms", one.since.value()},
                    {"requests", one.requests},
                    {"received_bytes", one.received_bytes},

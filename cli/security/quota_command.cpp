@@ -1,4 +1,5 @@
 // troupe quota
+#include "actors/admin_client/client_traffic.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
@@ -19,6 +20,7 @@ struct quota_arguments {
   std::vector<std::string> quotas; ///< KEY=VALUE, or the keys to delete
   bool deletes = false;
   bool is_dry_run = false;
+  std::int64_t interval_ms = 5'000;
 };
 
 int print_quotas(const quota_arguments& arguments, const streams& to,
@@ -91,6 +93,25 @@ int alter_client_quotas(const quota_arguments& arguments, const streams& to, adm
   return altered ? print_quotas(arguments, to, changes) : report(to, altered.error());
 }
 
+int show_client_traffic(const quota_arguments& arguments, const streams& to, admin_client& client) {
+  if (arguments.interval_ms < 1'000)
+    return report_usage(to, {errc::invalid_request, "--interval must be at least 1s"});
+  auto traffic = measure_client_traffic(client, arguments.interval_ms);
+  if (!traffic)
+    return report(to, traffic.error());
+  auto size = [](std::int64_t count) { return bytes_for_people(static_cast<double>(count)); };
+  text_table table;
+  table.row({"USER", "CLIENT ID", "CONNECTIONS", "REQUESTS/S", "IN/S", "OUT/S"});
+  for (const auto& one : *traffic)
+    if (arguments.is_json)
+      to.out << to_line(client_traffic_json<json>(one));
+    else
+      table.row({one.user, one.client_id, std::to_string(one.connections), std::to_string(one.requests),
+                 size(one.received_bytes), size(one.sent_bytes)});
+  to.out << (arguments.is_json ? "" : table.str());
+  return exit_done;
+}
+
 client_command<quota_arguments> with_entity_options(client_command<quota_arguments> command) {
   for (const auto& part : security::entity_parts) {
     std::string type{part.type};
@@ -104,7 +125,7 @@ client_command<quota_arguments> with_entity_options(client_command<quota_argumen
 } // namespace
 
 void add_quota_commands(CLI::App& app, invocation& chosen) {
-  auto* quota = add_command(app, "quota", "List, set and delete client quotas.",
+  auto* quota = add_command(app, "quota", "Find busy clients, and list, set and delete their quotas.",
                             "  troupe quota set --user alice producer_byte_rate=10MiB\n");
   quota->require_subcommand(1);
   with_entity_options(add_listing_command(*quota, chosen, "list", "List client quotas.",
@@ -123,6 +144,9 @@ void add_quota_commands(CLI::App& app, invocation& chosen) {
   remove.arguments->deletes = true;
   remove->add_flag("--dry-run", remove.arguments->is_dry_run, "Show the quotas, but delete nothing");
   remove->add_option("KEY", remove.arguments->quotas, "The quotas to delete; by default all");
+  auto traffic = add_listing_command(*quota, chosen, "traffic", "Measure the traffic by user and client id.",
+                                     "  troupe quota traffic --interval 30s\n", show_client_traffic);
+  add_duration(*traffic.app, "--interval", traffic.arguments->interval_ms, "How long to measure");
 }
 
 } // namespace troupe::command

@@ -34,7 +34,18 @@ struct connection_facts {
   std::uint64_t sent_bytes = 0;
   std::int64_t waiting_requests = 0;
   std::int64_t unsent_bytes = 0;
+  std::string user{}; ///< empty until the client has logged in
 };
+
+struct client_totals {
+  std::int32_t connections = 0; ///< that are open
+  std::int64_t requests = 0;
+  std::int64_t received_bytes = 0;
+  std::int64_t sent_bytes = 0;
+  std::uint64_t last_close = 0; ///< the newest connection's number when this client last closed one
+};
+
+using totals_by_client = std::map<std::pair<std::string, std::string>, client_totals>; ///< by user and client id
 
 /// Safe from any thread. Its lock is taken when a connection comes, says its name or goes, and to look.
 class connection_table {
@@ -55,6 +66,7 @@ public:
     connection_counters* operator->() noexcept { return counters_.get(); }
     /// The name that the client gives itself; cut to 100 bytes.
     void client(std::string_view name);
+    void user(std::string_view name); ///< after the login; truncated to 1,000 bytes
 
   private:
     friend class connection_table;
@@ -68,6 +80,8 @@ public:
   /// Those with a number above `after`, in order, `limit` at the most.
   std::vector<connection_facts> list(std::size_t limit, std::uint64_t after = 0) const;
   std::size_t size() const;
+  /// Includes the closed connections of the 1,000 clients that closed one most recently.
+  totals_by_client totals() const;
 
 private:
   struct row {
@@ -75,6 +89,8 @@ private:
     std::string client;
     timestamp_ms since;
     std::shared_ptr<connection_counters> counters;
+    std::string user{};
+    client_totals& add_to(totals_by_client& all) const;
   };
 
   void remove(std::uint64_t number);
@@ -82,6 +98,7 @@ private:
   mutable std::mutex mutex_;
   std::map<std::uint64_t, row> rows_;
   std::uint64_t last_number_ = 0;
+  totals_by_client closed_;
 };
 
 } // namespace troupe::metrics

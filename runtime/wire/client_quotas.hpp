@@ -27,6 +27,7 @@ struct describe_client_quotas_request {
 
   std::vector<quota_filter_component> components = {};
   bool strict = false;
+  bool include_traffic = false; ///< only Troupe has it
 
   bool operator==(const describe_client_quotas_request&) const = default;
 };
@@ -35,6 +36,7 @@ template <class F>
 void describe(F& f, describe_client_quotas_request& m) {
   f("components", m.components);
   f("strict", m.strict);
+  f("include_traffic", m.include_traffic, since(1).tagged(1000));
 }
 
 /// A null name is the default entity.
@@ -77,6 +79,28 @@ void describe(F& f, quota_entry& m) {
   f("values", m.values);
 }
 
+/// The open connections and the traffic of a user and client id. A broker reports running totals.
+struct client_counters {
+  std::string user = {};
+  std::string client_id = {};
+  std::int32_t connections = 0;
+  std::int64_t requests = 0;
+  std::int64_t received_bytes = 0;
+  std::int64_t sent_bytes = 0;
+
+  bool operator==(const client_counters&) const = default;
+};
+
+template <class F>
+void describe(F& f, client_counters& m) {
+  f("user", m.user);
+  f("client_id", m.client_id);
+  f("connections", m.connections);
+  f("requests", m.requests);
+  f("received_bytes", m.received_bytes);
+  f("sent_bytes", m.sent_bytes);
+}
+
 struct describe_client_quotas_response {
   static constexpr auto api = api_key::describe_client_quotas;
   static constexpr std::string_view label = "describe_client_quotas_response";
@@ -85,6 +109,7 @@ struct describe_client_quotas_response {
   std::int16_t error_code = 0;
   std::optional<std::string> error_message = {};
   std::optional<std::vector<quota_entry>> entries = {};
+  std::optional<std::vector<client_counters>> traffic = {}; ///< with include_traffic
 
   bool operator==(const describe_client_quotas_response&) const = default;
 };
@@ -95,6 +120,7 @@ void describe(F& f, describe_client_quotas_response& m) {
   f("error_code", m.error_code);
   f("error_message", m.error_message);
   f("entries", m.entries);
+  f("traffic", m.traffic, since(1).tagged(1000));
 }
 
 struct quota_operation {

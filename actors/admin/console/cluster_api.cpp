@@ -5,6 +5,7 @@
 #include "actors/admin/console/relay.hpp"
 #include "actors/admin/problem_watch.hpp"
 #include "actors/admin/v1_cluster.hpp"
+#include "actors/admin_client/client_traffic.hpp"
 #include "actors/admin_client/placement_admin.hpp"
 #include "actors/operations/discards.hpp"
 
@@ -104,6 +105,14 @@ result<json> get_node(api_call& call) {
   return json::parse(*page);
 }
 
+result<json> get_traffic(api_call& call) {
+  return command::measure_client_traffic(call.admin, 1'000).map([](const auto& clients) {
+    auto rows = json::array();
+    std::ranges::transform(clients, std::back_inserter(rows), command::client_traffic_json<json>);
+    return json{{"clients", std::move(rows)}};
+  });
+}
+
 admin_client::resource config_resource_of(const api_arguments& arguments) {
   using enum admin_client::resource_type;
   auto type = arguments.text("type");
@@ -150,6 +159,7 @@ route_list cluster_api() {
           {"cluster", route_kind::cluster_read, get_cluster},
           {"node", route_kind::cluster_read, get_node, {parameter::integer("id").required()}},
           {"problems", route_kind::cluster_read, get_problems},
+          {"traffic", route_kind::read, get_traffic},
           {"brokers/drain",
            route_kind::write,
            post_drain<true>,

@@ -46,7 +46,7 @@ interface Cluster {
 
 interface Supervised { actor: string; supervisor: string; state: string; restarts: number; why: string }
 interface SupervisionEvent { number: number; when_ms: number; what: string; actor: string; why?: string; restart_in_ms?: number | null }
-interface Connection { number: number; peer: string; client: string; requests: number; received_bytes: number; sent_bytes: number; waiting_requests: number }
+interface Connection { number: number; peer: string; client: string; user: string; requests: number; received_bytes: number; sent_bytes: number; waiting_requests: number }
 interface NodeDetails {
   node: { node: number; version: string; now_ms: number };
   disk: { data_directory: string; total_bytes?: number; available_bytes?: number; logs_bytes: number; unflushed_bytes: number; segments: number;
@@ -145,6 +145,7 @@ interface Routes {
   users: { users: Query[] };
   acls: { acls: Query[] };
   quotas: { quotas: Query[] };
+  traffic: { clients: { user: string; client_id: string; connections: number; rates: Record<"requests" | "bytes_in" | "bytes_out", number> }[] };
 }
 
 interface DataDirectory {

@@ -87,6 +87,11 @@ result<operation_ptr> handle_describe_client_quotas(const operation_context& con
     report_error(response, valid.error());
     return answer(std::move(response));
   }
+  if (request->include_traffic) {
+    auto& traffic = response.traffic.emplace();
+    for (const auto& [names, one] : context.environment.metrics->connections->totals())
+      traffic.push_back({names.first, names.second, one.connections, one.requests, one.received_bytes, one.sent_bytes});
+  }
   response.entries.emplace();
   context.view.image->security().quotas().for_each([&](const metadata::quota_entity& entity, const auto& values) {
     wire::quota_entry entry{security::entity_to_wire(entity)};

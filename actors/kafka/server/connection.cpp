@@ -256,8 +256,8 @@ private:
       return;
     // Input must reach the login queue from the network thread. A busy login thread would be a second queue before it.
     self_->use_login_thread(login_turn_ || (is_logging_in() && login_deadline_ns_ == INT64_MAX));
-    if (!is_logging_in())
-      login_deadline_ns_ = INT64_MAX;
+    if (!is_logging_in() && std::exchange(login_deadline_ns_, INT64_MAX) != INT64_MAX)
+      entry_.user(node().principal.user());
     if (!session_.failure().empty())
       report_session_failure();
     if (!session_.is_revoked())

@@ -66,6 +66,7 @@ ARGUMENTS = {
     "acl add": "--user bob --producer --topic wide",
     "acl remove": "--user bob --all",
     "quota set": "--user bob producer_byte_rate=1MiB",
+    "quota traffic": "--interval 1s",
     "quota delete": "--user bob producer_byte_rate",
     **{f"bench {load}": "--topic wide --seconds 1 --warmup 0 --rate 100" for load in ("produce", "latency")},
     "bench consume": "--topic wide --seconds 1",

@@ -197,7 +197,9 @@ def numbers_move(bench):
     with bench.node.connect() as c:
         c.api_versions()
         page.click("Connections")
-        page.rows("Connections", lambda rows: ["outside", "{}:{}".format(*c.socket.getsockname()), "1"] in [row[:3] for row in rows])
+        page.rows("Connections", lambda rows: ["outside", "ANONYMOUS", "{}:{}".format(*c.socket.getsockname()), "1"] in [row[:4] for row in rows])
+        page.go("security", tab="traffic")
+        page.rows("Traffic by client", lambda rows: ["ANONYMOUS", "outside", "1"] in [row[:3] for row in rows])
 
 
 @cases.case

@@ -336,6 +336,7 @@ const std::vector<refusals> free_options{
     {{"quota"}, "--user", {}},
     {{"quota"}, "--client-id", {}},
     {{"quota"}, "--ip", {}},
+    {{"quota", "traffic"}, "--interval", no_duration},
     {{"restore"}, "--as", {}},
     {{"restore"}, "--topic", {}},
     {{"restore"}, "--cluster", {}},

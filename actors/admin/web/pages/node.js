@@ -80,6 +80,7 @@ const memoryCard = details => card("Memory", facts({
 const connectionsCard = ({ clients }) => card("Connections",
   table("Connections", clients.connections, [
     { title: "Client", sort: "client", cell: one => name(one.client || "(no client id)") },
+    { title: "User", sort: "user", cell: one => name(one.user || "–") },
     { title: "Address", sort: "peer", cell: one => one.peer },
     numberColumn("Requests", "requests"), numberColumn("In flight", "waiting_requests"),
     numberColumn("Received", "received_bytes", bytes), numberColumn("Sent", "sent_bytes", bytes),

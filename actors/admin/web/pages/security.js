@@ -1,10 +1,10 @@
-// Users, ACLs and quotas.
+// Users, ACLs, quotas and the clients' traffic.
 import { card, facts, loaded, name, note, page, tabs, toolbar, warning } from "../components/basics.js";
 import { Action, checkbox, fieldGrid, input, select, textArea, useFilter } from "../components/forms.js";
 import { PreviewedChange } from "../components/previews.js";
-import { table } from "../components/table.js";
+import { numberColumn, table } from "../components/table.js";
 import { change, usePoll } from "../core/api.js";
-import { matches, plural } from "../core/format.js";
+import { byteRate, count, matches, plural, rate } from "../core/format.js";
 import { h } from "../core/preact.js";
 
 const DEFAULT_ENTITY = "<default>";
@@ -85,9 +85,17 @@ function Listing({ title, route, columns, add, actions }) {
       { rowKey: row => JSON.stringify(row) })));
 }
 
+const Traffic = () => card("Traffic by client", toolbar(setQuotaAction()), loaded(usePoll("traffic"), ({ clients }) =>
+  table("Traffic by client", clients.map(one => ({ ...one, ...one.rates })), [
+    { title: "User", sort: "user", cell: one => name(one.user) }, { title: "Client id", sort: "client_id", cell: one => name(one.client_id || "(no client id)") },
+    numberColumn("Connections", "connections", count, 8), numberColumn("Requests", "requests", rate),
+    numberColumn("In", "bytes_in", byteRate), numberColumn("Out", "bytes_out", byteRate),
+  ], { empty: "No client is connected." })));
+
 /** @param {Fields} query */
 export const securityPage = query => page("Security", null, tabs("security", query, {
   Users: h(Listing, { title: "SCRAM users", route: "users", columns: USER_COLUMNS, add: passwordAction(), actions: userActions }),
   ACLs: h(Listing, { title: "ACLs", route: "acls", columns: ACL_COLUMNS, add: addAclsAction(), actions: aclActions }),
   Quotas: h(Listing, { title: "Quotas", route: "quotas", columns: QUOTA_COLUMNS, add: setQuotaAction(), actions: quotaActions }),
+  Traffic: h(Traffic, null),
 }));

@@ -123,6 +123,28 @@ CAF_TEST(a connection is listed as long as it lives) {
   CAF_CHECK_EQUAL(table->size(), 0u);
 }
 
+CAF_TEST(totals keep the closed connections of the most recent clients) {
+  auto table = std::make_shared<connection_table>();
+  auto open = [&](const std::string& client) {
+    auto one = connection_table::add(table, "127.0.0.1:1", timestamp_ms{1000});
+    one.user("alice");
+    one.client(client);
+    one->received_bytes.add(10);
+    return one;
+  };
+  const auto not_logged_in = connection_table::add(table, "127.0.0.1:2", timestamp_ms{1000});
+  const auto lasting = open("regular");
+  for (int i = 0; i < 1'500; ++i) {
+    open("regular");
+    open(std::to_string(i));
+  }
+  const auto all = table->totals();
+  const auto regular = all.at({"alice", "regular"});
+  CAF_CHECK_EQUAL(all.size(), 1'000U);
+  CAF_CHECK_EQUAL(regular.connections, 1);
+  CAF_CHECK_EQUAL(regular.received_bytes, 15'010);
+}
+
 CAF_TEST(a warning lasts while it is posted and only a few are shown) {
   warning_board board;
   for (const auto* subject : {"a", "b", "c", "d", "e", "f", "g"})
