@@ -22,6 +22,9 @@ UNITS = {"mb_s": "MB/s", "broker_cpu_s_per_gb": "CPU s/GB", "p50_ms": "p50 ms", 
 GLANCE_BEGIN, GLANCE_END = "<!-- at a glance: written by `make compare` -->", "<!-- end of at a glance -->"
 STEADY_BEGIN, STEADY_END = "<!-- steady: written by `make compare` -->", "<!-- end of steady -->"
 HEADLINES = ("steady-1", "steady-100", "waiting-2000", "zones-30-steady")
+SUMMARY_TITLES = {"cpu_percent": "Brokers' CPU, % of a core", "p50_ms": "Latency p50, ms", "p99_ms": "p99, ms", "p999_ms": "p99.9, ms",
+                  "drain_s": "Time to drain, s", "ack_p99_ms": "Producer's p99, ms",
+                  "mb_s": "Throughput, MB/s", "broker_cpu_s_per_gb": "Brokers' CPU, s/GB"}
 # A column is a variant, or the ratio of two.
 PAIR_COLUMNS = [("kafka-synced",), ("troupe",), ("troupe", "kafka-synced"), ("kafka",), ("troupe-cached",), ("troupe-cached", "kafka"),
                 ("troupe", "kafka"), ("null",)]
@@ -146,11 +149,14 @@ def bars(entries: Entries) -> list[chart.Bar]:
     return [chart.Bar(variant, rate, short(rate) + mark(entries, variant)) for variant, rate in rates.items()]
 
 
-def glance(rows: list[Row], measured: dict[str, Entries]) -> str:
-    keys = ("cpu_percent", "p50_ms", "p99_ms")
-    lines = [["Troupe / Kafka", "Brokers' CPU, % of a core", "End to end, p50 ms", "p99 ms"], ["---", *["---:"] * len(keys)]]
-    for row in (row for row in rows if row.name in HEADLINES):
-        lines.append([row.title, *(" / ".join(figure(measured[row.name][name][key]) for name in ("troupe", "kafka")) for key in keys)])
+def summary_table(rows: list[Row], keys: tuple[str, ...], measured: dict[str, Entries]) -> str:
+    """One line for each load and system, and one figure in each cell."""
+    lines = [["Load", "System", *(SUMMARY_TITLES[key] for key in keys)], ["---", "---", *["---:"] * len(keys)]]
+    for row in rows:
+        for title, variant in (row.title, "troupe"), ("", "kafka"):
+            figures = [figure(measured[row.name][variant][key]) for key in keys]
+            figures[0] += mark(measured[row.name], variant)
+            lines.append([title, variant.title(), *figures])
     return "\n".join("| " + " | ".join(line) + " |" for line in lines)
 
 
@@ -172,6 +178,8 @@ def write_summary(path: pathlib.Path, rows: list[Row], results: dict) -> None:
         return
     method = (f"Machine: {results['machine']}. Apache Kafka {node.Kafka.fetch()}.\n"
               f"Runs for each figure: {results['runs']}, of {results['steady_seconds']} s, or {results['seconds']} s with the lean client.")
-    lines = section_lines("", rows, DEFAULT_COLUMNS, results["rows"])[2:]
-    replace_between(path, STEADY_BEGIN, STEADY_END, "\n".join([method, *lines]))
-    replace_between(node.ROOT / "README.md", GLANCE_BEGIN, GLANCE_END, glance(rows, results["rows"]))
+    tables = [summary_table([row for row in rows if row.shown == keys], keys, results["rows"])
+              for keys in dict.fromkeys(row.shown for row in rows)]
+    replace_between(path, STEADY_BEGIN, STEADY_END, "\n\n".join([method, *tables]))
+    glance = summary_table([row for row in rows if row.name in HEADLINES], ("cpu_percent", "p50_ms", "p99_ms"), results["rows"])
+    replace_between(node.ROOT / "README.md", GLANCE_BEGIN, GLANCE_END, glance)
