@@ -3,7 +3,6 @@
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/number_text.hpp"
 #include "actors/operations/permission_check.hpp"
-#include "runtime/base/strings.hpp"
 
 #include <algorithm>
 
@@ -127,28 +126,6 @@ result<offset_reset_plan> plan_offset_reset(admin_client& admin, const offset_re
     plan.after[name] = std::move(*offsets);
   }
   return plan;
-}
-
-result<admin_client::topic_offsets> parse_offset_lines(std::string_view text) {
-  std::string plain{text};
-  std::ranges::replace_if(
-      plain, [](char c) { return c == ',' || c == '\t' || c == '\r' || c == '"'; }, ' ');
-  admin_client::topic_offsets offsets;
-  std::size_t number = 0;
-  for (const auto line : strings::split(plain, '\n')) {
-    const auto where = "line " + std::to_string(++number);
-    auto words = strings::split(line.substr(0, line.find('#')), ' ');
-    std::erase(words, "");
-    if (words.empty() || strings::lower(strings::join(words, ",")) == "topic,partition,offset")
-      continue;
-    const auto partition = words.size() == 3 ? strings::to_number<std::int32_t>(words[1]).value_or(-1) : -1;
-    const auto at = strings::to_number<std::int64_t>(words.back()).value_or(-1);
-    if (partition < 0 || at < 0)
-      return fail(errc::invalid_argument, where + " is not TOPIC,PARTITION,OFFSET");
-    if (!offsets[std::string{words[0]}].emplace(partition, at).second)
-      return fail(errc::invalid_argument, where + " repeats a partition");
-  }
-  return offsets;
 }
 
 } // namespace troupe::command

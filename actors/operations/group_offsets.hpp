@@ -44,7 +44,4 @@ struct offset_reset_plan {
 result<offset_reset_plan> plan_offset_reset(admin_client& admin, const offset_reset& request,
                                             const std::function<bool()>& has_time = {});
 
-/// Lines of TOPIC,PARTITION,OFFSET, as kafka-consumer-groups exports them, or with blanks as rpk reads them.
-result<admin_client::topic_offsets> parse_offset_lines(std::string_view text);
-
 } // namespace troupe::command

@@ -1,5 +1,6 @@
 // troupe group offsets and reset-offsets
 #include "actors/operations/group_offsets.hpp"
+#include "actors/operations/offset_file.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/new_names.hpp"
 #include "cli/common/offsets.hpp"
@@ -42,7 +43,9 @@ int reset_group(const group_arguments& arguments, const offset_reset& request, c
   if (!plan)
     return report(to, plan.error());
   if (!plan->exists)
-    report_new_group(to, client, plan->group, "setting its offsets creates it");
+    report_new_group(to, client, plan->group,
+                     std::string{"setting its offsets creates it as a "}
+                         + (plan->is_share ? "share group" : "consumer group (--queue creates a share group)"));
   auto discards = [&] { return plan->discards(); };
   if (!arguments.prompt().allows(to, discards, &client))
     return exit_failed;
@@ -50,10 +53,6 @@ int reset_group(const group_arguments& arguments, const offset_reset& request, c
     return report(to, done.error());
   show(arguments, to, *plan, arguments.prompt().preview(client, discards));
   return exit_done;
-}
-
-result<admin_client::topic_offsets> current_offsets(admin_client& client, const std::string& group) {
-  return client.describe_group(group).and_then([&](const auto& found) { return offsets_of_group(client, found); });
 }
 
 result<admin_client::topic_offsets> offsets_in_file(const std::string& path) {
@@ -67,7 +66,9 @@ result<admin_client::topic_offsets> offsets_in_file(const std::string& path) {
 } // namespace
 
 int show_group_offsets(const group_arguments& arguments, const streams& to, admin_client& client) {
-  auto all = current_offsets(client, arguments.groups.front());
+  auto all = client.describe_group(arguments.groups.front()).and_then([&](const auto& found) {
+    return offsets_of_group(client, found);
+  });
   if (!all)
     return report(to, all.error());
   for (const auto& [topic, offsets] : *all)
@@ -87,15 +88,21 @@ int reset_offsets(const group_arguments& arguments, const streams& to, admin_cli
   offset_reset request{
       {}, offset_shift{arguments.shift.value_or(0)}, arguments.topics, arguments.only_partitions, arguments.is_queue};
   auto aim = [&](const auto& target) { request.target = target; };
+  auto copies_queue = false;
+  auto copy = [&](const auto& model) {
+    copies_queue = model.is_share();
+    return offsets_of_group(client, model).map(aim);
+  };
   auto aimed = arguments.shift            ? result<void>{}
                : !arguments.where.empty() ? parse_start(arguments.where).map(aim)
                : !arguments.file.empty()  ? offsets_in_file(arguments.file).map(aim)
-                                          : current_offsets(client, arguments.model_group).map(aim);
+                                          : client.describe_group(arguments.model_group).and_then(copy);
   if (!aimed)
     return arguments.model_group.empty() ? report_usage(to, aimed.error()) : report(to, aimed.error());
   int code = exit_done;
   for (auto& group : arguments.groups) {
     request.group = group;
+    request.is_queue = arguments.is_queue || (copies_queue && !client.describe_group(group));
     code = std::max(code, reset_group(arguments, request, to, client));
   }
   return code;

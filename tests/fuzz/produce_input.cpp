@@ -1,6 +1,6 @@
 // A line for `troupe produce` becomes a record or an error, and splitting it at the key separator loses nothing.
 #include "actors/operations/byte_format.hpp"
-#include "actors/operations/group_offsets.hpp"
+#include "actors/operations/offset_file.hpp"
 #include "cli/produce/input_format.hpp"
 #include "runtime/base/check.hpp"
 
