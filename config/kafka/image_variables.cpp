@@ -4,6 +4,7 @@
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
 #include "runtime/base/input_file.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/security/properties.hpp"
 
 #include <algorithm>
@@ -28,6 +29,8 @@ public:
     take_bitnami_users("inter.broker.user", "inter.broker.password");
     take_jaas_file(kafka_opts);
     take_zookeeper();
+    take_host_and_port();
+    complete_registry_url();
     if (const auto topics = take("create.topics"))
       settings_.warnings.push_back({topics->at, "no topics are created, as in Kafka's own images",
                                     "use an init step, or [[topic]] in the node's file"});
@@ -157,7 +160,7 @@ private:
                                  "there is no ZooKeeper mode, and " + one.at.source + " suggests several brokers",
                                  remedy + "; for a single broker, remove " + connect->at.source});
     settings_.warnings.push_back(
-        {connect->at, "Troupe needs no ZooKeeper: this broker is a cluster of its own", remedy});
+        {connect->at, "Troupe needs no ZooKeeper, so this broker is a cluster of its own", remedy});
     if (connect->at.source.starts_with("KAFKA_CFG_")) // Bitnami's image advertises the container's host name
       set_default({"listeners", "PLAINTEXT://:9092", connect->at});
     // Confluent's image listens on the ports that it advertises.
@@ -171,6 +174,34 @@ private:
             .append(",");
       set_default({"listeners", listeners, advertised->at});
     }
+  }
+
+  /// Kafka before 3.0 had these keys for the listener PLAINTEXT, and the lists of listeners overrode them.
+  void take_host_and_port() {
+    const auto host = find("advertised.host.name");
+    const auto port = find("advertised.port");
+    const auto listeners = find("listeners");
+    const auto has_plaintext = !listeners || matches_any("plaintext:* *,plaintext:*", lower_case(listeners->value));
+    if ((host || port) && has_plaintext && !find("advertised.listeners")) {
+      const auto name = take("advertised.host.name").value_or(setting{}).value;
+      const auto number = take("advertised.port").value_or(setting{{}, "0", {}}).value; // 0 is the listener's own
+      set_default({"advertised.listeners", "PLAINTEXT://" + name + ':' + number, host ? host->at : port->at});
+      if (const auto bound = listeners ? std::nullopt : take("port"))
+        set_default({"listeners", "PLAINTEXT://:" + bound->value, bound->at});
+    }
+    for (const auto* key : {"advertised.host.name", "advertised.port", "host.name", "port"})
+      if (const auto unused = take(key))
+        settings_.warnings.push_back({unused->at, "this variable has no effect",
+                                      "KAFKA_LISTENERS and KAFKA_ADVERTISED_LISTENERS set the addresses"});
+  }
+
+  /// Kafka does not check this variable, so compose files often have it without a scheme.
+  void complete_registry_url() {
+    auto with_scheme = [](std::string_view url) {
+      return (url.find("://") == url.npos ? "http://" : "") + std::string{url};
+    };
+    if (const auto urls = take("schema.registry.url"))
+      set_default({urls->name, strings::join(split_trimmed(urls->value, ','), ",", with_scheme), urls->at});
   }
 
   environment_settings& settings_;

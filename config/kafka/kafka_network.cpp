@@ -91,6 +91,8 @@ private:
     for (auto entry : entries_of(value("listener.security.protocol.map")))
       if (auto pair = split_trimmed(entry, ':'); pair.size() == 2 && lower_case(pair[0]) == lower_case(name))
         return std::string{pair[1]};
+    if (lower_case(name) == "plaintext_host") // the image confluent-local maps it by default
+      return "PLAINTEXT";
     return std::string{find_choice({"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, name).value_or("")};
   }
 

@@ -41,7 +41,10 @@ checked<environment_settings> read_environment(const std::map<std::string, std::
   environment_settings settings;
   for (const auto& [name, text] : variables) {
     std::string value{unquoted(text)};
-    if (value.empty() || matches_any(unrelated_variables, name))
+    // Kubernetes sets KAFKA_PORT=tcp://... for a service of that name.
+    auto is_broker_port =
+        matches_any("KAFKA_PORT KAFKA_CFG_PORT KAFKA_*ADVERTISED_PORT", name) && !value.starts_with("tcp:");
+    if (value.empty() || (matches_any(unrelated_variables, name) && !is_broker_port))
       continue;
     if (name.starts_with(troupe_prefix))
       settings.troupe.push_back({key_of_variable(name.substr(troupe_prefix.size())), value, {name}});

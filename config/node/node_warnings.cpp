@@ -71,10 +71,10 @@ void warn_of_access(const node_reading& node, mistakes& found) {
     warn("sasl_oauthbearer_jwks_endpoint_url", "'sasl_oauthbearer_expected_audience' is not set",
          "any token of the issuer without an aud claim logs in, whatever service it was issued for");
   if (options.allow_insecure_peers && !options.has_tls())
-    warn("allow_insecure_peers", "whoever reaches the peer listener controls the cluster",
+    warn("allow_insecure_peers", "any host that reaches the peer listener controls the cluster",
          "use it only for development");
   if (options.allow_insecure_console)
-    warn("allow_insecure_console", "whoever reaches the admin listener can change the cluster",
+    warn("allow_insecure_console", "any host that reaches the admin listener can change the cluster",
          "use it only for development");
   if (options.max_connections_per_ip == 0 && options.max_connections_per_ip_overrides.empty())
     warn("max_connections_per_ip", "'max_connections_per_ip' is 0 without overrides", "no client can connect");

@@ -8,6 +8,8 @@
 namespace troupe::config {
 
 std::string mistake::message() const {
+  if (where.line == 0 && (where.source.starts_with("KAFKA_") || where.source.starts_with("TROUPE_")))
+    return where.source + ": " + what + (hint.empty() ? "" : "; " + hint);
   auto text = what;
   if (where.line > 0)
     text += " at line " + std::to_string(where.line) + ", column " + std::to_string(where.column);

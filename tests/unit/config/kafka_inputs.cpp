@@ -281,9 +281,10 @@ CAF_TEST(unrelated variables are left alone) {
   request.environment = {{"TROUPE_NUM_PARTITION", "3"}, {"TROUPE_RACK", "a"}};
   CAF_CHECK_EQUAL(load("rack = \"zone-${TROUPE_RACK}\"", "node.toml"), "");
   CAF_CHECK_EQUAL(shown("rack"), "zone-a");
-  check_contains(joined(file.warnings), "in TROUPE_NUM_PARTITION: did you mean");
+  check_contains(joined(file.warnings), "TROUPE_NUM_PARTITION: ignoring the unknown key 'num.partition'; did you mean");
   request.environment = {{"TROUPE_NUM_PARTITIONS", "many"}};
-  check_contains(load(""), "in TROUPE_NUM_PARTITIONS: it must be an integer");
+  CAF_CHECK(load("").starts_with("TROUPE_NUM_PARTITIONS: "));
+  check_contains(load(""), "; it must be an integer");
   auto escaped = read_environment({{"TROUPE_A_B__C___D", "1"}});
   CAF_CHECK_EQUAL(escaped->troupe.at(0).name, "a.b_c-d");
 }

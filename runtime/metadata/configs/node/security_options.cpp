@@ -83,7 +83,7 @@ constexpr node_row security_rows[] = {
              "Mark every Kafka listener insecure: allow non-loopback addresses without TLS and client "
              "authentication."},
     node_row{"allow_insecure_peers", boolean, &node_options::allow_insecure_peers, 0, 0, "",
-             "For development: connect nodes without TLS. Whoever reaches a peer listener controls the cluster."},
+             "For development: connect nodes without TLS. Any host that reaches a peer listener controls the cluster."},
     node_row{"allow_insecure_console", boolean, &node_options::allow_insecure_console, 0, 0, "",
              "For development: let the console change the cluster without a login, from any address."},
 };
