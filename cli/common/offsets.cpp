@@ -1,39 +1,23 @@
 #include "cli/common/offsets.hpp"
 
+#include "cli/common/time_unit.hpp"
 #include "config/text/quantity.hpp"
+#include "runtime/schema_client/record_filter.hpp"
 
 #include <algorithm>
-#include <chrono>
 
 namespace troupe::command {
 
 namespace {
 
-/// "2026-01-31", "2026-01-31T12:00:00" with an optional "Z"; UTC.
+/// RFC 3339. The zone defaults to UTC, and the time to midnight.
 std::optional<std::int64_t> parse_date(std::string_view text) {
   if (text.ends_with('Z'))
     text.remove_suffix(1);
-  auto number = [&](std::size_t at, std::size_t size) {
-    auto digits = text.size() < at + size ? std::string_view{} : text.substr(at, size);
-    auto all_digits = digits.find_first_not_of("0123456789") == std::string_view::npos;
-    return all_digits ? config::parse_integer(digits).value_or(-1) : -1;
-  };
-  if ((text.size() != 10 && text.size() != 19) || text[4] != '-' || text[7] != '-')
-    return std::nullopt;
-  std::chrono::year_month_day day{std::chrono::year{static_cast<int>(number(0, 4))},
-                                  std::chrono::month{static_cast<unsigned>(number(5, 2))},
-                                  std::chrono::day{static_cast<unsigned>(number(8, 2))}};
-  if (number(0, 4) < 0 || !day.ok())
-    return std::nullopt;
-  std::int64_t seconds = std::chrono::sys_days{day}.time_since_epoch() / std::chrono::seconds{1};
-  if (text.size() == 19) {
-    auto hour = number(11, 2), minute = number(14, 2), second = number(17, 2);
-    auto is_time = (text[10] == 'T' || text[10] == ' ') && text[13] == ':' && text[16] == ':';
-    if (!is_time || hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 59)
-      return std::nullopt;
-    seconds += hour * 3600 + minute * 60 + second;
-  }
-  return seconds * 1000;
+  for (const auto* omitted : {"", "Z", "T00:00Z"})
+    if (auto time_us = schema_client::parse_instant(std::string{text} + omitted, 6))
+      return *time_us / 1000;
+  return std::nullopt;
 }
 
 } // namespace
@@ -46,6 +30,10 @@ result<start_point> parse_start(std::string_view text) {
     return start_point{end, 0};
   if (text.starts_with('@')) {
     auto time = config::parse_integer(text.substr(1));
+    if (auto unit = suspected_time_unit(time.value_or(0)); !unit.empty())
+      return fail(errc::invalid_argument, "'" + std::string{text} + "' looks like " + std::string{unit}
+                                              + ", but a number after @ is milliseconds since 1970: use @$(date "
+                                                "+%s%3N), or a time such as @2026-01-31T12:00:00Z");
     if (!time && text.starts_with("@-"))
       if (auto ago_ms = config::parse_duration_ms(text.substr(2)); ago_ms && *ago_ms >= 0)
         time = std::max<std::int64_t>(wall_time().value() - *ago_ms, 0);

@@ -9,6 +9,8 @@
 
 #include <filesystem>
 
+#include <re2/re2.h>
+
 namespace troupe::command {
 
 namespace {
@@ -158,11 +160,23 @@ std::vector<typed_word> respell_word(const typed_command& typed, const typed_wor
   return !format && word.value == "text" ? std::vector<typed_word>{} : std::vector{word};
 }
 
+/// CLI11 would read 010 as octal. It keeps no option's type, so the placeholder in the help identifies the integers.
+void read_integers_as_decimal(CLI::App& command) {
+  static const RE2 integer_placeholder{R"(^(N|U?INT|TOKEN)\b|^\[\d+\]|:U?INT)"};
+  for (auto* option : command.get_options())
+    if (RE2::PartialMatch(option->get_type_name(), integer_placeholder))
+      option->transform([](const std::string& text) {
+        const auto number = config::parse_integer(strings::trim(text));
+        return number ? std::to_string(*number) : text;
+      });
+}
+
 } // namespace
 
 void add_conventional_options(CLI::App& command) {
   for (auto* inner : command.get_subcommands({}))
     add_conventional_options(*inner);
+  read_integers_as_decimal(command);
   if (command.get_name() == "list" && !command.get_option_no_throw("-l"))
     command.add_flag("-l,--long,--detailed")->description("Show all columns, as this list always does");
   auto* original = command.get_option_no_throw("--command-config");

@@ -56,6 +56,10 @@ constexpr foreign_spelling foreign_spellings[] = {
     {"troupe produce", "-f", "use '--input-format' or '--key-separator'"},
     {"troupe produce", "--format", "use '--input-format' or '--key-separator'; '--json' prints the summary as JSON"},
     {"troupe", "--format", "the output is text, or JSON with '--json'"},
+    {"troupe", "redpanda",
+     "use 'troupe node', which the image runs if you give it no command. Replace --kafka-addr with the variable "
+     "KAFKA_LISTENERS, and --advertise-kafka-addr with KAFKA_ADVERTISED_LISTENERS"},
+    {"troupe", "rpk", "leave it out, as in 'troupe topic create'; 'rpk redpanda start' is 'troupe node'"},
     {"troupe", "-X", "use '--server HOST:PORT' for brokers, and 'troupe profile create' for TLS and logins"},
 };
 

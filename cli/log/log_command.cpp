@@ -301,8 +301,8 @@ CLI::App* add_log_command(CLI::App& parent, invocation& chosen, const std::share
 } // namespace
 
 void add_log_commands(CLI::App& app, invocation& chosen) {
-  auto* log =
-      add_command(app, "log", "Inspect the data directory of a stopped node.", "  troupe log verify ./troupe-data\n");
+  auto* log = add_command(app, "log", "Inspect a stopped node's data directory, or any node's set-aside records.",
+                          "  troupe log verify ./troupe-data\n");
   log->require_subcommand(1);
   auto arguments = std::make_shared<log_arguments>();
   auto* verify =
@@ -314,6 +314,8 @@ void add_log_commands(CLI::App& app, invocation& chosen) {
   arguments = std::make_shared<log_arguments>();
   auto* dump = add_log_command(*log, chosen, arguments, "dump", "List the record batches in a data directory.",
                                "  troupe log dump ./troupe-data --records\n", dump_log);
+  dump->get_option("DIR")->description(
+      "A stopped node's data directories, with commas, or any node's set-aside folder");
   dump->add_option("--topic-partition", arguments->partition, "Only this partition")->type_name("TOPIC_ID-N");
   dump->add_flag("--records", arguments->with_records, "Also print the records; with --json, print only the records");
   dump->add_flag("--uncommitted", arguments->with_uncommitted,

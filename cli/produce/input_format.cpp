@@ -1,9 +1,11 @@
 #include "cli/produce/input_format.hpp"
 
+#include "cli/common/time_unit.hpp"
 #include "runtime/base/file_format.hpp"
 #include "runtime/base/input_file.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/schema/limits.hpp"
 #include "runtime/security/crypto.hpp"
 #include "runtime/security/text.hpp"
 
@@ -39,6 +41,13 @@ std::optional<bytes> input_bytes(const nlohmann::json& object, const std::string
   throw std::invalid_argument{'"' + name + "_base64\" is not valid base64"};
 }
 
+/// Of the JSON string that starts at `at`; beyond the text if there is none.
+std::size_t closing_quote(std::string_view text, std::size_t at) {
+  for (++at; at < text.size() && text[at] != '"';)
+    at += text[at] == '\\' ? 2 : 1;
+  return at;
+}
+
 /// The text of the top-level member `name` of a valid JSON object. Printing the parsed member would round its numbers.
 std::string_view member_text(std::string_view object, const std::string& name) {
   std::string_view found;
@@ -48,8 +57,7 @@ std::string_view member_text(std::string_view object, const std::string& name) {
   for (std::size_t at = 0; at < object.size(); ++at) {
     auto c = object[at];
     if (c == '"')
-      for (++at; object[at] != '"'; at += object[at] == '\\' ? 2 : 1) {
-      }
+      at = closing_quote(object, at);
     if (depth == 1 && c == ':')
       colon = at;
     if (depth == 1 && (c == ',' || c == '}') && colon > member_start) {
@@ -111,20 +119,31 @@ void normalize_fields(nlohmann::json& object, std::vector<std::string>& warnings
 }
 
 void check_timestamp_unit(std::int64_t timestamp, std::vector<std::string>& warnings) {
-  constexpr std::int64_t year_1973_s = 100'000'000;
-  constexpr std::int64_t year_1973_ms = year_1973_s * 1000;
-  if (timestamp >= year_1973_s && timestamp < year_1973_ms)
-    warnings.emplace_back("\"timestamp\" looks like seconds, but is read as milliseconds since 1970; retention may "
-                          "delete the record at once");
-  else if (timestamp >= year_1973_ms * 1000)
-    warnings.emplace_back(
-        "\"timestamp\" looks like microseconds or nanoseconds, but is read as milliseconds since 1970");
+  if (auto unit = suspected_time_unit(timestamp); !unit.empty())
+    warnings.push_back("\"timestamp\" looks like " + std::string{unit} + ", but is read as milliseconds since 1970"
+                       + (unit == "seconds" ? "; retention may delete the record at once" : ""));
+}
+
+/// Parsed JSON can take thirty times the memory of its text. An empty array or object counts twice.
+bool is_json_too_wide(std::string_view text) {
+  if (text.size() <= schema::limits::record_values)
+    return false;
+  std::size_t values = 0;
+  for (std::size_t at = 0; at < text.size(); ++at)
+    if (text[at] == '"')
+      at = closing_quote(text, at);
+    else if (text[at] == ',' || text[at] == '[' || text[at] == '{')
+      ++values;
+  return values > schema::limits::record_values;
 }
 
 client::new_record record_of_json(std::string_view text, const input_format& format,
                                   std::vector<std::string>& warnings) {
   if (is_json_too_deep(text))
     throw std::invalid_argument{"the JSON is nested deeper than " + std::to_string(input_depth_max) + " levels"};
+  if (is_json_too_wide(text))
+    throw std::invalid_argument{"the JSON has more than " + std::to_string(schema::limits::record_values)
+                                + " values: split the record, or give its value as one string"};
   auto object = nlohmann::json::parse(text, nullptr, false);
   if (!object.is_object())
     throw std::invalid_argument{"not a JSON object"};

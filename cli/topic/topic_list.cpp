@@ -64,6 +64,11 @@ int list_topics(const topic_arguments& arguments, const streams& to, admin_clien
     return report(to, topics.error());
   if (topics = matching_topics(arguments, std::move(*topics)); !topics)
     return report_usage(to, topics.error());
+  if (topics->empty() && !arguments.names.empty())
+    report(to,
+           arguments.is_regex
+               ? "no topic matches: a regular expression must match the whole name, as 'orders.*' does"
+               : "no topic matches: use a shell pattern such as 'orders*', or add --regex for a regular expression");
   auto sizes = arguments.is_detailed ? largest_replicas(client) : replica_sizes{};
   text_table table;
   if (arguments.is_detailed && !arguments.is_json)

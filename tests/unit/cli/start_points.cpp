@@ -31,7 +31,7 @@ CAF_TEST(places to begin at) {
 }
 
 CAF_TEST(what is no place to begin at) {
-  for (auto text : {"", "start", "@", "@-1", "@2023-02-29", "@2023-1-1", "@2023-11-14T24:00:00Z", "@2023-11-14T22:13",
+  for (auto text : {"", "start", "@", "@-1", "@2023-02-29", "@2023-1-1", "@2023-11-14T24:00:00Z", "@2023-11-14T22",
                     "1.5", "1x", "@2023-11-14X22:13:20", "-9223372036854775808"}) {
     CAF_MESSAGE(text);
     CAF_CHECK(!parse_start(text).has_value());
