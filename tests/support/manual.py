@@ -15,6 +15,7 @@ import signal
 import socket
 import subprocess
 import sys
+import time
 
 import process
 import sandbox
@@ -33,18 +34,35 @@ class Command:
     output: str | None = None
 
 
-def commands(page, heading=None):
-    """With a heading, only those up to the next one."""
-    text = (ROOT / page).read_text()
-    if heading:
-        text = re.search(rf"^#+ {re.escape(heading)}$(.*?)(?=^##+ |\Z)", text, re.S | re.M)[1]
+def section(page, heading):
+    """The text from the heading to the next one."""
+    return re.search(rf"^#+ {re.escape(heading)}$(.*?)(?=^##+ |\Z)", (ROOT / page).read_text(), re.S | re.M)[1]
+
+
+def commands_in(text):
     found = []
     for block in BLOCK.finditer(text):
         if block[1]:
             found += [Command(re.sub(r"\s+# .*", "", line.strip())) for line in block[1].splitlines()]
             found[-1].output = block[2]
+    return found
+
+
+def commands(page, heading=None):
+    found = commands_in(section(page, heading) if heading else (ROOT / page).read_text())
     check(found, f"{page} has no commands")
     return found
+
+
+def repeat_until_right(run, command):
+    deadline = time.monotonic() + 60
+    while True:
+        try:
+            return run(command)
+        except AssertionError:
+            if time.monotonic() > deadline:
+                raise
+            time.sleep(0.5)
 
 
 def claim_default_ports():

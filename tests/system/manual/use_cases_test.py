@@ -8,7 +8,6 @@ import os
 import pathlib
 import re
 import shutil
-import time
 
 import manual
 import node
@@ -30,17 +29,6 @@ def programs_and_examples():
     return pathlib.Path(node.BINARY).resolve().parent, manual.ROOT / "examples/use-cases"
 
 
-def repeat_until_right(terminal, command):
-    deadline = time.monotonic() + 60
-    while True:
-        try:
-            return terminal.run(command)
-        except AssertionError:
-            if time.monotonic() > deadline:
-                raise
-            time.sleep(0.5)
-
-
 def follow(name):
     page = f"docs/use-cases/{name}.md"
     programs, examples = programs_and_examples()
@@ -56,11 +44,11 @@ def follow(name):
             if command.line.startswith("troupe up"):
                 servers.insert(0, terminal.start(command))
                 servers[0].await_output("all nodes are ready")
-                repeat_until_right(terminal, manual.Command(f"troupe plan {name}.toml --check"))
+                manual.repeat_until_right(terminal.run, manual.Command(f"troupe plan {name}.toml --check"))
             elif command.line.endswith(" &"):
                 servers.append(terminal.start(manual.Command(command.line.removesuffix(" &"))))
             elif QUERY.match(command.line):
-                repeat_until_right(terminal, command)
+                manual.repeat_until_right(terminal.run, command)
             else:
                 terminal.run(command)
     finally:
