@@ -29,7 +29,7 @@ add_subdirectory(actors)
 add_subdirectory(cli)
 include(install)
 if(TROUPE_TESTS)
+  add_subdirectory(examples) # with the default linker, like users' programs
   troupe_use_fast_linker()
-  add_subdirectory(examples)
   add_subdirectory(tests)
 endif()
