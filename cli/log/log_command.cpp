@@ -201,6 +201,15 @@ std::optional<log_outcomes> set_aside_outcomes(const log_arguments& arguments, c
   return all;
 }
 
+/// Explains a dump of segments that may lack what the reader is looking for.
+void name_other_places(const streams& to, const std::string& directory) {
+  std::error_code unused;
+  if (std::filesystem::equivalent(directory, directory + "/../set-aside", unused))
+    to.err << "The records are in the folders below this one; `troupe log set-aside` lists them.\n";
+  else if (std::filesystem::exists(directory + "/journal", unused))
+    to.err << "The newest records may be only in the journal, which --journal prints.\n";
+}
+
 int dump_log(const log_arguments& arguments, const streams& to) {
   auto only = chosen_partition(arguments.partition);
   auto format = record_format::parse("    %o  %T  %k = %s\\n");
@@ -239,6 +248,8 @@ int dump_log(const log_arguments& arguments, const streams& to) {
                                          : storage::dump_segments(fs, directory, *only, sink, on_finding);
     if (!dumped)
       return report(to, "cannot read " + directory + ": " + dumped.error().message());
+    if (!arguments.only_journal && !arguments.is_json)
+      name_other_places(to, directory);
   }
   if (undecided > 0 || (aborted > 0 && !arguments.is_json))
     to.err << "Left out " << counted(aborted, "aborted record") << " and " << counted(undecided, "record")

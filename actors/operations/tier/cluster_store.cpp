@@ -13,7 +13,7 @@ namespace {
 constexpr std::int64_t marker_poll_ms = 100;
 
 result<void> check_store_urls(admin_client& admin, const std::string& url) {
-  auto advice = ": set object_store = \"" + url + "\" on every node and restart them";
+  auto advice = ": check --from, or set object_store = \"" + url + "\" on every node and restart them";
   auto overview = describe_tiers(admin, std::vector<std::string>{});
   if (!overview && overview.error() == errc::invalid_config)
     return fail(errc::invalid_config, "the cluster has no object store, and reads restored records from one" + advice);

@@ -104,6 +104,9 @@ def a_dump_has_committed_records_unless_asked_otherwise():
         check_contains(set_aside(absent.data)[0]["reason"], "orders (")
         check_contains(shown.err, "Left out 1 aborted record and 1 record of unfinished")
         check_equal([row["offset"] for row in troupe(*dump, "--uncommitted").rows], [0, 1, 2, 3, 4], "all offsets")
+        absent.stop()
+        check_contains(troupe("log", "dump", f"{absent.data}/set-aside/").err, "in the folders below")
+        check_contains(troupe("log", "dump", absent.data).err, "--journal")
 
 
 @cases.case
