@@ -42,6 +42,8 @@ void world::live_through(const disaster_plan& disaster, std::int64_t time_ms) {
   live(before_copy_ms);
   if (link_)
     link_->ensure_created();
+  if (link_ && disaster.strikes_standby)
+    link_->ensure_started();
   driver_.await("the first topics", [&] { return victim.image().topic_count() > 0 ? "" : "there is none"; });
   if (driver_.failed())
     return;

@@ -305,6 +305,11 @@ void linked_clusters::ensure_created() {
   forward_->start_mirror();
 }
 
+void linked_clusters::ensure_started() {
+  if (!driver_.failed() && driver_.second().image().topic_count() == 0)
+    forward_->commands().resume();
+}
+
 void linked_clusters::stop_clients() {
   forward_->clients().stop_source();
   forward_->clients().stop_mirror();

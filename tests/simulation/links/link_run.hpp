@@ -16,6 +16,8 @@ public:
   /// Changes the source, and creates, pauses, repairs or looks at the link.
   void step();
   void ensure_created();
+  /// Resumes a link that was paused before it had created its first mirror topic.
+  void ensure_started();
   void stop_clients();
   void expect_disaster();
   /// With the successor of one of the clusters.
