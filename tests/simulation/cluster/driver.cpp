@@ -21,6 +21,14 @@ constexpr std::int64_t with_faults_max_ms = 12'000;
 /// A connection that had fallen silent times out first.
 constexpr std::int64_t without_faults_max_ms = 60'000;
 
+std::optional<std::int64_t> listed_offset(blocking_client& client, const place& where, std::int64_t timestamp) {
+  wire::list_offsets_request request;
+  request.topics.push_back({where.topic, {{where.partition, -1, timestamp}}});
+  auto listed = client.ask<wire::list_offsets_response>(
+      {where}, request, [](auto& r) { return r.topics.at(0).partitions.at(0).error_code; });
+  return listed ? std::optional{listed->topics[0].partitions[0].offset} : std::nullopt;
+}
+
 /// Stands for the network between an admin client and the brokers.
 void connect_to_broker(site& at, open_stream request, random_source& random) {
   std::vector<const member*> candidates;
@@ -193,10 +201,7 @@ std::string driver::operate(site& at, const std::string& title, const std::funct
 }
 
 std::optional<log_copy> driver::read_log(site& at, const place& where, std::optional<node_id> replica) {
-  wire::list_offsets_request request;
-  request.topics.push_back({where.topic, {{where.partition, -1, list_offset::earliest}}});
-  auto start = client_at(at).ask<wire::list_offsets_response>(
-      {where}, request, [](auto& r) { return r.topics.at(0).partitions.at(0).error_code; });
+  auto start = listed_offset(client_at(at), where, list_offset::earliest);
   const auto* state = find_place(at, where);
   auto node = state ? place_of_node(at, replica.value_or(state->leader)) : -1;
   auto give_up = [&](const std::string& why) {
@@ -211,7 +216,7 @@ std::optional<log_copy> driver::read_log(site& at, const place& where, std::opti
   log_copy log;
   auto give_up_at_ms = world.clock.ms() + reading_max_ms;
   for (auto is_committed : {true, false})
-    for (auto from = start->topics[0].partitions[0].offset;;) {
+    for (auto from = *start;;) {
       auto fetch = fetch_from_replica(where, from, is_committed);
       fetch.min_bytes = 1;
       fetch.max_wait_ms = log.end > from ? 500 : 0; // for a download
@@ -270,7 +275,11 @@ void driver::read_everything(site& at, census& into) {
   auto read_next = [&]() -> std::string {
     for (; !places.empty(); places.pop_back()) {
       const auto& where = places.back();
+      // A leader that has just started may give a fetch a low high watermark, but not ListOffsets (KIP-207).
+      auto end = listed_offset(client_at(at), where, list_offset::latest);
       auto log = read_log(at, where);
+      if (log && (!end || *end < 0 || log->end < *end))
+        return at.drawn.name + where.to_string() + " was not read to its end";
       if (!log || log->stable < log->end)
         return at.drawn.name + where.to_string() + (log ? " has an open transaction" : " cannot be read");
       auto records = std::make_shared<object_records>();
