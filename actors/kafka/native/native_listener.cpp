@@ -88,8 +88,10 @@ private:
     auto environment = broker_->sessions;
     environment.principal = who;
     environment.client_address = who.host;
-    if (who.is_console)
-      environment.metrics = kafka_metrics::unwatched();
+    if (who.is_console) { // its requests are not counted, but it may ask for the clients' traffic
+      environment.metrics = std::make_shared<kafka_metrics>();
+      environment.metrics->connections = broker_->sessions.metrics->connections;
+    }
     auto connection = spawn_native_connection(self_->system(), std::move(environment), broker_->view, client, latest_);
     self_->monitor(connection);
     return connections_[connection.id()] = connection;

@@ -4,6 +4,7 @@ import concurrent.futures
 
 import admin_http
 import console_api
+import process
 import secure_node
 import wire
 from report import Cases, check, check_contains, check_equal, main
@@ -48,7 +49,8 @@ def all_brokers_and_closed_connections_count():
 
 @cases.case
 def a_client_is_listed_once_it_has_logged_in():
-    with secure_node.SecureNode() as broker, broker.connect_to("SASL_SSL") as connection:
+    broker = secure_node.SecureNode(admin_listener=f"127.0.0.1:{process.free_port()}")
+    with broker, broker.connect_to("SASL_SSL") as connection:
 
         def users():
             rows = broker.command("quota", "traffic", "--interval=1s")

@@ -86,11 +86,9 @@ function Listing({ title, route, columns, add, actions }) {
 }
 
 const Traffic = () => card("Traffic by client", toolbar(setQuotaAction()), loaded(usePoll("traffic"), ({ clients }) =>
-  table("Traffic by client", clients.map(one => ({ ...one, ...one.rates })), [
-    { title: "User", sort: "user", cell: one => name(one.user) }, { title: "Client id", sort: "client_id", cell: one => name(one.client_id || "(no client id)") },
+  table("Traffic by client", clients.map(({ rates, ...one }) => ({ ...one, ...rates })), [column("User"), { ...column("Client id"), cell: one => name(one.client_id || "–") },
     numberColumn("Connections", "connections", count, 8), numberColumn("Requests", "requests", rate),
-    numberColumn("In", "bytes_in", byteRate), numberColumn("Out", "bytes_out", byteRate),
-  ], { empty: "No client is connected." })));
+    numberColumn("In", "bytes_in", byteRate), numberColumn("Out", "bytes_out", byteRate)], { empty: "No client is connected." })));
 
 /** @param {Fields} query */
 export const securityPage = query => page("Security", null, tabs("security", query, {
