@@ -1,4 +1,4 @@
-"""The procedures of docs/security.md on three nodes: securing a running cluster, and replacing a lost password."""
+"""Two tasks of docs/runbooks.md on loopback: securing a running cluster, and replacing a lost password."""
 
 import json
 
