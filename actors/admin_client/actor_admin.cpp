@@ -1,7 +1,9 @@
 #include "actors/admin_client/actor_admin.hpp"
 
 #include "actors/admin_client/poll_timer.hpp"
+#include "actors/admin_client/routing.hpp"
 #include "runtime/metadata/commands.hpp"
+#include "runtime/metadata/partition_growth.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/wire/describe_configs.hpp"
 #include "runtime/wire/list_config_resources.hpp"
@@ -77,7 +79,9 @@ result<actors_by_name> list_actors(admin_client& admin) {
   auto listed =
       admin.call_any<wire::list_config_resources_response>(wire::list_config_resources_request{{actor_resource}});
   if (auto ok = listed.and_then([](auto& response) { return kafka_result(response.error_code); }); !ok)
-    return ok.error() == errc::unsupported_version ? result<actors_by_name>{} : fail(std::move(ok));
+    return ok.error() == errc::unsupported_version
+               ? result<actors_by_name>{}
+               : fail(ok.map_error(naming_permission(wire::api_key::list_config_resources)));
   std::vector<std::string> names;
   for (auto& resource : listed->config_resources)
     names.push_back(resource.resource_name);
@@ -142,8 +146,7 @@ result<std::vector<std::string>> stateful_readers(admin_client& admin, const std
   return list_actors(admin).map([&](const actors_by_name& actors) {
     std::vector<std::string> names;
     for (const auto& [name, actor] : actors)
-      if (!actor.is_queue() && actor.placement != metadata::actor_placement::singleton
-          && std::ranges::count(actor.inputs, topic) > 0 && admin.describe_topic(metadata::changelog_topic(name)))
+      if (has_state_by_partition(actor, topic, [&](const auto& log) { return admin.describe_topic(log).has_value(); }))
         names.push_back(name);
     return names;
   });

@@ -15,10 +15,6 @@ std::int64_t wall_ms_of(const admin_client& admin) {
 
 result<recovery_target> find_recovery_target(admin_client& admin, const std::string& name) {
   auto placed = find_actor(admin, name);
-  if (!placed && placed.error() == errc::permission_denied)
-    return fail(errc::permission_denied,
-                "cannot read actor '" + name
-                    + "' without the ACL DescribeConfigs on the cluster: " + placed.error().detail);
   if (placed || placed.error() != errc::not_found)
     return placed.map([](const metadata::actor_definition& actor) { return recovery_target{actor}; });
   auto committed = admin.committed_offsets(name);

@@ -80,7 +80,9 @@ result<std::vector<admin_client::log_directory>> admin_client::describe_log_dire
         if (!partition.is_future_key)
           all.back().replica_bytes[topic.name][partition_id{partition.partition_index}] = partition.partition_size;
   }
-  return kafka_result(response->error_code).map([&] { return std::move(all); });
+  return kafka_result(response->error_code).map_error(naming_permission(wire::api_key::describe_log_dirs)).map([&] {
+    return std::move(all);
+  });
 }
 
 result<admin_client::reassignments> admin_client::list_reassignments() {
@@ -131,11 +133,12 @@ result<admin_client::outcomes> admin_client::elect_leaders(const partitions_by_t
     for (auto number : numbers)
       topics.back().partitions.push_back(number.value());
   }
-  return admin_routing{*this}.change<wire::elect_leaders_response>(request, [](auto& response, outcomes& all) {
+  auto elected = admin_routing{*this}.change<wire::elect_leaders_response>(request, [](auto& response, outcomes& all) {
     for (const auto& topic : response.results)
       for (const auto& one : topic.partitions)
         all.push_back(make_outcome(topic.topic, one.error_code, one.error_message, one.partition_id));
   });
+  return elected.map_error(naming_permission(wire::api_key::elect_leaders));
 }
 
 } // namespace troupe

@@ -62,6 +62,8 @@ result<std::vector<admin_client::deleted_records>> admin_client::delete_records(
         std::optional<std::string> why;
         if (one.error_code == wire::number(wire::error_code::policy_violation))
           why = "the topic is compacted, or is a read-only mirror";
+        else if (one.error_code == wire::number(wire::error_code::topic_authorization_failed))
+          why = "this needs Delete on the topic";
         these.push_back({make_outcome(topic, one.error_code, why, one.partition_index), offset{one.low_watermark}});
       }
     all.insert(all.end(), these.begin(), these.end());

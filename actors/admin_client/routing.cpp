@@ -1,5 +1,6 @@
 #include "actors/admin_client/routing.hpp"
 
+#include "runtime/metadata/permission_text.hpp"
 #include "runtime/wire/find_coordinator.hpp"
 
 namespace troupe {
@@ -18,6 +19,34 @@ result<void> retriable_result(std::int16_t code, const std::optional<std::string
 std::function<error(error)> error_about(const std::string& kind, const std::string& name) {
   return [prefix = kind + " '" + name + "': "](error problem) {
     problem.detail.insert(0, prefix);
+    return problem;
+  };
+}
+
+std::function<error(error)> naming_permission(wire::api_key api) {
+  using enum wire::api_key;
+  using op = troupe::metadata::acl_operation;
+  using on = troupe::metadata::acl_resource;
+  auto is_any = [api](auto... keys) { return ((api == keys) || ...); };
+  auto operation = api == list_config_resources ? op::describe_configs : op::describe;
+  if (is_any(offset_commit, alter_share_group_offsets, leave_group, describe_producers))
+    operation = op::read;
+  else if (is_any(produce, init_producer_id))
+    operation = op::write;
+  else if (is_any(delete_groups, offset_delete, delete_share_group_offsets))
+    operation = op::remove;
+  else if (is_any(elect_leaders, write_txn_markers, create_acls, delete_acls, alter_user_scram_credentials))
+    operation = op::alter;
+  else if (api == alter_client_quotas)
+    operation = op::alter_configs;
+  static const std::map<std::string, on> resources{
+      {"TOPIC", on::topic}, {"GROUP", on::group}, {"CLUSTER", on::cluster}, {"TRANSACTIONAL_ID", on::transactional_id}};
+  return [operation](error problem) {
+    for (const auto& [word, resource] : resources) {
+      const auto needed = resource == on::topic && operation == op::remove ? op::read : operation; // for its offsets
+      if (const auto code = word + "_AUTHORIZATION_FAILED"; problem.detail.starts_with(code))
+        problem.detail = code + ": this needs " + permission_text(needed, resource);
+    }
     return problem;
   };
 }

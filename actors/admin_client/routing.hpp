@@ -13,6 +13,8 @@ result<void> retriable_result(std::int16_t code, const std::optional<std::string
 
 /// For map_error(): puts "KIND 'NAME': " before the detail.
 std::function<error(error)> error_about(const std::string& kind, const std::string& name);
+/// For map_error(): names the missing permission in a denial, which many responses report with only a code.
+std::function<error(error)> naming_permission(wire::api_key api);
 
 admin_client::outcome make_outcome(std::string name, std::int16_t code, const std::optional<std::string>& message,
                                    std::int32_t partition = -1);
@@ -92,6 +94,7 @@ public:
     };
     return admin_.retry([&] { return find_coordinator(type, key).and_then(send); })
         .map([&] { return coordinator; })
+        .map_error(naming_permission(Request::api))
         .map_error(error_about(type == coordinator_type::group ? "group" : "transactional id", key));
   }
 

@@ -1,5 +1,6 @@
 #include <troupe/security_admin.hpp>
 
+#include "actors/admin_client/routing.hpp"
 #include "runtime/security/wire_conversion.hpp"
 #include "runtime/wire/scram_credentials.hpp"
 
@@ -20,7 +21,7 @@ result<Items> call_for_items(admin_client& admin, const auto& request, Items Res
   if constexpr (requires { found.front().error_code; })
     for (const auto& item : found)
       if (item.error_code != 0)
-        return fail(kafka_result(item.error_code, item.error_message));
+        return fail(kafka_result(item.error_code, item.error_message).map_error(naming_permission(Response::api)));
   return std::move(found);
 }
 
@@ -96,7 +97,8 @@ result<int> security_admin::delete_credentials(const std::string& user, const ha
 }
 
 result<void> security_admin::delete_user(const std::string& user) const {
-  return delete_credentials(user, {}).and_then([&](int deleted) {
+  const auto named = naming_permission(wire::api_key::alter_user_scram_credentials);
+  return delete_credentials(user, {}).map_error(named).and_then([&](int deleted) {
     return deleted > 0 ? result<void>{} : fail(errc::not_found, "user '" + user + "' does not exist");
   });
 }

@@ -96,6 +96,7 @@ result<admin_client::topic_info> admin_routing::topic_metadata(const std::string
                   "'" + name + "' is not a valid topic name: use letters, digits, '.', '_' and '-'");
   }
   return only_entry_error(response->topics)
+      .map_error(naming_permission(wire::api_key::metadata))
       .map([&] { return to_topic_info(response->topics.front()); })
       .map_error(error_about("topic", name));
 }

@@ -72,7 +72,9 @@ result<std::vector<admin_client::producer_info>> admin_client::describe_producer
   };
   auto send = [&](std::int32_t leader, const std::vector<std::int32_t>& partitions) {
     wire::describe_producers_request request{{{topic.name, partitions}}};
-    return call_broker<wire::describe_producers_response>(leader, request).and_then(take);
+    return call_broker<wire::describe_producers_response>(leader, request)
+        .and_then(take)
+        .map_error(naming_permission(wire::api_key::describe_producers));
   };
   return admin_routing{*this}.to_leaders(topic, send).map([&] { return std::move(found); });
 }
@@ -81,7 +83,8 @@ result<void> admin_client::abort_hanging_transaction(const std::string& topic, c
   auto take = [](const wire::write_txn_markers_response& response) -> result<void> {
     if (response.markers.empty())
       return fail(errc::malformed, "the WriteTxnMarkers response is empty");
-    return first_partition_error(response.markers.front().topics);
+    return first_partition_error(response.markers.front().topics)
+        .map_error(naming_permission(wire::api_key::write_txn_markers));
   };
   auto send = [&](std::int32_t leader, const std::vector<std::int32_t>& partitions) {
     wire::write_txn_markers_request request;

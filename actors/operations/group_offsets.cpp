@@ -79,16 +79,15 @@ result<void> delete_group(admin_client& admin, const std::string& group, bool is
   else if (!is_dry_run)
     return admin.delete_group(group);
   return found.and_then([&](const auto& one) { return offsets_of_group(admin, one); }).and_then([&](const auto&) {
-    return check_group_permission(admin, security::acl_operation::remove, group);
+    return check_may_change_offsets(admin, acl_operation::remove, group, {});
   });
 }
 
 result<void> offset_reset_plan::apply(admin_client& admin, bool is_dry_run) const {
   if (is_dry_run) {
-    auto allowed = check_group_permission(admin, security::acl_operation::read, group);
-    for (const auto& [topic, offsets] : after)
-      allowed = allowed ? check_topic_permission(admin, security::acl_operation::read, topic) : allowed;
-    return allowed;
+    std::vector<std::string> topics;
+    std::ranges::transform(after, std::back_inserter(topics), [](const auto& one) { return one.first; });
+    return check_may_change_offsets(admin, acl_operation::read, group, topics);
   }
   return is_share ? admin.alter_share_offsets(group, after) : admin.commit_offsets(group, after);
 }

@@ -1,15 +1,35 @@
 // For the dry run of a request that the protocol cannot validate.
 #pragma once
 
+#include "actors/application/actor_replay.hpp"
 #include "runtime/security/acl.hpp"
 #include <troupe/admin.hpp>
 
 namespace troupe::command {
 
-/// By the authorized operations that a broker reports. A missing ACL is permission_denied, and any other error
-/// means that the permission is unknown.
+using security::acl_operation;
+using security::acl_resource;
+
+struct needed_permission {
+  acl_operation operation;
+  acl_resource resource;
+  std::string name{};
+};
+
+/// A missing ACL is permission_denied, and any other error means that the permission is unknown.
+result<void> check_permissions(admin_client& admin, const std::vector<needed_permission>& needed);
+/// Also fails while the controller quorum has no leader.
 result<void> check_may_alter_cluster(admin_client& admin);
-result<void> check_topic_permission(admin_client& admin, security::acl_operation operation, const std::string& topic);
-result<void> check_group_permission(admin_client& admin, security::acl_operation operation, const std::string& group);
+/// Checks `operation` on the group, and Read on the topics of its offsets.
+result<void> check_may_change_offsets(admin_client& admin, acl_operation operation, const std::string& group,
+                                      const std::vector<std::string>& topics);
+
+enum class actor_change : std::uint8_t { skip, reset, cancel, rescale, rename };
+
+result<void> check_may_change_actor(admin_client& admin, actor_change change, const std::string& name,
+                                    const std::string& new_name = {});
+/// For sending dead letters back. `group` keeps the position in them.
+result<void> check_may_replay(admin_client& admin, const std::string& name, const std::string& group,
+                              const replay_report& letters);
 
 } // namespace troupe::command

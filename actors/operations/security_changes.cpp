@@ -1,6 +1,7 @@
 #include "actors/operations/security_changes.hpp"
 
 #include "actors/operations/permission_check.hpp"
+#include "runtime/security/wire_conversion.hpp"
 
 namespace troupe::command {
 
@@ -42,18 +43,25 @@ result<void> delete_user(admin_client& admin, const std::string& name, bool is_d
   return is_dry_run ? check_may_alter_cluster(admin) : security_admin{admin}.delete_user(name);
 }
 
+result<void> check_acl_change(admin_client& admin, const acl_list& added, const acl_list& removed) {
+  using filter = wire::acl_filter_fields;
+  wire::describe_acls_request request{security::acl_to_wire<filter>(security::acl_filter{acl_resource::cluster})};
+  std::ranges::transform(added, std::back_inserter(request.planned_creations),
+                         [](const auto& acl) { return security::acl_to_wire<wire::acl_creation>(acl); });
+  std::ranges::transform(removed, std::back_inserter(request.planned_deletions),
+                         [](const auto& acl) { return security::acl_to_wire<filter>(security::exact_filter(acl)); });
+  return admin.call_any<wire::describe_acls_response>(request)
+      .and_then([](const auto& response) { return kafka_result(response.error_code, response.error_message); })
+      .and_then([&] { return check_may_alter_cluster(admin); });
+}
+
 result<void> add_acls(admin_client& admin, const acl_list& acls, bool is_dry_run) {
-  if (!is_dry_run || acls.empty())
-    return security_admin{admin}.create_acls(acls);
-  // The listing fails too on a cluster without an authorizer.
-  return security_admin{admin}.list_acls(security::exact_filter(acls.front())).and_then([&](const auto&) {
-    return check_may_alter_cluster(admin);
-  });
+  return is_dry_run ? check_acl_change(admin, acls, {}) : security_admin{admin}.create_acls(acls);
 }
 
 result<acl_list> remove_acls(admin_client& admin, const acl_list& acls, bool is_dry_run) {
   if (is_dry_run)
-    return check_may_alter_cluster(admin).map([&] { return acls; });
+    return check_acl_change(admin, {}, acls).map([&] { return acls; });
   std::vector<security::acl_filter> filters;
   std::ranges::transform(acls, std::back_inserter(filters), security::exact_filter);
   return security_admin{admin}.delete_acls(filters);

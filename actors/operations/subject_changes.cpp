@@ -25,8 +25,8 @@ reply<std::vector<std::int32_t>> versions_to_delete(const schema_deletion& what,
 }
 
 /// What a dry run can foresee of the registry's refusal.
-result<void> check_unreferenced(const schema_deletion& what, const std::vector<std::int32_t>& versions,
-                                const registry_client& registry) {
+result<void> check_deletable(const schema_deletion& what, const std::vector<std::int32_t>& versions,
+                             const registry_client& registry) {
   const auto& subject = what.chosen.subject;
   auto is_deleted_too = [&](const schema_client::subject_version& one) {
     return one.subject == subject && !what.chosen.version;
@@ -45,7 +45,7 @@ result<void> check_unreferenced(const schema_deletion& what, const std::vector<s
                               + " version " + std::to_string(one->version) + " refers to it"));
     }
   }
-  return {};
+  return registry.check_permission("delete", subject);
 }
 
 reply<void> delete_versions(const schema_deletion& what, std::int32_t version, const registry_client& registry) {
@@ -119,12 +119,14 @@ result<std::vector<std::int32_t>> delete_schemas(const schema_deletion& what, co
   if (!versions || versions->empty())
     return versions;
   if (what.is_dry_run)
-    return check_unreferenced(what, *versions, registry).map([&] { return *versions; });
+    return check_deletable(what, *versions, registry).map([&] { return *versions; });
   return delete_versions(what, versions->back(), registry).map([&] { return *versions; });
 }
 
 reply<std::optional<schema::compatibility>> change_level(const registry_client& registry, const std::string& subject,
                                                          std::optional<schema::compatibility> level, bool is_dry_run) {
+  if (auto allowed = is_dry_run ? registry.check_permission("configure", subject) : result<void>{}; !allowed)
+    return fail(std::move(allowed));
   if (is_dry_run)
     return registry.own_level(subject).map([&](const auto&) { return level; });
   return (level ? registry.set_level(subject, *level) : registry.clear_level(subject)).map([&] { return level; });

@@ -4,6 +4,7 @@
 #include "actors/admin_client/link_admin.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/permission_check.hpp"
+#include "runtime/metadata/partition_growth.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/wire/find_schema_registry.hpp"
 
@@ -20,10 +21,12 @@ bool has_config(admin_client& admin, const admin_client::resource& of, std::stri
 }
 
 admin_client::outcome deletion_permission(admin_client& admin, const std::string& topic) {
-  const auto allowed = check_topic_permission(admin, security::acl_operation::remove, topic);
-  if (!allowed && allowed.error() != errc::permission_denied)
-    return {topic, wire::error_code::unknown_server_error, allowed.error().detail};
-  return {topic, allowed ? wire::error_code::none : wire::error_code::topic_authorization_failed};
+  const auto allowed = check_permissions(admin, {{acl_operation::remove, acl_resource::topic, topic}});
+  if (allowed)
+    return {topic, wire::error_code::none};
+  if (allowed.error() == errc::permission_denied)
+    return {topic, wire::error_code::topic_authorization_failed, "this needs Delete on the topic"};
+  return {topic, wire::error_code::unknown_server_error, allowed.error().detail};
 }
 
 admin_client::outcome record_deletion_refusal(admin_client& admin, const std::string& topic) {
@@ -72,12 +75,7 @@ result<admin_client::outcomes> expected_topic_deletions(admin_client& admin, con
 
 discard_list partition_discards(admin_client& admin, const std::string& topic, std::int32_t partitions) {
   discard_list warnings;
-  auto warning = [&](const std::string& actor) {
-    return "Actor " + actor + " has state by the partitions of " + topic
-           + ". An entity or a type with key_of() stops until it is rescaled: `troupe actor rescale " + actor
-           + " --partitions " + std::to_string(partitions)
-           + "` does both. The state of other types does not follow its keys.";
-  };
+  auto warning = [&](const std::string& actor) { return metadata::growth_warning(actor, topic, partitions); };
   const auto readers = admin.describe_topic(topic).and_then([&](const auto& found) {
     return std::ssize(found.partitions) < partitions ? stateful_readers(admin, topic) : discard_list{};
   });
@@ -87,6 +85,11 @@ discard_list partition_discards(admin_client& admin, const std::string& topic, s
     warnings.push_back("It is unknown whether an actor has state by the partitions of " + topic + ": "
                        + readers.error().detail);
   return warnings;
+}
+
+result<admin_client::outcome> add_partitions(admin_client& admin, const std::string& topic, std::int32_t partitions,
+                                             bool is_dry_run) {
+  return admin.create_partitions({{topic, partitions}}, is_dry_run).map([](const auto& all) { return all.at(0); });
 }
 
 /// Needs the end of the log only if the answer depends on it: on full disks, a new leader may never learn it.

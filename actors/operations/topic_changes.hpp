@@ -11,6 +11,9 @@ result<admin_client::outcomes> expected_topic_deletions(admin_client& admin, con
 
 /// The actors whose state would stay behind. None if the change would be refused, or the user may not see actors.
 discard_list partition_discards(admin_client& admin, const std::string& topic, std::int32_t partitions);
+/// Raises the count to `partitions`. The caller shows partition_discards() first.
+result<admin_client::outcome> add_partitions(admin_client& admin, const std::string& topic, std::int32_t partitions,
+                                             bool is_dry_run);
 
 /// The first offsets to keep.
 result<admin_client::partition_offsets> deletion_offsets(admin_client& client, const admin_client::topic_info& topic,

@@ -1,7 +1,7 @@
 // Aborting the open transaction of a transactional id.
 #pragma once
 
-#include <troupe/admin.hpp>
+#include "actors/operations/permission_check.hpp"
 
 namespace troupe::command {
 
@@ -13,7 +13,8 @@ inline result<void> abort_transaction(admin_client& admin, const std::string& id
   if (found->state != "Ongoing")
     return fail(errc::invalid_txn_state,
                 "transactional id '" + id + "' has no transaction to abort: its state is " + found->state);
-  return is_dry_run ? result<void>{} : admin.fence_producer(id);
+  return is_dry_run ? check_permissions(admin, {{acl_operation::write, acl_resource::transactional_id, id}})
+                    : admin.fence_producer(id);
 }
 
 } // namespace troupe::command

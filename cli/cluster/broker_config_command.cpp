@@ -62,9 +62,6 @@ int alter_broker_configs(const broker_config_arguments& arguments, const streams
     return exit_failed;
   auto altered = client.alter_configs(arguments.target(), *changes, arguments.is_dry_run)
                      .and_then(&admin_client::outcome::to_result);
-  if (!altered && altered.error() == errc::permission_denied)
-    return report(to, altered.error().detail
-                          + ": changing the configs of brokers needs the ACL AlterConfigs on the cluster");
   if (!altered)
     return report(to, altered.error());
   json line{{"ok", true}, {"changed", !arguments.is_dry_run}};

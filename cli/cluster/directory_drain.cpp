@@ -1,6 +1,7 @@
 #include "cli/cluster/directory_drain.hpp"
 
 #include "actors/admin_client/poll_timer.hpp"
+#include "actors/operations/permission_check.hpp"
 #include "cli/common/interruption.hpp"
 #include "runtime/directories/directory_paths.hpp"
 #include "runtime/metadata/configs/broker_config.hpp"
@@ -186,7 +187,7 @@ result<void> start_directory_drain(admin_client& client, const broker_directory&
     if (auto cordoned = set_cordons(client, which, list, is_dry_run); !cordoned)
       return cordoned;
   if (is_dry_run)
-    return {};
+    return check_may_alter_cluster(client);
   // Replicas may have arrived before the cordon.
   return describe_contents(client, which).and_then(plan).and_then([&](const std::vector<stored_replica>& moves) {
     return request_directory_moves(client, which.broker, moves);
@@ -231,7 +232,9 @@ result<void> undrain_directory(admin_client& client, const broker_directory& whi
   for (auto& one : contents->replicas)
     one.target = one.home;
   return set_cordons(client, which, contents->other_cordons, is_dry_run).and_then([&] {
-    return is_dry_run ? result<void>{} : request_directory_moves(client, which.broker, contents->replicas);
+    return is_dry_run && !contents->replicas.empty()
+               ? check_may_alter_cluster(client)
+               : request_directory_moves(client, which.broker, contents->replicas);
   });
 }
 

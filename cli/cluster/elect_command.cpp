@@ -1,5 +1,6 @@
 // troupe cluster elect-leaders
 #include "actors/operations/election_preview.hpp"
+#include "actors/operations/permission_check.hpp"
 #include "cli/cluster/replica_placement.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
@@ -71,7 +72,9 @@ int elect(const elect_arguments& arguments, const streams& to, admin_client& cli
   if (chosen.empty() && !arguments.partitions.empty())
     return report(to, "the topics have none of these partitions");
   if (arguments.is_dry_run)
-    return show_elections(arguments, to, preview_elections(client, chosen, arguments.is_unclean));
+    return show_elections(arguments, to, check_may_alter_cluster(client).and_then([&] {
+      return preview_elections(client, chosen, arguments.is_unclean);
+    }));
   auto find_losses = [&] {
     discard_list losses;
     if (auto previews = preview_elections(client, chosen, true))

@@ -1,6 +1,7 @@
 // troupe cluster reassign: spreads the replicas of partitions over brokers, and waits until they are there.
 #include "actors/admin_client/placement_admin.hpp"
 #include "actors/admin_client/tier_admin.hpp"
+#include "actors/operations/permission_check.hpp"
 #include "cli/cluster/cluster_view.hpp"
 #include "cli/cluster/replica_placement.hpp"
 #include "cli/commands.hpp"
@@ -118,6 +119,8 @@ result<void> keep_off(const reassign_arguments& arguments, const streams& to, ad
 }
 
 int reassign(const reassign_arguments& arguments, const streams& to, admin_client& client) {
+  if (auto allowed = arguments.only_shows ? check_may_alter_cluster(client) : result<void>{}; !allowed)
+    return report(to, allowed.error());
   if (arguments.cancels)
     return cancel_reassignments(arguments, to, client);
   const auto described = describe_moves(client);

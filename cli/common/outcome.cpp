@@ -11,11 +11,7 @@ namespace troupe::command {
 
 int report(const streams& to, const std::string& sentence) {
   to.out.flush();
-  auto is_bare_denial = sentence.ends_with("_AUTHORIZATION_FAILED");
-  to.err << "troupe: " << printable(sentence)
-         << (is_bare_denial ? ": no ACL allows this user to do that; an administrator can add one with `troupe acl add`"
-                            : "")
-         << std::endl;
+  to.err << "troupe: " << printable(sentence) << std::endl;
   return exit_failed;
 }
 

@@ -177,7 +177,9 @@ void record_reader::on(const client::partition_notice& notice) {
     return;
   auto where = offset_in(partition, notice.from);
   if (notice.what == stopped)
-    return note(fail(notice.why.code, "cannot read " + where + ": " + notice.why.message()));
+    return note(
+        fail(notice.why.code, "cannot read " + where + ": " + notice.why.message()
+                                  + (notice.why == errc::permission_denied ? ": this needs Read on the topic" : "")));
   if (notice.what == reset && notice.next < notice.from)
     return note(fail(errc::offset_out_of_range, where + " is beyond the end offset"));
   if ((notice.what == reset || notice.what == truncated) && on_warning_)

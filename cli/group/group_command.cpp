@@ -45,7 +45,9 @@ void add_reset(CLI::App& group, invocation& chosen) {
 
 int replay_group_letters(const group_arguments& arguments, const streams& to, admin_client& client) {
   const auto& group = arguments.groups.front();
-  const auto done = replay_queue_letters(client, group, arguments.only_shows);
+  auto done = replay_queue_letters(client, group, arguments.only_shows);
+  if (done && arguments.only_shows)
+    done = check_may_replay(client, group, group + "-replay", *done).map([&] { return *done; });
   if (!done)
     return report(to, done.error());
   for (const auto& [topic, count] : done->records)
@@ -161,7 +163,7 @@ int delete_offsets(const group_arguments& arguments, const streams& to, admin_cl
                                 : client.delete_share_offsets(group, arguments.topics);
   });
   if (deleted && arguments.only_shows)
-    deleted = check_group_permission(client, security::acl_operation::remove, group);
+    deleted = check_may_change_offsets(client, acl_operation::remove, group, arguments.topics);
   if (!deleted)
     return report(to, deleted.error());
   for (const auto& topic : arguments.topics) {

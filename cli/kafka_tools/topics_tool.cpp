@@ -1,4 +1,5 @@
 // kafka-topics
+#include "actors/operations/topic_changes.hpp"
 #include "cli/kafka_tools/kafka_tools.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
@@ -71,9 +72,12 @@ result<void> act_on_topic(const tool_call& call, const topic_info& topic, admin_
     return describe_tool_topic(topic, admin, to);
   if (call.has("--delete"))
     return admin.delete_topic(topic.name);
-  if (call.has("--alter"))
-    return admin.create_partitions({{topic.name, static_cast<std::int32_t>(call.number("--partitions", 0))}})
-        .and_then([](const admin_client::outcomes& all) { return all.at(0).to_result(); });
+  if (call.has("--alter")) {
+    const auto count = static_cast<std::int32_t>(call.number("--partitions", 0));
+    for (const auto& warning : partition_discards(admin, topic.name, count))
+      to.err << "warning: " << printable(warning) << '\n';
+    return add_partitions(admin, topic.name, count, false).and_then(&admin_client::outcome::to_result);
+  }
   to.out << topic.name << '\n';
   return {};
 }

@@ -122,7 +122,7 @@ result<void> plan_links(admin_client& admin, const config::topology& file, bool 
 void defer_topics_to_links(admin_client& admin, const config::topology& file, std::vector<step>& steps) {
   for (const auto& [name, settings] : file.links) {
     const metadata::name_filter selected{settings.topics, settings.excluded_topics};
-    for (auto& [what, run] : steps) {
+    for (auto& [what, run, check] : steps) {
       if (what.kind != "topic" || what.action != topology::change_action::create || !selected.matches(what.name))
         continue;
       what.details.push_back("unless link " + name + " finds it at the source");

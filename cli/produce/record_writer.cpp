@@ -108,6 +108,8 @@ std::string failure_text(const client::delivery& failed) {
     text = name + ": " + text;
   if (text.find(sentence(errc::not_enough_replicas)) != text.npos)
     text += " for min.insync.replicas, by default a majority of the replicas (see `troupe status`)";
+  if (failed.what == errc::permission_denied)
+    text += "; producing needs Write on the topic";
   if (text.find(sentence(errc::io_error)) != text.npos)
     text += " (the broker's disk is full or has failed; see `troupe status`)";
   if (failed.what == errc::too_large)

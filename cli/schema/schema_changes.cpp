@@ -58,6 +58,11 @@ int register_schema(const schema_arguments& arguments, const streams& to, const 
   if (!found && (found.error().is_transient() || found.error() == errc::invalid_config))
     return report(to, found.error().detail);
   auto is_new = !found;
+  auto allowed = arguments.is_dry_run ? registry.check_permission("register", subject) : result<void>{};
+  if (allowed && arguments.is_dry_run && arguments.level)
+    allowed = registry.check_permission("configure", subject);
+  if (!allowed)
+    return report(to, allowed.error());
   if (arguments.is_dry_run && is_new) {
     auto code = check_schema(arguments, to, registry);
     to.out << (code == exit_done && !arguments.is_json ? "would register it\n" : "");

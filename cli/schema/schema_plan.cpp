@@ -161,10 +161,14 @@ void schema_planner::add_step(subject_change change, std::optional<schema::compa
   if (change.level)
     shown.details.push_back("compatibility: " + std::string{old_level ? schema::name(*old_level) : "default"} + " -> "
                             + std::string{schema::name(*change.level)});
+  auto run = [registry = registry_, change = std::move(change), done = registered_](bool is_dry_run) -> result<void> {
+    if (!is_dry_run)
+      return run_subject_change(registry, change, *done);
+    auto allowed = change.level ? registry.check_permission("configure", change.subject) : result<void>{};
+    return allowed && change.source ? registry.check_permission("register", change.subject) : allowed;
+  };
   if (!shown.details.empty())
-    made_.steps.push_back({std::move(shown), [registry = registry_, change = std::move(change), done = registered_] {
-                             return run_subject_change(registry, change, *done);
-                           }});
+    made_.steps.push_back(make_step(std::move(shown), run));
 }
 
 result<void> schema_planner::add(const declared_schema& declared) {

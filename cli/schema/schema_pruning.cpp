@@ -72,13 +72,15 @@ result<std::vector<step>> plan_subject_removals(const schema_client::registry_cl
         referrers[target].insert(subject);
   }
   std::vector<step> steps;
+  auto remove = [registry](const std::string& subject, bool is_dry_run) -> result<void> {
+    if (is_dry_run)
+      return registry.check_permission("delete", subject);
+    auto done = registry.delete_subject(subject);
+    return done || done.error() == errc::not_found ? result<void>{} : fail(done.error().code, done.error().detail);
+  };
   for (const auto& subject : dependency_order(referrers))
     steps.push_back(
-        {{topology::change_action::remove, "schema", subject, {}, true}, [registry, subject]() -> result<void> {
-           if (auto done = registry.delete_subject(subject); !done && done.error() != errc::not_found)
-             return fail(std::move(done));
-           return {};
-         }});
+        make_step({topology::change_action::remove, "schema", subject, {}, true}, std::bind_front(remove, subject)));
   return steps;
 }
 

@@ -1,9 +1,8 @@
 #include "cli/security/security_plan.hpp"
 
 #include "actors/operations/acl_checks.hpp"
+#include "actors/operations/security_changes.hpp"
 #include "runtime/metadata/deleted_names.hpp"
-
-#include <troupe/security_admin.hpp>
 
 namespace troupe::command {
 
@@ -45,7 +44,23 @@ step quota_step(security_admin cluster, const security::quota_entity& entity,
     shown.details.push_back(std::string{key} + ": " + text(from) + " -> " + text(to));
     changes.push_back({entity, type, value(to)});
   }
-  return {std::move(shown), [cluster, changes] { return cluster.alter_quotas(changes); }};
+  return make_step(std::move(shown), std::bind_front(&security_admin::alter_quotas, cluster, changes));
+}
+
+/// The steps so far that concern the cluster. They decide whether a later one leaves an administrator.
+struct planned_acls {
+  acl_list added;
+  acl_list removed;
+};
+
+result<void> change_acl(admin_client& admin, const std::shared_ptr<planned_acls>& earlier,
+                        const security::acl_binding& acl, bool adds, bool is_dry_run) {
+  if (auto valid = check_new_acls({acl}); adds && !valid)
+    return fail(std::move(valid));
+  if (!is_dry_run || acl.resource != security::acl_resource::cluster)
+    return adds ? add_acls(admin, {acl}, is_dry_run) : remove_acls(admin, {acl}, is_dry_run).map([](const auto&) {});
+  (adds ? earlier->added : earlier->removed).push_back(acl);
+  return check_acl_change(admin, earlier->added, earlier->removed);
 }
 
 } // namespace
@@ -64,20 +79,23 @@ result<std::vector<step>> plan_users(admin_client& admin, const config::topology
       return fail(
           errc::invalid_config,
           config::mistake{user.where, "no password for user '" + name + "'", password.error().detail}.message());
-    auto set = [cluster, wanted = user, given = *password] {
-      return cluster.set_password(wanted.name, given, wanted.mechanisms, wanted.iterations);
+    const auto known = existing->contains(name) ? existing->at(name) : security_admin::user_info{};
+    auto set = [&admin, known, wanted = user, given = *password](bool is_dry_run) {
+      return dropped_mechanisms(wanted, known).and_then([&](const auto&) {
+        return write_user(admin, wanted, given, is_dry_run);
+      });
     };
     if (!existing->contains(name))
-      steps.push_back({{change_action::create, "user", name}, set});
-    else if (auto details = user_differences(cluster, user, existing->at(name), *password); !details)
+      steps.push_back(make_step({change_action::create, "user", name}, set));
+    else if (auto details = user_differences(cluster, user, known, *password); !details)
       return fail(std::move(details));
     else if (!details->empty())
-      steps.push_back({{change_action::update, "user", name, std::move(*details)}, set});
+      steps.push_back(make_step({change_action::update, "user", name, std::move(*details)}, set));
   }
   for (const auto& [name, user] : *existing)
     if (!file.users.contains(name) && !user.is_essential)
       steps.push_back(
-          {{change_action::remove, "user", name}, [cluster, gone = name] { return cluster.delete_user(gone); }});
+          make_step({change_action::remove, "user", name}, std::bind_front(delete_user, std::ref(admin), name)));
   return steps;
 }
 
@@ -86,25 +104,22 @@ result<std::vector<step>> plan_acls(admin_client& admin, const config::topology&
   std::vector<step> steps;
   if (file.acls.empty())
     return steps;
-  security_admin cluster{admin};
-  auto listed = cluster.list_acls();
+  auto listed = security_admin{admin}.list_acls();
   if (!listed)
     return fail(std::move(listed));
   const std::set existing(listed->begin(), listed->end());
+  const auto change = std::bind_front(change_acl, std::ref(admin), std::make_shared<planned_acls>());
   for (auto permission : {security::acl_permission::deny, security::acl_permission::allow})
     for (const auto& acl : file.acls)
       if (acl.permission == permission && !existing.contains(acl))
-        steps.push_back({{.kind = "acl", .name = security::to_text(acl), .deletion_name = metadata::deletion_name(acl)},
-                         [cluster, acl] {
-                           return check_new_acls({acl}).and_then(
-                               [&](const auto& acls) { return cluster.create_acls(acls); });
-                         }});
+        steps.push_back(
+            make_step({.kind = "acl", .name = security::to_text(acl), .deletion_name = metadata::deletion_name(acl)},
+                      std::bind_front(change, acl, true)));
   for (auto permission : {security::acl_permission::allow, security::acl_permission::deny})
     for (const auto& acl : existing)
       if (acl.permission == permission && !file.acls.contains(acl))
-        steps.push_back({{change_action::remove, "acl", security::to_text(acl)}, [cluster, acl] {
-                           return cluster.delete_acls({security::exact_filter(acl)}).map([](const auto&) {});
-                         }});
+        steps.push_back(
+            make_step({change_action::remove, "acl", security::to_text(acl)}, std::bind_front(change, acl, false)));
   return steps;
 }
 

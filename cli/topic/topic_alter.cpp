@@ -12,14 +12,12 @@ namespace {
 /// A topic whose options are refused gets no new partitions.
 result<admin_client::outcomes> alter_topic(const topic_arguments& arguments, admin_client& client,
                                            const std::string& name, const admin_client::config_changes& changes) {
-  if (!changes.empty()) {
-    auto altered = client.alter_configs({.name = name}, changes, arguments.only_validates);
-    if (!altered)
-      return fail(std::move(altered));
-    if (!altered->ok() || arguments.partitions < 0)
-      return admin_client::outcomes{*altered};
-  }
-  return client.create_partitions({{name, arguments.partitions}}, arguments.only_validates);
+  result<admin_client::outcome> altered = admin_client::outcome{name};
+  if (!changes.empty())
+    altered = client.alter_configs({.name = name}, changes, arguments.only_validates);
+  if (altered && altered->ok() && arguments.partitions >= 0)
+    altered = add_partitions(client, name, arguments.partitions, arguments.only_validates);
+  return altered.map([](const auto& one) { return admin_client::outcomes{one}; });
 }
 
 } // namespace

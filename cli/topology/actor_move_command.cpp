@@ -2,6 +2,7 @@
 
 #include "actors/application/actor_moves.hpp"
 #include "actors/application/actor_replay.hpp"
+#include "actors/operations/permission_check.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
 #include "runtime/base/limits.hpp"
@@ -53,7 +54,9 @@ int rescale_actor_state(const actor_move_arguments& arguments, const streams& to
   auto choices = rescale_choices_of(arguments);
   if (!choices)
     return report_usage(to, choices.error());
-  const auto done = rescale_actor(admin, arguments.name, std::move(*choices), arguments.only_shows);
+  auto done = rescale_actor(admin, arguments.name, std::move(*choices), arguments.only_shows);
+  if (done && arguments.only_shows)
+    done = check_may_change_actor(admin, actor_change::rescale, arguments.name).map([&] { return *done; });
   if (!done)
     return report(to, done.error());
   if (arguments.is_json)
@@ -78,7 +81,11 @@ int rescale_actor_state(const actor_move_arguments& arguments, const streams& to
 }
 
 int rename_actor_state(const actor_move_arguments& arguments, const streams& to, admin_client& admin) {
-  const auto stays_paused = rename_actor(admin, arguments.name, arguments.new_name, arguments.only_shows);
+  auto stays_paused = rename_actor(admin, arguments.name, arguments.new_name, arguments.only_shows);
+  if (stays_paused && arguments.only_shows)
+    stays_paused = check_may_change_actor(admin, actor_change::rename, arguments.name, arguments.new_name).map([&] {
+      return *stays_paused;
+    });
   if (!stays_paused)
     return report(to, stays_paused.error());
   if (arguments.is_json)
@@ -93,7 +100,9 @@ int rename_actor_state(const actor_move_arguments& arguments, const streams& to,
 }
 
 int replay_actor_letters(const actor_move_arguments& arguments, const streams& to, admin_client& admin) {
-  const auto done = replay_dead_letters(admin, arguments.name, arguments.only_shows);
+  auto done = replay_dead_letters(admin, arguments.name, arguments.only_shows);
+  if (done && arguments.only_shows)
+    done = check_may_replay(admin, arguments.name, arguments.name, *done).map([&] { return *done; });
   if (!done)
     return report(to, done.error());
   for (const auto& [topic, count] : done->records)

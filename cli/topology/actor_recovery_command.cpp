@@ -1,6 +1,7 @@
 #include "cli/topology/actor_recovery_command.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
+#include "actors/operations/permission_check.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
@@ -34,7 +35,7 @@ int skip_actor_records(const actor_recovery_arguments& arguments, const streams&
   };
   if (!discard_prompt{arguments.is_confirmed, arguments.only_shows, arguments.is_json}.allows(to, discards, &admin))
     return exit_failed;
-  if (auto done = arguments.only_shows ? control_actor(admin, arguments.name, actor_control::pause, true)
+  if (auto done = arguments.only_shows ? check_may_change_actor(admin, actor_change::skip, arguments.name)
                                        : skip_records(admin, arguments.name, *records);
       !done)
     return report(to, done.error());
@@ -97,7 +98,7 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
       return report(to, "nothing was changed: " + effect + "; confirm it on a terminal or with --yes");
     if (auto done = reset_actor(admin, *plan); !done)
       return report(to, done.error());
-  } else if (auto allowed = control_actor(admin, arguments.name, actor_control::pause, true); !allowed) {
+  } else if (auto allowed = check_may_change_actor(admin, actor_change::reset, arguments.name); !allowed) {
     return report(to, allowed.error());
   }
   show_actor_reset(arguments, to, *plan);

@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/open_calls.hpp"
+#include "actors/operations/permission_check.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
@@ -68,7 +69,7 @@ int cancel_open_calls(const open_calls_arguments& arguments, const streams& to, 
       return report(to, "nothing was changed: to cancel " + count() + ", confirm it on a terminal or with --yes");
     if (calls = cancel_calls(admin, arguments.name, std::move(*calls)); !calls)
       return report(to, calls.error());
-  } else if (auto allowed = control_actor(admin, arguments.name, actor_control::pause, true); !allowed) {
+  } else if (auto allowed = check_may_change_actor(admin, actor_change::cancel, arguments.name); !allowed) {
     return report(to, allowed.error());
   }
   if (arguments.is_json)

@@ -3,7 +3,8 @@
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/placement_admin.hpp"
 #include "actors/application/actor_moves.hpp"
-#include "actors/operations/discards.hpp"
+#include "actors/operations/permission_check.hpp"
+#include "actors/operations/topic_changes.hpp"
 #include "cli/link/link_plan.hpp"
 #include "cli/schema/schema_plan.hpp"
 #include "cli/security/security_plan.hpp"
@@ -56,7 +57,7 @@ struct operation_runner {
   result<void> operator()(topology::add_partitions how) const {
     if (const auto readers = stateful_readers(admin, name); readers && !readers->empty())
       (*former_ends)[name] = admin.list_offsets(name, admin_client::latest).value_or(admin_client::partition_offsets{});
-    return admin.create_partitions({{name, how.total}}).and_then(&all_succeeded);
+    return add_partitions(admin, name, how.total, false).and_then(&admin_client::outcome::to_result);
   }
 
   result<void> operator()(const topology::configure_topic& how) const {
@@ -108,6 +109,27 @@ struct operation_runner {
                                                   wire::error_code::broker_id_not_registered);
   }
 };
+
+result<void> check_operation(admin_client& admin, const std::string& name, const topology::operation& how) {
+  auto on_topic = [&](acl_operation needed) { return check_permissions(admin, {{needed, acl_resource::topic, name}}); };
+  if (std::holds_alternative<topology::create_topic>(how))
+    return on_topic(acl_operation::create);
+  if (std::holds_alternative<topology::add_partitions>(how))
+    return on_topic(acl_operation::alter);
+  if (std::holds_alternative<topology::configure_topic>(how))
+    return on_topic(acl_operation::alter_configs);
+  if (std::holds_alternative<topology::delete_topic>(how))
+    return on_topic(acl_operation::remove);
+  return check_may_alter_cluster(admin).and_then([&] {
+    if (const auto* rename = std::get_if<topology::rename_actor>(&how))
+      return check_may_change_actor(admin, actor_change::rename, rename->from, name);
+    if (std::holds_alternative<topology::rescale_actor>(how)) // an earlier step may give the actor this name
+      return tolerate(errc::not_found, check_may_change_actor(admin, actor_change::rescale, name));
+    return std::holds_alternative<topology::delete_actor>(how)
+               ? check_may_change_offsets(admin, acl_operation::remove, name, {})
+               : result<void>{};
+  });
+}
 
 /// An actor stops once its input has grown, so whatever a rescale would ask the user must be known before.
 void check_rescales(admin_client& admin, const topology::desired_state& desired, const topology::cluster_state& actual,
@@ -186,8 +208,11 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
     explain_discards(admin, planned);
   const auto former_ends = std::make_shared<admin_client::topic_offsets>();
   for (auto& one : planned.changes)
-    made.steps.push_back({one.what, [run = operation_runner{admin, options, one.what.name, former_ends},
-                                     how = std::move(one.how)] { return std::visit(run, how); }});
+    made.steps.push_back({one.what,
+                          [run = operation_runner{admin, options, one.what.name, former_ends}, how = one.how] {
+                            return std::visit(run, how);
+                          },
+                          std::bind_front(check_operation, std::ref(admin), one.what.name, one.how)});
   check_rescales(admin, desired, *actual, planned);
   defer_topics_to_links(admin, file, made.steps);
   for (auto& problem : planned.problems)

@@ -1,4 +1,5 @@
 // troupe plan, apply and topology draw
+#include "actors/operations/permission_check.hpp"
 #include "cli/cluster/drain.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/confirmation.hpp"
@@ -75,9 +76,11 @@ public:
   }
 
   int apply() {
-    if (auto code = plan(); code != exit_done || steps_.empty() || arguments_.is_dry_run)
+    if (auto code = plan(); code != exit_done || steps_.empty())
       return code;
     auto skipped = std::erase_if(steps_, [&](auto& one) { return one.change.is_manual() || needs_prune(one.change); });
+    if (arguments_.is_dry_run)
+      return check_steps();
     if (std::ranges::any_of(steps_, [](auto& one) { return one.change.discards_data; }) && !confirm())
       return report(to_, "nothing was changed: the plan discards data; confirm it on a terminal or with --yes");
     // The controller may put new partitions on a broker that is being drained, so placement is planned again.
@@ -115,6 +118,21 @@ private:
     return planned->problems.empty() ? exit_done : exit_usage;
   }
 
+  /// A denial is only a warning after a change of ACLs, which may grant the permission.
+  int check_steps() const {
+    auto changes_acls = false;
+    for (const auto& [what, run, check] : steps_) {
+      if (auto allowed = check ? check() : check_may_alter_cluster(admin_); !allowed) {
+        const auto text = "cannot " + change_title(what) + ": " + sentence_of(allowed.error());
+        if (!changes_acls || allowed.error() != errc::permission_denied)
+          return report(to_, text);
+        report(to_, "warning: with the current ACLs, you " + text);
+      }
+      changes_acls |= what.kind == "acl";
+    }
+    return exit_done;
+  }
+
   int run_steps() const {
     std::size_t count = 0;
     for (auto& one : steps_) {
@@ -142,7 +160,7 @@ private:
   }
 
   void show_steps() const {
-    for (auto& [what, run] : steps_) {
+    for (auto& [what, run, check] : steps_) {
       if (arguments_.is_json) {
         show_json(what, what.is_manual() ? "manual" : needs_prune(what) ? "needs_prune" : "planned");
         continue;

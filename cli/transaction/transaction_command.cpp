@@ -147,7 +147,8 @@ result<void> abort_by_offset(const transaction_arguments& arguments, admin_clien
       continue;
     if (one.id)
       return abort_transaction(client, *one.id, arguments.is_dry_run);
-    return arguments.is_dry_run ? result<void>{} : client.abort_hanging_transaction(arguments.topic, one.writer);
+    return arguments.is_dry_run ? check_may_alter_cluster(client)
+                                : client.abort_hanging_transaction(arguments.topic, one.writer);
   }
   return fail(errc::not_found, "no open transaction starts " + where + ": see `troupe transaction list --topic "
                                    + arguments.topic + "`");

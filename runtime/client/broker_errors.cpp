@@ -38,8 +38,10 @@ error broker_error(std::int16_t code, const std::optional<std::string>& message)
   const wire::error_code known{code};
   if (known == wire::error_code::none)
     return {};
+  const auto name = wire::name(known);
+  const auto text = message && !message->empty() ? *message : name;
   return {known == wire::error_code::producer_fenced ? errc::producer_fenced : errc_of(code),
-          wire::name(known) + (message && !message->empty() ? ": " + *message : "")};
+          text.starts_with(name) ? text : name + ": " + text};
 }
 
 bool is_transient(errc code) noexcept {

@@ -26,6 +26,17 @@ route_result get_cluster_id(route_call& call) {
   return to_text({{"id", ""}, {"scope", {{"path", json::array()}, {"clusters", clusters}}}});
 }
 
+/// With `permission` and `subject`, it also checks that permission for a dry run. Other registries ignore both.
+route_result list_types(route_call& call) {
+  static const std::map<std::string_view, acl_operation> operations{
+      {"register", acl_operation::write}, {"delete", acl_operation::remove}, {"configure", configure}};
+  const auto wanted = operations.find(call.argument("permission"));
+  auto check = [&](const std::string& subject) { return call.require(wanted->second, subject); };
+  const auto allowed =
+      wanted == operations.end() ? outcome<void>{} : unqualified(call.argument("subject")).and_then(check);
+  return allowed.map([] { return std::string{R"(["JSON","PROTOBUF","AVRO"])"}; });
+}
+
 constexpr route routes[] = {
     {"GET", "/schemas/ids/N", get_by_id},
     {"GET", "/schemas/ids/N/schema", get_text_by_id},
@@ -59,7 +70,7 @@ constexpr route routes[] = {
     {"DELETE", "/mode/S", delete_mode, configure},
     {"GET", "", [](route_call&) -> route_result { return "{}"; }},
     {"POST", "", [](route_call&) -> route_result { return "{}"; }},
-    {"GET", "/schemas/types", [](route_call&) -> route_result { return R"(["JSON","PROTOBUF","AVRO"])"; }},
+    {"GET", "/schemas/types", list_types},
     {"GET", "/contexts", [](route_call&) -> route_result { return R"(["."])"; }},
     {"GET", "/v1/metadata/id", get_cluster_id},
     {"GET", "/internal/check/N", check_id},

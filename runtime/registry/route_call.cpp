@@ -3,6 +3,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/metadata/permission_text.hpp"
 
 #include <algorithm>
 #include <set>
@@ -14,19 +15,6 @@ namespace {
 constexpr std::size_t listing_max_bytes = 64 * limits::mib;
 
 std::vector<char> chars_of(std::string_view text) { return {text.begin(), text.end()}; }
-
-std::string_view operation_name(acl_operation operation) {
-  switch (operation) {
-  case acl_operation::write:
-    return "Write";
-  case acl_operation::remove:
-    return "Delete";
-  case acl_operation::alter_configs:
-    return "AlterConfigs";
-  default:
-    return "Describe";
-  }
-}
 
 } // namespace
 
@@ -87,8 +75,9 @@ outcome<void> route_call::require(acl_operation operation, std::string_view of_s
   auto topic = topic_of_subject(of_subject);
   if (!rules.allows || rules.allows(operation, topic, true))
     return {};
-  return refuse(api_code::forbidden, "Not authorized: this needs " + std::string{operation_name(operation)} + " on "
-                                         + (topic.empty() ? "the cluster" : "the topic " + cited(topic)));
+  const auto resource = topic.empty() ? metadata::acl_resource::cluster : metadata::acl_resource::topic;
+  return refuse(api_code::forbidden, "Not authorized: this needs " + metadata::permission_text(operation, resource)
+                                         + (topic.empty() ? "" : ' ' + cited(topic)));
 }
 
 bool route_call::may_see(std::string_view of_subject) const {

@@ -188,4 +188,11 @@ reply<void> registry_client::clear_level(std::string_view subject) const {
   return is_missing(done) ? reply<void>{} : done;
 }
 
+result<void> registry_client::check_permission(std::string_view action, std::string_view subject) const {
+  auto done = servers_->send({"GET", "/schemas/types" + query({{"permission", action}, {"subject", subject}})});
+  if (!done && (done.error() == errc::permission_denied || done.error().is_transient()))
+    return fail(std::move(done));
+  return {};
+}
+
 } // namespace troupe::schema_client

@@ -85,6 +85,8 @@ public:
   reply<void> set_level(std::string_view subject, schema::compatibility value) const;
   /// Returns the subject to the registry's default.
   reply<void> clear_level(std::string_view subject) const;
+  /// Whether the caller may "register", "delete" or "configure". Only Troupe's registry can tell, and others pass.
+  result<void> check_permission(std::string_view action, std::string_view subject) const;
 
   /// Of the first server, for messages.
   const std::string& server_name() const { return servers_->name(); }

@@ -1,5 +1,6 @@
 #include "runtime/topology/plan.hpp"
 
+#include "runtime/metadata/partition_growth.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/topology/builtin_plan.hpp"
 #include "runtime/topology/checks.hpp"
@@ -112,7 +113,7 @@ private:
                 name,
                 {transition("partitions", std::to_string(existing), std::to_string(wanted))}};
     for (auto& [reader, actor] : actual_.actors)
-      if (std::count(actor.inputs.begin(), actor.inputs.end(), name) > 0 && has_state(actor) && !is_singleton(actor)
+      if (has_state_by_partition(actor, name, [this](const auto& log) { return actual_.topics.contains(log); })
           && !(rescales(actor) && is_declared(reader))) {
         what.details.push_back("keys move to other instances of actor " + reader + ", but their state does not");
         what.discards_data = true;

@@ -28,12 +28,47 @@ void describe(F& f, acl_filter_fields& m) {
   f("permission_type", m.permission_type);
 }
 
+struct acl_creation {
+  std::int8_t resource_type = 0;
+  std::string resource_name = {};
+  std::int8_t pattern_type = 0;
+  std::string principal = {};
+  std::string host = {};
+  std::int8_t operation = 0;
+  std::int8_t permission_type = 0;
+
+  bool operator==(const acl_creation&) const = default;
+};
+
+template <class F>
+void describe(F& f, acl_creation& m) {
+  f("resource_type", m.resource_type);
+  f("resource_name", m.resource_name);
+  f("pattern_type", m.pattern_type);
+  f("principal", m.principal);
+  f("host", m.host);
+  f("operation", m.operation);
+  f("permission_type", m.permission_type);
+}
+
 struct describe_acls_request : acl_filter_fields {
   static constexpr auto api = api_key::describe_acls;
   static constexpr std::string_view label = "describe_acls_request";
 
+  /// Troupe's own, for a dry run: the request fails if this change would. CreateAcls and DeleteAcls cannot have such a
+  /// tag, because a broker that skips it would make the change.
+  std::vector<acl_creation> planned_creations = {};
+  std::vector<acl_filter_fields> planned_deletions = {};
+
   bool operator==(const describe_acls_request&) const = default;
 };
+
+template <class F>
+void describe(F& f, describe_acls_request& m) {
+  describe(f, static_cast<acl_filter_fields&>(m));
+  f("planned_creations", m.planned_creations, since(2).tagged(1000));
+  f("planned_deletions", m.planned_deletions, since(2).tagged(1001));
+}
 
 struct acl_description {
   std::string principal = {};
@@ -87,29 +122,6 @@ void describe(F& f, describe_acls_response& m) {
   f("error_code", m.error_code);
   f("error_message", m.error_message);
   f("resources", m.resources);
-}
-
-struct acl_creation {
-  std::int8_t resource_type = 0;
-  std::string resource_name = {};
-  std::int8_t pattern_type = 0;
-  std::string principal = {};
-  std::string host = {};
-  std::int8_t operation = 0;
-  std::int8_t permission_type = 0;
-
-  bool operator==(const acl_creation&) const = default;
-};
-
-template <class F>
-void describe(F& f, acl_creation& m) {
-  f("resource_type", m.resource_type);
-  f("resource_name", m.resource_name);
-  f("pattern_type", m.pattern_type);
-  f("principal", m.principal);
-  f("host", m.host);
-  f("operation", m.operation);
-  f("permission_type", m.permission_type);
 }
 
 struct create_acls_request {

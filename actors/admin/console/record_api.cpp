@@ -4,6 +4,7 @@
 #include "actors/admin/console/record_matcher.hpp"
 #include "actors/admin/console/record_search.hpp"
 #include "actors/admin/console/schema_access.hpp"
+#include "actors/admin_client/routing.hpp"
 #include "actors/admin_client/start_point.hpp"
 #include "actors/operations/byte_format.hpp"
 #include "actors/operations/subject_changes.hpp"
@@ -227,9 +228,11 @@ result<json> post_record(api_call& call) {
   if (!response)
     return fail(std::move(response));
   const auto& outcome = response->responses.at(0).partition_responses.at(0);
-  return kafka_result(outcome.error_code, outcome.error_message).map([&] {
-    return json{{"partition", outcome.index}, {"offset", outcome.base_offset}};
-  });
+  return kafka_result(outcome.error_code, outcome.error_message)
+      .map_error(naming_permission(wire::api_key::produce))
+      .map([&] {
+        return json{{"partition", outcome.index}, {"offset", outcome.base_offset}};
+      });
 }
 
 } // namespace

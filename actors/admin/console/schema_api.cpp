@@ -136,9 +136,11 @@ result<json> post_schema(api_call& call) {
   if (!source)
     return fail(std::move(source));
   if (call.arguments.flag("dry_run"))
-    return command::incompatibilities_of({subject}, {}, *source, *registry).map([](const auto& messages) {
-      return json{{"messages", messages}};
-    });
+    return registry->check_permission("register", subject)
+        .and_then([&] { return command::incompatibilities_of({subject}, {}, *source, *registry); })
+        .map([](const auto& messages) {
+          return json{{"messages", messages}};
+        });
   auto id = registry->register_schema(subject, *source);
   if (!id)
     return fail(std::move(id));

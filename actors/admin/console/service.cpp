@@ -3,6 +3,7 @@
 #include "actors/admin/console/api.hpp"
 #include "actors/admin/console/fetch_cache.hpp"
 #include "actors/admin/console/user_connection.hpp"
+#include "actors/operations/number_text.hpp"
 #include "actors/security/node_security.hpp"
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/security/quota.hpp"
@@ -32,39 +33,6 @@ unsigned http_status_of(errc code) {
   default:
     return client::is_transient(code) ? 503 : 400;
   }
-}
-
-/// Kafka's protocol refuses with only a code.
-std::string with_permission(std::string_view route, const error& problem) {
-  static constexpr std::pair<std::string_view, std::string_view> by_prefix[] = {
-      {"acls/", "Alter on the cluster"},
-      {"actors/pause", "AlterConfigs on the cluster"},
-      {"actors/res", "AlterConfigs on the cluster"},
-      {"brokers/", "Alter on the cluster"},
-      {"configs/", "AlterConfigs on the topic, the group or the cluster"},
-      {"configs", "DescribeConfigs on the topic, the group or the cluster"},
-      {"groups/delete", "Delete on the group"},
-      {"groups/reset", "Read on the group and its topics"},
-      {"group", "Describe on the group"},
-      {"links/", "Alter on the cluster"},
-      {"quotas/", "AlterConfigs on the cluster"},
-      {"quotas", "DescribeConfigs on the cluster"},
-      {"records/delete", "Delete on the topic"},
-      {"records/produce", "Write on the topic"},
-      {"records/search", "Read on the topic"},
-      {"topics/create", "Create on the topic or the cluster"},
-      {"topics/delete", "Delete on the topic"},
-      {"topics/partitions", "Alter on the topic"},
-      {"topic", "Describe on the topic"},
-      {"transactions/", "Write on the transactional id"},
-      {"users/", "Alter on the cluster"},
-      {"users", "Describe on the cluster"},
-      {"acls", "Describe on the cluster"}};
-  auto text = problem.detail.empty() ? problem.message() : problem.detail;
-  for (const auto& [prefix, permission] : by_prefix)
-    if (route.starts_with(prefix) && http_status_of(problem.code) == 403 && text.find("needs") == std::string::npos)
-      text.append(": this needs the ACL ").append(permission);
-  return text;
 }
 
 http_response console_overloaded() { return refusal(503, "too many console requests are waiting; retry later"); }
@@ -126,7 +94,7 @@ http_response console_service::serve(const console_request& request) {
   if (body)
     return json_response(*body);
   const auto& problem = body.error();
-  return refusal(http_status_of(problem.code), with_permission(request.route->name, problem));
+  return refusal(http_status_of(problem.code), command::sentence_of(problem));
 }
 
 std::shared_ptr<const cluster_stats> console_service::current_stats(const caf::actor& relay) {

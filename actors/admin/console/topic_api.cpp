@@ -207,9 +207,11 @@ result<json> post_partitions(api_call& call) {
   const auto count = call.arguments.integer("partitions");
   const auto is_dry_run = call.arguments.flag("dry_run");
   return changeable_topic(call).and_then([&](const std::string& name) {
-    return call.admin.create_partitions({{name, count}}, is_dry_run).and_then(only_outcome).map([&] {
-      return is_dry_run ? json{{"warnings", command::partition_discards(call.admin, name, count)}} : acknowledged();
-    });
+    return command::add_partitions(call.admin, name, count, is_dry_run)
+        .and_then(&admin_client::outcome::to_result)
+        .map([&] {
+          return is_dry_run ? json{{"warnings", command::partition_discards(call.admin, name, count)}} : acknowledged();
+        });
   });
 }
 

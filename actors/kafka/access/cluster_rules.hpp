@@ -87,7 +87,8 @@ list_config_resources(guard<wire::list_config_resources_request, wire::list_conf
 }
 
 inline void describe_acls(guard<wire::describe_acls_request, wire::describe_acls_response>& call) {
-  call.require(op::describe, on::cluster);
+  const auto is_dry_run = !call.request.planned_creations.empty() || !call.request.planned_deletions.empty();
+  call.require(is_dry_run ? op::alter : op::describe, on::cluster);
 }
 
 inline void create_acls(guard<wire::create_acls_request, wire::create_acls_response>& call) {

@@ -28,8 +28,7 @@ public:
   /// items to it with `code`.
   bool require(acl_operation operation, acl_resource resource, std::string_view name = {}) {
     if (!refusal && !client.check(operation, resource, name))
-      refuse(resource, "Authorization failed: the request needs the " + std::string{security::acl_name(operation)}
-                           + " permission on the " + std::string{security::acl_name(resource)} + ".");
+      refuse(resource, client.message_for(denial_code(resource)));
     return !refusal;
   }
 
@@ -47,7 +46,7 @@ public:
       Result outcome;
       auto error = static_cast<std::int16_t>(verdict(item, outcome));
       if (error != 0)
-        set_error(rejected.emplace_back(std::move(outcome)), error, wire::name(static_cast<wire::error_code>(error)));
+        set_error(rejected.emplace_back(std::move(outcome)), error, client.message_for(error));
       return error != 0;
     });
     if (rejected.empty())

@@ -1,6 +1,7 @@
 #include "actors/kafka/access/permissions.hpp"
 
 #include "actors/kafka/handlers/cluster_facts.hpp"
+#include "runtime/metadata/permission_text.hpp"
 #include "runtime/security/authorizer.hpp"
 #include "runtime/wire/error_code.hpp"
 
@@ -21,6 +22,7 @@ bool permissions::authorize(acl_operation operation, acl_resource resource, std:
 }
 
 bool permissions::check(acl_operation operation, acl_resource resource, std::string_view name) const {
+  checked_ = {operation, resource};
   return authorize(operation, resource, name, wire::info(api_).name);
 }
 
@@ -81,6 +83,12 @@ std::int16_t denial_code(acl_resource resource) {
   default:
     return wire::number(wire::error_code::cluster_authorization_failed);
   }
+}
+
+std::string permissions::message_for(std::int16_t code) const {
+  const auto [operation, resource] = checked_;
+  return wire::name(wire::error_code{code})
+         + (code == denial_code(resource) ? ": this needs " + permission_text(operation, resource) : "");
 }
 
 } // namespace troupe::kafka

@@ -23,6 +23,8 @@ public:
   bool has(acl_operation operation, acl_resource resource, std::string_view name = {}) const;
   bool has_on_some_topic(acl_operation operation) const;
   bool check_create(std::string_view topic) const;
+  /// The code's name, which workers look for. For a denial, the permission of the latest check() follows.
+  std::string message_for(std::int16_t code) const;
 
   /// The authorized operations as a bit field (KIP-430). Zero for a cluster that the client may not describe.
   std::int32_t operations(acl_resource resource, std::string_view name = {}) const;
@@ -40,6 +42,7 @@ private:
   const session_environment* environment_;
   metadata::image_ptr image_;
   wire::api_key api_;
+  mutable std::pair<acl_operation, acl_resource> checked_{acl_operation::describe, acl_resource::cluster};
 };
 
 /// Whether the client may describe a topic, as a function that outlives the session. Null without an authorizer.

@@ -97,7 +97,7 @@ inline void create_topics(guard<wire::create_topics_request, wire::create_topics
 // A restored topic can read any objects in the store, so Create alone is not enough.
 inline void restore_topic(guard<wire::restore_topic_request, wire::restore_topic_response>& call) {
   if (call.require(op::alter, on::cluster) && !call.client.check_create(call.request.name))
-    call.refuse(on::topic, "Authorization failed: the request needs the Create permission on the topic.");
+    call.refuse(on::topic, call.client.message_for(denial_code(on::topic)));
 }
 
 // The handler filters a listing of all topics.

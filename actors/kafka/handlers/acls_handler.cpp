@@ -21,7 +21,7 @@ std::optional<Acl> accept_acl(const operation_context& context, const auto& fiel
 }
 
 /// Fails all `outcomes` if no principal could change an ACL afterwards.
-void keep_an_administrator(const operation_context& context, const metadata::alter_security& change, auto& outcomes) {
+void keep_an_administrator(const operation_context& context, const metadata::alter_security& change, auto&& outcomes) {
   const auto* acls = permissions::are_enforced(context) ? context.environment.security->acls() : nullptr;
   auto may_concern_cluster = [](const auto& acl) {
     return acl.resource == acl_resource::cluster || acl.resource == acl_resource::any;
@@ -90,7 +90,15 @@ result<operation_ptr> handle_describe_acls(const operation_context& context, con
     return fail(std::move(request));
   wire::describe_acls_response response;
   auto filter = accept_acl<metadata::acl_filter>(context, *request, response);
-  if (!filter)
+  metadata::alter_security planned;
+  for (const auto& creation : request->planned_creations)
+    if (auto acl = accept_acl<metadata::acl_binding>(context, creation, response))
+      planned.new_acls.push_back(std::move(*acl));
+  for (const auto& fields : request->planned_deletions)
+    if (auto deletion = accept_acl<metadata::acl_filter>(context, fields, response))
+      planned.acl_deletions.push_back(std::move(*deletion));
+  keep_an_administrator(context, planned, std::span{&response, 1});
+  if (!filter || response.error_code != 0)
     return answer(std::move(response));
   auto pattern_of = [](const auto& of) { return std::tie(of.resource_type, of.resource_name, of.pattern_type); };
   for (const auto& binding : context.view.image->security().find_acls(*filter)) {

@@ -257,6 +257,8 @@ private:
     }
     if (is_denied)
       code = errc::topic_authorization_failed;
+    else if (!by_id && request_.include_topic_authorized_operations)
+      answer.topic_authorized_operations = client.operations(acl_resource::topic, wanted.name.value_or(""));
     // Made, but not visible here in time: it will be when the client asks again.
     answer.error_code =
         wire::number(code == errc::none ? wire::error_code::leader_not_available : wire::to_error_code(code));

@@ -2,10 +2,13 @@
 #include "actors/kafka/handlers/config_numbers.hpp"
 #include "actors/kafka/handlers/controller_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
+#include "runtime/metadata/partition_growth.hpp"
 #include "runtime/wire/create_partitions.hpp"
 #include "runtime/wire/create_topics.hpp"
 #include "runtime/wire/delete_topics.hpp"
 #include "runtime/wire/error_code.hpp"
+
+#include <spdlog/spdlog.h>
 
 namespace troupe::kafka {
 
@@ -121,6 +124,22 @@ private:
   std::vector<metadata::topic_reference> wanted_;
 };
 
+/// Kafka's clients cannot confirm a warning, so the request succeeds. A rescale grows the changelog first.
+void warn_of_stateful_readers(const metadata::metadata_image& image,
+                              const std::map<std::string, std::int32_t>& totals) {
+  for (const auto& [name, configs] : image.actors()) {
+    const auto actor = metadata::parse_actor(name, configs);
+    for (const auto& [topic, total] : totals) {
+      auto is_left_behind = [&image, count = total](const std::string& changelog) {
+        const auto* found = image.find_topic(changelog);
+        return found != nullptr && std::ssize(found->partitions) < count;
+      };
+      if (actor && has_state_by_partition(*actor, topic, is_left_behind))
+        spdlog::warn("kafka: partitions were added. {}", metadata::growth_warning(name, topic, total));
+    }
+  }
+}
+
 class extend_operation final : public controller_operation<wire::create_partitions_response> {
 public:
   void start(const operation_context& context, wire::create_partitions_request& request) {
@@ -131,6 +150,8 @@ public:
       auto& wanted = what.topics.emplace_back();
       wanted.topic = topic.name;
       wanted.total = topic.count;
+      if (!request.validate_only)
+        totals_[topic.name] = topic.count;
       if (!topic.assignments)
         continue;
       wanted.assignments.emplace();
@@ -144,14 +165,18 @@ public:
   }
 
 private:
-  void fill(const operation_context&, controller_reply& reply) override {
+  void fill(const operation_context& context, controller_reply& reply) override {
     auto* made = std::get_if<metadata::create_partitions_reply>(&reply.what);
     if (reply.code != errc::none || !made) {
       refuse_all(reply.code);
       return;
     }
-    for (auto& item : made->topics)
+    for (auto& item : made->topics) {
       add(item.topic, item.what);
+      if (item.what != errc::none)
+        totals_.erase(item.topic);
+    }
+    warn_of_stateful_readers(*context.view.image, totals_);
   }
 
   void refuse_all(errc why) override {
@@ -164,6 +189,7 @@ private:
   }
 
   std::vector<std::string> names_;
+  std::map<std::string, std::int32_t> totals_; ///< empty if it only validates
 };
 
 } // namespace

@@ -5,6 +5,7 @@
 #include "actors/operations/restore/restore_steps.hpp"
 #include "actors/operations/restore/topic_planning.hpp"
 #include "actors/operations/tier/backup_reader.hpp"
+#include "actors/operations/topic_changes.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/object_store/blocking_store.hpp"
@@ -45,9 +46,7 @@ result<void> compare_topic(admin_client& admin, const live_topic& live, const me
     newer.configs[live.name] = std::move(changes);
   if (auto count = static_cast<std::int32_t>(stored.partitions.size());
       count > std::ssize(live.partitions)
-      && accepts(admin.create_partitions({{live.name, count}}, true).and_then([](const auto& all) {
-           return all.at(0).to_result();
-         })))
+      && accepts(add_partitions(admin, live.name, count, true).and_then(&admin_client::outcome::to_result)))
     newer.partition_counts[live.name] = count;
   return {};
 }
@@ -139,8 +138,8 @@ result<void> alter_to_newer_topics(admin_client& admin, const newer_metadata& ne
   result<void> done;
   for (const auto& [topic, changes] : newer.configs)
     done = done ? admin.alter_configs({.name = topic}, changes).and_then(&admin_client::outcome::to_result) : done;
-  for (const auto& one : newer.partition_counts)
-    done = done ? admin.create_partitions({one}).and_then([](const auto& all) { return all.at(0).to_result(); }) : done;
+  for (const auto& [topic, count] : newer.partition_counts)
+    done = done ? add_partitions(admin, topic, count, false).and_then(&admin_client::outcome::to_result) : done;
   return done;
 }
 

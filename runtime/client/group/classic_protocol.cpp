@@ -91,7 +91,8 @@ error classic_protocol::on_response(const member_response& response, std::int64_
 }
 
 error classic_protocol::on_error(std::int16_t code) {
-  auto what = broker_error(code);
+  const auto is_denied = code == wire::number(wire::error_code::group_authorization_failed);
+  auto what = broker_error(code, is_denied ? "this needs Read on the group" : "");
   if (what == errc::unknown_member)
     member_.identity.member_id.clear();
   if (what == errc::unknown_member || what == errc::illegal_generation)

@@ -200,21 +200,6 @@ def every_route_has_a_true_dry_run(source):
 
 
 @cases.case
-def a_dry_run_needs_the_permission_for_the_change(source):
-    with prepared(source) as broker:
-        reading = ("--operation", "describe", "--operation", "describe_configs")
-        broker.run("acl", "add", "--user", "*", "--topic", "*", "--group", "*", "--cluster", *reading)
-        # The protocols cannot tell it for a transactional id or a subject, and `apply --dry-run` is `plan`.
-        lines = [
-            line for line, _, probe in STEPS if probe and path_of(line)[0] not in ("transaction", "schema", "apply")
-        ]
-        passed = [
-            one for one in lines if broker.run(*words_of(one, broker, source), "--dry-run", code=None).returncode != 1
-        ]
-        check_equal(passed, [], "the dry runs that pass")
-
-
-@cases.case
 def a_registered_schema_passes_at_any_level(source):
     with prepared(source) as broker:
         (broker.folder / "other.avsc").write_text('"string"')

@@ -57,6 +57,10 @@ def an_administrator_keeps_its_own_login(folder):
                 check_contains(server.refused("user", "delete", USER, *own, *flags), "another administrator")
         alter = ("user", "alter", USER, *password, *own, "--mechanism")
         check_contains(server.refused(*alter, "SCRAM-SHA-512"), "logged in with")
+        file = folder / "user.toml"
+        file.write_text(f'[[user]]\nname = "{USER}"\npassword_file = "{password[1]}"\nmechanisms = ["SCRAM-SHA-512"]\n')
+        for flags in (["--dry-run"], []):
+            check_contains(server.refused("apply", file, *own, *flags), "logged in with")
         check_contains(server.run(*alter, "SCRAM-SHA-256").err, "deletes the user's SCRAM-SHA-512 credential")
         one.delete_user(as_itself=True)  # as Kafka's tools would ask
         server.run("user", "create", "second", *password, *own)
@@ -71,11 +75,23 @@ def acls_leave_an_administrator(folder):
     with node.Node(folder / "acls", settings=node.Node.open_authorizer) as one:
         viewer = ("--user=viewer", "--cluster", "--operation=describe")
         admin = ("--user=ANONYMOUS", "--cluster", "--operation=alter")
-        check_contains(one.refused("acl", "add", *viewer), "no user could change ACLs")
+
+        def check_refused(*words):
+            for flags in (["--dry-run"], []):
+                check_contains(one.refused(*words, *flags), "no user could change ACLs")
+
+        check_refused("acl", "add", *viewer)
+        file = folder / "acls.toml"
+        entry = '[[acl]]\nprincipal = "{}"\ncluster = true\noperations = ["{}"]\n'
+        file.write_text(entry.format("ANONYMOUS", "alter") + entry.format("viewer", "describe"))
+        one.run("apply", file, "--dry-run")
+        file.write_text(entry.format("viewer", "describe"))
+        check_refused("apply", file)
         one.run("acl", "add", *admin)
         one.run("acl", "add", *viewer)
-        check_contains(one.refused("acl", "add", *admin, "--deny"), "no user could change ACLs")
-        check_contains(one.refused("acl", "remove", *admin), "no user could change ACLs")
+        check_refused("acl", "add", *admin, "--deny")
+        check_refused("acl", "remove", *admin)
+        one.run("acl", "remove", *viewer, "--dry-run")
         one.run("acl", "remove", *viewer)
         one.run("acl", "remove", *admin)
 

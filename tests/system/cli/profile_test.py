@@ -51,7 +51,7 @@ def the_current_profile_applies_only_if_nothing_names_a_cluster(broker):
     create(broker, "current", "--use")
     troupe("topic", "create", "by-default")
     anonymous = troupe("cluster", "config", "alter", "-c", "log.retention.ms=1h", "-b", broker.address, code=1)
-    check_contains(anonymous.err, "needs the ACL AlterConfigs")
+    check_contains(anonymous.err, "needs AlterConfigs on the cluster")
     stale = {"TROUPE_SERVER": NOWHERE}
     check_contains(troupe("topic", "list", env=stale, code=1).err, NOWHERE)
     troupe("topic", "describe", "by-default", "--profile", "current", env=stale | {"TROUPE_COMMAND_CONFIG": "/none"})

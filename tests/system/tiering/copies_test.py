@@ -50,9 +50,9 @@ def write(brokers, numbers, *topics):
     brokers.await_backup(*topics)
 
 
-def copy_disk(brokers):
+def copy_disk(brokers, **settings):
     """A cluster that is not started, with a copy of this one's disk."""
-    twin = StoreCluster(brokers.store)
+    twin = StoreCluster(brokers.store, **settings)
     brokers.stop()
     shutil.rmtree(twin.members[0].data, ignore_errors=True)
     process.run(["cp", "-a", str(brokers.members[0].data), str(twin.members[0].data)], 60)
@@ -360,6 +360,32 @@ def restore_says_which_topic_is_meant_when_the_store_has_two_clusters():
         check_contains(second.refused(*restore, "events", "--deleted", code=2), "already been restored")
         (owned,) = second.command("tier", "own", "--from", second.url, "--force", "--dry-run")
         check_equal((list(owned["folders"]), owned["changed"]), (["events"], 0), "the plan of tier own")
+
+
+@cases.case
+def dry_runs_need_alter_on_the_cluster():
+    acls = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true", "super_users": '["User:root"]'}
+    deny = "acl add --user * --cluster --operation describe --operation describe-configs".split()
+    denial = "needs Alter on the cluster"
+    with StoreCluster(new_store(), **acls) as first:
+        write(first, range(10), first.add_topic("events", EVICTED), first.add_topic("other", TIERED))
+        older = copy_disk(first, **acls)
+        write(first, range(10, 20), "events")
+        first.await_backup()
+    with older:
+        await_status(older, 1, "detached")
+        older.run(*deny)
+        check_contains(upkeep(older, "attach", "--keep", "store", "--dry-run", code=1), denial)
+    with StoreCluster(first.store, **acls) as second:
+        second.restore("--topic", "events")
+        write(second, range(10), second.add_topic("later", TIERED))
+        min(second.folder_of("later").glob("*.data")).unlink()
+        second.run(*deny)
+        check_contains(upkeep(second, "own", "--force", "--dry-run", code=1), denial)
+        check_contains(upkeep(second, "repair", "--dry-run", code=1), denial)
+        check_contains(
+            second.run("restore", "--from", second.url, "--topic", "other", "--dry-run", code=1).text, denial
+        )
 
 
 @cases.case

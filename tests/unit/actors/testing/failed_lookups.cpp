@@ -26,11 +26,12 @@ struct silent_cluster : command::progress_sink {
 CAF_TEST_FIXTURE_SCOPE(outage, silent_cluster)
 
 CAF_TEST(a permission is neither granted nor denied) {
-  for (auto check : {command::check_topic_permission, command::check_group_permission}) {
-    const auto allowed = check(admin, security::acl_operation::read, "name");
+  using on = security::acl_resource;
+  for (auto resource : {on::topic, on::group, on::cluster, on::transactional_id}) {
+    const auto allowed = command::check_permissions(admin, {{security::acl_operation::read, resource, "name"}});
     CAF_REQUIRE(!allowed);
     CAF_CHECK(allowed.error() != errc::permission_denied);
-    CAF_CHECK(allowed.error().detail.starts_with("cannot check the ACL read"));
+    CAF_CHECK(allowed.error().detail.starts_with("cannot check the ACL Read"));
   }
 }
 
