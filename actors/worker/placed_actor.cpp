@@ -1,20 +1,17 @@
 #include "actors/worker/placed_actor.hpp"
 
 #include "actors/supervision/tree.hpp"
-#include "actors/worker/actor_topics.hpp"
 #include "actors/worker/input_progress.hpp"
 #include "actors/worker/instance.hpp"
 #include "actors/worker/instance_reads.hpp"
 #include "actors/worker/ownership.hpp"
 #include "actors/worker/queue_worker.hpp"
-#include "actors/worker/required_configs.hpp"
 #include "actors/worker/stall_watch.hpp"
 #include "actors/worker/standbys.hpp"
 #include "actors/worker/state_actor.hpp"
 #include "actors/worker/table_loaders.hpp"
+#include "actors/worker/topic_setup.hpp"
 #include "runtime/base/text.hpp"
-#include "runtime/client/broker_errors.hpp"
-#include "runtime/wire/error_code.hpp"
 #include "runtime/worker/state_version.hpp"
 
 #include <spdlog/spdlog.h>
@@ -23,13 +20,7 @@ namespace troupe::worker {
 
 namespace {
 
-constexpr std::chrono::milliseconds changelog_retry_time{500};
 constexpr std::chrono::milliseconds shared_survey_interval{200};
-constexpr std::chrono::milliseconds configs_retry_time{50};
-/// A repartition topic that was created this often and is still not in the metadata is hidden by the ACLs.
-constexpr int forwarding_attempts_max = 20;
-/// An obstacle that lasts this long is logged; it ends a client's job that has not started yet.
-constexpr std::chrono::seconds obstacle_patience{10};
 constexpr std::int64_t instance_backoff_max_ms = 2'000;
 /// Each announcement is a rebalance, so those of many standbys are gathered.
 constexpr std::chrono::milliseconds standby_announcement_delay{250};
@@ -74,14 +65,13 @@ public:
         self_->quit(down.reason);
     });
     self_->send(views, view_subscription{caf::actor_cast<view_subscriber>(self_)});
-    check_topics();
+    topics_.check();
     if (actor_->node && !actor_->definition.is_queue() && !actor_->definition.inputs.empty())
       stalls_.start();
     return {
         [this](const view_update& update) {
-          image_ = update.view->image;
-          shared_image_->set(image_);
-          check_topics();
+          shared_image_->set(update.view->image);
+          topics_.follow(update.view->image);
         },
         [this](const client::partitions_assigned& notice) { on_assigned(notice); },
         [this](const client::partitions_revoked& notice) { on_revoked(notice); },
@@ -92,7 +82,7 @@ public:
         },
         [this](const table_loaded& notice) {
           tables_.on(notice);
-          check_topics();
+          topics_.check();
         },
         [this](const standby_warm& notice) { standbys_.on(notice); },
         [this](state_read& asked) {
@@ -118,115 +108,13 @@ private:
     std::int32_t homes = 0;
   };
 
-  // --- topics ---
-
-  void check_topics() {
-    adopt_repartition_topic();
-    auto missing = missing_changelog(*actor_, *image_);
-    must_rescale_ = actor_->is_keyed() && !missing && missing.error() == errc::invalid_partitions;
-    if (has_topics_ && !missing && missing.error() == errc::unknown_topic_or_partition)
-      spdlog::warn("actor {}: a topic that it uses is gone: {}", actor_->definition.name, missing.error().detail);
-    if (configured_for_ && !configured_for_->is_zero() && *configured_for_ != changelog_id())
-      deleted_changelog_ = *configured_for_;
-    has_topics_ = missing && !*missing && configured_for_ == changelog_id();
-    if (has_topics_ && !std::exchange(has_shared_settings_, true) && actor_->is_keyed()
-        && actor_->has_repartition_topic())
+  void on_topics_checked() {
+    if (topics_.are_complete() && actor_->is_keyed() && actor_->has_repartition_topic()
+        && !std::exchange(is_surveying_, true))
       survey_later(false);
-    if (has_topics_ && !is_finishing_)
-      tables_.follow(*image_);
-    if (!missing || has_topics_)
-      show_obstacle(missing ? tables_.obstacle() : missing.error());
-    else if (!*missing)
-      check_configs();
-    else
-      create_topic(**missing);
-    if (can_start() && !has_joined() && !is_finishing_)
+    if (topics_.can_start() && !has_joined() && !is_finishing_)
       join();
     reconcile();
-  }
-
-  void adopt_repartition_topic() {
-    const auto topic = metadata::repartition_topic(actor_->definition.name);
-    if (!actor_->is_keyed() || actor_->is_singleton() || actor_->has_repartition_topic()
-        || partition_count(*image_, topic) == 0 || names_repartition_topic(actor_->definition))
-      return;
-    if (has_shared_settings_)
-      return finish({errc::busy, "it restarts to read topic '" + topic + "'"});
-    actor_->forwards = true;
-    actor_->definition.inputs.push_back(topic);
-    is_creating_ = false;
-  }
-
-  /// An entity whose principal may not have a repartition topic runs without one.
-  void create_topic(changelog_shape shape) {
-    if (std::exchange(is_creating_, true))
-      return;
-    const auto is_optional = forwarding_attempts_ < forwarding_attempts_max && should_start_forwarding(*actor_, shape);
-    shape.is_repartition |= is_optional;
-    create_changelog(self_, *actor_, shape, [this, is_optional](const std::string& why) {
-      if (is_optional && why.find(wire::name(wire::error_code::topic_authorization_failed)) != std::string::npos)
-        forwarding_attempts_ = forwarding_attempts_max;
-      else if (!has_topics_ && !is_configuring_)
-        show_obstacle({errc::invalid_config, why});
-      forwarding_attempts_ += is_optional && why.empty() ? 1 : 0;
-      supervision::run_after(self_, changelog_retry_time, [this] {
-        is_creating_ = false;
-        check_topics();
-      });
-    });
-  }
-
-  std::int32_t homes() const {
-    return actor_->is_keyed() ? partition_count(*image_, metadata::changelog_topic(actor_->definition.name)) : 0;
-  }
-
-  bool can_start() const { return has_topics_ && tables_.obstacle() == errc::none; }
-
-  void check_configs() {
-    if (std::exchange(is_configuring_, true))
-      return;
-    require_configs(self_, *actor_, *image_, [this, changelog = changelog_id()](const error& what) {
-      auto again = [this] {
-        is_configuring_ = false;
-        check_topics();
-      };
-      if (what == errc::none) {
-        configured_for_ = changelog;
-        return again();
-      }
-      auto is_transient = client::is_transient(what.code);
-      if (!is_transient && !actor_->node)
-        return finish(what);
-      show_obstacle(what);
-      supervision::run_after(self_, is_transient ? configs_retry_time : changelog_retry_time, again);
-    });
-  }
-
-  void show_obstacle(const error& what) {
-    if (what.detail == (obstacle_ ? obstacle_->get().last_error : ""))
-      return;
-    obstacle_ = nullptr;
-    if (what.detail.empty())
-      return;
-    obstacle_ =
-        actor_->statuses->add({.actor = actor_->definition.name,
-                               .last_error = what.detail,
-                               .needs_operator = what == errc::unknown_topic_or_partition
-                                                 || what == errc::invalid_partitions || what == errc::no_space});
-    supervision::run_after(self_, obstacle_patience, [this, what, shown = std::weak_ptr{obstacle_}] {
-      if (shown.expired() || (has_topics_ && what == errc::busy)) // a large table takes its time
-        return;
-      if (actor_->node || has_joined())
-        spdlog::warn("actor {}: waiting to start: {}", actor_->definition.name, what.detail);
-      else
-        finish(what);
-    });
-  }
-
-  topic_id changelog_id() const {
-    const auto* topic =
-        actor_->has_changelog() ? image_->find_topic(metadata::changelog_topic(actor_->definition.name)) : nullptr;
-    return topic ? topic->id : topic_id{};
   }
 
   // --- the group ---
@@ -298,15 +186,16 @@ private:
         wanted[instance_of(input, actor_->definition.placement)].insert(input);
     for (auto next = instances_.begin(); next != instances_.end();) {
       auto& [number, one] = *next++;
-      if (has_topics_ && one.changelog != changelog_id())
+      if (topics_.are_complete() && one.changelog != topics_.changelog_id())
         remove_instance(number); // the changelog was deleted, so the stores no longer match it
       else if (auto found = wanted.find(number); found == wanted.end() || found->second != one.partitions
                                                  || one.tables != tables_.tables() || tables_.obstacle() != errc::none
-                                                 || must_rescale_ || (has_topics_ && one.homes != homes()))
+                                                 || topics_.needs_rescale()
+                                                 || (topics_.are_complete() && one.homes != topics_.homes()))
         release(number);
     }
     for (auto& [number, partitions] : wanted)
-      if (can_start() && !instances_.contains(number))
+      if (topics_.can_start() && !instances_.contains(number))
         add_instance(number, std::move(partitions));
     keep_standbys();
     if (std::ranges::any_of(instances_, [](const auto& one) { return one.second.is_leaving; }))
@@ -320,10 +209,10 @@ private:
   void keep_standbys() {
     if (!actor_->definition.moves_warm())
       return;
-    auto wanted = has_topics_ && !is_finishing_ ? standby_for_ : std::set<std::int32_t>{};
+    auto wanted = topics_.are_complete() && !is_finishing_ ? standby_for_ : std::set<std::int32_t>{};
     std::erase_if(wanted, [this](auto number) { return instances_.contains(number); });
     if (actor_->has_changelog())
-      standbys_.keep(wanted, changelog_id());
+      standbys_.keep(wanted, topics_.changelog_id());
     announce();
   }
 
@@ -345,15 +234,16 @@ private:
     auto history = make_history(
         definition,
         actor_->statuses->add({.actor = definition.name, .instance = number, .version = actor_->version()}));
-    auto& one = instances_[number] = {std::move(partitions), changelog_id(), history};
+    auto& one = instances_[number] = {std::move(partitions), topics_.changelog_id(), history};
     one.tables = tables_.tables();
-    one.homes = homes();
+    one.homes = topics_.homes();
     auto spawn = [this, number, &one, standby = standbys_.take(number)]() -> result<caf::actor> {
+      const auto deleted = topics_.deleted_changelog();
       auto* spawn_one = actor_->definition.is_queue() ? spawn_queue_worker : spawn_instance;
       one.running =
           spawn_one(self_->system(), {actor_, number, one.partitions, one.changelog, member_, identity_, one.history,
-                                      deleted_changelog_ == one.changelog ? topic_id{} : deleted_changelog_, standby,
-                                      one.tables, one.homes, [image = shared_image_] { return image->get(); },
+                                      deleted == one.changelog ? topic_id{} : deleted, standby, one.tables, one.homes,
+                                      [image = shared_image_] { return image->get(); },
                                       [parent = self_->address()](const std::string& why) {
                                         caf::anon_send(caf::actor_cast<caf::actor>(parent), caf::update_atom_v, why);
                                       }});
@@ -424,9 +314,9 @@ private:
   void survey_later(bool is_retry) {
     supervision::run_after(self_, shared_survey_interval, [this, is_retry] {
       const auto uses_time = [](const auto& one) { return one.second.history->status->get().watermark_ms >= 0; };
-      if (homes() < 2 || std::ranges::none_of(instances_, uses_time))
+      if (topics_.homes() < 2 || std::ranges::none_of(instances_, uses_time))
         return survey_later(false);
-      survey_inputs(self_, *actor_, image_, {.is_retry = is_retry}, [this](input_survey& found) {
+      survey_inputs(self_, *actor_, shared_image_->get(), {.is_retry = is_retry}, [this](input_survey& found) {
         const auto survey = std::make_shared<const input_survey>(std::move(found));
         for (const auto& [number, one] : instances_)
           if (one.running)
@@ -462,30 +352,26 @@ private:
   }
 
   caf::event_based_actor* self_;
-  std::shared_ptr<placed_settings> actor_; ///< constant once has_shared_settings_
+  std::shared_ptr<placed_settings> actor_; ///< constant once the topics have been complete
   std::function<void(const error&)> on_error_;
   supervision::supervisor children_;
-  metadata::image_ptr image_ = metadata::metadata_image::empty();
   std::shared_ptr<shared_image> shared_image_ = std::make_shared<shared_image>();
-  status_entry obstacle_;
   client::group_member_actor member_;
   client::group_identity identity_;
   client::partition_set owned_;
   std::optional<std::uint64_t> revocation_; ///< the notice to answer once no instance is leaving
   std::map<std::int32_t, owned_instance> instances_;
   table_loaders tables_{self_, children_, actor_};
+  topic_setup topics_{self_,
+                      *actor_,
+                      tables_,
+                      {[this] { on_topics_checked(); }, [this](const error& why) { finish(why); },
+                       [this] { return has_joined(); }, [this] { return is_finishing_; }}};
   std::set<std::int32_t> standby_for_;
   standbys standbys_{self_, children_, actor_, [this] { announce(); }};
-  stall_watch stalls_{self_, *actor_, {[this] { return image_; }, [this] { return watched_inputs(); }}};
+  stall_watch stalls_{self_, *actor_, {[this] { return shared_image_->get(); }, [this] { return watched_inputs(); }}};
   caf::error exit_reason_;
-  std::optional<topic_id> configured_for_; ///< the changelog with which require_configs() has succeeded
-  topic_id deleted_changelog_;
-  int forwarding_attempts_ = 0;
-  bool has_topics_ = false;
-  bool has_shared_settings_ = false;
-  bool must_rescale_ = false;
-  bool is_configuring_ = false;
-  bool is_creating_ = false;
+  bool is_surveying_ = false;
   bool is_announcing_ = false;
   bool is_outdated_ = false;
   bool is_finishing_ = false;
