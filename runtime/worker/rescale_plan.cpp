@@ -136,6 +136,8 @@ private:
   /// All instances continue at the lowest watermark and share it, so no window closes on unread input. The floors keep
   /// the closed windows of the other keys from opening again.
   void share_watermarks() {
+    // This also applies before there is a watermark, because the backlog may hold the first window or timer.
+    common_rows_[changelog_key(homes_table, homes_forwarded_key)] = "";
     const auto row = changelog_key(watermark_table, {});
     if (std::ranges::none_of(state_, [&](const auto& rows) { return rows.contains(row); }))
       return;
@@ -147,7 +149,6 @@ private:
       append_time(floors, time_ms);
     }
     append_time(common_rows_[row], *distinct.begin());
-    common_rows_[changelog_key(homes_table, homes_forwarded_key)] = "";
     if (distinct.size() > 1)
       common_rows_[changelog_key(homes_table, homes_floors_key)] += sized(floors);
   }

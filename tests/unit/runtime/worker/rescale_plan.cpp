@@ -41,6 +41,8 @@ CAF_TEST(every row of a key moves with it) {
   before[0].insert(common.begin(), common.end());
   before[0].insert(staying.begin(), staying.end());
   std::vector<changelog_rows> expected(5, common);
+  for (auto& rows : expected)
+    rows["__troupe.homes/forwarded"] = "";
   expected[0].insert(staying.begin(), staying.end());
   expected[home].insert(owned.begin(), owned.end());
   const rescale_choices choices{5, {"carts"}, {"totals"}};
