@@ -61,7 +61,9 @@ public:
         [this](const identity_changed& change) { settings_.identity = change.identity; },
         [this](state_read& asked) { on_read(std::move(asked.read)); },
         [this](const survey_ptr& survey) { progress_.add(*survey); },
-        [this](finish_work) { tasks_.finish([this] { processor_.finish(); }); },
+        [this](drain_calls) { drain(caf::actor_cast<caf::actor>(self_->current_sender())); },
+        [this](freeze_input) { freeze(); },
+        [this](finish_work) { finish(); },
     };
   }
 
@@ -412,6 +414,20 @@ private:
   }
 
   // --- ending ---
+
+  void drain(const caf::actor& parent) {
+    tasks_.drain([this, parent] { self_->send(parent, calls_drained{settings_.number}); });
+  }
+
+  void freeze() {
+    rescale_.freeze();
+    progress_.freeze();
+  }
+
+  void finish() {
+    tasks_.finish();
+    processor_.finish();
+  }
 
   void on_processor_ended() override { quit(settings_.history->status->get().last_error); }
 

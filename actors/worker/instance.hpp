@@ -42,8 +42,20 @@ struct identity_changed {
   client::group_identity identity;
 };
 
+/// To an instance, before finish_work: it starts no further attempt of a call, and keeps handling its input.
+struct drain_calls {};
+/// The reply, once the outcomes of its running attempts are committed.
+struct calls_drained {
+  std::int32_t instance = 0;
+};
+/// To a draining instance that may no longer see all records of its keys or tables: its input and its time stop.
+struct freeze_input {};
+
 caf::actor spawn_instance(caf::actor_system& system, instance_settings settings);
 
 } // namespace troupe::worker
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::identity_changed)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::drain_calls)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::calls_drained)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::freeze_input)

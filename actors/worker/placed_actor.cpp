@@ -91,11 +91,16 @@ public:
             self_->send(found->second.running, std::move(asked));
         },
         [this](caf::update_atom, const std::string& why) { step_aside(why); },
+        [this](calls_drained notice) { on_drained(notice.instance); },
         [this](finish_work) { finish({}); },
     };
   }
 
 private:
+  /// Instances that leave together keep working until all have drained their calls, because none of them is replaced
+  /// before the last one has stopped.
+  enum class stage : std::uint8_t { working, draining, drained, finishing };
+
   struct owned_instance {
     client::partition_set partitions;
     topic_id changelog;
@@ -103,7 +108,7 @@ private:
     supervision::child_id id = 0;
     caf::actor running{};
     restart_backoff backoff{};
-    bool is_leaving = false;
+    stage now = stage::working;
     shared_tables tables{};
     std::int32_t homes = 0;
   };
@@ -188,22 +193,26 @@ private:
       auto& [number, one] = *next++;
       if (topics_.are_complete() && one.changelog != topics_.changelog_id())
         remove_instance(number); // the changelog was deleted, so the stores no longer match it
-      else if (auto found = wanted.find(number); found == wanted.end() || found->second != one.partitions
-                                                 || one.tables != tables_.tables() || tables_.obstacle() != errc::none
-                                                 || topics_.needs_rescale()
-                                                 || (topics_.are_complete() && one.homes != topics_.homes()))
+      else if (auto found = wanted.find(number);
+               found == wanted.end() || found->second != one.partitions || has_stale_topics(one))
         release(number);
     }
     for (auto& [number, partitions] : wanted)
       if (topics_.can_start() && !instances_.contains(number))
         add_instance(number, std::move(partitions));
     keep_standbys();
-    if (std::ranges::any_of(instances_, [](const auto& one) { return one.second.is_leaving; }))
+    finish_drained();
+    if (std::ranges::any_of(instances_, [](const auto& one) { return one.second.now != stage::working; }))
       return;
     if (revocation_)
       self_->send(member_, client::rebalance_done{*std::exchange(revocation_, {})});
     if (is_finishing_)
       children_.stop(std::chrono::milliseconds{2 * leave_timeout_ms}, [this] { self_->quit(exit_reason_); });
+  }
+
+  bool has_stale_topics(const owned_instance& one) const {
+    return one.tables != tables_.tables() || tables_.obstacle() != errc::none || topics_.needs_rescale()
+           || (topics_.are_complete() && one.homes != topics_.homes());
   }
 
   void keep_standbys() {
@@ -260,19 +269,54 @@ private:
     auto& one = instances_.at(number);
     if (!one.running)
       return remove_instance(number);
-    if (std::exchange(one.is_leaving, true))
-      return;
-    self_->send(one.running, finish_work{});
-    supervision::run_after(self_, std::chrono::milliseconds{actor_->stop_timeout_ms}, [this, number, id = one.id] {
+    if (one.now == stage::working)
+      begin_stop(number, one);
+    if (one.now != stage::finishing && has_stale_topics(one))
+      self_->send(one.running, freeze_input{});
+  }
+
+  /// The calls get half of the stop timeout, which leaves the other half for the last commit.
+  void begin_stop(std::int32_t number, owned_instance& one) {
+    unless_stopped_within(actor_->stop_timeout_ms, number, [this, number] {
+      spdlog::warn("actor {}: instance {} did not commit within {} ms: stopping it", actor_->definition.name, number,
+                   actor_->stop_timeout_ms);
+      fail_stopping_job(
+          {errc::timed_out, "instance " + std::to_string(number) + " did not commit before it was stopped"});
+      remove_instance(number);
+    });
+    if (!actor_->has_changelog() || actor_->type.tasks().empty())
+      return finish_instance(one);
+    one.now = stage::draining;
+    self_->send(one.running, drain_calls{});
+    unless_stopped_within(actor_->stop_timeout_ms / 2, number, [this, &one] { finish_instance(one); });
+  }
+
+  void unless_stopped_within(std::int64_t time_ms, std::int32_t number, const std::function<void()>& action) {
+    supervision::run_after(self_, std::chrono::milliseconds{time_ms}, [=, this, id = instances_.at(number).id] {
       if (auto found = instances_.find(number); found != instances_.end() && found->second.id == id) {
-        spdlog::warn("actor {}: instance {} did not commit within {} ms: stopping it", actor_->definition.name, number,
-                     actor_->stop_timeout_ms);
-        fail_stopping_job(
-            {errc::timed_out, "instance " + std::to_string(number) + " did not commit before it was stopped"});
-        remove_instance(number);
+        action();
         reconcile();
       }
     });
+  }
+
+  void on_drained(std::int32_t number) {
+    if (auto found = instances_.find(number); found != instances_.end() && found->second.now == stage::draining)
+      found->second.now = stage::drained;
+    finish_drained();
+  }
+
+  void finish_drained() {
+    if (std::ranges::any_of(instances_, [](const auto& one) { return one.second.now == stage::draining; }))
+      return;
+    for (auto& [number, one] : instances_)
+      if (one.now == stage::drained)
+        finish_instance(one);
+  }
+
+  void finish_instance(owned_instance& one) {
+    if (std::exchange(one.now, stage::finishing) != stage::finishing)
+      self_->send(one.running, finish_work{});
   }
 
   void remove_instance(std::int32_t number) {
@@ -292,7 +336,7 @@ private:
     auto status = one.history->status->get();
     auto reason = std::exchange(one.history->exit_reason, {});
     auto has_failed = status.state == instance_state::failed;
-    if (one.is_leaving) {
+    if (one.now != stage::working) {
       if (status.state != instance_state::stopped)
         fail_stopping_job({errc::io_error, reason.empty() ? why : reason});
       remove_instance(number);

@@ -57,7 +57,7 @@ void progress_tracker::update(call_state& state, const std::optional<client::nam
 }
 
 void progress_tracker::request_survey(bool is_urgent) {
-  if (is_surveying_)
+  if (is_surveying_ || is_frozen_)
     return;
   const auto is_shared = core_.needs_shared_survey(exchanges_records_);
   const auto may_wait = is_shared || core_.is_behind();
@@ -85,7 +85,7 @@ void progress_tracker::survey(const survey_query& query, const std::function<voi
 
 void progress_tracker::add(const input_survey& survey) {
   supervision::run_after(self_, {}, owner_.wake);
-  if (survey.is_shared && owner_.is_rescaling())
+  if (is_frozen_ || (survey.is_shared && owner_.is_rescaling()))
     return;
   core_.move_to(owner_.positions());
   for (const auto& input : core_.add(survey, timer_.now_ms()))

@@ -24,6 +24,8 @@ public:
   /// Calls `read` once the inputs may be read.
   void start(const client::offset_map& committed, const std::function<void()>& read);
   void add(const input_survey& survey);
+  /// No further survey counts.
+  void freeze() { is_frozen_ = true; }
   /// Only between steps. `input` is that of the next step, if it has one.
   void update(call_state& state, const std::optional<client::named_partition>& input = {});
   /// Call it after each event while something is due by the clock, but not by the progress. Only timers are urgent.
@@ -46,6 +48,7 @@ private:
   bool watches_transactions_ = false;
   bool is_surveying_ = false;
   bool is_retry_ = false;
+  bool is_frozen_ = false;
 };
 
 } // namespace troupe::worker

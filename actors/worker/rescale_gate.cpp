@@ -38,6 +38,8 @@ std::optional<offset> rescale_gate::limit_of(const client::named_partition& inpu
 }
 
 void rescale_gate::on_batch(client::handed_batch& batch) {
+  if (is_frozen_)
+    return;
   if (!is_closed())
     return owner_.on_batch(batch);
   const client::named_partition input{batch.records.topic(), batch.records.partition()};
@@ -56,6 +58,8 @@ void rescale_gate::on_batch(client::handed_batch& batch) {
 }
 
 void rescale_gate::on_notice(client::partition_notice notice) {
+  if (is_frozen_)
+    return;
   if (is_closed() && notice.what == client::partition_notice::kind::end_of_partition)
     if (const auto held = held_.find({notice.topic, notice.partition}); held != held_.end())
       notice.next = std::min(notice.next, held->second);

@@ -25,6 +25,8 @@ public:
   /// Both pass on what lies before the cut, which looks like the end of the partition.
   void on_batch(client::handed_batch& batch);
   void on_notice(client::partition_notice notice);
+  /// Nothing is passed on from now on.
+  void freeze() { is_frozen_ = true; }
 
   /// The cuts that the next commit of this input has to keep.
   cuts_by_stage cuts_of(const client::named_partition& input) const;
@@ -46,6 +48,7 @@ private:
   partition_offsets held_;              ///< the paused inputs, and where they continue
   std::optional<offset> forwarded_end_; ///< of its repartition partition, once all partitions have reached their cuts
   bool has_failed_ = false;
+  bool is_frozen_ = false;
 };
 
 } // namespace troupe::worker

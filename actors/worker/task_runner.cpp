@@ -87,24 +87,19 @@ void task_runner::start() {
     advance();
 }
 
-void task_runner::finish(std::function<void()> done) {
-  on_finished_ = std::move(done);
+void task_runner::drain(std::function<void()> done) {
   schedule_.drain();
   if (!has_started_ || schedule_.is_settled())
-    return end_wait();
-  supervision::run_after(self_, std::chrono::milliseconds{instance_.actor->stop_timeout_ms / 2}, [this] {
-    if (is_stopped_)
-      return;
+    return done();
+  on_drained_ = std::move(done);
+}
+
+void task_runner::finish() {
+  if (on_drained_)
     spdlog::warn("actor {}: instance {} stops while attempts of its calls are in flight, so they will be repeated; "
                  "raise shutdown_timeout_ms to wait longer",
                  instance_.actor->definition.name, instance_.number);
-    end_wait();
-  });
-}
-
-void task_runner::end_wait() {
   stop();
-  std::exchange(on_finished_, {})();
 }
 
 void task_runner::ended(const task_end& end) {
@@ -125,8 +120,8 @@ void task_runner::advance() {
   if (const auto due_ms = schedule_.due_at_ms())
     timer_.set(timer_.now_ms() + std::min(*due_ms - now_ms, task_wait_max_ms));
   update_status();
-  if (on_finished_ && schedule_.is_settled())
-    return end_wait();
+  if (on_drained_ && schedule_.is_settled())
+    std::exchange(on_drained_, {})();
   if (auto outcomes = schedule_.take_outcomes(); !outcomes.empty()) {
     std::ranges::move(outcomes, std::back_inserter(state_.new_outcomes));
     wake_();

@@ -20,16 +20,16 @@ public:
   /// No task starts before the handler has, or after stop().
   void start();
   void stop() { is_stopped_ = true; }
-  /// Starts no further attempt. Calls `done` once the outcomes of the running ones are committed, or after half of the
-  /// actor's stop timeout, which leaves the other half for the last commit.
-  void finish(std::function<void()> done);
+  /// Starts no further attempt. Calls `done` once the outcomes of the running ones are committed.
+  void drain(std::function<void()> done);
+  /// As stop(), with a warning if drain() is still waiting.
+  void finish();
   void ended(const task_end& end);
 
 private:
   void advance();
   void launch(task_start start);
   void update_status();
-  void end_wait();
 
   caf::event_based_actor* self_;
   const instance_settings& instance_;
@@ -38,7 +38,7 @@ private:
   call_schedule schedule_;
   deadline_timer timer_;
   std::vector<std::pair<std::string, std::optional<std::string>>> changes_;
-  std::function<void()> on_finished_;
+  std::function<void()> on_drained_;
   std::string missing_task_; ///< as last shown in the status
   bool has_started_ = false;
   bool is_stopped_ = false;

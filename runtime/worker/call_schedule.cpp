@@ -14,7 +14,10 @@ constexpr std::size_t task_error_max_bytes = 500;
 
 void call_schedule::restored(const std::string& row_key, std::string_view row) {
   committed(row_key, std::string{row});
-  calls_.at(row_key).starts = 1;
+  auto& call = calls_.at(row_key);
+  call.starts = 1;
+  // A stop leaves no trace of an attempt that hangs, so its key would take all slots again after each restart.
+  slots_[call.row.task].presume_failing(row_key);
 }
 
 void call_schedule::committed(const std::string& row_key, const std::optional<std::string>& row) {

@@ -32,6 +32,10 @@ void task_slots::change(const std::string& row_key, std::int64_t made_ms, use fr
     lanes_.erase(found);
 }
 
+void task_slots::presume_failing(const std::string& row_key) {
+  lanes_.at(std::string{split_sized(row_key).text}).is_failing = true;
+}
+
 std::optional<std::string> task_slots::next(int concurrency) const {
   const auto* first = healthy_.ready.empty() ? nullptr : &*healthy_.ready.begin();
   if (!failing_.ready.empty() && failing_.running < std::max(1, concurrency * 3 / 4)

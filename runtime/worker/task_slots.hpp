@@ -19,6 +19,8 @@ public:
 
   /// A new call comes from `ended`. An attempt has failed if its call goes from `running` to `idle`.
   void change(const std::string& row_key, std::int64_t made_ms, use from, use to);
+  /// Before any call is queued: the key counts as failing until one of its attempts succeeds.
+  void presume_failing(const std::string& row_key);
   /// The row key of the queued call to start now, if one may.
   std::optional<std::string> next(int concurrency) const;
   bool has_calls() const noexcept { return !lanes_.empty(); }

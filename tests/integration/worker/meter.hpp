@@ -28,6 +28,8 @@ struct meter {
       in.schedule_named(what, event_time{input.timestamp() + 1'000});
     else if (what.starts_with("result"))
       in.call("echo", what, {.is_ordered = true});
+    else if (what == "hang")
+      in.call("echo", what);
     else if (what == "delete")
       in.delete_entity();
     return deliveries;
@@ -64,7 +66,11 @@ public:
 
 private:
   static handler_type program() {
-    auto echo = [](const std::string& word, const attempt& /*current*/) { return word; };
+    auto echo = [](const std::string& word, const attempt& current) {
+      if (word == "hang")
+        current.sleep_for(std::chrono::hours{1});
+      return word;
+    };
     return application{}.add_task("echo", echo).add_entity<meter>("meter").types().at("meter");
   }
 };

@@ -329,8 +329,7 @@ private:
     const auto keeps_restarting = world.drawn.idle_ms > 0 && random_.one_in(4);
     std::string found = "unchecked";
     for (int round = 0; round < 12 && !found.empty(); ++round) {
-      // A stop waits for hanging attempts, and an instance has to run for `idle` before it is idle.
-      if (keeps_restarting && (!has_hanging_key_ || round % 2 == 0))
+      if (keeps_restarting)
         restart_actor();
       cluster_.advance(3s);
       replay();

@@ -1,6 +1,8 @@
 #define CAF_SUITE progress
 #include "caf/test/unit_test.hpp"
 
+#include "actors/application/actor_moves.hpp"
+#include "runtime/worker/homes.hpp"
 #include "tests/integration/worker/meter.hpp"
 
 #include <troupe/blocking.hpp>
@@ -18,6 +20,14 @@ int windowed(shop& cluster) {
   for (const auto& one : cluster.records("out"))
     sum += one.value<int>();
   return sum;
+}
+
+/// A key with these homes among two and among three instances.
+std::string key_at(int of_two, int of_three) {
+  std::string key = "k";
+  while (worker::home_of(key, 2) != of_two || worker::home_of(key, 3) != of_three)
+    key += "k";
+  return key;
 }
 
 /// Runs `meanwhile` while a transaction is open in partition 0 of "in".
@@ -76,6 +86,50 @@ CAF_TEST(neither restarts nor asks keep an idle window open) {
     if (seconds != 12)
       CAF_CHECK_EQUAL(cluster.deliveries("ada"), seconds / 12);
   }
+}
+
+CAF_TEST(a stop that waits for a hanging call does not halt the other instances) {
+  metering cluster{2};
+  cluster.write("in", {{key_at(0, 0), "hang"}, {key_at(1, 1), "window"}});
+  for (int restarts = 0; restarts < 6; ++restarts) {
+    cluster.place([](auto& actor) { ++actor.restart_epoch; });
+    cluster.advance(restarts == 0 ? 1s : 3s);
+  }
+  CAF_CHECK_EQUAL(windowed(cluster), 1);
+}
+
+CAF_TEST(a stopping instance fires no timer that an added partition may cancel) {
+  for (const std::string timer : {"timer", "event"}) {
+    metering cluster;
+    cluster.place();
+    CAF_REQUIRE(cluster.client().ask("a", key_at(0, 0), "hang"));
+    cluster.write("in", {{key_at(1, 1), timer}});
+    cluster.advance(100ms);
+    CAF_REQUIRE(cluster.admin.create_partitions({{"in", 2}}));
+    cluster.advance(100ms);
+    producer writer{cluster.client()};
+    writer.send("in", {.key = key_at(1, 1), .value = "delete", .partition = 1});
+    cluster.advance(1'500ms);
+    cluster.write("in", {{key_at(0, 0), "record"}});
+    CAF_REQUIRE(command::rescale_actor(cluster.admin, "a", {2}));
+    cluster.advance(5s);
+    CAF_CHECK_EQUAL(cluster.contents("out"), lines{key_at(0, 0) + "=record"});
+  }
+}
+
+CAF_TEST(the watermark waits for the backlog of a rescale that holds the first window) {
+  metering cluster{2};
+  cluster.place();
+  CAF_REQUIRE(cluster.reaches(instance_state::running, 2));
+  cluster.place([](auto& actor) { actor.paused = true; });
+  cluster.advance(1s);
+  cluster.write("in", {{key_at(0, 1), "window"}});
+  cluster.advance(13s);
+  cluster.write("in", {{key_at(1, 1), "window"}});
+  CAF_REQUIRE(command::rescale_actor(cluster.admin, "a", {3}));
+  cluster.place([](auto& actor) { actor.paused = false; });
+  cluster.advance(20s);
+  CAF_CHECK_EQUAL(windowed(cluster), 2);
 }
 
 CAF_TEST(an ask moves the watermark only if it is an event) {

@@ -49,6 +49,16 @@ CAF_TEST(keys take turns whatever their backlogs) {
   }
 }
 
+CAF_TEST(a restored key gets all slots only after an attempt has succeeded) {
+  call_schedule schedule{{{"t", {{}, "", "done", {.concurrency = 4}}}}};
+  for (int id = 0; id < 9; ++id)
+    schedule.restored(sized("k", std::to_string(id)), encode_call({.deadline_ms = 9, .task = "t"}));
+  const auto started = schedule.advance(0);
+  CAF_REQUIRE(started.size() == 3);
+  schedule.ended({started[0].row_key, 1, task_end::kind::returned}, 0);
+  CAF_CHECK(schedule.advance(0).size() == 2);
+}
+
 CAF_TEST(ordered ids rise whatever the clock does) {
   random_source random{1};
   std::string last;
