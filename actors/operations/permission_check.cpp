@@ -114,9 +114,12 @@ result<void> check_may_change_actor(admin_client& admin, actor_change change, co
   };
   need_if(target->is_placed && !target->actor.paused, {op::alter, on::cluster});
   need_if(owner != name, {op::remove, on::group, name});
-  // A change that writes state first aborts the transactions of the instances, for which the first one stands.
-  for (const auto& id : {move_transaction(owner), move_transaction(name), name + "-0"})
+  for (const auto& id : {move_transaction(owner), move_transaction(name)})
     need_if(writes, {op::write, on::transactional_id, id});
+  // A change that writes state first aborts the transactions of the instances.
+  const auto instances = partitions_of(topic_if_any(admin, metadata::changelog_topic(name)).value_or(std::nullopt));
+  for (auto instance = 0; instance < instances; ++instance)
+    need_if(writes, {op::write, on::transactional_id, name + '-' + std::to_string(instance)});
   for (const auto& [topic, written] :
        {std::pair{metadata::changelog_topic(name), metadata::changelog_topic(owner)},
         std::pair{metadata::repartition_topic(name), metadata::repartition_topic(owner)}}) {

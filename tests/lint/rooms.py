@@ -75,7 +75,7 @@ ROOMS = {
                      "runtime/worker", "actors/security", "runtime/net", "actors/supervision", "config", "actors/http", "actors/interface", "runtime/base", "runtime/record", "runtime/metadata", "runtime/metrics"],
     "actors/admin_client": ["runtime/mirror:report/", "runtime/metadata", "runtime/worker",
                             "runtime/security", "actors/interface", "actors/remote", "runtime/base", "runtime/client", "runtime/wire"],
-    "actors/operations": ["actors/application:actor_replay", "runtime/security",
+    "actors/operations": ["actors/application:actor_replay", "actors/application:committed_state", "runtime/security",
                           "actors/admin_client", "actors/interface:public", "config", "runtime/base", "runtime/client:public", "runtime/metadata",
                           "runtime/client:open_batches", "runtime/coordinator:group_records", "runtime/object_store", "runtime/record",
                           "runtime/registry:state", "runtime/storage", "runtime/tier", "runtime/worker",
