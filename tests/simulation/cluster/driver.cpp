@@ -234,6 +234,8 @@ std::optional<log_copy> driver::read_log(site& at, const place& where, std::opti
       if (data.error_code != 0)
         return give_up(
             fmt::format("at offset {}: {}", from, wire::name(static_cast<wire::error_code>(data.error_code))));
+      if (data.preferred_read_replica >= 0)
+        return give_up("the replica is behind, and refers to its leader");
       from = log.take(data, from, is_committed);
       is_cut_short |= log.stable < log.end && from < log.stable;
       if (from >= log.end || log.stable < log.end)
