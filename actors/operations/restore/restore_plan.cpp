@@ -6,6 +6,7 @@
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/worker/changelog_mark.hpp"
 
 namespace troupe::command {
 
@@ -61,6 +62,7 @@ public:
                             + some_names(plan_.choices, lowered_));
     if (!group.share_starts.empty())
       plan_.notes.push_back("share group '" + name + "' delivers the records above its start offsets again");
+    note_unknown_state(name, group);
     plan_.groups[name] = std::move(group);
   }
 
@@ -72,6 +74,17 @@ public:
   }
 
 private:
+  /// An actor that is newer than the snapshot refuses to continue at these offsets without its state.
+  void note_unknown_state(const std::string& name, const group_plan& group) {
+    auto has_unknown_mark = [this](const auto& one) {
+      auto mark = worker::parse_changelog_mark(one.second.metadata);
+      return mark && source_.stored.snapshot.image->find_topic(mark->changelog) == nullptr;
+    };
+    if (std::ranges::any_of(group.offsets, has_unknown_mark))
+      plan_.notes.push_back("group '" + name + "' belongs to an actor whose state is not in the snapshot: "
+                            + "`troupe group delete " + name + "` lets it start again with empty stores");
+  }
+
   const topic_plan* find(const std::string& topic, std::int32_t partition) const {
     auto found = restored_.find(topic);
     return found != restored_.end() && partition >= 0 && partition < std::ssize(found->second->partitions)

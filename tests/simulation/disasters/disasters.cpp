@@ -52,6 +52,14 @@ conservation::selection left_in_other_histories(const command::restore_plan& pla
   };
 }
 
+void delete_advised_group(driver& runs, site& at, const command::restore_plan& plan) {
+  if (strings::join(plan.notes, " ").find("`troupe group delete " + std::string{actor_name}) != std::string::npos)
+    runs.await_admin(at, "the deletion of the actor's group", [](admin_client& admin) {
+      auto deleted = admin.delete_group(actor_name);
+      return !deleted && deleted.error() == errc::not_found ? result<void>{} : deleted;
+    });
+}
+
 } // namespace
 
 disaster_course::disaster_course(driver& runs, site& victim, disaster kind)
@@ -234,6 +242,7 @@ void disaster_course::restore(site& next) {
   result_.has_restored_actor =
       std::ranges::any_of(plan.actors, [](const auto& one) { return !one.is_paused_by_restore; });
   await_service(driver_, next);
+  delete_advised_group(driver_, next, plan);
 }
 
 void disaster_course::start_afresh(site& next) {

@@ -382,6 +382,13 @@ CAF_TEST(an actor whose offsets are from before its reset comes back paused) {
   CAF_CHECK(!worker::has_lost_changelog(id_of("counter-changelog"), made.groups.at("counter").offsets));
 }
 
+CAF_TEST(the offsets of an actor that is newer than the snapshot are named) {
+  commit_actor(50, 20);
+  auto newer = worker::changelog_mark(topic_id::parse("ZGVsZXRlZCBjaGFuZ2Vsbw").value(), offset{20});
+  replay({record_of("newcomer", {"orders", 0}, 50, newer)});
+  CAF_CHECK(mentions(plan().notes, "`troupe group delete newcomer`") && !mentions(plan().notes, "delete counter"));
+}
+
 CAF_TEST(a list is shortened only in text) {
   for (int i = 10; i < 60; ++i)
     replay({record_of("readers", {"gone" + std::to_string(i), 0}, 1)});
