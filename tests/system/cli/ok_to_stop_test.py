@@ -100,7 +100,9 @@ def a_user_who_cannot_see_all_topics_gets_no_consent():
         nodes.admin("cluster", "ok-to-stop", 1, "--wait", "60s")
         nodes.admin("user", "create", "robot", "--password-file", "-", input=b"robot-password\n")
         ask = ("cluster", "ok-to-stop", 1, "--command-config", nodes.properties_of("robot", "robot-password"))
-        process.wait_until(lambda: "uthoriz" in troupe(*ask, code=1).out, 30, "a refusal without ACLs")
+        process.wait_until(
+            lambda: "needs Describe on the cluster" in troupe(*ask, code=1).out, 30, "a refusal without ACLs"
+        )
         nodes.admin("acl", "add", "--user", "robot", "--operation", "describe", "--cluster")
         process.wait_until(
             lambda: "not allowed to describe" in troupe(*ask, code=1).out, 30, "a refusal without ACLs on topics"
