@@ -3,6 +3,7 @@ import atexit
 import collections
 import contextlib
 import os
+import pathlib
 import random
 import shutil
 import signal
@@ -140,6 +141,17 @@ def pause(pid):
         except (FileNotFoundError, ProcessLookupError):  # it has ended
             return True
     wait_until(lambda: all(stands(thread) for thread in os.listdir(f"/proc/{pid}/task")), 10, f"{pid} to stand", step_s=0.001)
+
+
+def cpu_ns_by_thread(pid):
+    """The keys are the threads' names. A thread that ends meanwhile is left out."""
+    used = {}
+    for task in pathlib.Path(f"/proc/{pid}/task").iterdir():
+        try:
+            used[(task / "comm").read_text().strip()] = int((task / "schedstat").read_text().split()[0])
+        except (FileNotFoundError, ProcessLookupError):
+            continue
+    return used
 
 
 def workdir(name):

@@ -399,7 +399,7 @@ def a_port_that_is_taken(admin):
         check_equal(c.getresponse().status, 200, "health")
     with node.Node(folder / "off", settings={"admin_listener": "off"}) as one:
         check("admin_listener" not in one.log_text(), one.log_text())
-        threads = {(task / "comm").read_text().strip() for task in pathlib.Path(f"/proc/{one.pid}/task").iterdir()}
+        threads = set(process.cpu_ns_by_thread(one.pid))
         check_equal(threads & {"http-0", "admin_pages", "console", "disk"}, {"disk"}, "threads")
 
 

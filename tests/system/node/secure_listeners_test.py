@@ -55,13 +55,6 @@ def https_status(one, path, password=None, context=None):
         return response.status
 
 
-def cpu_ns_by_thread(one):
-    return {
-        (task / "comm").read_text().strip(): int((task / "schedstat").read_text().split()[0])
-        for task in pathlib.Path(f"/proc/{one.pid}/task").iterdir()
-    }
-
-
 @cases.case
 def kcat_round_trips_over_each_protocol():
     seeded = random.Random(1)
@@ -338,7 +331,7 @@ def a_cluster_advertises_by_listener_name_and_reloads_peer_certificates():
 @cases.case
 def logins_stay_off_the_network_threads():
     with SecureNode(num_network_threads=2, num_io_threads=3) as one, one.connect_to("SASL_SSL") as client:
-        before = cpu_ns_by_thread(one)
+        before = process.cpu_ns_by_thread(one.pid)
         check(
             {"network-0", "network-1", "login-0", "peer-io", "disk", "flusher", "raft_driver", "admin_pages", "http-0"}
             <= set(before),
@@ -347,7 +340,7 @@ def logins_stay_off_the_network_threads():
         check_equal(sum(name.startswith("worker-") for name in before), 3 + 4, "workers, with those on standby")
         for _ in range(30):
             check_equal((log_in(client), log_in(one.connect_to("SASL_SSL"))), (0, 0), "a re-authentication and a login")
-        used = {name: ns - before.get(name, 0) for name, ns in cpu_ns_by_thread(one).items()}
+        used = {name: ns - before.get(name, 0) for name, ns in process.cpu_ns_by_thread(one.pid).items()}
         check(used["network-0"] + used["network-1"] < used["login-0"], used)
 
 
