@@ -18,8 +18,8 @@ configure = mkdir -p build && cmake --preset $(1) -DTROUPE_CCACHE=$(TROUPE_CCACH
 programs = $(call configure,release); cmake --build --preset release -j $(JOBS) --target $(1)
 # Unless the tests are configured already, `make build` leaves them out, and so needs none of their packages.
 has_tests = $(if $(shell grep -s '^TROUPE_TESTS:BOOL=ON' build/release/CMakeCache.txt),ON,OFF)
-# A first build takes 20 to 38 CPU minutes, depending on the machine.
-build_minutes = $$(((20 + $(JOBS) - 1) / $(JOBS))) to $$(((38 + $(JOBS) - 1) / $(JOBS)))
+# A first build takes 20 to 44 CPU minutes, depending on the machine.
+build_minutes = $$(((20 + $(JOBS) - 1) / $(JOBS))) to $$(((44 + $(JOBS) - 1) / $(JOBS)))
 formatted = git ls-files '*.cpp' '*.hpp'
 
 help: ## list the targets
