@@ -7,6 +7,7 @@
 
 #include <caf/actor_system.hpp>
 #include <caf/scheduled_actor.hpp>
+#include <caf/scheduler/abstract_coordinator.hpp>
 
 namespace troupe {
 
@@ -15,10 +16,29 @@ namespace {
 /// Then the thread's other actors get their turn.
 constexpr std::size_t messages_per_turn = 256;
 constexpr std::size_t scheduler_actors_per_round = 16;
+/// Waking a worker costs as much as several jobs, and so does each thread that the worker then wakes.
+constexpr std::size_t jobs_per_worker = 64;
 /// Enough for a connection, its partitions and the connection again.
 constexpr int rounds_per_poll = 4;
 
 using job_list = std::vector<std::function<void()>>;
+
+class worker_round final : public caf::ref_counted, public caf::resumable {
+public:
+  explicit worker_round(job_list jobs) : jobs_(std::move(jobs)) {}
+
+  resume_result resume(caf::execution_unit*, std::size_t) override {
+    const wakeup_batch together;
+    for (auto& job : jobs_)
+      job();
+    return done;
+  }
+  void intrusive_ptr_add_ref_impl() override { ref(); }
+  void intrusive_ptr_release_impl() override { deref(); }
+
+private:
+  job_list jobs_;
+};
 
 struct round_state {
   net::event_loop* loop = nullptr;
@@ -29,6 +49,8 @@ struct round_state {
   job_list local;
   job_list running;
   job_list wakeups;
+  job_list for_worker;
+  caf::actor_system* system = nullptr; ///< of those jobs
   std::vector<std::pair<loop_ptr, job_list>> remote;
 };
 
@@ -54,6 +76,11 @@ void post_jobs(net::event_loop& loop, job_list jobs) {
   });
 }
 
+void call_worker() {
+  if (auto& round = this_round; !round.for_worker.empty())
+    round.system->scheduler().enqueue(caf::make_counted<worker_round>(std::exchange(round.for_worker, {})).release());
+}
+
 void end_round() {
   auto& round = this_round;
   round.is_open = false;
@@ -61,6 +88,7 @@ void end_round() {
   for (auto& [loop, jobs] : round.remote)
     post_jobs(*loop, std::move(jobs));
   round.remote.clear();
+  call_worker();
   for (auto& wake : std::exchange(round.wakeups, {}))
     wake();
 }
@@ -112,6 +140,14 @@ void after_round(std::function<void()> wake) {
 }
 
 bool round_has_room() { return !join_round() || ++this_round.scheduler_actors <= scheduler_actors_per_round; }
+
+void run_on_worker(caf::actor_system& system, std::function<void()> job) {
+  auto& round = this_round;
+  if (round.system != &system || round.for_worker.size() == jobs_per_worker)
+    call_worker();
+  round.system = &system;
+  round.for_worker.push_back(std::move(job));
+}
 
 // CAF took a reference when it woke the actor.
 bool resume_for_a_turn(caf::scheduled_actor& actor) {

@@ -21,6 +21,8 @@ void run_on(loop_ptr loop, std::function<void()> job);
 void after_round(std::function<void()> wake);
 /// Counts an actor that could also run on the scheduler. False once the round has enough to be worth waking workers.
 bool round_has_room();
+/// Runs `job` on a worker, in one round with other jobs of this round. Only after round_has_room() has returned false.
+void run_on_worker(caf::actor_system& system, std::function<void()> job);
 /// Lets an actor that CAF has woken handle some messages. True if it has more, and must be scheduled again.
 bool resume_for_a_turn(caf::scheduled_actor& actor);
 

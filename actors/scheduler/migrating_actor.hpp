@@ -47,13 +47,16 @@ private:
     if (where == wake_on::sending_loop)
       home_ = current_loop();
     auto loop = where == wake_on::scheduler ? nullptr : home_.lock();
-    if (loop && (where == wake_on::home_loop_always || round_has_room()))
-      run_on(std::move(loop), [this, where] {
-        if (resume_for_a_turn(*this))
-          wake(where == wake_on::home_loop_always ? where : wake_on::scheduler);
-      });
-    else
+    auto turn = [this, where] {
+      if (resume_for_a_turn(*this))
+        wake(where == wake_on::home_loop_always ? where : wake_on::scheduler);
+    };
+    if (!loop)
       this->home_system().scheduler().enqueue(this);
+    else if (where == wake_on::home_loop_always || round_has_room())
+      run_on(std::move(loop), turn);
+    else
+      run_on_worker(this->home_system(), turn);
   }
 
   std::weak_ptr<net::event_loop> home_;

@@ -91,6 +91,26 @@ CAF_TEST(a full round leaves actors to the scheduler) {
   CAF_CHECK_EQUAL(wake(actors, wake_on::home_loop_always, true), 40);
 }
 
+CAF_TEST(what a full round leaves runs on a worker in rounds of 64) {
+  std::atomic<int> rounds{0}, finished{0};
+  {
+    const wakeup_batch together;
+    for (int i = 0; i < 130; ++i)
+      run_on_worker(system, [&] {
+        thread_local bool is_in_round = false;
+        if (!std::exchange(is_in_round, true))
+          ++rounds;
+        after_round([&] {
+          is_in_round = false;
+          ++finished;
+        });
+      });
+  }
+  while (finished < 130)
+    std::this_thread::yield();
+  CAF_CHECK_EQUAL(rounds.load(), 3);
+}
+
 CAF_TEST(the jobs of a batch run in one round before any of their wakeups) {
   std::string order;
   auto done = std::make_shared<std::promise<void>>();
