@@ -40,6 +40,8 @@ def init_keeps_secrets_private_and_overwrites_nothing(made):
     check("already exists" in troupe("init", "--secure", made.folder, code=1).text, "a second init")
     check("admin" in troupe("user", "list", "--command-config", made.folder / "kcat.conf").out, "librdkafka's format")
     made.admin("cluster", "status")
+    said = troupe("config", "check", made.folder / "cluster.toml").text
+    check("has no effect" not in said, said)
     other = made.folder.with_name("remote")
     troupe("init", "--secure", other, "--hosts", "a.invalid,b.invalid,192.0.2.1")
     check(
