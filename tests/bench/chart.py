@@ -1,4 +1,4 @@
-"""The chart of docs/design/benchmarks.md, drawn by gnuplot."""
+"""The chart of docs/performance.md, drawn by gnuplot."""
 
 import pathlib
 import subprocess

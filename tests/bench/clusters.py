@@ -1,10 +1,13 @@
 """Three nodes of Troupe or of Apache Kafka as one broker: what `make compare` needs to put the same load on both."""
+import os
+
 import cluster
 import loads
 import node
 import process
 
 NODES = 3
+BASELINE = os.environ.get("BASELINE")  # Another build of Troupe to compare with.
 SETTINGS = {"log_retention_check_interval_ms": 5000}
 # The files of a deleted topic go at once instead of during a later run.
 KAFKA_SETTINGS = SETTINGS | {"log_segment_delete_delay_ms": 100, "log_initial_task_delay_ms": 100}
@@ -91,7 +94,7 @@ class KafkaMember(node.Kafka):
                 "default.replication.factor": NODES, "min.insync.replicas": 2, "offsets.topic.replication.factor": NODES}
 
 
-def delay_replication(several, round_trip_ms):
+def delay_replication(several, round_trip_ms, cap_mb_s=0):
     """Before the start. Returns the process through which the brokers reach each other; clients reach them directly."""
     routes = []
     for member in several.members:
@@ -106,14 +109,17 @@ def delay_replication(several, round_trip_ms):
             member.lines.append(f'advertised_peer_listener = "127.0.0.1:{delayed}"')
             member.cluster.write()
         routes.append(f"{delayed}:{member.peer_port}")
-    return process.launch([loads.PROGRAMS / "compare-delay", round_trip_ms // 2, *routes], several.folder / "delay.log")
+    return process.launch([loads.PROGRAMS / "compare-delay", round_trip_ms // 2, cap_mb_s, *routes], several.folder / "delay.log")
 
 
 def make(system, folder, nodes=NODES):
+    if system != "kafka":
+        made = node.Node(folder, settings=SETTINGS) if nodes == 1 else Several(folder, cluster.Cluster(folder, NODES, SETTINGS).members)
+        for member in getattr(made, "members", [made]):
+            member.binary = BASELINE if system == "baseline" else node.BINARY
+        return made
     if nodes == 1:
-        return node.Kafka(folder, settings=KAFKA_SETTINGS) if system == "kafka" else node.Node(folder, settings=SETTINGS)
-    if system == "troupe":
-        return Several(folder, cluster.Cluster(folder, NODES, SETTINGS).members)
+        return node.Kafka(folder, settings=KAFKA_SETTINGS)
     ports = set()
     while len(ports) < NODES:
         port = process.free_port()

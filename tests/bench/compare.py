@@ -2,6 +2,7 @@
 
 The systems take turns run by run, after a warm-up. Results go to build/compare/results.json. A complete run also
 replaces the tables and the chart in the manual; a run of selected rows or systems only prints its table.
+BASELINE=PROGRAM adds another build of Troupe, whose figures are only printed.
 """
 import argparse
 import contextlib
@@ -54,6 +55,8 @@ def running(system, row, options):
         if row.cloud:
             broker.env |= cloud_volume.environment()
         broker.start()
+        if system != "null" and not row.cold:
+            loads.past_producers(broker)
         warm_at = time.monotonic() + options.warm_up * row.nodes
         warm_up_loads = itertools.cycle([rows.SHORT_QUEUE, rows.LEAN.once])
         while system == "kafka" and not row.cold and time.monotonic() < warm_at:
@@ -83,7 +86,7 @@ def run_once(broker, load, options):
 
 def measure(row, brokers, options):
     """The values of each shown figure and of those that reveal a limit in the client, by variant. Run 0 is the warm-up."""
-    values = {name: {} for name in brokers if name in row.variants}
+    values = {name: {} for name in brokers if row.runs_on(name)}
     warm_up_options = argparse.Namespace(**vars(options) | {"seconds": 1})
     warmed = {VARIANTS[name].system: name for name in values if name != "null"}.values()
     runs = row.runs or options.runs
@@ -103,7 +106,7 @@ def measure(row, brokers, options):
 def start_variants(sharing: list[rows.Row], options: argparse.Namespace, stack: contextlib.ExitStack) -> dict[str, Configured]:
     """The variants of one system share its processes."""
     wanted = {name: variant for name, variant in VARIANTS.items()
-              if name in options.variants and variant.system in options.systems and any(name in row.variants for row in sharing)}
+              if name in options.variants and variant.system in options.systems and any(row.runs_on(name) for row in sharing)}
     systems = {system: stack.enter_context(running(system, sharing[0], options))
                for system in dict.fromkeys(variant.system for variant in wanted.values())}
     brokers = {name: Configured(systems[variant.system], variant) for name, variant in wanted.items()}
@@ -140,13 +143,15 @@ def arguments():
     parser.add_argument("--systems", default=os.environ.get("SYSTEMS", "kafka,null,troupe"), type=lambda text: text.split(","))
     parser.add_argument("--variants", default=os.environ.get("VARIANTS") or ",".join(VARIANTS), type=lambda text: text.split(","),
                         help=f"of {', '.join(VARIANTS)}")
-    parser.add_argument("--runs", type=int, default=int(os.environ.get("RUNS") or 5))
-    parser.add_argument("--seconds", type=int, default=int(os.environ.get("RUN_SECONDS") or 8), help="of load in each run")
-    parser.add_argument("--steady-seconds", type=int, default=60, help="of each run at a fixed rate with a consumer group")
-    parser.add_argument("--warm-up", type=int, default=20, help="seconds of load per Kafka node before the first row")
-    parser.add_argument("--fetch-mb", type=int, default=800)
+    parser.add_argument("--runs", type=int, default=int(os.environ.get("RUNS") or 3))
+    parser.add_argument("--seconds", type=int, default=int(os.environ.get("RUN_SECONDS") or 3), help="of load in each run")
+    parser.add_argument("--steady-seconds", type=int, default=10, help="of each run at a fixed rate with a consumer group")
+    parser.add_argument("--warm-up", type=int, default=15, help="seconds of load per Kafka node before the first row")
+    parser.add_argument("--fetch-mb", type=int, default=1200)
     parser.add_argument("--table-only", action="store_true", help="only write the table again")
     options = parser.parse_args()
+    if clusters.BASELINE:
+        options.systems.append("baseline")
     if unknown := set(options.variants) - set(VARIANTS):
         parser.error(f"unknown variants {', '.join(sorted(unknown))}: choose from {', '.join(VARIANTS)}")
     return options
@@ -157,9 +162,8 @@ def main():
     selected = rows.select(filter(None, options.rows.split(",")))
     results = json.loads(RESULTS.read_text()) if options.table_only else measure_all(selected, options)
     print(table.text(selected, results))
-    for wanted, write in ((rows.ROWS, table.write), (rows.SUMMARY, table.write_summary)):
-        if all(set(results["rows"].get(row.name, ())) == set(row.variants) for row in wanted):
-            write(node.ROOT / "docs/performance.md", wanted, results)
+    if all(set(results["rows"].get(row.name, ())) >= set(row.variants) for row in rows.ROWS):
+        table.write(node.ROOT / "docs/performance.md", rows.ROWS, results)
     failed = sum(row.name not in results["rows"] for row in selected)
     print(f"{len(selected) - failed} passed, {failed} failed, 0 skipped")
     return 1 if failed else 0

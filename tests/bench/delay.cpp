@@ -1,5 +1,5 @@
-// compare-delay ONE_WAY_MS FROM:TO...: forwards loopback ports, and delays every byte in each direction. It buffers
-// without a limit, so that only the brokers' own flow control bounds the rate.
+// compare-delay ONE_WAY_MS MB_S FROM:TO...: forwards loopback ports, and delays every byte in each direction. Each
+// connection carries at most MB_S each way. With 0, only the brokers' own flow control bounds the rate.
 #include <utility> // Boost 1.74 uses std::exchange without it
 
 #include <boost/asio/io_context.hpp>
@@ -15,15 +15,26 @@ namespace {
 using boost::asio::ip::tcp;
 using std::chrono::steady_clock;
 
+struct route {
+  std::chrono::milliseconds delay;
+  std::size_t cap_mb_s;
+};
+
 /// One direction of a connection. An empty chunk ends it.
 class delay_line {
 public:
-  void fill(tcp::socket& from, std::chrono::milliseconds delay) {
+  void fill(tcp::socket& from, route way) {
     std::vector<char> buffer(std::size_t{256} << 10);
+    auto due = steady_clock::now();
     for (boost::system::error_code failure; !failure; filled_.notify_one()) {
       std::string chunk{buffer.data(), from.read_some(boost::asio::buffer(buffer), failure)};
+      if (way.cap_mb_s > 0) {
+        constexpr auto burst = std::chrono::milliseconds{10};
+        due = std::max(due, steady_clock::now() - burst) + std::chrono::microseconds{chunk.size() / way.cap_mb_s};
+        std::this_thread::sleep_until(due);
+      }
       const std::lock_guard lock{mutex_};
-      chunks_.emplace_back(steady_clock::now() + delay, std::move(chunk));
+      chunks_.emplace_back(steady_clock::now() + way.delay, std::move(chunk));
     }
   }
 
@@ -50,7 +61,7 @@ private:
   std::deque<std::pair<steady_clock::time_point, std::string>> chunks_;
 };
 
-void relay(tcp::socket near, const tcp::endpoint& target, std::chrono::milliseconds delay) {
+void relay(tcp::socket near, const tcp::endpoint& target, route way) {
   tcp::socket far{near.get_executor()};
   boost::system::error_code failure;
   if (far.connect(target, failure))
@@ -58,8 +69,8 @@ void relay(tcp::socket near, const tcp::endpoint& target, std::chrono::milliseco
   for (auto* one : {&near, &far})
     one->set_option(tcp::no_delay{true}, failure);
   delay_line out, back;
-  const std::array threads{std::jthread{[&] { out.fill(near, delay); }}, std::jthread{[&] { out.drain(far); }},
-                           std::jthread{[&] { back.fill(far, delay); }}};
+  const std::array threads{std::jthread{[&] { out.fill(near, way); }}, std::jthread{[&] { out.drain(far); }},
+                           std::jthread{[&] { back.fill(far, way); }}};
   back.drain(near);
 }
 
@@ -71,10 +82,11 @@ tcp::endpoint loopback(const std::string& port) {
 
 int main(int argc, char** argv) {
   std::vector<std::jthread> listeners;
-  for (int i = 2; i < argc; ++i)
-    listeners.emplace_back([ports = std::string{argv[i]}, delay = std::chrono::milliseconds{std::stoi(argv[1])}] {
+  for (int i = 3; i < argc; ++i)
+    listeners.emplace_back([ports = std::string{argv[i]},
+                            way = route{std::chrono::milliseconds{std::stoi(argv[1])}, std::stoul(argv[2])}] {
       boost::asio::io_context context;
       for (tcp::acceptor acceptor{context, loopback(ports)};;)
-        std::thread{relay, acceptor.accept(), loopback(ports.substr(ports.find(':') + 1)), delay}.detach();
+        std::thread{relay, acceptor.accept(), loopback(ports.substr(ports.find(':') + 1)), way}.detach();
     });
 }

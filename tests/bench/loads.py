@@ -14,6 +14,7 @@ from collections.abc import Callable
 
 import node
 import process
+import wire
 from report import check
 
 PROGRAMS = pathlib.Path(os.environ.get("TROUPE_COMPARE_PROGRAMS", node.ROOT / "build/release/tests/bench"))
@@ -58,6 +59,27 @@ def load(broker, mode, topic, partitions, deadline_s=180, program="compare-load"
         raise AssertionError(f"{mode} failed: {done.stdout.decode()[-500:]} {done.stderr.decode()[-500:]}")
     found = json.loads(done.stdout)
     return found | {"client_cores": found["client_cpu_s"] / found["seconds"]}
+
+
+def past_producers(broker: node.Broker, count: int = 500, partitions: int = 12) -> None:
+    """So many idempotent producers write to every partition of a topic that stays, and then leave."""
+    topic = broker.create_topic("past-producers", partitions)
+    with broker.connect(60) as connection:
+        batches = [
+            wire.batch([b"old"], 0, int(time.time() * 1000), (*connection.new_producer(), 0)) for _ in range(count)
+        ]
+        addresses, topics = connection.metadata([topic])
+
+    def write(partition: int, batches: list[bytes]) -> None:
+        with wire.Connection(addresses[topics[topic][1][partition][1]][1], 60) as leader:
+            leader.await_leadership(topic, partition)
+            for batch in batches:
+                check(leader.produce(topic, partition, batch)[0] == 0, "a past producer's batch was refused")
+
+    shares = 20  # A connection waits for each response, which may take several round trips.
+    with concurrent.futures.ThreadPoolExecutor(partitions * shares) as pool:
+        for done in [pool.submit(write, p, batches[i::shares]) for p in range(partitions) for i in range(shares)]:
+            done.result()
 
 
 def brokers_cpu_seconds(broker):
@@ -184,7 +206,7 @@ def fan_out(broker, topic, options):
 
 
 def replay(broker, topic, options):
-    return load(broker, "consume", topic, 12, messages=fill(broker, topic, 12, 2500))
+    return load(broker, "consume", topic, 12, messages=lean_fill(broker, topic, options.fetch_mb))
 
 
 def lean_fill(broker: node.Broker, topic: str, megabytes: int) -> float:
@@ -201,11 +223,11 @@ def evict_segments(broker: node.Broker) -> None:
             os.posix_fadvise(segment.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
 
 
-def lean_fetch(megabytes: int | None = None, readers: int = 1, cold: bool = False) -> Load:
-    """Writes `megabytes` (default: --fetch-mb), then reads them."""
+def lean_fetch(readers: int = 1, cold: bool = False) -> Load:
+    """Writes --fetch-mb megabytes, then reads them."""
 
     def once(broker: node.Broker, topic: str, options: argparse.Namespace) -> Figures:
-        written = lean_fill(broker, topic, megabytes or options.fetch_mb)
+        written = lean_fill(broker, topic, options.fetch_mb)
         if cold:
             evict_segments(broker)
         found = load(broker, "consume", topic, 12, program=LEAN, readers=readers)

@@ -10,7 +10,7 @@ import node
 import process
 from report import check
 
-CLIENT_WARM_UP_S = 10
+CLIENT_WARM_UP_S = 5
 RETENTION = {"retention.ms": "45000", "segment.ms": "20000"}
 
 
@@ -59,7 +59,7 @@ def warm_up(broker: node.Broker) -> None:
     for period in range(30):
         topic = broker.create_topic(f"warm-up-{period}", 12)
         began = loads.brokers_cpu_seconds(broker)
-        loads.load(broker, "end-to-end", topic, 12, program="compare-group-load", seconds=10, rate=1000)
+        loads.load(broker, "end-to-end", topic, 12, program="compare-group-load", seconds=5, rate=1000)
         used = loads.brokers_cpu_seconds(broker) - began
         if abs(used - before) < used / 10:
             return

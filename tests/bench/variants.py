@@ -17,6 +17,7 @@ VARIANTS = {
     "troupe": Variant("troupe", "Troupe, synced", syncs=True),
     "kafka": Variant("kafka", "Kafka, default"),
     "troupe-cached": Variant("troupe", "Troupe, cached", {"write.caching": "true"}),
+    "baseline": Variant("baseline", "Baseline, synced", syncs=True),
     "null": Variant("null", "Null broker"),
 }
 PAIRS = ("kafka-synced", "troupe", "kafka", "troupe-cached")
