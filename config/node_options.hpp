@@ -320,6 +320,8 @@ struct node_options {
   // --- built-in actors: docs/builtin-actors.md ---
   std::string allowed_urls{}; ///< separated by commas; empty: http actors may call none
 
+  std::int32_t peer_connections = 0; ///< 0: depends on the CPUs
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }

@@ -1,8 +1,9 @@
 // What passes between nodes, and how the actors of one node hand it over and get it. Nobody but the peer gate and its
 // links holds a handle of another node: everybody else names the node.
 //
-// A message arrives at most once, and those to one node in the order in which they were sent. What is sent to a node
-// that is not connected is dropped: senders have their own deadlines, and hear of lost and new connections.
+// A message arrives at most once, and those of one service in the order in which they were sent. For replication, that
+// order holds within each partition. What is sent to a node that is not connected is dropped: senders have their own
+// deadlines, and hear of lost and new connections.
 #pragma once
 
 #include "actors/interface/peer_versions.hpp"

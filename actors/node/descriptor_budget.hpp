@@ -1,6 +1,7 @@
 // Divides the process's file descriptors, so that connections can never take those that storage needs.
 #pragma once
 
+#include "actors/peer/connection_count.hpp"
 #include "config/node/data_directories.hpp"
 
 #include <algorithm>
@@ -33,7 +34,9 @@ inline descriptor_budget divide_descriptors(std::size_t limit, const config::nod
   budget.admin_connections = share(16, 64);
   budget.peer_handshakes = share(32, 128);
   budget.registry_connections = options.has_schema_registry() ? share(8, 1'024) : 0;
-  auto peer_links = std::max(2 * options.peers.size(), share(32, 256)); // brokers may join later
+  auto per_peer = peer::connections_for(options.peer_connections);
+  auto peer_links =
+      std::max((per_peer + 1) * options.peers.size(), share(32, 256 * per_peer)); // brokers may join later
   auto reserved = fixed + config::data_directories_of(options).size() * static_cast<std::size_t>(options.journal_files)
                   + 2 * options.listeners.size() + peer_links + 2 * budget.written_segments + budget.read_segments
                   + budget.admin_connections + budget.registry_connections + budget.peer_handshakes

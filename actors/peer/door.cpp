@@ -165,6 +165,15 @@ void door::dial(attempt_id id, node_id to, std::vector<socket_address> addresses
   });
 }
 
+void door::dial_channel(attempt_id id, node_id to, const socket_address& where, std::uint64_t session,
+                        std::uint8_t channel) {
+  post([=, this] {
+    start_dial(id, to, {where}, session);
+    if (auto* one = find(id))
+      one->channel = channel;
+  });
+}
+
 void door::answer(attempt_id id, verdict_code code, std::string sentence) {
   post([this, id, code, sentence = std::move(sentence)]() mutable {
     if (auto* one = find(id))
@@ -323,6 +332,7 @@ void door::on_secured(attempt& one) {
   auto mine = settings_.self;
   mine.wanted = one.node;
   mine.session = one.session;
+  mine.channel = one.channel;
   if (one.omits_versions)
     mine.versions = {};
   one.shake.send(encode(mine));
@@ -351,16 +361,17 @@ void door::on_received(attempt& one) {
   }
 }
 
-bool door::own_dial_goes_first(node_id node) const {
-  return settings_.self.node < node && std::any_of(attempts_.begin(), attempts_.end(), [&](auto& one) {
-           return one.outgoing && !one.over && one.node == node && one.at != phase::connecting;
-         });
+bool door::own_dial_goes_first(const attempt& incoming) const {
+  auto competes = [&](const attempt& one) {
+    return one.outgoing && !one.over && one.node == incoming.node && one.channel == 0 && one.at != phase::connecting;
+  };
+  return incoming.channel == 0 && settings_.self.node < incoming.node && std::ranges::any_of(attempts_, competes);
 }
 
 void door::say(attempt& one, verdict_code code, std::string sentence) {
   if (one.outgoing || one.at == phase::committing || one.at == phase::refusing)
     return;
-  if (code == verdict_code::welcome && own_dial_goes_first(one.node)) {
+  if (code == verdict_code::welcome && own_dial_goes_first(one)) {
     code = verdict_code::later;
     sentence = "the two nodes dialed each other; the other connection takes precedence";
   }
@@ -390,10 +401,10 @@ void door::say(attempt& one, verdict_code code, std::string sentence) {
   advance(one);
 }
 
-/// There is one connection with each node: this one goes on, others end.
+/// There is one connection for each node and channel: this one goes on, others end.
 void door::give_way(const attempt& to) {
   for (auto& one : attempts_)
-    if (&one != &to && !one.over && one.node == to.node && one.at != phase::refusing)
+    if (&one != &to && !one.over && one.node == to.node && one.channel == to.channel && one.at != phase::refusing)
       end(one, "another connection with the same node takes precedence", true);
 }
 
@@ -412,7 +423,8 @@ void door::hand_over(attempt& one) {
          false,
          {},
          false,
-         one.by_seed});
+         one.by_seed,
+         one.dialed});
 }
 
 void door::end(attempt& one, std::string why, bool later) {

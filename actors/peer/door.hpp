@@ -46,6 +46,7 @@ struct door_event {
   std::string why;          ///< failed
   bool turned_away = false; ///< failed: the node that was dialed, or this one, found that they do not belong together
   bool by_seed = false;     ///< outgoing: it was not known whom to expect
+  socket_address dialed{};  ///< ready
 };
 
 struct door_settings {
@@ -78,6 +79,9 @@ public:
   /// Tries these addresses in turn; ends in welcomed or failed. `to` is any_node for a seed: then the event says who it
   /// was.
   void dial(attempt_id attempt, node_id to, std::vector<socket_address> addresses, std::uint64_t session);
+  /// The same for a further connection of an existing session. It does not compete with other attempts.
+  void dial_channel(attempt_id attempt, node_id to, const socket_address& where, std::uint64_t session,
+                    std::uint8_t channel);
   void answer(attempt_id attempt, verdict_code code, std::string sentence);
   void commit(attempt_id attempt);
   void drop(attempt_id attempt);
@@ -103,6 +107,7 @@ private:
     bool by_seed = false;
     socket_address dialed = {};
     bool omits_versions = false; ///< outgoing: the other node runs the first release
+    std::uint8_t channel = 0;
   };
   using attempt_list = std::list<attempt>;
 
@@ -127,7 +132,7 @@ private:
   void hand_over(attempt& one);
   void end(attempt& one, std::string why, bool later = false);
   void give_way(const attempt& to);
-  bool own_dial_goes_first(node_id node) const;
+  bool own_dial_goes_first(const attempt& incoming) const;
   std::string objection_to(const attempt& one, const greeting& who) const;
   std::string lineage_conflict(const greeting& who) const;
   std::string version_conflict(node_id node, const peer_versions& versions) const;

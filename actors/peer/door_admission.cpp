@@ -11,6 +11,7 @@ void door::on_greeting(attempt& one) {
   }
   one.who = std::move(*who);
   one.node = one.who.node;
+  one.channel = one.who.channel;
   auto objection = objection_to(one, one.who);
   if (objection.empty() && one.who.wanted.value() >= 0 && one.who.wanted != settings_.self.node)
     objection = "this is node " + std::to_string(settings_.self.node.value()) + ", not node "
@@ -19,7 +20,7 @@ void door::on_greeting(attempt& one) {
     objection = version_conflict(one.node, one.who.versions);
   if (!objection.empty()) {
     say(one, verdict_code::refused, std::move(objection));
-  } else if (own_dial_goes_first(one.node)) {
+  } else if (own_dial_goes_first(one)) {
     say(one, verdict_code::later, "the two nodes dialed each other; the other connection takes precedence");
   } else {
     one.at = phase::deciding;
@@ -50,6 +51,7 @@ void door::on_verdict(attempt& one) {
   } else {
     one.who = std::move(said->mine);
     one.who.session = one.session;
+    one.who.channel = one.channel;
     one.node = one.who.node;
     one.at = phase::deciding;
     tell_({door_event::kind::welcomed, one.id, one.node, one.who, nullptr, false, false, {}, false, one.by_seed});

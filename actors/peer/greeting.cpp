@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::uint32_t greeting_magic = 0x54725065; // "TrPe"
 
-enum class frame_kind : std::uint8_t { greeting = 1, verdict = 2, commit = 3 };
+enum class frame_kind : std::uint8_t { greeting = 1, verdict = 2, commit = 3, channel = 4 };
 
 /// Nobody's sentence or name is longer; what is gets cut, so that a frame always fits.
 constexpr std::size_t text_max_bytes = 256;
@@ -141,8 +141,10 @@ bool well_formed(const read_cursor& in, const greeting& from) {
 } // namespace
 
 std::vector<char> encode(const greeting& from) {
-  auto frame = begin_frame(frame_kind::greeting, from.versions);
+  auto frame = begin_frame(from.channel > 0 ? frame_kind::channel : frame_kind::greeting, from.versions);
   write_cursor out{frame};
+  if (from.channel > 0)
+    out.number(from.channel);
   put_greeting(out, from);
   return seal(std::move(frame));
 }
@@ -175,9 +177,11 @@ result<greeting> decode_greeting(std::string_view body) {
   auto start = take_start(in);
   if (!start)
     return fail(std::move(start));
-  if (start->kind != frame_kind::greeting)
+  auto channel = start->kind == frame_kind::channel ? in.number<std::uint8_t>() : std::uint8_t{0};
+  if (start->kind != frame_kind::greeting && channel == 0)
     return unexpected_frame();
   auto from = take_greeting(in, start->version);
+  from.channel = channel;
   if (!well_formed(in, from))
     return fail(errc::malformed, "malformed handshake message");
   return from;

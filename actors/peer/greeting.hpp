@@ -8,6 +8,7 @@
 //   range    = min:i16 max:i16
 //   verdict  = (kind 2) code:u8 sentence:text greeting's rest
 //   commit   = (kind 3)
+//   channel  = (kind 4) number:u8 greeting's rest                     the greeting of a session's further connection
 //   text     = size:u16 bytes
 //
 //   dialer -> acceptor  greeting
@@ -41,6 +42,7 @@ struct greeting {
   std::string cluster_id;      ///< empty: does not know yet
   std::string machine_id;      ///< CAF's name of the process, as bytes
   peer_versions versions = {}; ///< also decides the version of the frame
+  std::uint8_t channel = 0;    ///< above 0: a further connection for an existing session
 
   friend bool operator==(const greeting&, const greeting&) = default;
 };

@@ -1,7 +1,7 @@
 // The messages of a link on the wire, from peer protocol 5. Numbers are big-endian.
 //
 //   frame     = size:u32 kind:u8 session:u64 rest       size counts what follows it
-//   hello     = (kind 0)
+//   hello     = (kind 0), or (kind 4) channels:u8 if that is above 0
 //   piece     = (kind 1) service:u8 head_size:u32 message_size:u32 content
 //   credit    = (kind 2) urgent_bytes:u64 bulk_bytes:u64
 //   heartbeat = (kind 3) sent_ns:i64 is_answer:u8

@@ -31,6 +31,7 @@ struct piece_bytes {
 /// The first message of the side that dialed: names the connection, so that nothing of an older one is taken for new.
 struct hello {
   std::uint64_t session = 0;
+  std::uint8_t channels = 0; ///< how many further connections the sender wants; from protocol 9
 };
 
 /// A message of a lane, or a part of one; those of a lane come in order.

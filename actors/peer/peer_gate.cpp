@@ -1,7 +1,6 @@
 #include "actors/peer/peer_gate.hpp"
 
 #include "actors/interface/threads.hpp"
-#include "actors/scheduler/migrating_actor.hpp"
 #include "actors/supervision/routing_actor.hpp"
 #include "actors/supervision/tree.hpp"
 
@@ -31,19 +30,6 @@ struct link_router {
     return link != links.end();
   }
 };
-
-struct link_wake_policy {
-  static wake_on of(const caf::type_erased_tuple&) { return wake_on::home_loop_always; }
-};
-
-peer_link_actor::behavior_type
-link_on_peer_thread(migrating_actor<peer_link_actor::stateful_base<peer_link_state>, link_wake_policy>* self,
-                    node_id peer, std::shared_ptr<const link_environment> environment, peer_clients subscribers,
-                    const caf::actor_addr& gate) {
-  auto behavior = peer_link(self, peer, std::move(environment), std::move(subscribers), gate);
-  self->set_home(self->state.loop());
-  return behavior;
-}
 
 } // namespace
 
@@ -79,7 +65,7 @@ peer_gate_state::link_slot& peer_gate_state::link_with(node_id node) {
     return link;
   supervision::child_options options{std::to_string(node.value())};
   options.start = [this, node, &link] {
-    set_actor(link, self_->spawn(link_on_peer_thread, node, environment_, subscribers_, self_->address()));
+    set_actor(link, spawn_peer_link(self_, node, environment_, subscribers_));
     self_->send(link.actor, link.target);
     return supervision::untyped(link.actor);
   };

@@ -1,5 +1,6 @@
 #include "actors/peer/peer_link.hpp"
 
+#include "actors/peer/link_channels.hpp"
 #include "actors/peer/peer_scribe.hpp"
 #include "runtime/base/backoff.hpp"
 #include "runtime/base/clock.hpp"
@@ -62,10 +63,12 @@ peer_link_state::~peer_link_state() {
     connection_->over->cut();
   if (environment_)
     drop_attempts();
-  if (counters_) {
+  if (channels_)
+    channels_->close();
+  if (counters_)
+    count_queued(0);
+  if (counters_ && !is_channel())
     counters_->connected.set(0);
-    counters_->queued_bytes.set(0);
-  }
   if (announced_ && announced_->connected) {
     announced_->connected = false;
     announced_->why = "the peer link has terminated";
@@ -89,6 +92,9 @@ void peer_link_state::aim(const link_target& target) {
 void peer_link_state::subscribe(const peer_subscription& subscription) {
   auto is_known = std::find(subscribers_.begin(), subscribers_.end(), subscription.subscriber) != subscribers_.end();
   subscribers_[static_cast<std::size_t>(subscription.service)] = subscription.subscriber;
+  std::unique_lock<std::shared_mutex> paused;
+  if (channels_)
+    paused = channels_->subscribe(subscriber_of(peer_service::replication));
   if (announced_ && subscription.subscriber && !is_known)
     caf::anon_send(subscription.subscriber, *announced_);
 }
@@ -108,6 +114,8 @@ void peer_link_state::disconnect_if_outdated() {
 
 void peer_link_state::stop() {
   stopping_ = true;
+  if (is_channel())
+    return end_if_drained();
   drop_attempts();
   next_.reset();
   if (!is_up()) {
@@ -115,12 +123,15 @@ void peer_link_state::stop() {
     return;
   }
   self_->delayed_send(self_, milliseconds{environment_->timeouts.stop_ms}, link_stop{});
+  if (channels_)
+    channels_->drain();
   end_if_drained();
 }
 
 // The answer to a heartbeat comes behind all that was sent before it.
 void peer_link_state::end_if_drained() {
-  if (!stopping_ || !is_up() || drain_mark_ns_ != 0 || connection_->out.queued_messages() > 0)
+  if (!stopping_ || !is_up() || drain_mark_ns_ != 0 || connection_->out.queued_messages() > 0
+      || (channels_ && !channels_->is_drained()))
     return;
   drain_mark_ns_ = monotonic_ns();
   transmit(heartbeat{connection_->who.session, drain_mark_ns_, false});
@@ -219,6 +230,12 @@ void peer_link_state::drop_attempts() {
 // --- what the door says ---
 
 void peer_link_state::on_door(door_event& event) {
+  if (is_channel())
+    return establish(event);
+  if (channels_ && channels_->on_door(event))
+    return;
+  if (event.who.channel > 0) // of a session with an earlier process of this node
+    return environment_->entrance->drop(event.attempt);
   switch (event.what) {
   case door_event::kind::greeted:
     on_greeted(event);
@@ -317,8 +334,10 @@ caf::actor peer_link_state::basp() const {
 void peer_link_state::establish(door_event& event) {
   auto machine = parse_machine_id(self_->system(), event.who.machine_id);
   auto dialed = event.what == door_event::kind::ready;
+  auto offered_channels = channels_ ? channels_->begin(event) : std::uint8_t{0};
   connection_ = std::make_unique<connection>(connection{std::move(event.connection), std::move(event.who), dialed,
                                                         monotonic_ns(), machine.value_or(caf::node_id{})});
+  connection_->offered_channels = offered_channels;
   if (environment_->self.versions.shared_protocol(connection_->who.versions) > peer_protocol::initial)
     open_socket();
   else if (dialed)
@@ -373,6 +392,8 @@ void peer_link_state::up(caf::strong_actor_ptr remote) {
   connection_->remote = caf::actor_cast<remote_link_actor>(std::move(remote));
   connection_->is_up = true;
   connection_->heard_ns = monotonic_ns();
+  if (is_channel())
+    return;
   if (connection_->remote)
     self_->monitor(connection_->remote);
   ++retry_;
@@ -386,12 +407,36 @@ void peer_link_state::up(caf::strong_actor_ptr remote) {
 }
 
 void peer_link_state::on_down(const caf::down_msg& down) {
+  if (channels_)
+    channels_->on_down(down);
   if (is_up() && connection_->remote && down.source == connection_->remote)
     lose(down.reason == caf::exit_reason::remote_link_unreachable ? "the connection was lost"
                                                                   : "the peer closed the link");
 }
 
+void peer_link_state::end_channel(std::string why) {
+  if (auto link = caf::actor_cast<peer_link_actor>(hub_->link))
+    caf::anon_send<caf::message_priority::high>(link, channel_ended{hub_->session, std::move(why)});
+}
+
+void peer_link_state::on_channel(const channel_ended& ended) {
+  if (!is_current(ended.session))
+    return;
+  if (!ended.why.empty())
+    return lose(ended.why);
+  channels_->on_drained();
+  end_if_drained();
+}
+
 void peer_link_state::lose(const std::string& why) {
+  count_queued(0);
+  counters_->dropped_messages.add(connection_->out.queued_messages());
+  if (is_channel()) {
+    end_channel(why);
+    return connection_.reset();
+  }
+  if (channels_)
+    channels_->close();
   spdlog::log(stopping_ ? spdlog::level::debug : spdlog::level::warn, "peer_gate: connection with {} at {}: {}",
               node_name(peer_), connection_->over->address(), why);
   connection_->over->cut();
@@ -406,8 +451,6 @@ void peer_link_state::lose(const std::string& why) {
   closing_ = true;
   closing_machine_ = connection_->machine;
   counters_->connected.set(0);
-  counters_->queued_bytes.set(0);
-  counters_->dropped_messages.add(connection_->out.queued_messages());
   auto unheard = connection_->received_bytes() == connection_->heard_bytes;
   announce(false, false, why, unheard ? (monotonic_ns() - connection_->heard_ns) / ns_per_ms : 0);
   connection_.reset();
@@ -436,45 +479,6 @@ void peer_link_state::look_again() {
               dial_later();
           },
           [later](const caf::error&) { later(); });
-}
-
-peer_link_actor::behavior_type peer_link(peer_link_actor::stateful_pointer<peer_link_state> self, node_id peer,
-                                         std::shared_ptr<const link_environment> environment, peer_clients subscribers,
-                                         const caf::actor_addr& gate) {
-  auto* state = &self->state;
-  self->set_default_handler(caf::drop);
-  self->set_down_handler([state](caf::down_msg& down) { state->on_down(down); });
-  self->set_exit_handler([self, gate](caf::exit_msg& message) {
-    if (message.source == gate)
-      self->quit(message.reason);
-  });
-  state->start(peer, std::move(environment), std::move(subscribers));
-  return {
-      [state](peer_send& m) { state->send(m); },
-      [state](link_pump m) { state->on_pump(m); },
-      [state](link_ready m) { state->on_ready(m); },
-      [state](const hello& m) { state->on_hello(m); },
-      [state](piece& m) { state->on_piece(m); },
-      [state](const credit& m) { state->on_credit(m); },
-      [state](const heartbeat& m) { state->on_heartbeat(m); },
-      [state](const peer_subscription& m) { state->subscribe(m); },
-      [state](door_event& m) { state->on_door(m); },
-      [state](const link_target& m) { state->aim(m); },
-      [state](const cluster_known& m) { state->on_cluster(m); },
-      [self, state](link_stop) {
-        if (state->is_stopping())
-          self->quit(caf::exit_reason::user_shutdown);
-        else
-          state->stop();
-      },
-      [state](link_tick) {
-        state->disconnect_if_outdated();
-        state->on_tick();
-      },
-      [state](link_retry m) { state->on_retry(m); },
-      [state](link_resolved& m) { state->on_resolved(m); },
-      [state](link_look_again) { state->look_again(); },
-  };
 }
 
 std::string machine_id_of(caf::actor_system& system, const caf::node_id& machine) {

@@ -6,6 +6,9 @@
 //
 // The other side may dial, too: at most one dial and one incoming attempt are under way, and door.hpp's rule says which
 // of the two goes first.
+//
+// A link may spread replication over further connections (link_channels.hpp). Each is served by a child actor of this
+// same class, a channel, which neither dials nor announces anything.
 #pragma once
 
 #include "actors/peer/door.hpp"
@@ -41,6 +44,7 @@ struct link_environment {
   supervision_log_ptr supervision{};
   std::shared_ptr<loop_threads> threads{}; ///< may be null if `self` speaks only protocol 4
   std::shared_ptr<metrics::warning_board> warnings{};
+  std::size_t connections = 1; ///< to each peer
 };
 
 /// Where to dial, one address after the other; none: not at all.
@@ -74,12 +78,18 @@ struct link_ready {
   std::uint64_t session = 0;
   net::socket_event event = net::socket_event::readable;
 };
+/// INTERNAL: from a channel of that session to its link.
+struct channel_ended {
+  std::uint64_t session = 0;
+  std::string why; ///< empty: it was told to stop, and all that it has sent has arrived
+};
 
 using peer_link_actor =
     remote_link_actor::extend<caf::reacts_to<peer_send>, caf::reacts_to<peer_subscription>, caf::reacts_to<door_event>,
                               caf::reacts_to<link_target>, caf::reacts_to<cluster_known>, caf::reacts_to<link_stop>,
                               caf::reacts_to<link_tick>, caf::reacts_to<link_retry>, caf::reacts_to<link_resolved>,
-                              caf::reacts_to<link_look_again>, caf::reacts_to<link_pump>, caf::reacts_to<link_ready>>;
+                              caf::reacts_to<link_look_again>, caf::reacts_to<link_pump>, caf::reacts_to<link_ready>,
+                              caf::reacts_to<channel_ended>>;
 
 /// What can wait.
 struct held_message {
@@ -88,6 +98,9 @@ struct held_message {
 };
 
 using peer_clients = std::array<peer_client, peer_service_count>;
+
+class link_channels;
+struct channel_hub;
 
 class peer_link_state {
 public:
@@ -99,6 +112,10 @@ public:
   peer_link_state& operator=(const peer_link_state&) = delete;
 
   void start(node_id peer, std::shared_ptr<const link_environment> environment, peer_clients subscribers);
+  void use_channels(std::shared_ptr<link_channels> channels) { channels_ = std::move(channels); }
+  void become_channel(std::shared_ptr<channel_hub> hub) { hub_ = std::move(hub); }
+  bool is_channel() const { return hub_ != nullptr; }
+  void on_channel(const channel_ended& ended);
   void aim(const link_target& target);
   void subscribe(const peer_subscription& subscription);
   void send(peer_send& message);
@@ -139,6 +156,7 @@ private:
     std::array<std::uint64_t, lane_count> owed_bytes{}; ///< credit that was not sent yet
     std::map<topic_partition, held_message> held{};     ///< what can wait, by what it is about
     std::shared_ptr<net::send_window> window{};         ///< with `socket`
+    std::uint8_t offered_channels = 0;
 
     std::uint64_t received_bytes() const { return socket ? socket->received_bytes() : over->received_bytes(); }
   };
@@ -157,6 +175,9 @@ private:
   void drop_attempts();
   void establish(door_event& event);
   void open_socket();
+  void on_socket_hello(const hello& message);
+  void end_channel(std::string why);
+  void count_queued(std::size_t size_bytes);
   void serve();
   void ask();
   void up(caf::strong_actor_ptr remote);
@@ -170,9 +191,7 @@ private:
   void hold_on();
   void let_go();
   void deliver(std::vector<inbound_message> messages, lane which);
-  const peer_client& subscriber_of(peer_service service) const {
-    return subscribers_[static_cast<std::size_t>(service)];
-  }
+  const peer_client& subscriber_of(peer_service service) const;
   void give_back(std::uint64_t session, lane which, std::uint64_t size_bytes, bool now);
   void announce(bool connected, bool refused, std::string why, std::int64_t silent_ms = -1);
   void end_if_drained();
@@ -205,12 +224,21 @@ private:
   std::shared_ptr<net::link_quality> quality_;
   std::optional<peer_status> announced_;
   bool stopping_ = false;
-  std::int64_t drain_mark_ns_ = 0; ///< the heartbeat whose answer says that all has arrived
+  std::int64_t drain_mark_ns_ = 0;          ///< the heartbeat whose answer says that all has arrived
+  std::int64_t counted_queued_bytes_ = 0;   ///< its part of the peer's gauge
+  std::shared_ptr<link_channels> channels_; ///< null unless this is a link that wants several connections
+  std::shared_ptr<channel_hub> hub_;        ///< null unless this is a channel
+  std::vector<peer_send> early_;            ///< what a channel was given before its connection was up
 };
 
 peer_link_actor::behavior_type peer_link(peer_link_actor::stateful_pointer<peer_link_state> self, node_id peer,
                                          std::shared_ptr<const link_environment> environment, peer_clients subscribers,
                                          const caf::actor_addr& gate);
+
+/// Spawns a link that runs on a peer thread, or a channel if there is a `hub`.
+peer_link_actor spawn_peer_link(caf::scheduled_actor* parent, node_id peer,
+                                std::shared_ptr<const link_environment> environment, peer_clients subscribers,
+                                std::shared_ptr<channel_hub> hub = nullptr);
 
 /// The name that CAF has for a process, as bytes, and back; nothing if they are none.
 std::string machine_id_of(caf::actor_system& system, const caf::node_id& machine);
@@ -227,3 +255,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::link_resolved)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::link_look_again)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::link_pump)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::link_ready)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::channel_ended)

@@ -1,5 +1,5 @@
 // What passes over a link that is up: messages, credit and heartbeats.
-#include "actors/peer/peer_link.hpp"
+#include "actors/peer/link_channels.hpp"
 #include "actors/scheduler/actor_status.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/metrics/warning_board.hpp"
@@ -20,6 +20,8 @@ namespace {
 constexpr std::uint64_t credit_share = 8;
 /// What can wait does so once or twice as long.
 constexpr auto held_for = std::chrono::milliseconds{10};
+/// A link's own connection detects a failed node. If its channels were as strict, packet loss would cut it more often.
+constexpr std::int64_t channel_silence_factor = 5;
 
 std::int64_t traffic_now_ns() { return system_clock{}.monotonic_ns(); }
 
@@ -36,7 +38,7 @@ void peer_link_state::open_socket() {
       caf::anon_send<caf::message_priority::high>(link, link_ready{session, event});
   });
   if (watched)
-    transmit(hello{session});
+    transmit(hello{session, connection_->offered_channels});
   else
     lose(watched.error().detail);
 }
@@ -72,15 +74,33 @@ void peer_link_state::on_ready(link_ready ready) {
     else if (auto* beat = std::get_if<heartbeat>(&frame))
       on_heartbeat(*beat);
     else if (connection_ && !is_up() && std::get<hello>(frame).session == ready.session)
-      up(nullptr);
+      on_socket_hello(std::get<hello>(frame));
+}
+
+// Senders must find the channels once they hear of the connection, and must hear of it before a channel delivers.
+void peer_link_state::on_socket_hello(const hello& message) {
+  if (channels_)
+    channels_->open(std::min(message.channels, connection_->offered_channels),
+                    subscriber_of(peer_service::replication));
+  up(nullptr);
+  if (channels_)
+    channels_->connect();
+  auto is_stopping = std::exchange(stopping_, false);
+  for (auto& early : std::exchange(early_, {}))
+    send(early);
+  stopping_ = is_stopping;
+  end_if_drained();
 }
 
 // --- messages ---
 
 void peer_link_state::send(peer_send& message) {
+  if (is_channel() && !is_up())
+    return early_.push_back(std::move(message));
   auto which = lane_of(message.service);
   auto overtakes = carries_heartbeats(message.service);
-  auto ends = !is_up() || stopping_;
+  // A message that has missed its channel was sent before this connection began.
+  auto ends = !is_up() || stopping_ || (channels_ && channel_of(message, channels_->size()) > 0);
   if (!ends && message.about && hold(message))
     return;
   if (ends || !connection_->out.push(std::move(message))) {
@@ -155,12 +175,17 @@ void peer_link_state::pump() {
   auto waiting = out.queued_messages();
   while (auto next = out.next(connection_->socket && connection_->socket->is_congested())) {
     next->session = connection_->who.session;
-    counters_->sent_bytes.add_alone(next->content.size());
+    counters_->sent_bytes.add(next->content.size());
     transmit(std::move(*next));
   }
-  counters_->sent_messages.add_alone(waiting - out.queued_messages());
-  counters_->queued_bytes.set(static_cast<std::int64_t>(out.queued_bytes()));
+  counters_->sent_messages.add(waiting - out.queued_messages());
+  count_queued(out.queued_bytes());
   end_if_drained();
+}
+
+void peer_link_state::count_queued(std::size_t size_bytes) {
+  auto now = static_cast<std::int64_t>(size_bytes);
+  counters_->queued_bytes.add(now - std::exchange(counted_queued_bytes_, now));
 }
 
 void peer_link_state::on_credit(const credit& message) {
@@ -178,7 +203,7 @@ void peer_link_state::on_credit(const credit& message) {
 void peer_link_state::on_piece(piece& message) {
   if (!is_current(message.session))
     return;
-  counters_->received_bytes.add_alone(message.content.size());
+  counters_->received_bytes.add(message.content.size());
   auto taken = connection_->in.take(std::move(message));
   if (!taken) {
     lose(taken.error().detail);
@@ -188,10 +213,16 @@ void peer_link_state::on_piece(piece& message) {
   deliver(std::move(taken->messages), taken->which);
 }
 
+const peer_client& peer_link_state::subscriber_of(peer_service service) const {
+  return is_channel() && service == peer_service::replication ? hub_->subscriber
+                                                              : subscribers_[static_cast<std::size_t>(service)];
+}
+
 // Whoever gets them has them out of his mailbox when he answers the last one: only then may more of them come.
 void peer_link_state::deliver(std::vector<inbound_message> messages, lane which) {
-  counters_->received_messages.add_alone(messages.size());
+  counters_->received_messages.add(messages.size());
   auto session = connection_->who.session;
+  auto delivering = is_channel() ? std::shared_lock{hub_->delivery} : std::shared_lock<std::shared_mutex>{};
   std::size_t cost_bytes = 0;
   for (auto one = messages.begin(); one != messages.end(); ++one) {
     auto& subscriber = subscriber_of(one->service);
@@ -240,7 +271,11 @@ void peer_link_state::on_heartbeat(const heartbeat& message) {
     window->on_round_trip(message.sent_ns, traffic_now_ns());
     connection_->out.set_window(lane::bulk, window->size_bytes());
   }
-  if (drain_mark_ns_ != 0 && message.sent_ns == drain_mark_ns_)
+  if (drain_mark_ns_ == 0 || message.sent_ns != drain_mark_ns_)
+    return;
+  if (is_channel())
+    end_channel({}); // it stays open, because the peer would otherwise close the other connections too
+  else
     lose("this node is stopping");
 }
 
@@ -252,7 +287,7 @@ void peer_link_state::on_tick() {
   } else if (connection_ && now - connection_->since_ns > environment_->timeouts.greeting_ms * ns_per_ms) {
     lose("the handshake timed out");
   }
-  if (environment_->warnings)
+  if (environment_->warnings && !is_channel())
     post_warnings(now / ns_per_ms);
   ticked_ns_ = now;
   self_->delayed_send(self_, std::chrono::milliseconds{environment_->timeouts.heartbeat_ms}, link_tick{});
@@ -267,6 +302,9 @@ void peer_link_state::post_warnings(std::int64_t now_ms) {
   if (is_up() && connection_->socket)
     quality_->observe(net::segment_counts_of(connection_->socket->descriptor()), now_ms);
   post("link to node ", quality_->problem(now_ms));
+  if (is_up() && channels_ && channels_->has_given_up())
+    post("connections to node ", "only one could be opened, which may limit replication: allow more between the two "
+                                 "hosts, or set peer_connections = 1");
   if (!targets_.empty())
     post("lookup of node ", net::name_cache::of_process().problem_of({targets_.front().host, targets_.front().port}));
 }
@@ -274,13 +312,14 @@ void peer_link_state::post_warnings(std::int64_t now_ms) {
 // Any byte is a sign of life. While this process itself did not run it could not hear.
 void peer_link_state::look_for_silence(std::int64_t now) {
   auto& timeouts = environment_->timeouts;
+  auto silence_ms = timeouts.silence_ms * (is_channel() ? channel_silence_factor : 1);
   auto received = connection_->received_bytes();
   auto slept = now - ticked_ns_ > 3 * timeouts.heartbeat_ms * ns_per_ms;
   if (received != connection_->heard_bytes || slept) {
     connection_->heard_bytes = received;
     connection_->heard_ns = now;
-  } else if (now - connection_->heard_ns >= timeouts.silence_ms * ns_per_ms) {
-    lose("it was silent for " + std::to_string(timeouts.silence_ms) + " ms");
+  } else if (now - connection_->heard_ns >= silence_ms * ns_per_ms) {
+    lose("it was silent for " + std::to_string(silence_ms) + " ms");
   }
 }
 

@@ -41,6 +41,7 @@ struct peer_settings {
   peer_versions versions = peer_versions::of_this_release();
   std::shared_ptr<metrics::warning_board> warnings{}; ///< of bad links and failing lookups; may be null
   bool allows_plaintext = false;                      ///< also beyond loopback
+  std::size_t connections = 1;                        ///< to each peer, unless the peer wants fewer
 };
 
 /// INTERNAL to whoever starts the gate: this node has learnt which cluster it belongs to. Those of others are cut off.

@@ -93,9 +93,11 @@ result<started_peers> start_peers(caf::actor_system& system, peer_settings setti
       settings.self, node_id{-1}, settings.incarnation, 0, settings.cluster_id, machine_id_of(system, system.node())};
   environment->self.versions = settings.versions;
   environment->threads = std::make_shared<loop_threads>(system, "peer");
-  if (auto started = environment->threads->resize(std::clamp<std::size_t>(available_cpus() / 2, 1, peer_threads_max));
+  if (auto started = environment->threads->resize(
+          std::min(std::max(available_cpus() / 2, settings.connections), peer_threads_max));
       !started)
     return fail(std::move(started));
+  environment->connections = settings.connections;
   environment->timeouts = settings.timeouts;
   environment->metrics = settings.metrics;
   environment->welcome = settings.welcome;

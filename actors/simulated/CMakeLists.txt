@@ -1,2 +1,2 @@
 troupe_library(actors/simulated
-  DEPENDS actors/interface runtime/base)
+  DEPENDS actors/interface runtime/base runtime/replication)

@@ -1,6 +1,7 @@
 #include "actors/simulated/simulated_peers.hpp"
 
 #include "runtime/base/check.hpp"
+#include "runtime/replication/replica_messages.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -28,9 +29,12 @@ struct simulated_network::shared {
       std::int64_t arrived_ns = 0; ///< what was due until then
     };
     std::uint64_t number = 0;                                     ///< 0: none
-    std::map<node_id, caf::actor_clock::time_point> last_arrival; ///< by receiver: order is kept
+    std::map<node_id, caf::actor_clock::time_point> last_arrival; ///< by receiver
     std::map<node_id, ending> last_ending;                        ///< by receiver: of the connection before
     std::set<node_id> deaf;                                       ///< nothing reaches these
+    /// The last arrival by receiver and channel.
+    std::map<node_id, std::map<topic_partition, caf::actor_clock::time_point>> channels;
+    std::map<node_id, caf::actor_clock::time_point> channels_from; ///< by receiver: nothing arrives earlier
   };
 
   shared(caf::actor_system& which, std::uint64_t seed, settings chosen)
@@ -41,18 +45,29 @@ struct simulated_network::shared {
     return options.delay_min + std::chrono::microseconds{random.below(span)};
   }
 
-  /// Whatever one node hears of another arrives in the order in which it was sent.
+  topic_partition channel_of(const peer_received& message) const {
+    auto has_own = options.has_channels && message.service == peer_service::replication;
+    return has_own ? replication::partition_of_head(message.head.view()) : topic_partition{};
+  }
+
+  /// Each channel keeps its order, and no message passes a change of the connection or is passed by one.
   template <class Message>
   void deliver(node_id to, node_id from, std::chrono::microseconds delay, Message message) {
     auto found = nodes.find(to);
     if (found == nodes.end())
       return;
     auto& clock = system.clock();
-    auto& last = connections[pair_of(to, from)].last_arrival[to];
-    last = std::max(last, clock.now() + delay);
-    if constexpr (std::is_same_v<Message, simulated_arrival>)
-      message.due_ns = last.time_since_epoch().count();
-    caf::delayed_anon_send(caf::actor_cast<caf::actor>(found->second.gate), last - clock.now(), std::move(message));
+    auto& link = connections[pair_of(to, from)];
+    auto due = clock.now() + delay;
+    if constexpr (std::is_same_v<Message, simulated_arrival>) {
+      auto& last = link.channels[to][channel_of(message.what)];
+      due = last = std::max({due, last, link.channels_from[to]});
+      message.due_ns = due.time_since_epoch().count();
+    } else {
+      due = link.channels_from[to] = std::max(due, link.last_arrival[to]);
+    }
+    link.last_arrival[to] = std::max(due, link.last_arrival[to]);
+    caf::delayed_anon_send(caf::actor_cast<caf::actor>(found->second.gate), due - clock.now(), std::move(message));
   }
 
   void connect(node_id a, node_id b) {
@@ -272,8 +287,9 @@ void simulated_network::end_of_silence(node_id a, node_id b) {
 }
 
 void simulated_network::hold_up(node_id from, node_id to, std::chrono::microseconds time) {
-  auto& last = shared_->connections[pair_of(from, to)].last_arrival[to];
-  last = std::max(last, shared_->system.clock().now() + time);
+  auto& link = shared_->connections[pair_of(from, to)];
+  link.channels_from[to] = link.last_arrival[to] =
+      std::max(link.last_arrival[to], shared_->system.clock().now() + time);
 }
 
 void simulated_network::heal(node_id a, node_id b) {

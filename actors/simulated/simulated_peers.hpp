@@ -40,6 +40,8 @@ public:
     std::chrono::microseconds delay_max{500};
     /// From a lost connection to when both sides hear of it, if nobody died: the timeout of heartbeats.
     std::chrono::milliseconds silence{1'000};
+    /// Replication keeps its order only within each partition, as it does on several connections.
+    bool has_channels = false;
   };
 
   simulated_network(caf::actor_system& system, std::uint64_t seed, settings options);

@@ -26,6 +26,7 @@ inline constexpr child_spec
       admin_connection     {"admin_connection",    &admin_listener,    temporary,   0, dynamic},
     peer_gate              {"peer_gate",           &node,              restart_all, 1},
       peer_link            {"peer_link",           &peer_gate,         restart,     0, dynamic, ten_a_minute},
+        peer_channel       {"peer_channel",        &peer_link,         temporary,   0, dynamic},
       seed_dialer          {"seed_dialer",         &peer_gate,         restart,     0, dynamic, ten_a_minute},
     metadata_cache         {"metadata_cache",      &node,              restart_all, 2},
     peer_directory         {"peer_directory",      &node,              restart_all, 2},
@@ -94,7 +95,8 @@ inline constexpr std::array placed{&placed_actor, &actor_membership, &actor_inst
 inline constexpr std::array schemas{
   &registry_router, &registry_host, &registry_shard, &registry_listener, &registry_connection};
 
-/// Every other row below the root, except those that need several data directories, an object store or a link.
+/// Every other row below the root, except those that need several data directories, several connections to a peer, an
+/// object store or a link.
 inline constexpr std::array all{
   &native_listener, &native_connection, &metrics_sampler, &worker, &admin_relay, &disk_prober, &health_monitor,
   &admin_listener, &admin_pages, &admin_connection, &peer_gate, &peer_link, &seed_dialer, &metadata_cache,

@@ -287,4 +287,10 @@ result<replica_message> decode(std::string_view head, std::size_t body_size) {
   return malformed("unknown message type");
 }
 
+topic_partition partition_of_head(std::string_view head) {
+  read_cursor in{head};
+  in.take(sizeof messages_version + sizeof fetch_kind);
+  return read_common(in).partition;
+}
+
 } // namespace troupe::replication

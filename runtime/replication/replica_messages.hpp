@@ -176,5 +176,7 @@ bytes encode(const replicated_end& message);
 /// `body_size`: of the envelope's body, which must be as long as the head says. Errors: unsupported_version,
 /// end_of_input, malformed.
 result<replica_message> decode(std::string_view head, std::size_t body_size);
+/// The partition that a message is about, without checking the rest of its head.
+topic_partition partition_of_head(std::string_view head);
 
 } // namespace troupe::replication

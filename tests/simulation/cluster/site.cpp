@@ -35,6 +35,7 @@ simulated::simulated_network::settings network_of(const plan& drawn) {
     settings.delay_min = std::chrono::microseconds{200};
     settings.delay_max = std::chrono::microseconds{40'000};
   }
+  settings.has_channels = drawn.seed % 3 == 0;
   return settings;
 }
 

@@ -18,6 +18,7 @@ from report import check, check_equal
 SETTINGS = {
     "num_io_threads": 8,
     "num_network_threads": 4,
+    "peer_connections": 3,
     "offsets_topic_num_partitions": 3,
     "transaction_state_log_num_partitions": 3,
     "group_initial_rebalance_delay_ms": 0,

@@ -98,6 +98,9 @@ constexpr node_row general_rows[] = {
     node_row{"log_format", choice, &node_options::log_format, 0, 0, "text,json", "Format of log messages.", described},
     node_row{"advertised_peer_listener", text, &node_options::advertised_peer_listener, 0, 0, "",
              "HOST:PORT at which the other nodes reach this one, if that is not peer_listener."},
+    node_row{"peer_connections", integer, &node_options::peer_connections, 0, 16, "",
+             "TCP connections to each other node, which share the replication by partition. Two nodes use the lower "
+             "of their values; 0 uses one for every four CPUs, at most 8."},
     node_row{"host_lookup_timeout_ms", duration, &node_options::host_lookup_timeout_ms, 0, int32_max, "",
              "How long a starting cluster node waits for the host names that it listens on to resolve."},
     node_row{"metrics_group_interval_ms", duration, &node_options::metrics_group_interval_ms, 100, 3'600'000, "",
