@@ -23,12 +23,15 @@ import sys
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import cluster
 import clusters
+import commands
 import loads
 import process
 import rows
 
 TARGET_CORES = 16
+PEER_THREADS = 8
 POOLS = ("network", "login", "worker", "reader", "flusher-io")
 
 
@@ -65,6 +68,14 @@ LOADS = {
         dataclasses.replace(
             *rows.select(["connections"]), name="three-connections", title="Three replicas: 1,000 connections", nodes=3
         ),
+        rows.Row("three-16k", "Three replicas: 16 KB batches", rows.RATE, loads.lean(48, connections=192), nodes=3),
+        rows.Row(
+            "three-1k",
+            "Three replicas: 1 KB batches, 900 partitions",
+            rows.RATE,
+            loads.lean(900, connections=192, records=1, batches=16),
+            nodes=3,
+        ),
         rows.Row("live-fan-out", "Produce 16 KB batches to five waiting consumers", rows.RATE, live_fan_out),
     ]
 }
@@ -100,8 +111,7 @@ def measure(row, broker, options):
     for thread, used in cpu.most_common():
         if used < cpu.total() / 200:
             break
-        # With enough cores, each peer has a thread of its own.
-        serial = used / (len(pids) - 1) if thread == "peer" else used
+        serial = used / PEER_THREADS if thread == "peer" else used
         cores = cpu.total() / serial
         limit = f"{cores:.1f} cores, {gigabytes * 1000 * len(pids) / serial:,.0f} MB/s" + (
             " (below target)" if cores < TARGET_CORES else ""
@@ -111,6 +121,16 @@ def measure(row, broker, options):
             f"{'pool' if thread in POOLS else limit} |",
             flush=True,
         )
+
+
+def large_cluster(folder):
+    """Three nodes with TLS between them, and the peer connections and threads of a large node."""
+    certificates = folder / "certs"
+    commands.troupe("cert", "authority", certificates)
+    for number in range(1, clusters.NODES + 1):
+        commands.troupe("cert", "node", certificates, "--node", number)
+    settings = {"peer_connections": PEER_THREADS, "tls_directory": f'"{certificates}"'}
+    return clusters.Several(folder, cluster.Cluster(folder, settings=settings).members)
 
 
 def main():
@@ -123,7 +143,7 @@ def main():
         parser.error(f"unknown loads {', '.join(sorted(unknown))}: choose from {', '.join(LOADS)}")
     for name in options.loads.split(","):
         folder = pathlib.Path(process.workdir("threads"))
-        broker = clusters.make("troupe", folder, LOADS[name].nodes)
+        broker = clusters.make("troupe", folder, 1) if LOADS[name].nodes == 1 else large_cluster(folder)
         try:
             measure(LOADS[name], broker.start(), options)
         finally:

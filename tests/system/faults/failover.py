@@ -282,7 +282,7 @@ def kill_leaders_apart(cycles):
 def rolling_restart(cycles):
     """SIGTERM and start again, one after the other, under load: no client sees an error."""
     folder = pathlib.Path(process.workdir("rolling"))
-    with cluster.Cluster(folder / "cluster") as made:
+    with cluster.Cluster(folder / "cluster", settings={"peer_connections": 4}) as made:
         writers, meters = start_load(made, folder)
         reader = Reader(made, folder)
         for _ in range(3 if cycles["failover"] >= 50 else 1):
