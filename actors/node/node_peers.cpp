@@ -61,7 +61,7 @@ peer::peer_settings peer_settings_of(const config::node_options& options, peer_i
   settings.host = bound.host.empty() ? "0.0.0.0" : host_to_bind(bound, options);
   settings.port = bound.port;
   settings.allows_plaintext = options.allow_insecure_peers;
-  settings.connections = peer::connections_for(options.peer_connections);
+  settings.connections = options.is_broker() ? peer::connections_for(options.peer_connections) : 1;
   settings.tls = {options.tls_certificate_file, options.tls_key_file, options.tls_ca_file};
   return settings;
 }
