@@ -112,7 +112,9 @@ def a_dump_has_committed_records_unless_asked_otherwise():
 @cases.case
 def a_voter_from_a_copy_is_named_and_a_recovery_keeps_the_newer_topic():
     with cluster.Cluster(process.workdir("voter")) as made:
-        current, copied, behind = made.members
+        # Only followers stop in order, so no term begins that the copy could repeat.
+        copied = made.member(made.controller())
+        current, behind = (member for member in made.members if member is not copied)
         process.run(["cp", "-a", "--sparse=always", str(copied.data), str(made.folder / "snapshot")], 60)
         behind.stop()
         current.produce(made.create_topic("orders", replicas=2), RECORDS[:10])
@@ -122,6 +124,8 @@ def a_voter_from_a_copy_is_named_and_a_recovery_keeps_the_newer_topic():
         (made.folder / "snapshot").rename(copied.data)
         copied.launch()
         behind.start()
+        process.wait_until(copied.answers, 60, "the copy's first answer")
+        made.controller()
         current.launch()
         expect(lambda: "lacks committed metadata" in current.log_text(), True, "the error")
         for member in made.members:
