@@ -61,7 +61,8 @@ def running(system, row, options):
         warm_up_loads = itertools.cycle([rows.SHORT_QUEUE, rows.LEAN.once])
         while system == "kafka" and not row.cold and time.monotonic() < warm_at:
             run_once(Configured(broker, VARIANTS[system]), next(warm_up_loads), options)
-        if system == "kafka" and not row.cold:
+        # Kafka answers one request of a connection in each round trip, so it would take minutes for each period.
+        if system == "kafka" and not row.cold and not row.round_trip_ms:
             steady_loads.warm_up(broker)
         yield broker
     finally:

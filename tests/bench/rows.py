@@ -76,11 +76,12 @@ ROWS = [
     on_cloud_volume(LATENCY, once=paced(200, settle_ms=500), title="200 records/s, 1 partition"),
     on_cloud_volume(SMALL),
     *across_zones(0),
-    *across_zones(30),
+    across_zones(30)[1],
     Row("start", "Startup, empty", ("start_ms", "rss_mb"), loads.start_empty, DEFAULTS, cold=True),
 ]
 # These run only when --rows names them.
 MORE_ROWS = [
+    across_zones(30)[0],
     on_cloud_volume(LEAN),
     on_cloud_volume(JAVA),
     Row("three-lean", "Three replicas: lean client, 16 KB batches", RATE, lean(12), nodes=3),
