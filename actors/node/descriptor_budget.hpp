@@ -1,7 +1,7 @@
 // Divides the process's file descriptors, so that connections can never take those that storage needs.
 #pragma once
 
-#include "actors/peer/connection_count.hpp"
+#include "actors/interface/threads.hpp"
 #include "config/node/data_directories.hpp"
 
 #include <algorithm>
@@ -20,6 +20,14 @@ struct descriptor_budget {
   std::size_t registry_connections = SIZE_MAX;
 };
 
+/// Only brokers replicate partitions, so other nodes need one.
+inline std::size_t connections_per_peer(const config::node_options& options) {
+  if (!options.is_broker())
+    return 1;
+  return options.peer_connections > 0 ? static_cast<std::size_t>(options.peer_connections)
+                                      : std::clamp<std::size_t>(available_cpus() / 4, 1, 8);
+}
+
 /// `limit` is RLIMIT_NOFILE. Clients get what the other components leave, which may be nothing.
 inline descriptor_budget divide_descriptors(std::size_t limit, const config::node_options& options,
                                             std::size_t client_threads = 0) {
@@ -34,7 +42,7 @@ inline descriptor_budget divide_descriptors(std::size_t limit, const config::nod
   budget.admin_connections = share(16, 64);
   budget.peer_handshakes = share(32, 128);
   budget.registry_connections = options.has_schema_registry() ? share(8, 1'024) : 0;
-  auto per_peer = peer::connections_for(options.peer_connections);
+  auto per_peer = connections_per_peer(options);
   auto peer_links =
       std::max((per_peer + 1) * options.peers.size(), share(32, 256 * per_peer)); // brokers may join later
   auto reserved = fixed + config::data_directories_of(options).size() * static_cast<std::size_t>(options.journal_files)

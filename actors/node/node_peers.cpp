@@ -1,8 +1,8 @@
 #include "actors/node/node_peers.hpp"
 
 #include "actors/controller/raft_messages.hpp"
+#include "actors/node/descriptor_budget.hpp"
 #include "actors/node/node_listeners.hpp"
-#include "actors/peer/connection_count.hpp"
 #include "config/node/listener.hpp"
 #include "config/node/missing_listeners.hpp"
 #include "runtime/metadata/commands.hpp"
@@ -61,7 +61,7 @@ peer::peer_settings peer_settings_of(const config::node_options& options, peer_i
   settings.host = bound.host.empty() ? "0.0.0.0" : host_to_bind(bound, options);
   settings.port = bound.port;
   settings.allows_plaintext = options.allow_insecure_peers;
-  settings.connections = options.is_broker() ? peer::connections_for(options.peer_connections) : 1;
+  settings.connections = connections_per_peer(options);
   settings.tls = {options.tls_certificate_file, options.tls_key_file, options.tls_ca_file};
   return settings;
 }
