@@ -23,11 +23,11 @@ struct elect_arguments {
   bool is_json = false;
 };
 
-std::string election_text(const election_preview& one) {
+std::string election_text(const election_preview& one, bool is_dry_run) {
   auto text = one.topic + '-' + std::to_string(one.partition.value()) + ": ";
   if (one.leader < 0)
     return text + (one.replicas.empty() ? "the preferred replica is not in sync" : "no replica has described its log");
-  text += "broker " + std::to_string(one.leader) + " would lead";
+  text += "broker " + std::to_string(one.leader) + (is_dry_run ? " would lead" : " will lead");
   for (const auto& [broker, log, loses_from] : one.replicas)
     text += "; broker " + std::to_string(broker)
             + (log ? log->start == log->end ? " has no records"
@@ -55,7 +55,7 @@ int show_elections(const elect_arguments& arguments, const streams& to,
   if (!all)
     return report(to, all.error());
   for (const auto& one : *all)
-    to.out << (arguments.is_json ? to_line(election_json(one)) : election_text(one) + '\n');
+    to.out << (arguments.is_json ? to_line(election_json(one)) : election_text(one, true) + '\n');
   if (all->empty() && !arguments.is_json)
     to.out << "no election is needed\n";
   return std::ranges::count(*all, -1, &election_preview::leader) == 0 ? exit_done : exit_failed;
@@ -78,7 +78,8 @@ int elect(const elect_arguments& arguments, const streams& to, admin_client& cli
   auto find_losses = [&] {
     discard_list losses;
     if (auto previews = preview_elections(client, chosen, true))
-      std::ranges::transform(*previews, std::back_inserter(losses), election_text);
+      for (const auto& one : *previews)
+        losses.push_back(election_text(one, false));
     else
       losses.push_back("The election may lose records, which cannot be counted: " + previews.error().detail);
     return losses;
