@@ -10,10 +10,6 @@ namespace troupe::command {
 
 namespace {
 
-std::string counted_noun(std::int64_t count, const std::string& noun) {
-  return with_commas(static_cast<std::uint64_t>(count)) + ' ' + noun + (count == 1 ? "" : "s");
-}
-
 std::string time_left_text(std::int64_t left_ms) {
   auto seconds = (left_ms + 999) / 1000;
   if (seconds < 120)
@@ -40,7 +36,7 @@ std::string balancer_summary(const wire::move_report& report) {
   auto text = report.state == "moving" ? "" : report.state + (report.reason.empty() ? "" : ": " + report.reason);
   if (report.moving == 0 && report.state != "moving")
     return text;
-  text += (text.empty() ? "moving " : "; moving ") + counted_noun(report.moving, "partition");
+  text += (text.empty() ? "moving " : "; moving ") + counted(report.moving, "partition");
   if (report.queued > 0)
     text += ", about " + with_commas(static_cast<std::uint64_t>(report.queued)) + " more to follow";
   if (report.bytes_left > 0)
@@ -55,7 +51,7 @@ std::string move_report_text(const wire::move_report& report) {
   facts.row({"balancer", balancer_summary(report)});
   for (const auto& broker : report.drained)
     facts.row({"broker " + std::to_string(broker.node),
-               broker.replicas == 0 ? "drained" : "draining, " + counted_noun(broker.replicas, "replica") + " left"});
+               broker.replicas == 0 ? "drained" : "draining, " + counted(broker.replicas, "replica") + " left"});
   for (const auto& topic : report.pinned)
     facts.row({"pinned", topic.name + ": " + node_list_text(topic.partitions)});
   if (report.moves.empty())
@@ -69,7 +65,7 @@ std::string move_report_text(const wire::move_report& report) {
                move.obstacle.empty() ? left : "stalled: " + move.obstacle});
   }
   auto unlisted = report.moving - std::ssize(report.moves);
-  return facts.str() + '\n' + moves.str() + (unlisted > 0 ? "and " + counted_noun(unlisted, "other move") + '\n' : "");
+  return facts.str() + '\n' + moves.str() + (unlisted > 0 ? "and " + counted(unlisted, "other move") + '\n' : "");
 }
 
 } // namespace troupe::command
