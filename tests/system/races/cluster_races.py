@@ -14,6 +14,7 @@ import process
 import sandbox
 from feature_workload import FeatureWorkload
 from report import check, check_equal
+from workload import GroupMember
 
 SETTINGS = {
     "num_io_threads": 8,
@@ -65,6 +66,8 @@ def main():
     brokers = cluster.Cluster(process.workdir("races"), settings=SETTINGS, admin=True)
     # The processes go on after a report, so that one run shows them all.
     os.environ["TSAN_OPTIONS"] = f"log_path={brokers.folder}/report exitcode=0 second_deadlock_stack=1"
+    # librdkafka retries a commit only twice, and an instrumented coordinator takes longer to load its groups.
+    GroupMember.more_settings = {"retry_backoff_ms": 3000, "retry_backoff_max_ms": 6000}
     for member in brokers.members:
         member.start_deadline_s = member.stop_deadline_s = 120
     try:

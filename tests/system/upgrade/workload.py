@@ -119,6 +119,8 @@ class TableWriter(Client):
 class GroupMember(Client):
     """Reads the writers' topic in a group and commits what it has read."""
 
+    more_settings = {}
+
     def __init__(self, brokers):
         self.consumer = Consumer(
             client_settings(
@@ -128,6 +130,7 @@ class GroupMember(Client):
                 auto_offset_reset="earliest",
                 heartbeat_interval_ms=500,
                 check_crcs=True,
+                **self.more_settings,
             )
         )
         self.seen, self.assigned = [], 0
