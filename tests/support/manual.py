@@ -137,7 +137,9 @@ class Server:
         self.line = line
         self.log = pathlib.Path(process.workdir("server")) / "output"
         script = f"trap : INT\n{terminal.setup}{line}"  # the shell outlasts Ctrl-C and passes on the exit code
-        self.process = process.launch(["setsid", "bash", "-c", script], self.log, cwd=terminal.folder, stdin=stdin)
+        # A test that was started as a background job has inherited an ignored SIGINT.
+        argv = ["env", "--default-signal=INT", "setsid", "bash", "-c", script]
+        self.process = process.launch(argv, self.log, cwd=terminal.folder, stdin=stdin)
         atexit.register(self.signal, signal.SIGKILL)
 
     def signal(self, number):
