@@ -44,9 +44,12 @@ log_position followed_log::position() const { return {{files_.begin(), files_.en
 void followed_log::move_to(log_file& file, const std::string& name) {
   listing_.claim(name);
   file.name = name;
-  file.next.inode = listing_.files().at(name).inode;
-  if (has_compressed_name(name))
-    file.next.modified_ns = listing_.files().at(name).modified_ns;
+  const auto& stamp = listing_.files().at(name);
+  file.next.inode = stamp.inode;
+  if (has_compressed_name(name)) { // find_by_inode() trusts these two to describe the same file
+    file.next.modified_ns = stamp.modified_ns;
+    file.is_drained = file.is_drained && stamp == file.seen;
+  }
 }
 
 void followed_log::find_by_inode() {
@@ -60,8 +63,9 @@ void followed_log::find_by_inode() {
       const auto& stamp = listing_.files().at(name);
       if (!S_ISREG(stamp.mode) || !listing_.is_unclaimed(name) || (name == name_ && !file.is_latest))
         continue;
-      if (file.is_drained && has_compressed_name(name) && stamp.modified_ns == file.next.modified_ns)
-        file.seen = stamp; // saves decompressing it after a restart
+      if (file.is_drained && has_compressed_name(name) && stamp.modified_ns == file.next.modified_ns
+          && stamp != file.seen && (file.head.offset == 0 || listing_.open(name).matches(file.head)))
+        file.seen = stamp; // saves decompressing all of it after a restart
       if (stamp == file.seen || (file.head.offset + file.next.offset > 0 && file.is_in(listing_.open(name)))) {
         move_to(file, name);
         break;

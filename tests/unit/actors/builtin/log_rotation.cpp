@@ -241,6 +241,43 @@ CAF_TEST(a copy that lacks the last lines is not read again) {
   CAF_CHECK_EQUAL(run() + warnings, "3|");
 }
 
+CAF_TEST(a compressed file is finished even if the follower restarts before its turn) {
+  pattern = "*/app.log";
+  for (auto i = 0; i < 100; ++i)
+    append(std::to_string(i) + "/app.log", "1\n");
+  run();
+  follower.reset();
+  for (const auto& [name, position] : positions) {
+    append(name, "2\n");
+    rename(name, name + ".1");
+    append(name, "3\n");
+    compress(name + ".1");
+    fs::remove(root / (name + ".1"));
+  }
+  step();
+  follower.reset();
+  run();
+  CAF_CHECK_EQUAL(std::ranges::count_if(records, [](const auto& one) { return one.second == "1|2|3|"; }), 100);
+  CAF_CHECK_EQUAL(warnings, "");
+}
+
+CAF_TEST(a compressed file may reuse the inode and the time of another log) {
+  pattern = "*.log";
+  append("app.log", "1\n");
+  append("other.log", "other\n");
+  CAF_CHECK_EQUAL(run(), "1|");
+  follower.reset();
+  append("app.log", "2\n");
+  fs::last_write_time(root / "app.log", fs::last_write_time(root / "other.log"));
+  rename("app.log", "app.log.1");
+  rename("other.log", "other.log.1");
+  compress("other.log.1");
+  rename("other.log.1", "app.log.1.gz");
+  compress("app.log.1");
+  fs::remove(root / "app.log.1");
+  CAF_CHECK_EQUAL(run() + warnings, "2|");
+}
+
 CAF_TEST(a large gzip file is resumed and a damaged one reported) {
   pattern = "*.gz";
   std::string text;
