@@ -252,12 +252,17 @@ private:
     if (run)
       damage(scan_.files[i].path, run->position, run->reason + lost);
     else if (!lost.empty())
-      report_gap(i, position, lost);
+      report_gap(i, position, lost, next.sequence - first);
     open_runs_.clear();
   }
 
   /// Groups are lost that stood in an earlier file.
-  void report_gap(std::size_t i, std::uint64_t position, const std::string& lost) {
+  void report_gap(std::size_t i, std::uint64_t position, const std::string& lost, std::uint64_t count) {
+    // A removed spare leaves its number unused, so a damaged group is better evidence than a missing file.
+    auto damaged = std::find_if(open_runs_.rbegin(), open_runs_.rend(),
+                                [](auto& run) { return run.was_written || run.unreadable; });
+    if (count == 1 && damaged != open_runs_.rend())
+      return damage(scan_.files[damaged->file].path, damaged->position, damaged->reason + lost);
     auto after = scan_.last_file.value() + 1;
     auto here = scan_.files[i].number.value();
     for (auto number = after; number < here; ++number) {

@@ -155,6 +155,24 @@ CAF_TEST(a missing file in the middle or at the front is reported) {
   }
 }
 
+CAF_TEST(a damaged group is not blamed on a file number that was never used) {
+  simulated_file_system fs;
+  open(fs);
+  fs.plant_file(path(3), "");
+  auto log = open(fs);
+  for (int i = 0; i < 3; ++i) {
+    test::append(*log, {0, i, i + 1, std::string(7 * block_size_bytes, static_cast<char>('a' + i))});
+    CAF_REQUIRE(log->commit());
+  }
+  log.reset();
+  CAF_REQUIRE(!fs.content(path(2)));
+  const auto position = fs.content(path(1))->find(std::string(100, 'b'));
+  fs.flip_bit(path(1), position, 0);
+  open(fs);
+  CAF_CHECK_EQUAL(report.damage.size(), 1u);
+  CAF_CHECK(names(1, position / block_size_bytes * block_size_bytes));
+}
+
 CAF_TEST(a file of zeros in the middle or at the front is reported) {
   for (std::uint64_t n = 1; n < files.size(); ++n) {
     simulated_file_system fs;
