@@ -150,11 +150,14 @@ void cluster_watch::run() {
     return is_awaited ? tell(all_ready) : void();
   }
   startup_.use(**connected);
+  // Until every node has opened its ports, another cluster may be the one that answers there.
+  while (!awaited())
+    if (!pause(ready_interval_ms))
+      return;
   do {
-    auto brokers = awaited(); // only a later look counts: an earlier one may show a broker's previous run
     look((*connected)->admin());
-    if (brokers && !has_announced_)
-      announce_if_ready(*brokers);
+    if (!has_announced_)
+      announce_if_ready(*awaited());
     if (now().view && !startup_.is_done())
       apply_file((*connected)->admin());
   } while (pause(!startup_.is_done() || !now().view ? make_interval_ms

@@ -38,6 +38,7 @@ public:
   watched_cluster now() const;
   /// Sentences since the last time, each on something that has changed.
   std::vector<std::string> news();
+  /// To be called when all nodes have started; the cluster is not contacted before that.
   /// Reports "all nodes are ready" once these brokers are unfenced, which takes a moment after they have said so.
   void await_brokers(std::vector<std::int32_t> brokers);
   /// No further questions.

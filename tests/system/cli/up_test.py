@@ -105,6 +105,15 @@ def a_cluster_comes_up_with_its_topics_and_stops_in_order(folder):
 
 
 @cases.case
+def another_cluster_on_the_same_port_is_not_changed(folder):
+    with node.Node(pathlib.Path(folder) / "other") as other:
+        with Up(folder, "occupied", alone(other.port) + '[[topic]]\nname = "orders"\n', "--plain") as up:
+            check_equal(up.code(), 1, "exit code")
+            check("Address already in use" in up.text(), up.text())
+        check_equal(other.command("topic", "list"), [], "the other cluster's topics")
+
+
+@cases.case
 def ready_means_that_every_broker_is_unfenced(folder):
     nodes = cluster.Cluster(pathlib.Path(folder) / "unfenced")
     text = re.sub("data_directory.*\n", "", nodes.file.read_text())
