@@ -20,7 +20,7 @@ read_router::read_router(caf::event_based_actor* self, node_id node, peer_gate_a
   });
 }
 
-void read_router::route(std::shared_ptr<pending_read> read) {
+void read_router::route(std::shared_ptr<pending_read> read, bool is_paused) {
   auto found = board_->find(read->request.actor, read->request.instance);
   if (!found)
     return read->retry("no node runs instance " + std::to_string(read->request.instance));
@@ -36,7 +36,7 @@ void read_router::route(std::shared_ptr<pending_read> read) {
     return node == node_.value() ? deliver(std::move(read)) : forward(node_id{node}, read);
   auto why = "instance " + std::to_string(read->request.instance) + " is " + std::string{name(status.state)}
              + (status.last_error.empty() ? "" : ": " + status.last_error);
-  if (status.state == instance_state::paused || status.state == instance_state::failed)
+  if ((status.state == instance_state::paused && is_paused) || status.state == instance_state::failed)
     read->answer(refuse_read(wire::error_code::leader_not_available, std::move(why)));
   else
     read->retry(std::move(why));

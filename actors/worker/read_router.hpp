@@ -13,7 +13,8 @@ public:
               std::function<caf::actor(const std::string& actor)> local);
   ~read_router() { board_->set_reader({}); }
 
-  void route(std::shared_ptr<pending_read> read);
+  /// `is_paused` comes from the metadata, because the nodes report a resumed actor as paused for a moment.
+  void route(std::shared_ptr<pending_read> read, bool is_paused);
   void on(const peer_status& status) { calls_.on(status); }
   /// Of a message for which is_read_message() holds.
   void on(const peer_received& received);

@@ -51,7 +51,10 @@ public:
         [this](const metadata_update& update) { on_metadata(update); },
         [this](const peer_status& status) { on_peer_status(status); },
         [this](const peer_received& received) { on_peer_message(received); },
-        [this](state_read& asked) { reads_.route(std::move(asked.read)); },
+        [this](state_read& asked) {
+          const auto is_paused = paused_.contains(asked.read->request.actor);
+          reads_.route(std::move(asked.read), is_paused);
+        },
         [this](finish_work) {
           is_finishing_ = true;
           children_.stop(std::chrono::milliseconds{settings_.stop_timeout_ms}, [this] { self_->quit(); });
@@ -84,6 +87,7 @@ private:
 
   void read_definitions() {
     wanted_.clear();
+    paused_.clear();
     actor_directory::inputs_by_actor inputs;
     for (const auto& [actor, configs] : image_->actors()) {
       auto definition = metadata::parse_actor(actor, configs);
@@ -93,6 +97,8 @@ private:
       }
       if (!definition->inputs.empty())
         inputs[actor] = definition->inputs.front();
+      if (definition->paused)
+        paused_.insert(actor);
       if (can_run(*definition))
         wanted_.emplace(actor, std::move(*definition));
     }
@@ -322,6 +328,7 @@ private:
   connected_peers connected_{peer_protocol::features};
   std::shared_ptr<trial_gate> trials_ = std::make_shared<trial_gate>(settings_.gate != nullptr);
   std::map<std::int32_t, trial_claim> claims_; ///< of the connected nodes
+  std::set<std::string> paused_;               ///< including the actors that cannot run here
   std::optional<member_evictor> evictor_;
   std::shared_ptr<actor_directory> directory_ = std::make_shared<actor_directory>();
   read_router reads_{self_, settings_.node, settings_.gate, settings_.board,

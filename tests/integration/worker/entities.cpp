@@ -1,6 +1,7 @@
 #define CAF_SUITE entities
 #include "caf/test/unit_test.hpp"
 
+#include "actors/admin_client/actor_admin.hpp"
 #include "runtime/topology/actor_status.hpp"
 #include "tests/integration/worker/account.hpp"
 #include "tests/integration/worker/shop.hpp"
@@ -91,6 +92,18 @@ CAF_TEST(mistakes get clear errors) {
   CAF_CHECK(has_text(client.get("a", "k").error().detail, "is paused"));
   const auto text = cluster.ask("k", "1", 1s);
   CAF_CHECK(has_text(text, "is paused") && has_text(text, "may still take effect"));
+}
+
+CAF_TEST(a read right after a resume waits for the instance) {
+  bank cluster;
+  cluster.ask("k", "5");
+  for (const auto pause : {1'000ms, 1'030ms, 1'070ms}) {
+    CAF_REQUIRE(command::control_actor(cluster.admin, "a", command::actor_control::pause));
+    cluster.advance(pause);
+    CAF_REQUIRE(command::control_actor(cluster.admin, "a", command::actor_control::resume));
+    const auto read = cluster.client().get<int>("a", "k");
+    CAF_CHECK(read && *read == 5);
+  }
 }
 
 CAF_TEST(an entity tells another and a Kafka client asks with a header) {
