@@ -401,7 +401,8 @@ void peer_link_state::up(caf::strong_actor_ptr remote) {
   quality_->connected(announced_ && announced_->incarnation == connection_->who.incarnation,
                       monotonic_ns() / ns_per_ms);
   counters_->connected.set(1);
-  spdlog::info("peer_gate: connected with {} at {}", node_name(peer_), connection_->over->address());
+  spdlog::info("peer_gate: connected with {} at {}{}", node_name(peer_), connection_->over->address(),
+               channels_ ? fmt::format(" (peer_connections = {})", channels_->size() + 1) : "");
   environment_->welcome->let_in();
   announce(true, false, {});
 }

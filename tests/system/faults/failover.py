@@ -284,6 +284,7 @@ def rolling_restart(cycles):
     folder = pathlib.Path(process.workdir("rolling"))
     with cluster.Cluster(folder / "cluster", settings={"peer_connections": 4}) as made:
         writers, meters = start_load(made, folder)
+        check("(peer_connections = 4)" in made.members[0].log_text(), "the log lacks the number of connections")
         reader = Reader(made, folder)
         for _ in range(3 if cycles["failover"] >= 50 else 1):
             for member in made.members:
