@@ -84,6 +84,11 @@ result<void> check_permissions(admin_client& admin, const std::vector<needed_per
   return {};
 }
 
+bool is_hidden_topic(admin_client& admin, const std::string& topic) {
+  const auto allowed = check_permissions(admin, {{acl_operation::describe, acl_resource::topic, topic}});
+  return !allowed && allowed.error() == errc::permission_denied;
+}
+
 result<void> check_may_alter_cluster(admin_client& admin) {
   if (auto quorum = admin.describe_quorum(); !quorum && is_unavailable(quorum.error()))
     return fail(std::move(quorum));

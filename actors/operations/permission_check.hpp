@@ -18,6 +18,8 @@ struct needed_permission {
 
 /// A missing ACL is permission_denied, and any other error means that the permission is unknown.
 result<void> check_permissions(admin_client& admin, const std::vector<needed_permission>& needed);
+/// Whether the user may not describe the topic. A listing then lacks it even if it exists.
+bool is_hidden_topic(admin_client& admin, const std::string& topic);
 /// Also fails while the controller quorum has no leader.
 result<void> check_may_alter_cluster(admin_client& admin);
 /// Checks `operation` on the group, and Read on the topics of its offsets.

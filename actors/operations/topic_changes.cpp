@@ -59,7 +59,7 @@ result<admin_client::outcomes> expected_topic_deletions(admin_client& admin, con
                                       "delete.topic.enable", "false");
   admin_client::outcomes all;
   for (const auto& name : names)
-    if (std::ranges::count(*topics, name, &admin_client::topic_info::name) == 0)
+    if (std::ranges::count(*topics, name, &admin_client::topic_info::name) == 0 && !is_hidden_topic(admin, name))
       all.push_back({name, wire::error_code::unknown_topic_or_partition});
     else if (auto permission = deletion_permission(admin, name); !permission.ok())
       all.push_back(std::move(permission));

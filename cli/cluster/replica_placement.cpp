@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/placement_admin.hpp"
 #include "actors/admin_client/poll_timer.hpp"
+#include "actors/operations/permission_check.hpp"
 #include "cli/common/interruption.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/node_list_text.hpp"
@@ -48,7 +49,9 @@ result<placement> look_at_replicas(admin_client& client, const std::vector<std::
     return fail(std::move(there));
   for (auto& name : topics)
     if (std::none_of(there->begin(), there->end(), [&](auto& topic) { return topic.name == name; }))
-      return fail(errc::unknown_topic_or_partition, "there is no topic '" + name + "'");
+      return is_hidden_topic(client, name)
+                 ? fail(errc::permission_denied, "permission denied: this needs Describe on the topic '" + name + "'")
+                 : fail(errc::unknown_topic_or_partition, "there is no topic '" + name + "'");
   auto copies = client.list_reassignments();
   if (!copies)
     return fail(std::move(copies));

@@ -122,6 +122,14 @@ def a_viewer_can_change_nothing(source):
         broker.run("plan", broker.folder / "more.toml")
 
 
+@cases.case
+def a_dry_run_does_not_take_a_hidden_resource_for_a_missing_one(source):
+    with prepared(source) as broker:
+        broker.run(*"acl add --user other --topic * --group * --transactional-id * --cluster --operation all".split())
+        lines = [line for line, _, probe in STEPS if probe] + CLUSTER_CHANGES + ["topic delete old --if-exists"]
+        check_denied(broker, [[*words_of(line, broker, source), "--dry-run"] for line in lines])
+
+
 @cases.background
 def a_viewer_cannot_restart_a_mirror(_):
     with linked.single_node("primary", **ACLS) as primary, linked.single_node("standby", **ACLS) as standby:
