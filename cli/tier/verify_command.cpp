@@ -114,7 +114,8 @@ void print_verification(const streams& to, const verification& all, bool is_full
                                                     + std::to_string(one.end.value() - 1))
                      + ": " + one.message);
   if (all.is_intact())
-    to.out << (all.absent_topics.empty() ? "No damage found" : "No damage found in the other topics")
+    to.out << "Only the store was read. `troupe tier repair --dry-run` compares it with a running cluster.\n"
+           << (all.absent_topics.empty() ? "No damage found" : "No damage found in the other topics")
            << (is_full ? ".\n" : "; --full also reads the records.\n");
 }
 
