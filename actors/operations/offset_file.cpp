@@ -70,8 +70,8 @@ std::optional<offset_layout> take_offset_header(std::string_view& text) {
   return std::nullopt;
 }
 
-result<void> add_offset_row(admin_client::topic_offsets& offsets, const offset_cells& row,
-                            const offset_cells& columns) {
+result<void> add_offset_row(admin_client::topic_offsets& offsets, const offset_cells& row, const offset_cells& columns,
+                            std::string& group) {
   auto cell = [&](const char* name) {
     const auto index = static_cast<std::size_t>(std::ranges::find(columns, name) - columns.begin());
     return index < row.size() ? row[index] : std::string{};
@@ -79,6 +79,10 @@ result<void> add_offset_row(admin_client::topic_offsets& offsets, const offset_c
   if (row.size() > columns.size() || cell("topic").empty() || cell("partition").empty())
     return fail(errc::invalid_argument, "is not " + printable(strings::upper(strings::join(columns, ",")))
                                             + "; other columns need a header that names each of them once");
+  if (const auto named = cell("group"); group.empty())
+    group = named;
+  else if (!named.empty() && named != group)
+    return fail(errc::invalid_argument, "is of another group than the lines before it: keep the lines of one group");
   const auto partition = strings::to_number<std::int32_t>(cell("partition")).value_or(-1);
   const auto at = strings::to_number<std::int64_t>(cell("offset")).value_or(-1);
   if (const auto* name = partition < 0 ? "partition" : "offset"; partition < 0 || at < 0)
@@ -97,6 +101,7 @@ result<admin_client::topic_offsets> parse_offset_lines(std::string_view text) {
   const auto is_json = strings::trim(text).find_first_of("{[") == 0;
   admin_client::topic_offsets offsets;
   std::optional<offset_layout> header;
+  std::string group; // of the rows so far, if a column names it
   result<void> status;
   for (std::size_t number = 1; !text.empty(); ++number) {
     if (auto next = take_offset_header(text)) {
@@ -110,7 +115,7 @@ result<admin_client::topic_offsets> parse_offset_lines(std::string_view text) {
     const auto row =
         is_json && text.find_first_of("\r\n") != 0 ? take_json_row(text) : take_table_row(text, layout.separators);
     const auto added = row.and_then([&](const offset_cells& cells) {
-      return cells.empty() ? result<void>{} : add_offset_row(offsets, cells, layout.columns);
+      return cells.empty() ? result<void>{} : add_offset_row(offsets, cells, layout.columns, group);
     });
     if (!added && status)
       status = fail(errc::invalid_argument, "line " + std::to_string(number) + ' ' + added.error().detail);

@@ -20,6 +20,12 @@ std::optional<std::int64_t> parse_date(std::string_view text) {
   return std::nullopt;
 }
 
+/// YYYYMMDDhhmm or YYYYMMDDhhmmss of this century. As milliseconds, it would be a time in 1976 or after 2600.
+bool is_date_without_separators(const std::string& digits) {
+  return (digits.size() == 12 || digits.size() == 14) && digits.starts_with("20")
+         && parse_date(digits.substr(0, 4) + '-' + digits.substr(4, 2) + '-' + digits.substr(6, 2));
+}
+
 } // namespace
 
 result<start_point> parse_start(std::string_view text) {
@@ -30,7 +36,10 @@ result<start_point> parse_start(std::string_view text) {
     return start_point{end, 0};
   if (text.starts_with('@')) {
     auto time = config::parse_integer(text.substr(1));
-    if (auto unit = suspected_time_unit(time.value_or(0)); !unit.empty())
+    if (auto unit = is_date_without_separators(std::to_string(time.value_or(0)))
+                        ? "a date"
+                        : suspected_time_unit(time.value_or(0));
+        !unit.empty())
       return fail(errc::invalid_argument, "'" + std::string{text} + "' looks like " + std::string{unit}
                                               + ", but a number after @ is milliseconds since 1970: use @$(date "
                                                 "+%s%3N), or a time such as @2026-01-31T12:00:00Z");

@@ -26,6 +26,7 @@ def saved_offsets_survive_a_spreadsheet(broker):
         broker.run("group", "offsets", "saved", "--json").out + "\r\n",
         saved.replace(",", ";"),
         saved.replace("\n", "\r"),
+        "Group,Topic,Partition,Offset\nold,o,0,4\n,o,1,0\n",
         "offset, topic, partition\n4, o, 0\n,,\n",
         "TOPIC   OFFSET  PARTITION\no       4       0\n",
         "old offset\ttopic\tpartition\toffset\n\to\t0\t4\n",
@@ -40,6 +41,7 @@ def saved_offsets_survive_a_spreadsheet(broker):
         ("o,0,1.2E+9\no,1,0", "invalid offset '1.2E+9'"),
         ('topic,partition,offset,note\no,0,1,"a\no,1,0,b', "not closed"),
         ('{"topic": "o", "partition": 0}', "JSON object"),
+        ("group,topic,partition,offset\nsaved,o,0,1\nother,o,1,0", "line 3 is of another group"),
         (saved.encode("utf-16"), "UTF-16"),
     ):
         check_contains(broker.refused("group", "reset-offsets", "saved", "--to-file", "-", input=text, code=2), cause)
@@ -53,8 +55,15 @@ def a_time_in_another_unit_is_refused(broker):
     for time, at in ("1769860800000", 1), ("2026-01-31T13:00+01:00", 1), ("2026-01-31 12:00:00.001", 2):
         check_equal(reset(broker, "timed", "-t", "times", "--to", f"@{time}"), f"times,0,{at}\n", time)
     for command in "group reset-offsets timed --to", "consume times -e --from", "topic delete-records times --before":
-        for time in 1769860800, 20260131, 1769860800 * 10**6, 1769860800 * 10**9:
+        for time in 1769860800, 20260131, 202601311200, 20260131120000, 1769860800 * 10**6, 1769860800 * 10**9:
             check_contains(broker.refused(*command.split(), f"@{time}", code=2), "is milliseconds")
+
+
+@cases.case
+def a_quota_for_a_principal_gets_a_warning(broker):
+    quota = "producer_byte_rate=1MiB", "--dry-run"
+    check_contains(broker.run("quota", "set", "--user", "User:billing", *quota).err, "without 'User:'")
+    check_equal("User:" in broker.run("quota", "set", "--user", "billing", *quota).err, False, "a warning")
 
 
 @cases.case
