@@ -19,6 +19,8 @@ UNSENT = {
     "CreateAcls": ("acls/create", {"principals": "bob", "topics": "t", "producer": True}),
     "DeleteRecords": ("records/delete", {"name": "t", "offset": 2}),
     "DeleteTopics": ("topics/delete", {"name": "t"}),
+    "/subjects/": ("subjects/register", {"name": "t-value", "format": "AVRO", "schema": '"int"'}),
+    "DELETE": ("subjects/delete", {"name": "t-value"}),
 }
 
 
