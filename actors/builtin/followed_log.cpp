@@ -63,9 +63,14 @@ void followed_log::find_by_inode() {
       const auto& stamp = listing_.files().at(name);
       if (!S_ISREG(stamp.mode) || !listing_.is_unclaimed(name) || (name == name_ && !file.is_latest))
         continue;
-      if (file.is_drained && has_compressed_name(name) && stamp.modified_ns == file.next.modified_ns
-          && stamp != file.seen && (file.head.offset == 0 || listing_.open(name).matches(file.head)))
-        file.seen = stamp; // saves decompressing all of it after a restart
+      if (has_compressed_name(name) && stamp != file.seen) {
+        // Compression frees inodes, and the next log's compressed file often gets one of them.
+        const auto has_same_time = stamp.modified_ns == file.next.modified_ns;
+        if (!has_same_time && name != name_ && std::ranges::count(listing_.relatives_of(name_), name) == 0)
+          continue;
+        if (has_same_time && file.is_drained && (file.head.offset == 0 || listing_.open(name).matches(file.head)))
+          file.seen = stamp; // saves decompressing all of it after a restart
+      }
       if (stamp == file.seen || (file.head.offset + file.next.offset > 0 && file.is_in(listing_.open(name)))) {
         move_to(file, name);
         break;
