@@ -29,7 +29,8 @@ void check_options(std::string_view text, const overrides& changes) {
     return;
   }
   CHECK(!options.error().empty());
-  auto lines = 1 + static_cast<unsigned>(std::count(text.begin(), text.end(), '\n'));
+  const auto line_end = text.find('\n') == text.npos ? '\r' : '\n';
+  auto lines = 1 + static_cast<unsigned>(std::count(text.begin(), text.end(), line_end));
   for (auto& mistake : options.error()) {
     CHECK(!mistake.what.empty() && !mistake.message().empty());
     CHECK(mistake.where.line <= lines + 1);
