@@ -58,7 +58,9 @@ def the_log_with_records_wins():
 def a_replica_that_returns_too_late_sets_its_records_aside():
     with cluster.Cluster(process.workdir("late"), controllers=1) as made:
         late = lose_both_complete_replicas(made)
-        check_contains(made.run(*ELECT).err, "will lead", "broker 1 is not available, and loses whatever it has from offset 0 on")
+        check_contains(
+            made.run(*ELECT).err, "will lead", "broker 1 is not available, and loses whatever it has from offset 0 on"
+        )
         late.start()
         made.await_settled("orders")
         made.produce("orders", [one.upper() for one in RECORDS])
