@@ -10,6 +10,7 @@
 #include "actors/operations/tier/folder_use.hpp"
 #include "runtime/base/io_threads.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/object_store/object_store_checks.hpp"
 
 #include <troupe/security_admin.hpp>
 
@@ -45,6 +46,35 @@ result<saved_groups> replay_offsets_topic(const backup_reader& reader, backup& s
       return fail(std::move(replayed[i]));
   }
   return all;
+}
+
+/// A restored partition whose first head has not reached the store still has the records of its original there. The two
+/// may have diverged since, so it counts as damaged, and the operator decides.
+result<void> fall_back_to_originals(const backup_reader& reader, backup& source) {
+  backup originals{source.snapshot};
+  for (const auto& [name, stored] : source.topics) {
+    const auto& configs = stored.topic->configs;
+    const auto origin = configs.find(std::string{restored_from_key});
+    if (origin == configs.end() || !is_meant_to_be_stored(configs)
+        || metadata::is_set(configs, "remote.log.copy.disable") || !objects::is_valid_key(origin->second))
+      continue;
+    auto& original = originals.topics[name] = {stored.topic};
+    for (const auto& one : stored.partitions)
+      original.partitions.push_back({one.state.kind == metadata::tier_kind::none
+                                         ? origin->second + '/' + std::to_string(original.partitions.size()) + '/'
+                                         : ""});
+  }
+  return reader.load_states(originals).map([&] {
+    for (const auto& [name, original] : originals.topics)
+      for (std::size_t i = 0; i < original.partitions.size(); ++i)
+        if (const auto& found = original.partitions[i]; found.damage.empty() && found.state.has_records()) {
+          auto& own = source.topics.at(name).partitions[i];
+          own.state = found.state;
+          own.manifest = found.manifest;
+          own.damage = (own.damage.empty() ? "it has uploaded nothing" : own.damage)
+                       + "; the store still has the partition that it was restored from, in " + found.folder;
+        }
+  });
 }
 
 result<std::string> topic_config_value(admin_client& admin, const std::string& topic, std::string_view key) {
@@ -133,7 +163,9 @@ result<restore_source> read_restore_source(objects::object_store& store, const s
     return fail(std::move(stored));
   std::set<std::string> none;
   auto damaged =
-      reader.load_states(*stored).and_then([&] { return check_backups(reader, *stored, intact ? *intact : none); });
+      reader.load_states(*stored).and_then([&] { return fall_back_to_originals(reader, *stored); }).and_then([&] {
+        return check_backups(reader, *stored, intact ? *intact : none);
+      });
   auto schemas = damaged.and_then([&](const auto&) { return read_source_schemas(reader, *stored); });
   if (!is_chosen(metadata::schemas_topic_name))
     stored->topics.erase(std::string{metadata::schemas_topic_name});

@@ -126,6 +126,28 @@ def a_link_is_named_and_can_be_created_again():
 
 
 @cases.case
+def a_restored_topic_that_has_uploaded_nothing_comes_back_from_its_original():
+    store = new_store()
+    topics = {"events": TIERED, "table": COMPACTED}
+    with StoreCluster(store) as first:
+        for name, configs in topics.items():
+            first.produce_numbers(first.add_topic(name, configs, 2), range(7))
+        first.await_backup(*topics)
+        written = [first.records(name) for name in topics]
+    with StoreCluster(store) as second:
+        second.restore()
+        second.await_backup(*topics)
+        source = f"--cluster={second.cluster_id()}"
+        lost = second.folder_of("events").parent, second.folder_of("table")
+    for folder in lost:
+        shutil.rmtree(folder)
+    with StoreCluster(store) as third:
+        check_contains(str(third.restore(source, code=1)["problems"]), "events/1", "table/0", "was restored from")
+        third.restore(source, "--skip-damaged")
+        check_equal([third.records(name) for name in topics], written, "the records")
+
+
+@cases.case
 def a_dry_run_fails_as_the_restore_would():
     store = new_store()
     with StoreCluster(store) as source:
