@@ -57,7 +57,7 @@ std::vector<std::string> changes_between(const std::optional<cluster_view>& befo
 }
 
 cluster_watch::cluster_watch(std::vector<config::address> servers, std::vector<config::topic_entry> topics,
-                             config::topology other_resources, std::string command_config)
+                             config::topology other_resources, std::string command_config, bool awaits_nodes)
     : servers_(std::move(servers)), command_config_(std::move(command_config)),
       startup_(with_topics(std::move(other_resources), std::move(topics)), topology::plan_scope::additive,
                servers_.size(), [this](const std::string& text) { tell(text); }),
@@ -67,7 +67,7 @@ cluster_watch::cluster_watch(std::vector<config::address> servers, std::vector<c
   now_.topics_to_make = startup_.topics_left();
   is_watching_ = !servers_.empty();
   if (is_watching_)
-    thread_ = std::thread{[this] { run(); }};
+    thread_ = std::thread{[this, awaits_nodes] { run(awaits_nodes); }};
 }
 
 cluster_watch::~cluster_watch() {
@@ -136,7 +136,7 @@ bool cluster_watch::pause(std::int64_t duration_ms) {
   return ::poll(&stop, 1, static_cast<int>(duration_ms)) <= 0;
 }
 
-void cluster_watch::run() {
+void cluster_watch::run(bool awaits_nodes) {
   connection_arguments connection{.timeout_ms = question_timeout_ms, .command_config = command_config_};
   for (const auto& server : servers_)
     connection.servers.push_back(to_string(server));
@@ -151,13 +151,14 @@ void cluster_watch::run() {
   }
   startup_.use(**connected);
   // Until every node has opened its ports, another cluster may be the one that answers there.
-  while (!awaited())
+  while (awaits_nodes && !awaited())
     if (!pause(ready_interval_ms))
       return;
   do {
+    auto brokers = awaited(); // only a later look counts: an earlier one may show a broker's previous run
     look((*connected)->admin());
-    if (!has_announced_)
-      announce_if_ready(*awaited());
+    if (brokers && !has_announced_)
+      announce_if_ready(*brokers);
     if (now().view && !startup_.is_done())
       apply_file((*connected)->admin());
   } while (pause(!startup_.is_done() || !now().view ? make_interval_ms

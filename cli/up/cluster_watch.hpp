@@ -25,9 +25,9 @@ struct watched_cluster {
 
 class cluster_watch {
 public:
-  /// With no address nobody is asked.
+  /// With no address nobody is asked. With `awaits_nodes`, the cluster is not contacted before await_brokers().
   cluster_watch(std::vector<config::address> servers, std::vector<config::topic_entry> topics,
-                config::topology other_resources = {}, std::string command_config = {});
+                config::topology other_resources = {}, std::string command_config = {}, bool awaits_nodes = false);
   /// Waits for the question that is under way: a second or two.
   ~cluster_watch();
   cluster_watch(const cluster_watch&) = delete;
@@ -38,14 +38,13 @@ public:
   watched_cluster now() const;
   /// Sentences since the last time, each on something that has changed.
   std::vector<std::string> news();
-  /// To be called when all nodes have started; the cluster is not contacted before that.
   /// Reports "all nodes are ready" once these brokers are unfenced, which takes a moment after they have said so.
   void await_brokers(std::vector<std::int32_t> brokers);
   /// No further questions.
   void stop();
 
 private:
-  void run();
+  void run(bool awaits_nodes);
   void apply_file(admin_client& client);
   void look(admin_client& client);
   void announce_if_ready(const std::vector<std::int32_t>& brokers);

@@ -125,7 +125,7 @@ public:
   cluster_shell(const cluster_run& run, const streams& to)
       : run_(run), to_(to), supervisor_(processes_for(run), options_for(run)), log_begins_(run.nodes.size()),
         nodes_(board_nodes(run)),
-        watch_(servers_of(run), run.topics, run.declared, connection_to(run.nodes, run.file).command_config),
+        watch_(servers_of(run), run.topics, run.declared, connection_to(run.nodes, run.file).command_config, true),
         has_table_(!run.is_plain && ::isatty(STDOUT_FILENO) == 1) {}
 
   int run() {
