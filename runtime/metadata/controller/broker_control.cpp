@@ -122,6 +122,7 @@ register_broker_reply broker_control::admit(const register_broker& what,
 
 void broker_control::fence(const broker& known) {
   auto node = known.node;
+  liveness_.sessions().count_fencing(node, now_ms());
   broker_standing standing{image()};
   standing.set(node, false);
   add_changes(

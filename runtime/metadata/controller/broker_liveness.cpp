@@ -14,15 +14,17 @@ namespace {
 /// librdkafka 2.10 and later block in send_offsets_to_transaction if their cached group coordinator vanishes instead.
 constexpr std::int64_t coordinator_linger_ms = 1'000;
 
-/// Whether a replicated partition is below min.insync.replicas without the broker, and could use it.
-bool is_needed(const metadata_image& image, const controller_config& config, const broker& known) {
+/// Whether a partition with at least `replicas_min` replicas is below min.insync.replicas without the broker, and could
+/// use it.
+bool is_needed(const metadata_image& image, const controller_config& config, const broker& known,
+               std::size_t replicas_min = 2) {
   auto needed = false;
   image.for_each_topic([&](const topic& t) {
     if (needed)
       return;
     auto rules = config.defaults.rules_of(t, image);
     needed = std::ranges::any_of(t.partitions, [&](const partition& p) {
-      if (p.replicas.size() == 1 || !contains(known.fenced ? p.replicas : p.isr, known.node))
+      if (p.replicas.size() < replicas_min || !contains(known.fenced ? p.replicas : p.isr, known.node))
         return false;
       return p.leader == no_leader || std::ssize(p.isr) - contains(p.isr, known.node) < min_insync_of(rules, p);
     });
@@ -90,7 +92,13 @@ std::vector<silent_broker> broker_liveness::silent_brokers(const metadata_image&
 
 bool broker_liveness::is_held_back(const metadata_image& image, const controller_config& config, const broker& known,
                                    std::int64_t now_ms) const {
-  return sessions_.is_flapping(known.node, now_ms) && others_serve(image, known) && !is_needed(image, config, known);
+  if (!others_serve(image, known))
+    return false;
+  if (sessions_.is_flapping(known.node, now_ms))
+    return !is_needed(image, config, known);
+  // Its metadata would soon be stale again. This wait has no time limit, so unreplicated partitions end it too.
+  return sessions_.was_fenced_repeatedly(known.node) && known.sickness.cause != sickness_cause::network
+         && is_too_sick_to_follow(image, known) && !is_needed(image, config, known, 1);
 }
 
 bool broker_liveness::is_caught_up(const metadata_image& committed, const broker& known,

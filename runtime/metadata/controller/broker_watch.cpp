@@ -73,6 +73,17 @@ void broker_watch::report_fenced(node_id node) {
     found->second.is_out = true;
 }
 
+void broker_watch::count_fencing(node_id node, std::int64_t now_ms) {
+  if (auto found = sessions_.find(node); found != sessions_.end())
+    found->second.was_fenced_repeatedly =
+        std::exchange(found->second.fenced_ms, now_ms) > now_ms - recent_delays::window_ms;
+}
+
+bool broker_watch::was_fenced_repeatedly(node_id node) const {
+  auto found = sessions_.find(node);
+  return found != sessions_.end() && found->second.was_fenced_repeatedly;
+}
+
 void broker_watch::report_dead(node_id node, broker_epoch epoch) {
   if (auto found = sessions_.find(node); found != sessions_.end() && found->second.epoch == epoch)
     found->second.is_dead = true;

@@ -55,6 +55,8 @@ public:
   void report_stall(std::int64_t stall_ms, std::int64_t now_ms);
   /// The broker is being fenced without having asked for it.
   void report_fenced(node_id node);
+  /// The broker is being fenced, for whatever reason.
+  void count_fencing(node_id node, std::int64_t now_ms);
   void forget(node_id node) { sessions_.erase(node); }
 
   /// Whether it sent a heartbeat within the configured timeout, since this node leads.
@@ -76,6 +78,8 @@ public:
   bool hears_others(const metadata_image& image, node_id node, std::int64_t now_ms) const;
   /// Whether it was fenced for silence repeatedly, and its heartbeats have not been regular for long enough since.
   bool is_flapping(node_id node, std::int64_t now_ms) const;
+  /// Whether its last two fencings were less than a minute apart.
+  bool was_fenced_repeatedly(node_id node) const;
   /// Whether it has been registered for `settle_ms`, and back for a multiple of that after repeated fencing.
   bool has_settled(const broker& b, std::int64_t settle_ms, std::int64_t now_ms) const;
 
@@ -99,6 +103,8 @@ private:
     std::int64_t regular_since_ms = 0;
     std::int64_t back_ms = 0;  // when its last outage ended
     std::int64_t relapses = 0; // the recent outages before that one
+    std::int64_t fenced_ms = std::numeric_limits<std::int64_t>::min();
+    bool was_fenced_repeatedly = false;
   };
   void note_gap(session& s, std::int64_t now_ms) const;
   bool adapts() const { return timeout_max_ms_ > timeout_ms_; }

@@ -14,6 +14,17 @@ struct combined_nodes : liveness_fixture {
     pass(time_ms - 100, {1, 2});
     pass(100, all);
   }
+
+  /// Broker 3 asks to be fenced, and withdraws that a second later.
+  void fall_behind() {
+    heartbeat(3, false, true);
+    pass(900, {1, 2});
+    pass(100, all);
+  }
+
+  void report(sickness_cause cause, bool is_over = false) {
+    run<fencing_reply>(report_sickness{node_id{3}, epoch_of(3), {cause}, is_over});
+  }
 };
 
 } // namespace
@@ -101,6 +112,46 @@ CAF_TEST(a flapping broker is unfenced at once when a partition needs it) {
   CAF_CHECK(is_fenced(3));
   fence(2);
   CAF_CHECK(!heartbeat(3).is_fenced);
+}
+
+CAF_TEST(a sick broker that is fenced twice within a minute stays fenced until it is healthy) {
+  spread("a", {3, 1, 2});
+  for (auto cause : {sickness_cause::slow_disk, sickness_cause::full_disk, sickness_cause::stale_metadata})
+    for (auto begins_with_silence : {false, true}) {
+      report(cause);
+      begins_with_silence ? gap(2'000) : fall_behind();
+      CAF_CHECK(!is_fenced(3));
+      fall_behind();
+      pass(120'000, all);
+      CAF_CHECK(is_fenced(3));
+      report(cause, true);
+      CAF_CHECK(!heartbeat(3).is_fenced);
+    }
+}
+
+CAF_TEST(a sick broker is not held back from a partition that has no other replica) {
+  spread("a", {3});
+  report(sickness_cause::slow_disk);
+  fall_behind();
+  fall_behind();
+  CAF_CHECK(!is_fenced(3));
+}
+
+CAF_TEST(a sick broker is unfenced at once when min insync replicas depends on it) {
+  spread("a", {3, 1, 2});
+  report(sickness_cause::slow_disk);
+  fall_behind();
+  fall_behind();
+  CAF_CHECK(is_fenced(3));
+  fence(2);
+  CAF_CHECK(!heartbeat(3).is_fenced);
+}
+
+CAF_TEST(a wrong clock keeps no broker fenced) {
+  report(sickness_cause::clock);
+  fall_behind();
+  fall_behind();
+  CAF_CHECK(!is_fenced(3));
 }
 
 CAF_TEST(leaderships return later to a broker that has flapped) {
