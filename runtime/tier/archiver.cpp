@@ -15,14 +15,18 @@ constexpr std::int64_t blocked_pause_ms = 500;
 constexpr std::int64_t eager_pause_ms = 100;
 constexpr std::int64_t watch_pause_max_ms = 60'000;
 constexpr std::size_t upload_read_bytes = 1 * limits::mib;
+/// Well below the sequences that `tier attach` skips to stay above the last commits of another history.
+constexpr std::uint64_t rewrite_pauses_max = 250;
 
 } // namespace
 
 struct archiver::upload {
   manifest_draft draft;
   std::uint64_t previous = 0;
+  std::uint64_t sequence = 0; ///< of its commit, and in the keys of its objects
   metadata::writer_token writer;
   bool wants_data = false;
+  bool is_rewrite = false;
   offset commit_end{0}; ///< no commit ends below it
   offset limit{0};
   std::optional<object_builder> builder{};
@@ -139,6 +143,11 @@ void archiver::settle_proposal() {
   manifest_ = std::move(ended.content);
   manifest_key_ = state_->manifest;
   is_manifest_lost_ = may_leave_objects_ = false;
+  if (paused_rewrite_) {
+    paused_rewrite_->draft.rebase(*manifest_, manifest_key_);
+    paused_rewrite_->previous = ended.state.sequence;
+    paused_rewrite_->commit_end = std::max(paused_rewrite_->commit_end, ended.state.end);
+  }
   for (auto& key : ended.dropped) {
     if (key.ends_with(page_suffix))
       sweeper_.search_soon();
@@ -164,6 +173,10 @@ void archiver::send_commit() {
 // --- planning ---
 
 void archiver::take_step() {
+  if (paused_rewrite_ && (paused_rewrite_->previous != state_->sequence || !is_ready_to_write())) {
+    paused_rewrite_.reset();
+    may_leave_objects_ = true;
+  }
   if (goal_.kind != state_->kind && goal_.is_leading && !refuses_writes())
     change_kind();
   else if (!state_ || (!succession_.is_settled() && succession_.is_patient())) // the state may yet be replaced
@@ -174,6 +187,8 @@ void archiver::take_step() {
     return;
   else if (!has_head())
     write_head();
+  else if (paused_rewrite_)
+    resume_rewrite();
   else if (!others_.empty() && ports_.now_ms() >= watch_at_ms_)
     watch_other_heads();
   else if (state_->is_tiered() && log_.log_start() > state_->end)
@@ -205,7 +220,7 @@ void archiver::change_kind() {
   auto start = std::max(log_.log_start(), state_->kind == tier_kind::backup ? offset{0} : state_->start);
   wanted_start_ = offset{0};
   propose({.kind = goal_.kind,
-           .sequence = state_->sequence + 1,
+           .sequence = next_sequence(),
            .start = start,
            .end = start,
            .last_epoch = log_.epoch_at(start - 1),
@@ -308,10 +323,10 @@ void archiver::apply_retention_without_store() {
 
 bool archiver::is_restored() const { return !state_->manifest.empty() && !state_->manifest.starts_with(start_.folder); }
 
+bool archiver::is_backup_usable() const { return !is_restored() && !is_manifest_lost_ && continues(log_, *state_); }
+
 bool archiver::needs_rewrite() const {
-  return state_->kind == tier_kind::backup
-         && (log_.compacted_end() > manifest_->compacted_end || is_restored() || is_manifest_lost_
-             || !continues(log_, *state_));
+  return state_->kind == tier_kind::backup && (log_.compacted_end() > manifest_->compacted_end || !is_backup_usable());
 }
 
 // A restored or adopted manifest is copied at once: its writer may remove it.
@@ -335,22 +350,41 @@ bool archiver::is_upload_due() const {
   auto is_pending = goal_.stable_end > state_->end;
   if (needs_rewrite()) // a copy that ends below the compacted end would lack the keys whose records lie above it
     return goal_.stable_end >= std::max(log_.compacted_end(), std::min(state_->end, log_.log_end()))
-           && (now_ms >= rewrite_at_ms_ || (is_pending && (goal_.is_eager || now_ms >= schedule_.due_ms())));
-  if (!is_pending || goal_.is_eager || now_ms >= schedule_.due_ms())
+           && (now_ms >= rewrite_at_ms_ || are_records_due());
+  if (!is_pending || are_records_due())
     return is_pending;
   auto ready_bytes = log_.size_above(state_->end).estimated_bytes - log_.size_above(goal_.stable_end).estimated_bytes;
   return state_->is_tiered()
          && (ready_bytes >= ports_.options.object_bytes || (goal_.is_urgent && now_ms >= urgent_at_ms_));
 }
 
+bool archiver::are_records_due() const {
+  return goal_.stable_end > state_->end && (goal_.is_eager || ports_.now_ms() >= schedule_.due_ms());
+}
+
+// The old copy takes no records that compaction has passed: the tombstones for its keys may be gone from them.
+bool archiver::should_pause(const upload& work) const {
+  return work.is_rewrite && work.wants_data && work.previous == state_->sequence && work.previous + 1 < work.sequence
+         && are_records_due() && is_ready_to_write() && is_backup_usable() && work.draft.end() < state_->end
+         && std::max(log_.log_start(), log_.compacted_end()) <= state_->end;
+}
+
 // --- uploads ---
+
+void archiver::note_upload() {
+  if (std::exchange(may_leave_objects_, true))
+    sweeper_.search_soon();
+}
 
 archiver::upload_ptr archiver::new_upload(bool with_data) {
   trim_at_ms_.reset();
-  if (std::exchange(may_leave_objects_, true))
-    sweeper_.search_soon();
-  return std::make_shared<upload>(
-      upload{{*manifest_, *state_, start_.folder}, state_->sequence, state_->history.writer(), with_data});
+  note_upload();
+  auto work = std::make_shared<upload>(upload{
+      {*manifest_, *state_, start_.folder}, state_->sequence, next_sequence(), state_->history.writer(), with_data});
+  // Compaction, here or on the replica that this one copied, may have removed a key in favour of any later record.
+  if (state_->kind == tier_kind::backup)
+    work->commit_end = goal_.stable_end;
+  return work;
 }
 
 // Retention ran on this replica before tiering began, or it has lost segments. Empty batches stand for what is gone,
@@ -365,19 +399,35 @@ void archiver::bridge_gap() {
 
 void archiver::begin_upload(bool with_data) {
   auto work = new_upload(with_data);
-  // Compaction, here or on the replica that this one copied, may have removed a key in favour of any later record.
-  if (state_->kind == tier_kind::backup)
-    work->commit_end = goal_.stable_end;
-  if (with_data && needs_rewrite()) {
+  work->is_rewrite = with_data && needs_rewrite();
+  if (work->is_rewrite) {
     work->draft.restart(log_.log_start(), log_.compacted_end());
     rewrite_at_ms_ = ports_.now_ms() + ports_.options.upload_interval_ms;
+    // The commits of its pauses must stay below its sequence, or the sweeper would take its objects for orphans.
+    // Without a writer token, the next leader could not remove objects with a sequence that it has not reached.
+    auto objects = log_.size_above(log_.log_start()).estimated_bytes / ports_.options.object_bytes;
+    auto pauses = work->writer == no_writer ? 0 : std::min<std::uint64_t>(objects, rewrite_pauses_max);
+    work->sequence = rewrite_sequence_ = std::max(work->sequence, work->previous + 1 + pauses);
   }
   urgent_at_ms_ = ports_.now_ms() + urgent_pause_ms;
   continue_upload(work);
 }
 
+void archiver::pause_rewrite(upload_ptr work) {
+  paused_rewrite_ = std::move(work);
+  may_leave_objects_ = false;
+  auto extension = new_upload(true);
+  extension->sequence = extension->previous + 1;
+  continue_upload(extension);
+}
+
+void archiver::resume_rewrite() {
+  note_upload();
+  continue_upload(std::exchange(paused_rewrite_, nullptr));
+}
+
 object_id archiver::next_id(const upload& work) {
-  return {work.previous + 1, start_.epoch, nonce_of(work.writer, random_.next())};
+  return {work.sequence, start_.epoch, nonce_of(work.writer, random_.next())};
 }
 
 void archiver::continue_upload(const upload_ptr& work) {
@@ -411,8 +461,10 @@ void archiver::continue_upload(const upload_ptr& work) {
     auto key = object_key(start_.folder, next_id(*work), manifest_suffix);
     ports_.store.put(key, {encode_manifest(draft.content())}, pacer_.then<void>([this, work, key] {
       pacer_.clear();
+      auto next = work->draft.state(key);
+      next.sequence = work->sequence;
       if (work->previous == state_->sequence)
-        propose(work->draft.state(key), std::make_shared<const manifest>(work->draft.content()), work->draft.dropped());
+        propose(std::move(next), std::make_shared<const manifest>(work->draft.content()), work->draft.dropped());
     }));
   }
 }
@@ -452,7 +504,10 @@ void archiver::put_object(const upload_ptr& work) {
     work->draft.add(entry, epochs);
     work->wants_data =
         state_->kind == tier_kind::backup && entry.end < std::max(work->commit_end, log_.compacted_end());
-    continue_upload(work);
+    if (should_pause(*work))
+      pause_rewrite(work);
+    else
+      continue_upload(work);
   });
   ports_.store.put(object_key(start_.folder, entry.id, data_suffix), std::move(content), std::move(done));
 }

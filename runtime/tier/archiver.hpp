@@ -4,6 +4,8 @@
 //
 // Nothing counts before its commit shows in the metadata. A step that fails is dropped and planned again from there.
 // The succession comes first, and decides when the partition may lead.
+//
+// The rewrite of a large backup pauses between its objects, so that new records can extend the old copy in time.
 #pragma once
 
 #include "runtime/base/random.hpp"
@@ -101,13 +103,20 @@ private:
   void apply_retention();
   void apply_retention_without_store();
   bool is_restored() const;
+  bool is_backup_usable() const;
   bool needs_rewrite() const;
   bool needs_trimming() const;
   bool may_upload() const;
   bool is_upload_due() const;
+  bool are_records_due() const;
+  bool should_pause(const upload& work) const;
+  std::uint64_t next_sequence() const { return std::max(state_->sequence + 1, rewrite_sequence_); }
+  void note_upload();
   upload_ptr new_upload(bool with_data);
   void bridge_gap();
   void begin_upload(bool with_data);
+  void pause_rewrite(upload_ptr work);
+  void resume_rewrite();
   void continue_upload(const upload_ptr& work);
   void read_more(const upload_ptr& work);
   void put_object(const upload_ptr& work);
@@ -136,6 +145,8 @@ private:
   std::optional<std::pair<std::uint64_t, offset>> sent_; ///< the sequence and start in the last commit
   std::int64_t resend_at_ms_ = 0;
   std::int64_t rewrite_at_ms_ = 0;
+  std::uint64_t rewrite_sequence_ = 0; ///< of the last rewrite; if that failed, its objects go once a commit reaches it
+  upload_ptr paused_rewrite_;
   std::int64_t urgent_at_ms_ = 0;
   upload_schedule schedule_;
   step_pacer pacer_{ports_};

@@ -41,6 +41,12 @@ void manifest_draft::restart(offset start, offset compacted_end) {
   state_.last_epoch = no_leader_epoch;
 }
 
+void manifest_draft::rebase(const manifest& committed, std::string key) {
+  dropped_ = {std::move(key)};
+  for (const auto& one : committed.parts)
+    dropped_.push_back(committed.key_of(one));
+}
+
 void manifest_draft::follow_transactions(const bytes& slice) {
   auto& unfinished = content_.unfinished;
   for (record::batch_cursor batches{slice.view()}; auto batch = batches.next();) {

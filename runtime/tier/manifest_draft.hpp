@@ -13,6 +13,8 @@ public:
 
   /// Drops all parts, for a backup that is written again from `start`.
   void restart(offset start, offset compacted_end);
+  /// After restart(): the draft now replaces `committed`, a longer copy of the old backup, which is stored as `key`.
+  void rebase(const manifest& committed, std::string key);
   /// Notes the transactions that begin and end in these batches of the next object.
   void follow_transactions(const bytes& slice);
   /// At the end of that object, which is at or below the last stable offset of the log that `aborted` is from.

@@ -206,6 +206,17 @@ struct tier_rig : metadata::controller_fixture {
     append(record::build_marker({transactional(producer), producer_epoch{0}, commits, 0}, clock.wall()));
   }
 
+  /// Raises the compacted end to `end`, or else to the end of that segment. The batches stay as they are.
+  void compact_oldest_segment(std::optional<offset> end = {}) {
+    log.options({.segment_bytes = 10'000, .compacts = true});
+    auto order = log.next_compaction(clock.wall(), log.log_end()).value();
+    const auto& oldest = order.segments.front();
+    log.add_compacted(
+        {{}, order.round, {oldest.name()}, {oldest.base, 1, no_timestamp, {}, 1}, end.value_or(oldest.end)},
+        clock.wall());
+    carry_out(log.next_replacement());
+  }
+
   void remove_local(offset before) {
     CHECK(log.evict_copy({before}, log.log_end()).has_value());
     carry_out(log.next_deletion(log.log_end()));

@@ -174,12 +174,7 @@ CAF_TEST(aborted records that compaction removes during an upload stay aborted i
     rig.goal.is_eager = true;
     rig.also_advance = [&rig, steps = moment]() mutable {
       if (steps-- == 0) {
-        rig.log.options({.segment_bytes = 10'000, .compacts = true});
-        auto order = rig.log.next_compaction(rig.clock.wall(), rig.log.log_end()).value();
-        const auto& oldest = order.segments.front();
-        rig.log.add_compacted({{}, order.round, {oldest.name()}, {oldest.base, 1, no_timestamp, {}, 1}, oldest.end},
-                              rig.clock.wall());
-        rig.carry_out(rig.log.next_replacement());
+        rig.compact_oldest_segment();
         rig.batches.erase(rig.batches.begin());
       }
       return INT64_MAX;
@@ -210,12 +205,7 @@ CAF_TEST(a backup is written again after compaction or the loss of its manifest)
   CAF_CHECK(keys() == reachable());
   auto second = keys(".data");
   CAF_CHECK(!second.contains(*first.begin()));
-  log.options({.segment_bytes = 10'000, .compacts = true});
-  auto order = log.next_compaction(clock.wall(), log.log_end()).value();
-  const auto& oldest = order.segments.front();
-  log.add_compacted({{}, order.round, {oldest.name()}, {oldest.base, 1, no_timestamp, {}, 1}, oldest.end},
-                    clock.wall());
-  carry_out(log.next_replacement());
+  compact_oldest_segment();
   settle();
   CAF_CHECK(!keys(".data").contains(*second.begin()));
   CAF_CHECK(store_equals_log());
