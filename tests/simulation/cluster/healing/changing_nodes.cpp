@@ -89,8 +89,18 @@ protected:
     return {{node(*restarts_).id()}};
   }
 
+  /// A manual reassignment pins its partition, and the balancer does not move that for even counts.
+  void unpin_partitions() {
+    image().for_each_topic([this](const metadata::topic& topic) {
+      for (std::int32_t i = 0; i < std::ssize(topic.partitions); ++i)
+        if (topic.find_partition(partition_id{i})->pinned)
+          operator_->unpin(topic.name, i);
+    });
+  }
+
   void undrain(int place) {
     operator_->set_drained(node(place).id(), false);
+    unpin_partitions();
     auto refills = node(place).options().auto_balance;
     parts_.run_until("the undrain", reaction_max_ms(), [&]() -> std::string {
       return !operator_->is_done() ? " it was not accepted;" : refills ? imbalance() : "";
@@ -146,6 +156,7 @@ public:
   fault_began begin() override {
     note(spare(), "joins");
     parts_.nodes.bring_in(spare());
+    unpin_partitions();
     return with_a_restart();
   }
 

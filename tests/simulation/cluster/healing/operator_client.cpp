@@ -10,6 +10,12 @@ void operator_client::set_drained(node_id broker, bool is_drained) {
   (is_drained ? request.drain : request.undrain).push_back(broker.value());
 }
 
+void operator_client::unpin(const std::string& topic, std::int32_t partition) {
+  auto& request = placement_ ? *placement_ : placement_.emplace();
+  request.timeout_ms = 5'000;
+  request.pins.push_back({topic, partition, false});
+}
+
 void operator_client::act() {
   auto node = waits_for_answers() ? -1 : any_node();
   if (node >= 0 && placement_)

@@ -1,4 +1,4 @@
-// Watches who votes in the metadata quorum, and drains or undrains a broker when told to.
+// Watches who votes in the metadata quorum, and changes drains and pins when told to.
 #pragma once
 
 #include "runtime/wire/partition_reassignments.hpp"
@@ -15,6 +15,8 @@ public:
 
   /// Repeats the request until it is accepted.
   void set_drained(node_id broker, bool is_drained);
+  /// Adds this to the request that is about to be sent, or begins one.
+  void unpin(const std::string& topic, std::int32_t partition);
   bool is_done() const override { return !placement_; }
   /// As last described.
   const std::set<node_id>& voters() const { return voters_; }
