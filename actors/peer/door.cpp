@@ -149,7 +149,7 @@ void door::wait() {
     if (events == 0 || whose[i]->over)
       continue;
     if (whose[i]->shake.wanted_events() == 0 && (events & (POLLERR | POLLHUP | POLLNVAL)) != 0)
-      end(*whose[i], "it closed the connection");
+      end(*whose[i], std::string{closed_by_other});
     else
       advance(*whose[i]);
   }
@@ -460,6 +460,8 @@ void door::log_refusal(const attempt& one, const std::string& why) {
     spdlog::warn("peer_gate: no connection with the seed {}: {}{}", one.address, why, again);
   else if (one.outgoing)
     spdlog::warn("peer_gate: no connection with node {} at {}: {}{}", one.node.value(), one.address, why, again);
+  else if (why == closed_by_other) // a port check, or a node that has another connection with this one by now
+    spdlog::debug("peer_gate: {} left during the handshake{}", one.address, again);
   else
     spdlog::warn("peer_gate: refused a connection from {}: {}{}", one.address, why, again);
 }

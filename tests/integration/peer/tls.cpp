@@ -6,6 +6,7 @@
 #include "tests/integration/peer/peer_node.hpp"
 #include "tests/integration/peer/raw_client.hpp"
 #include "tests/integration/peer/test_certificates.hpp"
+#include "tests/support/captured_log.hpp"
 #include "tests/support/sanitizers.hpp"
 #include "tests/support/wall_time.hpp"
 
@@ -216,6 +217,21 @@ CAF_TEST(one connection that is closed in its handshake says nothing of TLS) {
   accepted.value().reset();
   CAF_CHECK(plain.in().wait_for_sentence(node_id{1}, "closed"));
   CAF_CHECK(!plain.in().wait_for_sentence(node_id{1}, "TLS", 0ms));
+}
+
+CAF_TEST(a dialer that hangs up is not logged as refused) {
+  const test::captured_log log;
+  for (const auto& settings : {secured(1), settings_of(1)}) {
+    peer_node one{settings};
+    raw_client hangs_up{one.port()};
+    ::shutdown(hangs_up.descriptor(), SHUT_WR);
+    CAF_CHECK(hangs_up.is_closed());
+    raw_client stranger{one.port()};
+    stranger.send("GET / HTTP/1.1\r\n\r\n");
+    CAF_CHECK(stranger.is_closed());
+  }
+  CAF_CHECK_EQUAL(log.count("it closed the connection"), 0u);
+  CAF_CHECK_EQUAL(log.count("refused a connection"), 2u);
 }
 
 CAF_TEST(bytes that are no TLS are refused and cost nothing) {
