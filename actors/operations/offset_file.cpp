@@ -54,7 +54,8 @@ result<offset_cells> take_json_row(std::string_view& text) {
   const auto object = security::parse_json(take_rest_of_line(text));
   if (!std::ranges::all_of(offset_columns, [&](const char* name) { return object.contains(name); }))
     return fail(errc::invalid_argument, R"(is not one JSON object with "topic", "partition" and "offset")");
-  return offset_cells{security::text_field(object, "topic"), object["partition"].dump(), object["offset"].dump()};
+  return offset_cells{security::text_field(object, "topic"), object["partition"].dump(), object["offset"].dump(),
+                      security::text_field(object, "group")};
 }
 
 std::optional<offset_layout> take_offset_header(std::string_view& text) {
@@ -111,7 +112,8 @@ result<admin_client::topic_offsets> parse_offset_lines(std::string_view text) {
       continue;
     }
     static const offset_layout plain;
-    const auto& layout = header ? *header : plain;
+    static const offset_layout json_lines{.columns = {"topic", "partition", "offset", "group"}};
+    const auto& layout = header ? *header : is_json ? json_lines : plain;
     const auto row =
         is_json && text.find_first_of("\r\n") != 0 ? take_json_row(text) : take_table_row(text, layout.separators);
     const auto added = row.and_then([&](const offset_cells& cells) {

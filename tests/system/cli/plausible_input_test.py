@@ -42,6 +42,10 @@ def saved_offsets_survive_a_spreadsheet(broker):
         ('topic,partition,offset,note\no,0,1,"a\no,1,0,b', "not closed"),
         ('{"topic": "o", "partition": 0}', "JSON object"),
         ("group,topic,partition,offset\nsaved,o,0,1\nother,o,1,0", "line 3 is of another group"),
+        (
+            '{"group":"a","topic":"o","partition":0,"offset":1}\n{"group":"b","topic":"o","partition":1,"offset":0}',
+            "line 2 is of another group",
+        ),
         (saved.encode("utf-16"), "UTF-16"),
     ):
         check_contains(broker.refused("group", "reset-offsets", "saved", "--to-file", "-", input=text, code=2), cause)
