@@ -96,8 +96,8 @@ bool broker_liveness::is_held_back(const metadata_image& image, const controller
     return false;
   if (sessions_.is_flapping(known.node, now_ms))
     return !is_needed(image, config, known);
-  // Its metadata would soon be stale again. This wait has no time limit, so unreplicated partitions end it too.
-  return sessions_.was_fenced_repeatedly(known.node) && known.sickness.cause != sickness_cause::network
+  // Its metadata would soon be stale again. This wait is much longer, so unreplicated partitions end it too.
+  return sessions_.was_fenced_repeatedly(known.node, now_ms) && known.sickness.cause != sickness_cause::network
          && is_too_sick_to_follow(image, known) && !is_needed(image, config, known, 1);
 }
 

@@ -79,9 +79,10 @@ void broker_watch::count_fencing(node_id node, std::int64_t now_ms) {
         std::exchange(found->second.fenced_ms, now_ms) > now_ms - recent_delays::window_ms;
 }
 
-bool broker_watch::was_fenced_repeatedly(node_id node) const {
+bool broker_watch::was_fenced_repeatedly(node_id node, std::int64_t now_ms) const {
   auto found = sessions_.find(node);
-  return found != sessions_.end() && found->second.was_fenced_repeatedly;
+  return found != sessions_.end() && found->second.was_fenced_repeatedly
+         && found->second.fenced_ms > now_ms - recent_delays::window_ms;
 }
 
 void broker_watch::report_dead(node_id node, broker_epoch epoch) {

@@ -78,8 +78,8 @@ public:
   bool hears_others(const metadata_image& image, node_id node, std::int64_t now_ms) const;
   /// Whether it was fenced for silence repeatedly, and its heartbeats have not been regular for long enough since.
   bool is_flapping(node_id node, std::int64_t now_ms) const;
-  /// Whether its last two fencings were less than a minute apart.
-  bool was_fenced_repeatedly(node_id node) const;
+  /// Whether its last two fencings were less than a minute apart, and the last one less than a minute ago.
+  bool was_fenced_repeatedly(node_id node, std::int64_t now_ms) const;
   /// Whether it has been registered for `settle_ms`, and back for a multiple of that after repeated fencing.
   bool has_settled(const broker& b, std::int64_t settle_ms, std::int64_t now_ms) const;
 

@@ -122,11 +122,22 @@ CAF_TEST(a sick broker that is fenced twice within a minute stays fenced until i
       begins_with_silence ? gap(2'000) : fall_behind();
       CAF_CHECK(!is_fenced(3));
       fall_behind();
-      pass(120'000, all);
+      pass(50'000, all);
       CAF_CHECK(is_fenced(3));
       report(cause, true);
       CAF_CHECK(!heartbeat(3).is_fenced);
+      pass(10'000, all);
     }
+}
+
+CAF_TEST(a broker that stays sick returns after a minute so that its full disk can be relieved) {
+  report(sickness_cause::full_disk);
+  fall_behind();
+  fall_behind();
+  pass(58'900, all);
+  CAF_CHECK(is_fenced(3));
+  pass(100, all);
+  CAF_CHECK(!is_fenced(3));
 }
 
 CAF_TEST(a sick broker is not held back from a partition that has no other replica) {
