@@ -17,6 +17,8 @@ constexpr std::int64_t watch_pause_max_ms = 60'000;
 constexpr std::size_t upload_read_bytes = 1 * limits::mib;
 /// Well below the sequences that `tier attach` skips to stay above the last commits of another history.
 constexpr std::uint64_t rewrite_pauses_max = 250;
+/// The rewrite of a smaller backup takes little more time than an ordinary upload.
+constexpr std::size_t large_backup_objects = 4;
 
 } // namespace
 
@@ -97,6 +99,11 @@ std::int64_t archiver::due_ms() const {
 
 bool archiver::has_tried_manifest() const {
   return known_manifest() || !succession_.is_patient() || !pacer_.problem().empty();
+}
+
+std::int64_t archiver::compaction_delay_end_ms() const {
+  auto is_large = std::cmp_greater_equal(state_->size_bytes, large_backup_objects * ports_.options.object_bytes);
+  return is_large ? schedule_.due_ms() + ports_.options.upload_interval_ms : 0;
 }
 
 partition_report archiver::report() const {
@@ -362,7 +369,7 @@ bool archiver::are_records_due() const {
   return goal_.stable_end > state_->end && (goal_.is_eager || ports_.now_ms() >= schedule_.due_ms());
 }
 
-// The old copy takes no records that compaction has passed: the tombstones for its keys may be gone from them.
+// The old copy takes no records that compaction has passed: a restore relies on its manifest's compacted end.
 bool archiver::should_pause(const upload& work) const {
   return work.is_rewrite && work.wants_data && work.previous == state_->sequence && work.previous + 1 < work.sequence
          && are_records_due() && is_ready_to_write() && is_backup_usable() && work.draft.end() < state_->end

@@ -72,6 +72,8 @@ public:
   manifest_ptr known_manifest() const { return manifest_key_ == state_->manifest ? manifest_ : nullptr; }
   /// The store lacks it. For a backup, known_manifest() is an empty one then.
   bool is_manifest_lost() const { return is_manifest_lost_; }
+  /// Until then, compaction should leave the records alone that the backup lacks, or they must wait for a long rewrite.
+  std::int64_t compaction_delay_end_ms() const;
   partition_report report() const;
 
 private:

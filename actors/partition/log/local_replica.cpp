@@ -299,9 +299,11 @@ void local_replica::expire_if_due(bool leads) {
 void local_replica::compact_if_due() {
   replace_compacted(); // after a failure
   auto now = context_.expiry_wall();
-  auto order = log_->next_compaction(now, high_watermark(), replicated_end_);
+  auto bounds = whole_ ? whole_->compactable() : whole_log::compaction_bounds{};
+  auto order = log_->next_compaction(now, std::min(high_watermark(), bounds.end), replicated_end_);
   if (!order)
     return;
+  order->tombstones_end = std::min(order->tombstones_end, bounds.tombstones_end);
   if (context_.expires_markers() && context_.is_replicated())
     order->tombstones_needed_from = replicated_end_;
   if (auto manager = caf::actor_cast<compaction_sink>(context_.manager))

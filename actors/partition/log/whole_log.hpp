@@ -19,6 +19,11 @@ public:
     leader_epoch last_epoch; ///< of the record before `end`
   };
 
+  struct compaction_bounds {
+    offset end{INT64_MAX};            ///< no record from here on is compacted
+    offset tombstones_end{INT64_MAX}; ///< tombstones and transaction markers from here on stay
+  };
+
   virtual ~whole_log() = default;
 
   virtual offset start() const = 0;
@@ -31,6 +36,7 @@ public:
   virtual bool evict_local(offset end) const = 0;
   /// Only if outlasts_local(): why local records are being removed, for the node's log.
   virtual std::string_view deletion_cause() const = 0;
+  virtual compaction_bounds compactable() const { return {}; }
 
   /// False if the epoch ended below the local log, at an offset that is not known here.
   virtual bool knows_end_of(leader_epoch epoch) const = 0;

@@ -68,6 +68,7 @@ void leader_uploads::advance() {
   archiver_.advance(context_.role.state.tier, goal());
   whole_.set_manifest(archiver_.is_manifest_lost() ? nullptr : archiver_.known_manifest());
   whole_.doubt_store(archiver_.is_manifest_lost());
+  whole_.delay_compaction(archiver_.compaction_delay_end_ms());
   timer_.set(archiver_.due_ms());
   if (reports_)
     publish_report();

@@ -124,6 +124,21 @@ std::string_view tiered_log::deletion_cause() const {
   return start() > local().log_start() ? "retention or DeleteRecords" : "they remain in the object store";
 }
 
+// A backup that has a key's value must get its tombstone too. A rewrite may copy the value and reach the tombstone much
+// later, so the leader removes only those whose values were gone when the last complete rewrite began.
+whole_log::compaction_bounds tiered_log::compactable() const {
+  const auto& tier = context_.tier();
+  if (tier.kind != metadata::tier_kind::backup || context_.wanted_tier() != tier.kind || !context_.environment.tier)
+    return {};
+  compaction_bounds bounds{.tombstones_end = tier.end};
+  if (context_.role.state.leader != context_.environment.self)
+    return bounds;
+  bounds.tombstones_end = std::min(tier.end, manifest_ ? manifest_->compacted_end : offset{0});
+  if (context_.now_ms() < compact_all_at_ms_)
+    bounds.end = tier.end;
+  return bounds;
+}
+
 bool tiered_log::evict_local(offset end) const {
   if (!context_.tier().is_tiered() || end > removable_end())
     return false;

@@ -19,6 +19,7 @@ public:
   offset removable_end() const override;
   bool evict_local(offset end) const override;
   std::string_view deletion_cause() const override;
+  compaction_bounds compactable() const override;
   bool knows_end_of(leader_epoch epoch) const override;
   storage::epoch_end end_offset_for(leader_epoch epoch) const override;
   leader_epoch epoch_at(offset at) const override;
@@ -35,6 +36,8 @@ public:
   void set_manifest(tier::manifest_ptr committed) { manifest_ = std::move(committed); }
   /// While the store lacks what it should have, the local records stay.
   void doubt_store(bool doubts) { doubts_store_ = doubts; }
+  /// Until then, the leader compacts only what its backup has.
+  void delay_compaction(std::int64_t until_ms) { compact_all_at_ms_ = until_ms; }
   /// Removes what the metadata say is deleted, and uploaded segments while the disk is filling.
   void trim_local(bool leads);
   /// The disk is filling, and the oldest segment is worth removing but not wholly uploaded.
@@ -58,6 +61,7 @@ private:
   bool doubts_store_ = false;
   offset tiered_end_;            ///< at the last trim_local()
   std::int64_t evict_at_ms_ = 0; ///< the disk is measured again before another segment goes
+  std::int64_t compact_all_at_ms_ = 0;
 };
 
 } // namespace troupe

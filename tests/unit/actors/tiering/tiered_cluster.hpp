@@ -14,10 +14,11 @@ public:
   static configs tiered() { return {{"remote.storage.enable", "true"}, {"local.retention.ms", "1"}}; }
   static configs compacted() { return {{"cleanup.policy", "compact"}}; }
 
-  explicit tiered_cluster(int nodes)
-      : whole_nodes(nodes, "object_store = 'file:///objects'\nremote_upload_interval_ms = 1000\n"
-                           "log_retention_check_interval_ms = 500\noffsets_topic_num_partitions = 1\n"
-                           "transaction_state_log_num_partitions = 1\n") {}
+  explicit tiered_cluster(int nodes, const std::string& uploads = "remote_upload_interval_ms = 1000\n")
+      : whole_nodes(nodes, uploads
+                               + "object_store = 'file:///objects'\n"
+                                 "log_retention_check_interval_ms = 500\noffsets_topic_num_partitions = 1\n"
+                                 "transaction_state_log_num_partitions = 1\n") {}
 
   objects::store_faults& store_faults() { return runtime.store.bucket().faults; }
 
