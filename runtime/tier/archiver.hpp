@@ -118,6 +118,8 @@ private:
   void bridge_gap();
   void begin_upload(bool with_data);
   void pause_rewrite(upload_ptr work);
+  void rebase_rewrite(const metadata::tier_state& extended);
+  void drop_outdated_rewrite();
   void resume_rewrite();
   void continue_upload(const upload_ptr& work);
   void read_more(const upload_ptr& work);
