@@ -37,8 +37,8 @@ void archiver::advance(const metadata::shared_tier_state& committed, const archi
   schedule_.observe(log_.log_end(), state_->end, ports_.now_ms()); // records behind an open transaction wait too
   if (state_->is_tiered())
     wanted_start_ = std::max(wanted_start_, goal.start);
-  if (auto next = proposal_ ? std::nullopt
-                            : succession_.advance({goal.writer, goal.owns_store, goal.is_detached}, goal.is_leading))
+  const store_standing cluster{goal.writer, goal.owns_store, goal.is_detached, goal.was_never_attached};
+  if (auto next = proposal_ ? std::nullopt : succession_.advance(cluster, goal.is_leading))
     propose(std::move(*next));
   if (!proposal_ && pacer_.may_begin())
     take_step();

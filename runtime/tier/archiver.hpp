@@ -51,6 +51,7 @@ struct archiver_goal {
   bool has_rival = false; ///< one has run beside this cluster
   bool owns_store = true;
   bool is_detached = false;
+  bool was_never_attached = false;
 };
 
 class archiver {

@@ -31,7 +31,7 @@ std::optional<metadata::tier_state> succession::advance(const store_standing& cl
   auto next = *state_;
   next.history = next_history();
   ++next.sequence;
-  if (has_listed_ && (!others_.has_undecided(cluster.writer) || (is_new() && cluster.is_owner))) {
+  if (has_listed_ && (!others_.has_undecided(cluster.writer) || (may_skip_heads() && cluster.is_owner))) {
     next.history.unchecked_epoch = no_leader_epoch;
     next.history.checked_sequence = 0;
     next.sequence = std::max(next.sequence, others_.highest_sequence() + 1);
@@ -52,7 +52,8 @@ bool succession::may_lead() const {
 }
 
 bool succession::is_undecided() const {
-  return has_listed_ && is_claimed() && others_.has_undecided(cluster_.writer) && (!is_new() || cluster_.is_detached);
+  return has_listed_ && is_claimed() && others_.has_undecided(cluster_.writer)
+         && (!may_skip_heads() || cluster_.is_detached);
 }
 
 bool succession::refuses_writes() const {

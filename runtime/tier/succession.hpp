@@ -19,6 +19,7 @@ struct store_standing {
   metadata::writer_token writer = no_writer;
   bool is_owner = true;
   bool is_detached = false;
+  bool was_never_attached = false; ///< so the operator has given up no history
 };
 
 class succession {
@@ -52,6 +53,8 @@ private:
   bool is_new() const {
     return !state_->history.is_checked() && state_->history.checked_sequence == 0 && !others_.share_first_commit();
   }
+  /// The heads in its folder may be of a history that `tier attach` has given up.
+  bool may_skip_heads() const { return is_new() && !cluster_.was_never_attached; }
   leader_epoch first_unchecked_epoch() const;
 
   const tier_ports& ports_;

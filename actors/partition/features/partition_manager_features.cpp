@@ -24,7 +24,9 @@ void partition_manager_state::update_features(const metadata_update& update) {
   if (const auto& tier = settings_.environment.tier) {
     tier->resources->writer = update.image->store_writer();
     tier->resources->owns_store = update.image->owns_store();
-    tier->resources->is_detached = update.image->store_ownership().is_detached();
+    const auto& ownership = update.image->store_ownership();
+    tier->resources->is_detached = ownership.is_detached();
+    tier->resources->was_never_attached = ownership.generation > 0 && ownership.era() == 0;
   }
   find_cached_topics(update,
                      !plays_ || update.delta->everything || update.delta->broker_configs || update.delta->cluster);

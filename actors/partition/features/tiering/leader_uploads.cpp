@@ -60,6 +60,7 @@ tier::archiver_goal leader_uploads::goal() const {
   wanted.has_rival = shared.has_rival;
   wanted.owns_store = shared.owns_store;
   wanted.is_detached = shared.is_detached;
+  wanted.was_never_attached = shared.was_never_attached;
   return wanted;
 }
 

@@ -92,6 +92,21 @@ CAF_TEST(a copy from before the first comparison with the store does not skip it
   CAF_CHECK(has_future());
 }
 
+CAF_TEST(a copy from before the first commit skips newer heads only if an operator may have given them up) {
+  for (auto was_never_attached : {true, false}) {
+    rolled_back rig;
+    rig.goal.was_never_attached = was_never_attached;
+    rig.roll_back_log(offset{0});
+    rig.start_from({});
+    rig.await_leading();
+    rig.settle();
+    CAF_CHECK_EQUAL(rig.current().refuses_writes(), was_never_attached);
+    CAF_CHECK_EQUAL(rig.reports("troupe tier attach"), was_never_attached);
+    CAF_CHECK_EQUAL(rig.current().report().has_other_history, !was_never_attached);
+    CAF_CHECK(rig.has_future());
+  }
+}
+
 CAF_TEST(a head with the same content is no other history) {
   start_from(newer);
   await_leading();
