@@ -26,6 +26,7 @@ add_library(simulation-cluster-checkers STATIC
 target_link_libraries(simulation-cluster-checkers PUBLIC simulation-parts)
 set(parts simulation-workloads simulation-links simulation-disasters)
 target_link_libraries(simulation-cluster PRIVATE ${parts})
+target_link_options(simulation-cluster PRIVATE LINKER:--wrap=pthread_mutex_lock) # see blocking_jobs::lock()
 foreach(target simulation-cluster ${parts})
   target_link_libraries(${target} PRIVATE simulation-cluster-checkers troupe_actors_simulated troupe_actors_operations)
 endforeach()

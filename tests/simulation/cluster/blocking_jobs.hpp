@@ -1,5 +1,6 @@
 // Lets disk operations take virtual time. While a disk is slow, each job runs on its own stack and is suspended inside
-// the operation, so the actor blocks as it does on a real disk while all other actors go on.
+// the operation, so the actor blocks as it does on a real disk while all other actors go on. A job that needs
+// a mutex which a suspended one holds is suspended too.
 #pragma once
 
 #include "actors/simulated/job_pool.hpp"
@@ -13,6 +14,8 @@
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include <pthread.h>
 
 namespace troupe::simulation::cluster {
 
@@ -35,11 +38,14 @@ public:
   void restore(int node);
   /// Call before each operation of the node's disk. Operations outside a job take no time.
   void before_operation(int node, std::string_view kind, const std::string& path);
+  /// Replaces pthread_mutex_lock(), which would block the only thread and with it the job that holds the mutex.
+  static int lock(pthread_mutex_t* mutex);
 
 private:
   struct fiber;
   using fiber_ptr = std::unique_ptr<fiber>;
 
+  void suspend(int node, std::int64_t due_ms);
   std::optional<int> enter(fiber_ptr which);
   fiber_ptr take_suspended(const std::function<bool(const fiber&)>& is_wanted);
 
