@@ -10,6 +10,7 @@ from report import Cases, check, check_contains, main
 cases = Cases("tiering")
 STEP = 10_000  # records, 10 MB
 DISK_RECORDS = 120_000  # the size of the disk, half of which holds the journal
+KEPT_RECORDS = 30_000  # eviction goes on until fewer are left on the disk
 UNLIMITED = {"local.retention.bytes": -2, "segment.bytes": 8 << 20}
 
 
@@ -25,7 +26,8 @@ def uploaded_data_leaves_first_and_an_outage_leaves_no_gap(folder):
         for first in range(0, DISK_RECORDS, STEP):
             broker.produce_numbers(topic, range(first, first + STEP))
         check(broker.offset(topic, tiered.EARLIEST_LOCAL) > 0, "the disk never filled")
-        broker.await_upload(topic)
+        # A fast producer leaves the disk full, and then it would accept nothing during the outage.
+        broker.await_offload(topic, DISK_RECORDS - KEPT_RECORDS)
 
         with broker.store_unavailable():
             uploaded = broker.offset(topic, tiered.LATEST)
@@ -33,6 +35,7 @@ def uploaded_data_leaves_first_and_an_outage_leaves_no_gap(folder):
             check_contains(
                 broker.refused("produce", topic, "--delivery-timeout", "5s", input=lines), "the disk is full"
             )
+            check(broker.offset(topic, tiered.LATEST) > uploaded + KEPT_RECORDS, "too few records were accepted")
             check(broker.offset(topic, tiered.EARLIEST_LOCAL) <= uploaded, "records were removed before their upload")
         broker.await_offload(topic, uploaded)
         later = range(2 * DISK_RECORDS, 2 * DISK_RECORDS + 10)
