@@ -74,7 +74,9 @@ bool watched_disk::probe() {
         is_low = filled.error() == errc::no_space; // a quota does not show in the free space
     is_low_ = is_low;
     auto margin_bytes = std::min(files_.capacity_bytes(options_.directory) / 10, filling_margin_max_bytes);
-    is_filling_ = is_low || (free && *free < options_.free_min_bytes + margin_bytes);
+    auto wanted_bytes = options_.free_min_bytes + margin_bytes;
+    auto lacking_bytes = wanted_bytes - std::min(wanted_bytes, free.value_or(wanted_bytes));
+    shortage_bytes_ = std::max(lacking_bytes, is_low ? options_.reserve_bytes : 0);
   }
   return seems_slow() && write_probe();
 }

@@ -58,7 +58,9 @@ public:
   void probe_write();
 
   /// Whether the last probe found the disk close to full, so that what has a copy elsewhere should leave it.
-  bool is_filling() const noexcept { return is_filling_; }
+  bool is_filling() const noexcept { return shortage_bytes_ > 0; }
+  /// How much had to leave the disk at the last probe for it to stop filling.
+  std::uint64_t shortage_bytes() const noexcept { return shortage_bytes_; }
   bool is_low() const noexcept { return is_low_; }
 
   /// errc::io_error once the directory's file meta, which an earlier call has seen, is gone. Writes to open files would
@@ -87,7 +89,7 @@ private:
   const watched_disk_options options_;
   std::atomic<std::uint64_t> reserved_bytes_{0};
   std::atomic<bool> is_low_{false};
-  std::atomic<bool> is_filling_{false};
+  std::atomic<std::uint64_t> shortage_bytes_{0};
   std::atomic<bool> was_refused_{false};
   std::atomic<bool> has_seen_meta_{false};
   std::mutex mutex_;             ///< guards all that follows

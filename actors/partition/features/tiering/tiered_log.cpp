@@ -11,6 +11,8 @@ namespace troupe {
 namespace {
 
 constexpr std::int64_t eviction_pause_ms = 600;
+/// Every partition on a filling disk evicts at the same time, so each one frees no more before it is measured again.
+constexpr std::uint64_t eviction_step_max_bytes = 256 * limits::mib;
 
 /// Takes two replies to one search for the largest timestamp, and passes on the one that wins.
 partition_client::behavior_type later_record(partition_client::pointer self, const partition_client& reply_to) {
@@ -41,6 +43,20 @@ offset long_uploaded_end(const storage::partition_log& log, const tier::manifest
     auto parts = tier::parts_from(listed.parts, segment->end - 1);
     if (parts.empty() || !local.expires(parts.front().uploaded_at, 0, 0, now))
       break;
+    end = segment->end;
+  }
+  return end;
+}
+
+/// The end of the oldest segments below `limit` that make up for the shortage of disk space.
+offset end_for_space(const storage::partition_log& log, std::uint64_t shortage_bytes, offset limit) {
+  auto end = log.log_start();
+  std::uint64_t freed_bytes = 0;
+  while (auto segment = log.segment_at(end)) {
+    auto is_too_much = freed_bytes > 0 && freed_bytes + segment->size_bytes > eviction_step_max_bytes;
+    if (freed_bytes >= shortage_bytes || is_too_much || segment->end > limit)
+      break;
+    freed_bytes += segment->size_bytes;
     end = segment->end;
   }
   return end;
@@ -179,7 +195,8 @@ void tiered_log::trim_local(bool leads) {
   if (eviction_)
     continue_eviction(leads);
   if (context_.is_disk_filling() && context_.now_ms() >= evict_at_ms_)
-    if (auto oldest = local().segment_at(local().log_start()); oldest && evict_local(oldest->end))
+    if (auto end = end_for_space(local(), context_.environment.watched->shortage_bytes(), removable_end());
+        end > local().log_start() && evict_local(end))
       evict_at_ms_ = context_.now_ms() + eviction_pause_ms;
   // A timestamp in the future would keep its segment, and all later ones, on the disk.
   if (leads && manifest_ && context_.tier().max_timestamp > context_.wall() && !replica_.has_flush_failed())

@@ -60,7 +60,7 @@ private:
   mutable std::shared_ptr<eviction> eviction_; ///< null before the first one
   bool doubts_store_ = false;
   offset tiered_end_;            ///< at the last trim_local()
-  std::int64_t evict_at_ms_ = 0; ///< the disk is measured again before another segment goes
+  std::int64_t evict_at_ms_ = 0; ///< the disk is measured again before more segments go
   std::int64_t compact_all_at_ms_ = 0;
 };
 

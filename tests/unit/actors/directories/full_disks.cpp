@@ -141,3 +141,21 @@ CAF_TEST(a node that starts on a full disk evicts uploaded segments) {
   CAF_CHECK(one.frees(1, "tiered"));
   CAF_CHECK(one.eventually([&] { return log.count("deleted offsets 0 to 3: they remain in the object store") == 1; }));
 }
+
+CAF_TEST(a filling disk evicts as much as it lacks at once whatever the size of the segments) {
+  for (auto segment_bytes : {limits::mib, 4 * limits::mib, 16 * limits::mib}) {
+    filling one{1, "object_store = 'file:///objects'\nremote_upload_interval_ms = 1000\n"};
+    one.create_written("tiered", {1},
+                       {{"remote.storage.enable", "true"}, {"segment.bytes", std::to_string(segment_bytes)}});
+    for (int i = 0; i < 12; ++i)
+      CAF_REQUIRE(one.write_large("tiered"));
+    one.runtime.advance(std::chrono::seconds{40});
+    auto& disk = one.node(1).disk;
+    const auto capacity = disk.used_bytes();
+    disk.set_capacity(capacity);
+    one.runtime.advance(std::chrono::seconds{7}); // housekeeping comes every five seconds
+    CAF_CHECK_GREATER(capacity - disk.used_bytes(), capacity / 10);
+    one.runtime.advance(std::chrono::seconds{60});
+    CAF_CHECK_LESS(capacity - disk.used_bytes(), capacity / 5 + segment_bytes);
+  }
+}
