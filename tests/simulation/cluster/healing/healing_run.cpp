@@ -168,8 +168,13 @@ private:
       for (const auto& partition : topic.partitions)
         changes += partition.partition_epoch.value();
     });
-    if (std::exchange(changes_, changes) != changes)
+    auto is_any_sick = false; // the balancer's wait begins only when it has recovered
+    parts_.nodes.newest()->for_each_broker(
+        [&](const metadata::broker& one) { is_any_sick |= !one.fenced && one.is_sick(); });
+    if (std::exchange(changes_, changes) != changes || is_any_sick)
       changed_at_ms_ = world_.clock.ms();
+    if (is_any_sick)
+      return " a broker is sick;";
     return world_.clock.ms() - changed_at_ms_ < quiet_ms ? " partitions keep changing;" : "";
   }
 
