@@ -176,8 +176,16 @@ void archiver::take_step() {
     begin_upload(is_due);
   else if (head_.start != state_->start && !defers_trimming())
     write_head();
+  else if (sweeper_.awaited_sequence() > state_->sequence)
+    skip_sequences();
   else
     pacer_.clear();
+}
+
+void archiver::skip_sequences() {
+  auto next = *state_;
+  next.sequence = next_sequence();
+  propose(std::move(next));
 }
 
 // Retention drops an object for about every one that is uploaded. Its own manifest and head would double the requests.

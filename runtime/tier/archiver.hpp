@@ -93,6 +93,7 @@ private:
   void take_step();
   void propose(metadata::tier_state state, manifest_ptr content = {}, std::vector<std::string> dropped = {});
   void change_kind();
+  void skip_sequences();
   bool is_ready_to_write() const {
     return goal_.is_leading && !goal_.is_held && goal_.owns_store && succession_.is_settled();
   }
@@ -113,7 +114,9 @@ private:
   bool is_upload_due() const;
   bool are_records_due() const;
   bool should_pause(const upload& work) const;
-  std::uint64_t next_sequence() const { return std::max(state_->sequence + 1, rewrite_sequence_); }
+  std::uint64_t next_sequence() const {
+    return std::max({state_->sequence + 1, rewrite_sequence_, sweeper_.awaited_sequence()});
+  }
   void note_upload();
   upload_ptr new_upload(bool with_data);
   void bridge_gap();

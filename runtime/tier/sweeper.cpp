@@ -81,6 +81,8 @@ std::int64_t sweeper::due_ms() const {
 }
 
 void sweeper::advance(const metadata::tier_state& state, const std::string& head, const manifest_ptr& listed) {
+  if (state.sequence >= awaited_sequence_ && std::exchange(awaited_sequence_, 0) > 0)
+    search_soon();
   auto now_ms = ports_.now_ms();
   if (now_ms < due_ms())
     return;
@@ -157,6 +159,8 @@ void sweeper::list_folder(const std::shared_ptr<search>& current, std::size_t in
     for (const auto& one : found)
       if (is_orphan(*current, current->folders[index], one.key))
         discard(one.key);
+      else
+        note_uncommitted(current->state, one.key);
     list_folder(current, index + 1);
   });
   ports_.store.list_matching(current->folders[index], is_unreferenced, std::move(take));
@@ -168,11 +172,15 @@ bool sweeper::is_orphan(const search& current, const std::string& folder, const 
   if (auto head = head_name_of(folder, key))
     return folder != folder_ || (is_own(state, *head) && key < current.head);
   auto id = id_of(folder, key);
-  if (!id || others_.need(key))
-    return false;
-  auto is_deposed =
-      state.history.writer() != no_writer && writer_of(*id) == state.history.writer() && id->epoch < epoch_;
-  return folder != folder_ || is_own(state, *id) || is_deposed;
+  return id && !others_.need(key) && (folder != folder_ || is_own(state, *id));
+}
+
+// Most such objects are a deposed leader's, but `troupe tier repair` may be about to commit them.
+void sweeper::note_uncommitted(const metadata::tier_state& state, const std::string& key) {
+  auto id = id_of(folder_, key);
+  auto writer = state.history.writer();
+  if (id && writer != no_writer && writer_of(*id) == writer && id->epoch < epoch_ && id->sequence > state.sequence)
+    awaited_sequence_ = std::max(awaited_sequence_, id->sequence);
 }
 
 } // namespace troupe::tier

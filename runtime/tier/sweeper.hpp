@@ -27,6 +27,8 @@ public:
   /// Only with a state that has a `head`, so that a restore never follows one to a removed object.
   void advance(const metadata::tier_state& state, const std::string& head, const manifest_ptr& listed);
   std::int64_t due_ms() const;
+  /// Objects of older leader epochs become orphans once a commit reaches this sequence without them. 0: there are none.
+  std::uint64_t awaited_sequence() const { return awaited_sequence_; }
   const std::string& problem() const { return pacer_.problem(); }
 
 private:
@@ -45,6 +47,7 @@ private:
   objects::completion<T> search_step(Next next);
   void list_folder(const std::shared_ptr<search>& current, std::size_t index);
   bool is_orphan(const search& current, const std::string& folder, const std::string& key) const;
+  void note_uncommitted(const metadata::tier_state& state, const std::string& key);
 
   const tier_ports& ports_;
   other_heads& others_;
@@ -57,6 +60,7 @@ private:
   std::shared_ptr<const void> search_permit_;
   std::int64_t permit_retry_ms_ = 0;
   int failed_removals_ = 0;
+  std::uint64_t awaited_sequence_ = 0;
   std::deque<garbage> garbage_;
   step_pacer pacer_{ports_};
 };

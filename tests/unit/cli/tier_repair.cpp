@@ -52,6 +52,36 @@ struct repaired_rig : tier::tier_rig {
 
 } // namespace
 
+CAF_TEST(a repair either keeps its objects or is refused however late its commit comes) {
+  int applied = 0;
+  for (std::int64_t delay_ms = 0; delay_ms < 8'000; delay_ms += 500) {
+    repaired_rig rig;
+    rig.commit({metadata::store_writer_record{metadata::writer_token{7}}});
+    rig.upload(3);
+    rig.settle();
+    rig.remove_local(rig.state().end);
+    rig.bucket.drop(rig.data_key(1));
+    rig.elect_other(); // the new leader soon searches for orphans
+    rig.leaders.pop_front();
+    const auto previous = rig.state().sequence;
+    const auto plan = rig.plan().value();
+    for (const auto& [key, content] : plan.objects)
+      rig.put(key, content);
+    rig.pass(delay_ms);
+    rig.send_commit(rig.partition().leader,
+                    {rig.name.topic, rig.name.partition, rig.partition().leader_epoch, plan.state, previous});
+    rig.settle();
+    const auto has_applied = rig.state().manifest == plan.state.manifest;
+    applied += has_applied ? 1 : 0;
+    for (const auto& object : plan.objects)
+      CAF_CHECK_EQUAL(rig.bucket.objects().contains(object.first), has_applied);
+    if (!has_applied)
+      rig.repair();
+    CAF_CHECK(!rig.plan());
+  }
+  CAF_CHECK_GREATER(applied, 0);
+}
+
 CAF_TEST(a partition that the last release has rolled back gets all its records again) {
   for (auto has_appended : {false, true}) {
     repaired_rig rig{9};
