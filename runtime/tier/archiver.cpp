@@ -29,6 +29,8 @@ void archiver::advance(const metadata::shared_tier_state& committed, const archi
   note_start(committed->start);
   if (committed->kind == state_->kind && committed->end < state_->end)
     repaired_end_ = std::min(state_->end, log_.log_end());
+  if (committed->manifest != state_->manifest && (!proposal_ || proposal_->state.manifest != committed->manifest))
+    sweeper_.start_over();
   state_ = committed;
   goal_ = goal;
   goal_.is_eager |= state_->end < repaired_end_;
@@ -53,7 +55,7 @@ void archiver::advance(const metadata::shared_tier_state& committed, const archi
 }
 
 bool archiver::may_sweep() const {
-  return goal_.may_remove && goal_.is_leading && succession_.is_settled() && known_manifest() && has_head();
+  return goal_.may_remove && goal_.is_leading && succession_.is_settled() && known_manifest() && is_restorable();
 }
 
 std::int64_t archiver::due_ms() const {
@@ -168,6 +170,8 @@ void archiver::take_step() {
     write_head();
   else if (paused_rewrite_)
     resume_rewrite();
+  else if (sweeper_.awaited_sequence() > state_->sequence)
+    skip_sequences();
   else if (!others_.empty() && ports_.now_ms() >= watch_at_ms_)
     watch_other_heads();
   else if (state_->is_tiered() && log_.log_start() > state_->end)
@@ -176,15 +180,13 @@ void archiver::take_step() {
     begin_upload(is_due);
   else if (head_.start != state_->start && !defers_trimming())
     write_head();
-  else if (sweeper_.awaited_sequence() > state_->sequence)
-    skip_sequences();
   else
     pacer_.clear();
 }
 
 void archiver::skip_sequences() {
   auto next = *state_;
-  next.sequence = next_sequence();
+  next.sequence = sweeper_.awaited_sequence();
   propose(std::move(next));
 }
 
@@ -219,11 +221,14 @@ void archiver::change_kind() {
 // is about to forget the old one, or until a restore has to tell this writer from a rival. A head with an older
 // start counts too, since it leads to the same manifest.
 bool archiver::has_head() const {
+  return is_restorable() && state_->sequence < head_.sequence + metadata::tier_history::writers_max / 2;
+}
+
+bool archiver::is_restorable() const {
   auto is_current = head_.history.writer() == state_->history.writer();
   auto raised = head_;
   raised.start = std::max(raised.start, state_->start);
-  return head_.sequence > 0 && has_same_content(std::move(raised), *state_) && (is_current || !goal_.has_rival)
-         && state_->sequence < head_.sequence + metadata::tier_history::writers_max / 2;
+  return head_.sequence > 0 && has_same_content(std::move(raised), *state_) && (is_current || !goal_.has_rival);
 }
 
 void archiver::write_head() {

@@ -98,6 +98,7 @@ private:
     return goal_.is_leading && !goal_.is_held && goal_.owns_store && succession_.is_settled();
   }
   bool has_head() const;
+  bool is_restorable() const;
   bool may_sweep() const;
   void watch_other_heads();
   void load_committed_manifest();
@@ -114,9 +115,7 @@ private:
   bool is_upload_due() const;
   bool are_records_due() const;
   bool should_pause(const upload& work) const;
-  std::uint64_t next_sequence() const {
-    return std::max({state_->sequence + 1, rewrite_sequence_, sweeper_.awaited_sequence()});
-  }
+  std::uint64_t next_sequence() const { return std::max(state_->sequence + 1, rewrite_sequence_); }
   void note_upload();
   upload_ptr new_upload(bool with_data);
   void bridge_gap();

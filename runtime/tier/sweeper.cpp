@@ -53,6 +53,12 @@ void sweeper::discard(std::string key) {
 
 void sweeper::search_soon() { search_at_ms_ = std::min(search_at_ms_, ports_.now_ms() + ports_.options.grace_ms()); }
 
+void sweeper::start_over() {
+  garbage_.clear();
+  is_search_outdated_ = true;
+  search_soon();
+}
+
 void sweeper::set_removes_restored(bool removes) {
   if (std::exchange(removes_restored_, removes) == removes)
     return;
@@ -97,6 +103,7 @@ void sweeper::advance(const metadata::tier_state& state, const std::string& head
     return;
   }
   owes_search_ = true;
+  is_search_outdated_ = false;
   if (now_ms >= search_at_ms_)
     search_at_ms_ = now_ms + ports_.options.sweep_interval_ms();
   auto current = std::make_shared<search>(search{state, head, {folder_}, listed, {hash_of_key(state.manifest)}});
@@ -157,7 +164,7 @@ void sweeper::list_folder(const std::shared_ptr<search>& current, std::size_t in
   };
   auto take = search_step<listing>([this, current, index](const listing& found) {
     for (const auto& one : found)
-      if (is_orphan(*current, current->folders[index], one.key))
+      if (!is_search_outdated_ && is_orphan(*current, current->folders[index], one.key))
         discard(one.key);
       else
         note_uncommitted(current->state, one.key);

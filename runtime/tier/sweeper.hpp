@@ -21,6 +21,8 @@ public:
   void discard(std::string key);
   /// Objects may have been left behind.
   void search_soon();
+  /// Forgets all orphans, because a manifest that this leader has not written may list some of them again.
+  void start_over();
   /// Whether the objects of a restored partition's sources are removed too.
   void set_removes_restored(bool removes);
 
@@ -60,6 +62,7 @@ private:
   std::shared_ptr<const void> search_permit_;
   std::int64_t permit_retry_ms_ = 0;
   int failed_removals_ = 0;
+  bool is_search_outdated_ = false;
   std::uint64_t awaited_sequence_ = 0;
   std::deque<garbage> garbage_;
   step_pacer pacer_{ports_};

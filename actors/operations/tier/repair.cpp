@@ -44,6 +44,7 @@ public:
   /// From the other manifests and the data objects themselves. The newest come first, because they may have replaced a
   /// corrupt object. Within one commit, the manifest does.
   result<void> add_unlisted() {
+    takes_gaps_ = false; // those of a repair that was never committed would hide a loss
     auto done = list(folder_);
     std::set<std::tuple<std::uint64_t, bool, std::string>, std::greater<>> newest_first;
     for (const auto& key : present_)
@@ -107,7 +108,7 @@ private:
   void add(tier::part one, const std::string& folder) {
     auto key = tier::object_key(folder, one.id, tier::data_suffix);
     if (!present_.contains(key) || !taken_.insert(key).second || (folder == folder_ && !is_ours(one.id))
-        || one.end <= state_.start || one.end > state_.end)
+        || one.end <= state_.start || one.end > state_.end || (!takes_gaps_ && tier::is_gap_object(one)))
       return;
     one.folder = static_cast<std::uint32_t>(std::ranges::find(found.folders, folder) - found.folders.begin());
     if (one.folder == found.folders.size())
@@ -145,6 +146,7 @@ private:
   std::set<std::string> taken_; ///< or ruled out
   std::map<offset, tier::part> by_base_;
   std::map<offset, leader_epoch> epochs_;
+  bool takes_gaps_ = true;
 };
 
 /// The commits after that of the lost manifest wrote nothing. 0.3.0 made such ones on top of a newer head, which so

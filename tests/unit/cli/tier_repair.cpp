@@ -157,6 +157,39 @@ CAF_TEST(what the leader still has is uploaded again and only the rest is lost) 
   CAF_CHECK(!plan());
 }
 
+CAF_TEST(a repair reports the loss again after an attempt that was not committed) {
+  upload(3);
+  settle();
+  remove_local(state().end);
+  bucket.drop(data_key(1));
+  const auto first = plan().value();
+  CAF_REQUIRE_EQUAL(first.lost.size(), 1u);
+  for (const auto& [key, content] : first.objects)
+    put(key, content);
+  upload(2);
+  CAF_CHECK(plan().value().lost == first.lost);
+}
+
+CAF_TEST(an orphan that a repair lists again is no longer removed) {
+  for (std::int64_t delay_ms = 1'000; delay_ms < 4'000; delay_ms += 100) { // before, during and after the search
+    repaired_rig rig;
+    rig.upload(3);
+    rig.settle();
+    rig.remove_local(rig.state().end);
+    const auto original = rig.data_key(1);
+    auto twin = tier::id_of(rig.folder(), original).value();
+    ++twin.nonce;
+    rig.put(tier::object_key(rig.folder(), twin, tier::data_suffix), {rig.bucket.objects().at(original)});
+    rig.bucket.drop(original);
+    rig.bucket.faults.latency_min_ms = rig.bucket.faults.latency_max_ms = 150;
+    rig.elect_other();
+    rig.leaders.pop_front();
+    rig.pass(delay_ms);
+    CAF_CHECK(rig.repair().lost.empty());
+    CAF_CHECK(!rig.plan());
+  }
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
 
 CAF_TEST(keeping the disks loses what lies between the known objects and the log) {

@@ -118,6 +118,22 @@ CAF_TEST(a deposed leader does not take the heads of its successor for another h
   CAF_CHECK_EQUAL(leaders.front().core.report().problem, "");
 }
 
+CAF_TEST(the leftovers of a deposed leader are removed from a store that accepts no uploads) {
+  commit({metadata::store_writer_record{metadata::writer_token{7}}});
+  write(100);
+  settle();
+  const object_id id{state().sequence + 100, partition().leader_epoch, nonce_of(image().store_writer(), 1)};
+  const auto leftover = object_key(folder(), id, data_suffix);
+  CAF_REQUIRE(await<void>([&](auto done) { reader_store->put(leftover, {bytes::copy_of("part")}, done); }));
+  elect_other();
+  leaders.pop_front();
+  bucket.faults.late_put_one_in = 1;
+  bucket.faults.late_put_max_ms = INT32_MAX;
+  write(100);
+  settle();
+  CAF_CHECK(!bucket.objects().contains(leftover));
+}
+
 CAF_TEST(tiering begins at the local start and again after it was turned off) {
   commit({metadata::topic_config_record{name.topic, "remote.storage.enable", "false"},
           metadata::topic_config_record{name.topic, "remote.log.delete.on.disable", "true"}});
