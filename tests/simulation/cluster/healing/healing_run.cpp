@@ -168,10 +168,11 @@ private:
       for (const auto& partition : topic.partitions)
         changes += partition.partition_epoch.value();
     });
-    auto is_any_sick = false; // the balancer's wait begins only when it has recovered
+    auto is_any_sick = false;
     parts_.nodes.newest()->for_each_broker(
         [&](const metadata::broker& one) { is_any_sick |= !one.fenced && one.is_sick(); });
-    if (std::exchange(changes_, changes) != changes || is_any_sick)
+    // The balancer's wait begins only when every broker has recovered.
+    if (std::exchange(changes_, changes) != changes || is_any_sick || !parts_.nodes.what_is_missing().empty())
       changed_at_ms_ = world_.clock.ms();
     if (is_any_sick)
       return " a broker is sick;";
