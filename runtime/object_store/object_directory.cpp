@@ -40,6 +40,14 @@ result<void> sync_folder(const std::string& path) {
   return !synced && synced.error() == errc::not_found ? result<void>{} : synced;
 }
 
+/// Never creates `root`, whose file system may have been unmounted a moment ago.
+std::error_code create_folders(fs::path root, const fs::path& folder) {
+  std::error_code code;
+  for (auto name = folder.begin(); name != folder.end() && !code; ++name)
+    fs::create_directory(root /= *name, code);
+  return code;
+}
+
 result<void> write_upload(const std::string& path, const std::vector<bytes>& content) {
   auto file = posix_file_system().open(path, {.create = true, .write = true});
   if (!file)
@@ -83,7 +91,7 @@ result<void> object_directory::prepare_uploads() {
   auto uploads = path_of(uploads_folder);
   for (const auto& path : {root_, uploads}) {
     std::error_code code;
-    auto is_new = fs::create_directory(path, code);
+    auto is_new = !was_used_ && fs::create_directory(path, code);
     if (code == std::errc::permission_denied || code == std::errc::read_only_file_system)
       return fail(errc::permission_denied, "cannot write to " + folder_above(path) + ": " + code.message()
                                                + ". Make it writable for this user, or correct object_store");
@@ -104,7 +112,9 @@ result<void> object_directory::publish(const std::string& upload, const std::str
   std::error_code code;
   fs::rename(upload, path_of(key), code);
   for (int attempt = 0; code == std::errc::no_such_file_or_directory && attempt < publish_attempts_max; ++attempt) {
-    fs::create_directories(path_of(folder_above(key)), code);
+    if (auto usable = check_parent(); !usable)
+      return usable;
+    code = create_folders(root_, folder_above(key));
     if (!code || code == std::errc::file_exists)
       fs::rename(upload, path_of(key), code);
   }

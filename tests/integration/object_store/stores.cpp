@@ -132,6 +132,25 @@ CAF_TEST(a_directory_that_was_used_is_not_created_again) {
   CHECK_OK(check_store(*restarted));
 }
 
+CAF_TEST(a_put_in_flight_does_not_create_a_directory_that_has_vanished) {
+  for (int round = 0; round < 20; ++round) {
+    scratch_directory mount;
+    const auto root = mount.path + "/store";
+    auto store = store_in(root);
+    CHECK_OK(check_store(*store));
+    auto stored = std::async(std::launch::async, [&] {
+      return blocking_store{*store}.put("a/b/key", {bytes::copy_of(std::string(1'000'000, 'x'))});
+    });
+    while (std::filesystem::is_empty(root + "/~uploads")
+           && stored.wait_for(std::chrono::seconds{0}) != std::future_status::ready) {
+    }
+    std::filesystem::rename(root, mount.path + "/away");
+    const auto has_succeeded = stored.get().has_value();
+    CAF_CHECK_EQUAL(has_succeeded, std::filesystem::exists(mount.path + "/away/a/b/key"));
+    CAF_CHECK(!std::filesystem::exists(root));
+  }
+}
+
 CAF_TEST(leftovers_are_hidden_and_stale_uploads_removed) {
   scratch_directory directory;
   auto stale = directory.write("~uploads/stale", "x");
