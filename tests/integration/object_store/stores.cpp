@@ -146,7 +146,7 @@ CAF_TEST(a_put_in_flight_does_not_create_a_directory_that_has_vanished) {
     }
     std::filesystem::rename(root, mount.path + "/away");
     const auto has_succeeded = stored.get().has_value();
-    CAF_CHECK_EQUAL(has_succeeded, std::filesystem::exists(mount.path + "/away/a/b/key"));
+    CAF_CHECK_EQUAL(has_succeeded, std::filesystem::exists(std::filesystem::path{mount.path} / "away/a/b/key"));
     CAF_CHECK(!std::filesystem::exists(root));
   }
 }
