@@ -16,7 +16,7 @@ constexpr wire::api_version topic_ids_since = 10;
 } // namespace
 
 client::client(const world_parts& world, std::string name, std::uint64_t seed)
-    : world_(world), random_(seed), name_(world.drawn.name + std::move(name)) {
+    : world_(world), random_(seed), name_(world.drawn.name + std::move(name)), id_(name_ + std::to_string(seed)) {
   for (auto& node : world_.nodes)
     links_.emplace_back(*node, world_.report, random_.next());
 }
@@ -163,7 +163,7 @@ void client::take_routes(int node, const wire::metadata_response& said) {
       continue;
     for (auto& part : topic.partitions) {
       place where{*topic.name, part.partition_index};
-      world_.cluster_checks.on(leader_told{where, part.leader_epoch, part.leader_id, node, life, name_});
+      world_.cluster_checks.on(leader_told{where, part.leader_epoch, part.leader_id, node, life, id_});
       auto& known = routes_[where];
       if (world_.drawn.has(feature::links) && topic.topic_id != known.topic)
         known = {.topic = topic.topic_id};

@@ -120,6 +120,7 @@ private:
   void take_routes(int node, const wire::metadata_response& said);
 
   std::string name_;
+  std::string id_; ///< the clients of different workloads can have the same name
   std::vector<link> links_;
   std::map<place, route> routes_;
   std::int64_t next_ms_ = 0;
