@@ -78,15 +78,16 @@ void healing_parts::run_until(const std::string& goal, std::int64_t limit_ms,
   constexpr std::int64_t step_ms = 100;
   auto begin_ms = world.clock.ms();
   std::set<topic_partition> moved;
-  auto is_extended = false;
+  const auto unthrottled_ms = limit_ms;
+  std::size_t counted_moves = 0;
   for (auto what = missing(); !what.empty() && !world.report.failed(); what = missing()) {
     nodes.newest()->for_each_topic([&](const metadata::topic& topic) {
       for (partition_id id{0}; const auto* state = topic.find_partition(id); ++id)
         if (state->is_reassigned())
           moved.insert({topic.id, id});
     });
-    if (world.clock.ms() - begin_ms > limit_ms && !std::exchange(is_extended, true))
-      limit_ms += throttled_copy_ms(world, moved);
+    if (world.clock.ms() - begin_ms > limit_ms && std::exchange(counted_moves, moved.size()) < moved.size())
+      limit_ms = unthrottled_ms + throttled_copy_ms(world, moved);
     if (world.clock.ms() - begin_ms > limit_ms)
       return world.report.fail(outcome::liveness,
                                "waited more than " + std::to_string(limit_ms) + " ms for " + goal + ":" + what);
