@@ -44,6 +44,11 @@ struct actor_entry {
   std::string renamed_from{};
 };
 
+struct group_entry {
+  std::map<std::string, std::string> configs; ///< by their Kafka names, without units
+  place where;
+};
+
 struct topology {
   /// In the order of the file, never empty; ids, names, addresses and directories are each node's own.
   std::vector<node_options> nodes;
@@ -72,6 +77,7 @@ struct topology {
   link_entries links = {};
   std::map<std::string, option_lists> actor_lists = {}; ///< by actor
   std::set<std::string> builtin_actors = {};            ///< filled by prepare_builtin_actors()
+  std::map<std::string, group_entry> groups = {};
 
   const node_options* find(std::string_view name) const;
   /// "n1, n2 and n3"

@@ -12,6 +12,17 @@ struct replay_report {
   std::size_t timers = 0;                       ///< letters of timers and windows that no input can take
   std::size_t asks = 0;                         ///< whose callers may have repeated them
   std::size_t orphans = 0;                      ///< letters of a queue whose record or partition is gone
+  std::vector<std::string> warnings{};
+  std::size_t refused = 0; ///< letters that their topic did not accept; `warnings` names the first few
+};
+
+struct replay_options {
+  bool only_checks = false;
+  std::optional<std::string> key{};
+  std::vector<std::string> conditions{}; ///< as for `troupe consume --where`
+  std::size_t count = SIZE_MAX;
+  /// Checked between transactions.
+  std::function<bool()> is_cancelled = [] { return false; };
 };
 
 /// Each letter is sent once: the actor's group commits its position in the dead-letter topic in the same transaction.

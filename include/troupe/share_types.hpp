@@ -38,7 +38,7 @@ struct acquired_record {
   std::shared_ptr<const std::atomic<bool>> lock_lost{};
 
   /// The session has ended or the partition has another leader. The record is delivered again, so it need not be
-  /// handled, and acknowledging it fails. An expired lock is not noticed.
+  /// handled, and acknowledging it fails. An expired lock is noticed only with `renew_locks`.
   bool has_lost_lock() const { return lock_lost && *lock_lost; }
 };
 

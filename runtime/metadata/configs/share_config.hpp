@@ -29,6 +29,7 @@ struct share_config {
   std::int64_t backoff_ms = 0;
   std::int64_t backoff_max_ms = 60'000;
   std::string dead_letter_topic = {}; ///< empty: none
+  bool counts_failures = true;        ///< false while metadata.version does not allow storing the counts
 };
 
 /// `group` is a valid group id.
