@@ -18,6 +18,7 @@ struct descriptor_budget {
   std::size_t peer_handshakes = SIZE_MAX;
   std::size_t client_connections = SIZE_MAX; ///< of all Kafka listeners together
   std::size_t registry_connections = SIZE_MAX;
+  std::size_t call_attempts = 0; ///< in flight; 0 if http actors may call no URL, so that none are reserved
 };
 
 /// Only brokers replicate partitions, so other nodes need one.
@@ -33,6 +34,8 @@ inline descriptor_budget divide_descriptors(std::size_t limit, const config::nod
                                             std::size_t client_threads = 0) {
   // Standard streams, event loops, the directory lock, the metadata log, compaction and checkpoints.
   constexpr std::size_t fixed = 32;
+  // The connections that its thread keeps open, and libcurl's sockets for waking up and resolving names.
+  constexpr std::size_t per_attempt = 8;
   auto share = [limit](std::size_t divisor, std::size_t most) {
     return std::clamp<std::size_t>(limit / divisor, 1, most);
   };
@@ -42,13 +45,14 @@ inline descriptor_budget divide_descriptors(std::size_t limit, const config::nod
   budget.admin_connections = share(16, 64);
   budget.peer_handshakes = share(32, 128);
   budget.registry_connections = options.has_schema_registry() ? share(8, 1'024) : 0;
+  budget.call_attempts = options.allowed_urls.empty() ? 0 : share(4 * per_attempt, 4'096);
   auto per_peer = connections_per_peer(options);
   auto peer_links =
       std::max((per_peer + 1) * options.peers.size(), share(32, 256 * per_peer)); // brokers may join later
   auto reserved = fixed + config::data_directories_of(options).size() * static_cast<std::size_t>(options.journal_files)
                   + 2 * options.listeners.size() + peer_links + 2 * budget.written_segments + budget.read_segments
                   + budget.admin_connections + budget.registry_connections + budget.peer_handshakes
-                  + 3 * client_threads;
+                  + per_attempt * budget.call_attempts + 3 * client_threads;
   budget.client_connections = limit - std::min(limit, reserved);
   return budget;
 }

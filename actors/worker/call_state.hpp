@@ -117,6 +117,9 @@ struct call_progress {
   std::atomic<bool> has_turn{false};                ///< a source that is a CAF actor wants to be called
   std::atomic<bool> is_between_turns{false};        ///< the handler is a CAF actor, and none of its calls is open
   mutable std::atomic<bool> has_late_use{false};    ///< it has used a context or a store after its call
+  // A record that makes a durable call waits while this much is open. The task_runner sets both.
+  std::atomic<std::size_t> open_calls_max{SIZE_MAX};
+  std::atomic<std::size_t> open_calls_max_bytes{SIZE_MAX};
 };
 
 class call_state {

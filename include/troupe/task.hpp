@@ -57,11 +57,34 @@ public:
   using std::runtime_error::runtime_error;
 };
 
+enum class service_failure : std::uint8_t {
+  error,       ///< as HTTP's 500: retried
+  overloaded,  ///< as 429 or 503: retried, and an adaptive task slows down
+  no_response, ///< as 504: likewise, and the request may still be running
+  denied,      ///< as 401: retried until another call has succeeded and this one is denied again, or for `grace`
+  conflict,    ///< as 409: retried for `grace` after an attempt that may still be running, and otherwise refused
+  permanent,   ///< not retried, although the request may have taken effect
+};
+
+/// Throw it from a task to say how the service has failed. `delay` is the pause that the service has asked for.
+class service_error : public std::runtime_error {
+public:
+  service_error(service_failure kind, const std::string& message, std::chrono::milliseconds delay = {})
+      : std::runtime_error(message), kind_(kind), delay_(delay) {}
+
+  service_failure kind() const noexcept { return kind_; }
+  std::chrono::milliseconds delay() const noexcept { return delay_; }
+
+private:
+  service_failure kind_;
+  std::chrono::milliseconds delay_;
+};
+
 /// The result of a task that returns void.
 struct call_done {};
 
 enum class call_failure : std::uint8_t {
-  refused,   ///< the task has thrown call_refused
+  refused,   ///< the task has thrown call_refused, or a service_error that is not retried
   deadline,  ///< no attempt has succeeded before the call's deadline
   cancelled, ///< by `troupe actor cancel`
   crashed,   ///< the task has crashed its process max_attempts times
@@ -88,6 +111,10 @@ struct task_options {
   std::chrono::milliseconds backoff{100};    ///< doubles with each failed attempt
   std::chrono::milliseconds backoff_max{30'000};
   bool returns_argument = false; ///< in call_failed
+  /// Adapts the number of attempts to the service, up to `concurrency`, and sends only probes while it is down.
+  bool is_adaptive = false;
+  double rate = 0; ///< attempts per second, for all instances of an actor together; 0: unlimited
+  std::chrono::milliseconds grace = std::chrono::minutes{10}; ///< see service_failure
 };
 
 struct call_options {

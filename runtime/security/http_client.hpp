@@ -26,6 +26,8 @@ struct http_request {
   bool allows_cleartext_login = false;
   /// Leaves the connection open for later requests of this thread.
   bool keeps_connection = false;
+  /// Accepts a compressed response. response_max_bytes then limits its decoded size.
+  bool decodes_response = false;
 };
 
 struct http_response {
@@ -56,7 +58,8 @@ result<split_url> split_login(const std::string& url);
 /// that a server could resolve to another directory. The error does not quote the URL.
 result<std::string> comparable_url(const std::string& url);
 
-/// Errors: timed_out, io_error; too_large for the response; invalid_config for a TLS setting.
+/// Errors: timed_out, io_error; invalid_config for a TLS setting; too_large or malformed for the body of a 2xx
+/// response. With any other status, such a body is truncated instead.
 result<http_response> http_fetch(const http_request& request);
 
 } // namespace troupe::security
