@@ -83,6 +83,7 @@ void call_state::accept() {
   }
   stores.accept();
   outputs.accept();
+  reached_ms = tentative_reached_ms;
   late_records += std::exchange(tentative_late_records, 0);
   end_call();
   if (!tentative_commits.empty())
@@ -93,6 +94,8 @@ void call_state::accept() {
 void call_state::roll_back() {
   stores.roll_back();
   outputs.roll_back();
+  tentative_reached_ms = reached_ms;
+  window_floors.clear();
   tentative_late_records = 0;
   end_call();
   tentative_commits.clear();

@@ -199,6 +199,11 @@ public:
   std::int64_t timers_cleared_ms = INT64_MAX;
   std::function<std::int64_t()> clear_timers; ///< unused; kept for programs of 0.5.0
 
+  std::optional<std::string> problem; ///< as reported since the last step
+  std::int64_t reached_ms = 0;        ///< by context::report_progress(); 0: the handler reports none
+  std::int64_t tentative_reached_ms = 0;
+  std::map<std::string, std::int64_t> window_floors; ///< what window_table::apply_grace() has returned, by name
+
 private:
   void end_call();
 };

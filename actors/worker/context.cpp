@@ -17,6 +17,7 @@ namespace troupe {
 namespace {
 
 constexpr std::size_t quoted_data_max_bytes = 40;
+constexpr std::size_t problem_max_bytes = 1'000;
 constexpr std::string_view tracestate_header = "tracestate";
 
 /// Only in a catch block.
@@ -335,6 +336,11 @@ const message& context::input() const {
 
 void context::log(std::string_view text) const { write_log(*state_, turn_.get(), spdlog::level::info, text); }
 void context::warn(std::string_view text) const { write_log(*state_, turn_.get(), spdlog::level::warn, text); }
+
+void context::report_problem(std::string_view text) {
+  require_turn();
+  state_->problem = printable(text.substr(0, problem_max_bytes));
+}
 
 void detail::reject_message_type(const message& input, std::initializer_list<std::string_view> known) {
   const auto type = input.header(type_header);

@@ -36,6 +36,18 @@ void note_late(worker::call_state& state, context& in, const message& input, con
     ++state.times.call.dropped_late_records;
 }
 
+/// The watermark by which records are late for these windows.
+std::int64_t watermark_for(worker::call_state& state, worker::window_table& windows, const std::string& name,
+                           std::int64_t watermark_ms) {
+  auto known = state.window_floors.find(name);
+  if (known == state.window_floors.end()) {
+    const auto floor_ms = windows.apply_grace(state.times.watermark().value_or(0));
+    worker::require_stored(state.stores, floor_ms);
+    known = state.window_floors.emplace(name, *floor_ms).first;
+  }
+  return std::max(watermark_ms, known->second);
+}
+
 } // namespace
 
 // --- stored timers ---
@@ -91,6 +103,11 @@ std::int64_t context::watermark() {
   return *state_->times.watermark();
 }
 
+void context::report_progress(std::int64_t wall_ms) {
+  require_turn();
+  state_->tentative_reached_ms = std::max<std::int64_t>(wall_ms, 1);
+}
+
 // --- windows ---
 
 detail::byte_windows::byte_windows(std::string name, std::chrono::milliseconds size,
@@ -105,8 +122,8 @@ detail::byte_windows::byte_windows(std::string name, std::chrono::milliseconds s
                                 + std::to_string(worker::overlapping_windows_max) + " times the advance"};
 }
 
-bool detail::byte_windows::add(std::string_view key, const message& input, context& in,
-                               const aggregator& aggregate) const {
+bool detail::byte_windows::add(std::string_view key, const message& input, context& in, const aggregator& aggregate,
+                               const bounds& given) const {
   auto& state = *in.state_;
   auto& table = in.store_table(table_name_);
   if (!state.takes_windows)
@@ -117,12 +134,25 @@ bool detail::byte_windows::add(std::string_view key, const message& input, conte
   const auto watermark_ms = in.watermark();
   worker::require_stored(state.stores, state.times.set_idle(name_, options_.idle.count()));
   const byte_store from{table};
-  auto added = worker::window_table{table, {size_ms_, advance_ms_, options_.grace.count()}}.add(
-      key, time_ms, watermark_ms, [&](const auto& values) { return aggregate(from, values); });
+  worker::window_table windows{table, {size_ms_, advance_ms_, options_.grace.count()}};
+  auto added = windows.add(
+      key, time_ms, watermark_for(state, windows, name_, watermark_ms),
+      [&](const auto& values) { return aggregate(from, values); }, given);
   worker::require_stored(state.stores, added);
   if (!*added)
     note_late(state, in, input, options_);
   return *added;
+}
+
+void detail::byte_windows::apply_options(context& in) const {
+  auto& state = *in.state_;
+  auto& table = in.store_table(table_name_);
+  if (table.size() == 0)
+    return;
+  worker::require_stored(state.stores, state.times.set_idle(name_, options_.idle.count()));
+  worker::require_stored(
+      state.stores,
+      worker::window_table{table, {size_ms_, advance_ms_, options_.grace.count()}}.apply_grace(in.watermark()));
 }
 
 void detail::byte_windows::visit_open(std::string_view key, context& in,

@@ -143,6 +143,8 @@ bool handler_slot::step_returned(handler_step& step) {
   is_busy_ = false;
   if (const auto letters = state_->outputs.take_own_letters(); letters > 0)
     settings_.history->status->update([letters](instance_status& status) { status.dead_letters += letters; });
+  if (const auto problem = std::exchange(state_->problem, {}); problem || step.what == handler_step::kind::start)
+    settings_.history->status->update([&](instance_status& status) { status.problem = problem.value_or(""); });
   step.verdict = state_->verdict;
   step.manual_commits = std::exchange(state_->manual_commits, {});
   step.has_outputs = state_->outputs.size_bytes() > 0;

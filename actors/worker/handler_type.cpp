@@ -1,4 +1,4 @@
-// Tasks that depend on the options of an actor.
+// Tasks and traits that depend on the options of an actor.
 #include <troupe/application.hpp>
 
 namespace troupe {
@@ -9,8 +9,16 @@ handler_type handler_type::with_tasks(task_source add) const {
   return type;
 }
 
+handler_type handler_type::with_traits(trait_source adjust) const {
+  auto type = *this;
+  type.trait_source_ = std::move(adjust);
+  return type;
+}
+
 handler_type handler_type::for_options(const option_map& options) const {
   auto type = *this;
+  if (trait_source_)
+    trait_source_(type.traits_, options);
   if (!task_source_)
     return type;
   try {

@@ -116,7 +116,8 @@ public:
     return call_encoded(task, encoded(argument), detail::message_name<Argument>(), options);
   }
 
-  /// Removes the current entity with its timers and open windows, when this call returns.
+  /// Removes the current entity with its timers, open windows and the results of its open calls, when this call
+  /// returns. If a window or a result was due before, the call is discarded and repeated after that was delivered.
   void delete_entity();
 
   /// The key of the current record, timer or window. Throws std::logic_error if there is none.
@@ -127,6 +128,11 @@ public:
   /// Writes a line to the process's log, with the actor, the instance and the current offset.
   void log(std::string_view text) const;
   void warn(std::string_view text) const;
+  /// Shows a lasting problem in `troupe status`, until it is replaced by empty text or the handler restarts.
+  void report_problem(std::string_view text);
+  /// For an actor without inputs: this call or an earlier one has sent everything that existed at `wall_ms`. The actors
+  /// that read its outputs close no window before that. Report 0 in start(), and then the time of each complete pass.
+  void report_progress(std::int64_t wall_ms);
 
   bool has_stores() const;
   /// The store with this name, which must not contain '/'. Not available in cluster::consume() or a queue.

@@ -9,8 +9,8 @@
 //     };
 //
 // operator(), expired() and closed() load the object of their key, and save it afterwards. A key starts as T{}, and an
-// object that equals T{} is not stored, so `*this = {}` deletes it. The objects are in the store "state". time_of() is
-// called on the key's object, and does not save it. The other members of <troupe/handler.hpp> belong to no key, and
+// object that equals T{} is not stored, but keeps its timers and calls. The objects are in the store "state". time_of()
+// is called on the key's object, and does not save it. The other members of <troupe/handler.hpp> belong to no key, and
 // are called on a T{} that is never saved: migrate(), for example, once for each instance, to rewrite that store.
 #pragma once
 
@@ -48,6 +48,7 @@ public:
   static constexpr handler_traits entity_traits = traits_of<T>();
   static constexpr int version = entity_traits.version;
   static constexpr bool own_thread = entity_traits.needs_own_thread;
+  static constexpr bool survives_bad_records = entity_traits.survives_bad_records;
   static constexpr auto idempotency_retention = entity_traits.idempotency_retention;
 
   void migrate([[maybe_unused]] int from, [[maybe_unused]] context& in) const {

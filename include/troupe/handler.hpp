@@ -14,6 +14,9 @@
 //     static constexpr std::chrono::hours idempotency_retention{24};  // how long keys and deferred replies are kept
 //     static constexpr bool stateless = true;                         // uses no store, so needs no changelog topic
 //     static constexpr bool own_thread = true;                        // always runs on the same thread, and alone there
+//     static constexpr bool survives_bad_records = true;              // a decode_error does not replace the handler
+//     static constexpr bool keeps_keyless_records = true;             // key_of() is only for records with a key
+//     std::optional<std::string> forwarded_value(const troupe::message&); // after key_of(): a smaller value to forward
 //
 //     static constexpr int concurrency = 64;                          // calls of prepare() at a time; declare both
 //     T prepare(const troupe::message&) const;                        // ahead of the record's turn, on other threads
@@ -88,6 +91,13 @@ struct handler_traits {
   std::chrono::milliseconds idempotency_retention = std::chrono::hours{24};
   std::span<const std::string_view> message_types{};
   bool takes_any_record = true;
+  bool has_time_of = false;
+  bool survives_bad_records = false;
+  bool keeps_keyless_records = false;
+  /// With key_of(): its results do not depend on the order of a key's records, so they are not merged by time.
+  bool ignores_order = false;
+  /// Its watermark moves only once all records that have entered are handled, so a backlog may be unsorted.
+  bool closes_in_rounds = false;
 
   constexpr bool takes(std::string_view type) const {
     return takes_any_record || std::ranges::count(message_types, type) > 0;
@@ -97,6 +107,23 @@ struct handler_traits {
 };
 
 namespace detail {
+
+/// A record for which key_of() returns this is not handled. Its time still counts.
+constexpr std::string_view excluded_key = "\xFF troupe.excluded";
+
+/// A record could not be decoded as one of the handler's `messages`, so the handler was not called.
+struct undecodable_message : decode_error {
+  explicit undecodable_message(const decode_error& cause) : decode_error(cause) {}
+};
+
+template <class Message>
+Message decoded_message(const message& input) {
+  try {
+    return input.value<Message>();
+  } catch (const decode_error& cause) {
+    throw undecodable_message{cause};
+  }
+}
 
 class any_handler {
 public:
@@ -118,6 +145,7 @@ public:
   virtual bool has_closed() const { return false; }
   virtual std::string key_of(const message& input) { return std::string{input.key()}; }
   virtual std::int64_t time_of(const message& input) { return input.timestamp(); }
+  virtual std::optional<std::string> forwarded_value(const message&) { return std::nullopt; }
 };
 
 // clang-format off
@@ -154,6 +182,11 @@ concept has_time_of = std::same_as<time_of_result<T>, event_time>
 template <class T>
 concept has_key_of = std::same_as<key_of_result<T>, new_key>
                      || (std::convertible_to<key_of_result<T>, std::string_view> && !prepares<T>);
+
+template <class T>
+concept has_forwarded_value = requires(T& code, const message& input) {
+  { code.forwarded_value(input) } -> std::same_as<std::optional<std::string>>;
+};
 
 template <class T>
 concept has_version = std::integral<decltype(T::version)> && std::bool_constant<(T::version >= 1)>::value;
@@ -209,7 +242,7 @@ void call_by_type(T& code, const message& input, context& in, messages<Types...>
                   "add `void operator()(const T&, troupe::context&)` for each T in `messages`");
     if (type ? *type != message_name<Message>() : sizeof...(Types) > 1 || takes_records<T>)
       return false;
-    call_and_reply(code, in, input.value<Message>());
+    call_and_reply(code, in, decoded_message<Message>(input));
     return true;
   };
   if ((take(std::type_identity<Types>{}) || ...))
@@ -358,6 +391,12 @@ public:
     else
       return input.timestamp();
   }
+  std::optional<std::string> forwarded_value([[maybe_unused]] const message& input) override {
+    if constexpr (has_forwarded_value<T>)
+      return code_.forwarded_value(input);
+    else
+      return std::nullopt;
+  }
 
 private:
   template <class Prepared>
@@ -377,6 +416,9 @@ constexpr handler_traits traits_of() {
   traits.needs_own_thread = requires { requires T::own_thread; };
   static_assert(!has_key_of<T> || !prepares<T>, "a handler cannot have both key_of() and prepare(): use two actors");
   traits.repartitions = has_key_of<T>;
+  traits.has_time_of = has_time_of<T>;
+  traits.survives_bad_records = requires { requires T::survives_bad_records; };
+  traits.keeps_keyless_records = requires { requires T::keeps_keyless_records; };
   traits.is_entity = is_entity_handler<T>;
   traits.takes_any_record = takes_records<T>;
   if constexpr (is_entity_handler<T>) {
@@ -414,6 +456,7 @@ public:
   using factory = std::function<std::unique_ptr<detail::any_handler>()>;
   using option_map = std::map<std::string, std::string, std::less<>>;
   using task_source = std::function<void(application& tasks, const option_map& options)>;
+  using trait_source = std::function<void(handler_traits& traits, const option_map& options)>;
 
   /// Each handler is a copy of `prototype`.
   template <detail::handler_code T>
@@ -440,7 +483,9 @@ public:
   /// For tasks that depend on the `options` of an actor. `add` calls add_task() whenever such an actor starts on a
   /// node.
   handler_type with_tasks(task_source add) const;
-  /// The type with those tasks. If adding them throws, so does the creation of each handler.
+  /// Likewise for ignores_order and closes_in_rounds. `adjust` must not throw.
+  handler_type with_traits(trait_source adjust) const;
+  /// The type with those tasks and traits. If adding the tasks throws, so does the creation of each handler.
   handler_type for_options(const option_map& options) const;
 
 private:
@@ -450,6 +495,7 @@ private:
   handler_traits traits_;
   detail::task_table tasks_;
   task_source task_source_;
+  trait_source trait_source_;
 };
 
 } // namespace troupe

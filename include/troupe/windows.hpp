@@ -45,12 +45,17 @@ namespace detail {
 class byte_windows {
 public:
   using aggregator = std::function<std::string(const byte_store& from, const std::vector<std::string>& values)>;
+  /// The start and the end of each window.
+  using bounds = std::vector<std::pair<std::int64_t, std::int64_t>>;
 
   /// Without `advance`: sessions. Throws std::invalid_argument for a time that is out of range.
   byte_windows(std::string name, std::chrono::milliseconds size, std::optional<std::chrono::milliseconds> advance,
                window_options options);
 
-  bool add(std::string_view key, const message& input, context& in, const aggregator& aggregate) const;
+  /// `given` replaces the windows that the size and the advance imply.
+  bool add(std::string_view key, const message& input, context& in, const aggregator& aggregate,
+           const bounds& given = {}) const;
+  void apply_options(context& in) const;
   void visit_open(std::string_view key, context& in, const std::function<void(const window&)>& visit) const;
 
 private:
@@ -69,6 +74,9 @@ public:
   void for_each_open(const Key& key, context& in, const std::function<void(const window&)>& visit) const {
     bytes_.visit_open(encoded(key), in, visit);
   }
+  /// Call it in start() to apply a changed `grace` or `idle` to the open windows. Otherwise the next update() does
+  /// that.
+  void apply_options(context& in) const { bytes_.apply_options(in); }
 
 protected:
   explicit typed_windows(byte_windows bytes) : bytes_(std::move(bytes)) {}

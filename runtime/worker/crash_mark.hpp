@@ -2,7 +2,7 @@
 //
 //     metadata = [changelog mark] *(' ' name '=' integer)
 //
-// The names are those of the members below. Defaults are left out, so a healthy instance writes no word. Readers skip
+// The names are those of the members below. Defaults are left out. Readers skip
 // unknown words, and release 0.2.0 skips all.
 #pragma once
 
@@ -34,7 +34,7 @@ struct crash_mark {
   std::set<std::int64_t> skip{};   ///< set by `troupe actor skip`; one word each
 
   // Not about crashes.
-  std::int64_t time = 0;    ///< the latest event time that the instance has read; see stream_progress.hpp
+  std::int64_t time = 0;    ///< as `seen`, by releases up to 0.6.0
   std::int64_t reset = 0;   ///< when `troupe actor reset` last moved the offsets; see replayed_letter.hpp
   std::int64_t renamed = 0; ///< a hash of the actor's former name, until an instance commits under the new one
   /// Offsets by stage, each as a word such as "cut12=500"; see rescale_cuts.hpp.
@@ -52,6 +52,19 @@ struct crash_mark {
   std::int64_t answered = 0; ///< the asks below this offset were answered before a reset
   /// The name_hash() of each former name, and where the partition ended at that rename, as in "was7731=500".
   std::map<std::int64_t, std::int64_t> former_names{};
+
+  /// For each lane that is handled beyond the committed offset, where it continues, as in "in3=500"; see
+  /// input_lanes.hpp.
+  std::map<std::int64_t, std::int64_t> lanes{};
+
+  // The progress of time, for other instances and actors; see stream_progress.hpp. The same for all inputs.
+  std::int64_t seen = 0;    ///< the latest event time
+  std::int64_t leap = 0;    ///< a much later one that is not confirmed yet
+  std::int64_t events = 0;  ///< 1: records have been events
+  std::int64_t closed = 0;  ///< if the watermark follows `seen` in rounds: nothing is open up to this event time
+  std::int64_t shared = 0;  ///< 1: it follows the `seen` of all instances
+  std::int64_t reached = 0; ///< by context::report_progress()
+  std::int64_t close = 0;   ///< set by `troupe actor close-windows`, for the windows that end by this time
 
   bool has_failed_ask(std::int64_t record_offset) const;
   /// Whether the actor may have had this name when the record was written.

@@ -71,6 +71,10 @@ void to_json(nlohmann::json& out, const instance_status& status) {
     out["expired_calls"] = status.expired_calls;
   if (status.rescale_backlog != 0)
     out["rescale_backlog"] = status.rescale_backlog;
+  if (!status.problem.empty())
+    out["problem"] = status.problem;
+  if (!status.waits_for.empty())
+    out.update({{"waits_for", status.waits_for}, {"waits_since_ms", status.waits_since_ms}});
 }
 
 void from_json(const nlohmann::json& in, instance_status& status) {
@@ -104,6 +108,9 @@ void from_json(const nlohmann::json& in, instance_status& status) {
   status.failing_since_ms = status.failing_calls > 0 ? in.at("failing_since_ms").get<std::int64_t>() : -1;
   status.rescale_backlog = in.value("rescale_backlog", std::int64_t{0});
   status.expired_calls = in.value("expired_calls", std::uint64_t{0});
+  status.problem = in.value("problem", std::string{});
+  status.waits_for = in.value("waits_for", std::string{});
+  status.waits_since_ms = status.waits_for.empty() ? -1 : in.at("waits_since_ms").get<std::int64_t>();
 }
 
 void to_json(nlohmann::json& out, const node_report& report) {

@@ -72,6 +72,10 @@ struct instance_status {
   std::int64_t failing_since_ms = -1;       ///< when the oldest of them was made
   std::uint64_t expired_calls = 0;          ///< calls that have reached their deadline
   std::int64_t rescale_backlog = 0;         ///< the offsets of all instances that its newer input waits for
+  std::string problem{};                    ///< by context::report_problem()
+  /// What has held up its records or its watermark for a second or more, such as "actor 'parser'".
+  std::string waits_for{};
+  std::int64_t waits_since_ms = -1; ///< since when that has made no progress
 
   friend bool operator==(const instance_status&, const instance_status&) = default;
 };

@@ -6,6 +6,7 @@
 #include "runtime/worker/state_read.hpp"
 #include "runtime/worker/state_version.hpp"
 #include "runtime/worker/stored_time.hpp"
+#include "runtime/worker/window_table.hpp"
 
 namespace troupe::worker {
 
@@ -70,7 +71,7 @@ private:
   void place(std::int32_t instance, const changelog_rows::value_type& row) {
     const std::string_view row_key = row.first;
     const auto table = row_key.substr(0, row_key.find(state_name_separator));
-    if (table == idle_table || table == homes_table) {
+    if (table == idle_table || table == grace_table || table == homes_table) {
       auto& common = common_rows_[row.first];
       common = std::max(common, row.second);
     }

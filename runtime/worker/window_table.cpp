@@ -37,27 +37,28 @@ result<void> window_table::write(const window_row& window) {
 }
 
 result<bool> window_table::add(std::string_view key, std::int64_t time_ms, std::int64_t watermark_ms,
-                               const aggregator& aggregate) {
-  return spans_.advance_ms > 0 ? add_to_fixed(key, time_ms, watermark_ms, aggregate)
+                               const aggregator& aggregate, const bounds& given) {
+  return spans_.advance_ms > 0 ? add_to_fixed(key, time_ms, watermark_ms, aggregate, given)
                                : add_to_session(key, time_ms, watermark_ms, aggregate);
 }
 
 /// As in Kafka Streams, windows start at multiples of the advance, and not before 1970.
 result<bool> window_table::add_to_fixed(std::string_view key, std::int64_t time_ms, std::int64_t watermark_ms,
-                                        const aggregator& aggregate) {
-  const auto [size_ms, advance_ms, grace_ms] = spans_;
-  bool is_added = false;
-  for (auto start_ms = time_ms / advance_ms * advance_ms;
-       start_ms >= 0 && start_ms + size_ms > time_ms && start_ms + size_ms + grace_ms > watermark_ms;
-       start_ms -= advance_ms) {
+                                        const aggregator& aggregate, const bounds& given) {
+  result<bool> is_added = false;
+  auto add_to = [&](std::int64_t start_ms, std::int64_t end_ms) {
+    if (!is_added || end_ms + spans_.grace_ms <= watermark_ms)
+      return;
     std::vector<std::string> values;
     if (const auto* found = table_.find(window_key(key, start_ms)))
       values.emplace_back(parse_window({{}, *found}).value);
-    if (auto written = write({key, start_ms, start_ms + size_ms, start_ms + size_ms + grace_ms, aggregate(values)});
-        !written)
-      return fail(std::move(written));
-    is_added = true;
-  }
+    is_added = write({key, start_ms, end_ms, end_ms + spans_.grace_ms, aggregate(values)}).map([] { return true; });
+  };
+  for (const auto& [start_ms, end_ms] : given)
+    add_to(start_ms, end_ms);
+  for (auto start_ms = time_ms / spans_.advance_ms * spans_.advance_ms;
+       given.empty() && start_ms >= 0 && start_ms + spans_.size_ms > time_ms; start_ms -= spans_.advance_ms)
+    add_to(start_ms, start_ms + spans_.size_ms);
   return is_added;
 }
 
@@ -74,7 +75,7 @@ result<bool> window_table::add_to_session(std::string_view key, std::int64_t tim
       values.emplace_back(one.value);
       starts.push_back(one.start_ms);
     }
-  joined.closes_at_ms = joined.end_ms + gap_ms + spans_.grace_ms + 1; // a record exactly one gap later still joins
+  joined.closes_at_ms = joined.end_ms + gap_after_end_ms() + spans_.grace_ms;
   if (joined.closes_at_ms <= watermark_ms)
     return false;
   const auto value = aggregate(values);
@@ -88,6 +89,31 @@ result<bool> window_table::add_to_session(std::string_view key, std::int64_t tim
   if (!written)
     return fail(std::move(written));
   return true;
+}
+
+result<std::int64_t> window_table::apply_grace(std::int64_t watermark_ms) {
+  auto& periods = table_.store().table(grace_table);
+  auto closed_until_ms = INT64_MIN / 2;
+  auto former_ms = spans_.grace_ms;
+  if (const auto* row = periods.find(table_.name())) {
+    closed_until_ms = read_time(*row);
+    former_ms = read_time(*row, time_bytes);
+  } else if (const auto first = table_.earliest()) { // earlier releases store the period only in the windows
+    const auto window = parse_window(*first);
+    former_ms = window.closes_at_ms - window.end_ms - gap_after_end_ms();
+  }
+  if (former_ms != spans_.grace_ms) {
+    closed_until_ms = std::max(closed_until_ms, watermark_ms - former_ms);
+    for (const auto& key : table_.sorted_keys()) {
+      auto window = parse_window({key, *table_.find(key)});
+      window.closes_at_ms = window.end_ms + gap_after_end_ms() + spans_.grace_ms;
+      (void)write(window); // it keeps its size, so it needs no room
+    }
+  }
+  std::string row;
+  append_time(row, closed_until_ms);
+  append_time(row, spans_.grace_ms);
+  return periods.set(table_.name(), row).map([&] { return closed_until_ms + spans_.grace_ms; });
 }
 
 std::vector<window_row> window_table::open(std::string_view key) {

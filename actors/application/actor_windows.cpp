@@ -1,0 +1,51 @@
+#include "actors/application/actor_windows.hpp"
+
+#include "actors/admin_client/actor_recovery.hpp"
+#include "actors/admin_client/group_commits.hpp"
+#include "runtime/worker/crash_mark.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+result<void> store_close_request(admin_client& admin, const std::string& name, const std::vector<std::string>& inputs,
+                                 std::int64_t until_ms) {
+  auto commits = fetch_group_commits(admin, name, true);
+  if (!commits)
+    return fail(std::move(commits));
+  const client::group_offset placeholder{offset{0}, no_leader_epoch, to_words(worker::crash_mark{.unread = 1})};
+  client::offset_map changed;
+  for (const auto& input : inputs) {
+    auto topic = admin.describe_topic(input);
+    if (!topic)
+      return fail(std::move(topic));
+    for (const auto& one : topic->partitions) {
+      auto position = commits->try_emplace({input, one.partition}, placeholder).first->second;
+      auto mark = worker::parse_crash_mark(position.metadata);
+      mark.close = std::max<std::int64_t>(until_ms, 1);
+      position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);
+      changed[{input, one.partition}] = std::move(position);
+    }
+  }
+  return store_group_commits(admin, name, changed);
+}
+
+} // namespace
+
+result<void> close_windows(admin_client& admin, const std::string& name, std::int64_t until_ms) {
+  auto target = find_recovery_target(admin, name);
+  if (!target)
+    return fail(std::move(target));
+  if (target->actor.is_queue() || target->actor.inputs.empty())
+    return fail(errc::invalid_argument, "actor '" + name + "' is a queue or has no inputs, so it has no windows");
+  return while_stopped(admin, name, [&] { return store_close_request(admin, name, target->actor.inputs, until_ms); });
+}
+
+result<bool> is_closing_windows(admin_client& admin, const std::string& name) {
+  return fetch_group_commits(admin, name, false).map([](const client::offset_map& commits) {
+    return std::ranges::any_of(commits,
+                               [](const auto& one) { return worker::parse_crash_mark(one.second.metadata).close > 0; });
+  });
+}
+
+} // namespace troupe::command

@@ -1,0 +1,16 @@
+// Closes an actor's open windows on request, as after an import.
+#pragma once
+
+#include <troupe/admin.hpp>
+
+namespace troupe::command {
+
+/// Restarts the actor with the request in its committed offsets. Once everything that has entered is handled, each
+/// instance moves its watermark past its windows that end by `until_ms`. Later records for them are late.
+/// A paused actor does that when it is resumed.
+result<void> close_windows(admin_client& admin, const std::string& name, std::int64_t until_ms = INT64_MAX);
+
+/// Whether an instance has yet to commit the results of that request.
+result<bool> is_closing_windows(admin_client& admin, const std::string& name);
+
+} // namespace troupe::command
