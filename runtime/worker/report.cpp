@@ -120,6 +120,8 @@ void to_json(nlohmann::json& out, const node_report& report) {
     out["standbys"] = report.standbys;
   if (!report.keyed_types.empty())
     out["keyed_types"] = report.keyed_types;
+  if (!report.own_types.empty())
+    out["own_types"] = report.own_types;
   if (!report.messages.empty())
     out["messages"] = report.messages;
   if (report.has_tasks)
@@ -134,6 +136,7 @@ void from_json(const nlohmann::json& in, node_report& report) {
   report.trial = in.value("trial", trial_claim::none);
   report.standbys = in.value("standbys", std::vector<instance_status>{});
   report.keyed_types = in.value("keyed_types", std::vector<std::string>{});
+  report.own_types = in.value("own_types", std::vector<std::string>{});
   report.messages = in.value("messages", decltype(report.messages){});
   report.has_tasks = in.value("has_tasks", false);
   report.crashed = in.value("crashed", std::vector<crashed_record>{});

@@ -103,6 +103,7 @@ struct node_report {
   std::vector<std::string> keyed_types{}; ///< those of `types` whose keys have homes: entities, and those with key_of()
   std::map<std::string, std::vector<std::string>> messages{}; ///< by type
   bool has_tasks = false;
+  std::vector<std::string> own_types{}; ///< those of `types` that the program has added itself
 
   friend bool operator==(const node_report&, const node_report&) = default;
 };
