@@ -57,8 +57,16 @@ void on_subscription(self_pointer self, const metadata_subscription& subscriptio
 } // namespace
 
 metadata_cache_actor::behavior_type metadata_cache(self_pointer self) {
+  return observed_metadata_cache(self, [](const metadata_update&) {});
+}
+
+metadata_cache_actor::behavior_type
+observed_metadata_cache(self_pointer self, const std::function<void(const metadata_update&)>& observe) {
   return {
-      [self](const metadata_update& update) { on_update(self, update); },
+      [self, observe](const metadata_update& update) {
+        observe(update);
+        on_update(self, update);
+      },
       [self](const metadata_subscription& subscription) { on_subscription(self, subscription); },
   };
 }

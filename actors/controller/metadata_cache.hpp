@@ -6,6 +6,7 @@
 
 #include "actors/interface/metadata_messages.hpp"
 
+#include <functional>
 #include <map>
 #include <vector>
 
@@ -27,5 +28,9 @@ struct metadata_cache_state {
 };
 
 metadata_cache_actor::behavior_type metadata_cache(metadata_cache_actor::stateful_pointer<metadata_cache_state> self);
+/// `observe` sees each update before any subscriber does.
+metadata_cache_actor::behavior_type
+observed_metadata_cache(metadata_cache_actor::stateful_pointer<metadata_cache_state> self,
+                        const std::function<void(const metadata_update&)>& observe);
 
 } // namespace troupe

@@ -8,6 +8,7 @@
 #include "actors/node/node_peers.hpp"
 #include "actors/node/node_wiring.hpp"
 #include "actors/node/peer_directory.hpp"
+#include "actors/security/declared_acls.hpp"
 #include "actors/supervision/tree.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/base/strings.hpp"
@@ -88,7 +89,12 @@ result<metadata_actors> start_metadata_actors(caf::actor_system& system, supervi
   }
   // Heartbeats pass through these actors, and must not wait behind thousands of partitions.
   auto own_threads = parts.ports.own_threads && gate;
-  auto cache = root.adopt(tree::metadata_cache, spawn_on_thread(system, own_threads, metadata_cache));
+  std::function observe{[acls = parts.ports.declared_acls](const metadata_update& update) {
+    if (acls)
+      acls->on_metadata(*update.image);
+  }};
+  auto cache = root.adopt(tree::metadata_cache,
+                          spawn_on_thread(system, own_threads, observed_metadata_cache, std::move(observe)));
   if (gate)
     root.adopt(tree::peer_directory,
                system.spawn(peer_directory, peer_directory_settings{gate, cache, book_of(parts.options)}));

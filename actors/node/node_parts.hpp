@@ -81,6 +81,7 @@ struct node_ports {
   std::shared_ptr<detail::registry_link> actor_schemas{};    ///< null: the registry that the options name
   /// Set by open_node(), which also points `clock` to it.
   monitoring::checked_clock* checked_clock = nullptr;
+  std::shared_ptr<security::declared_acls> declared_acls{}; ///< of the node's file; may be null
 };
 
 /// A data directory besides the first. One that had failed at the start has only its path.

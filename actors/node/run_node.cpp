@@ -155,15 +155,17 @@ int wait_for_end(const stop_signals& signals, const ending& end, std::int64_t li
   }
 }
 
-/// Without `types` it runs no actors.
+} // namespace
+
 int run_node_process(const config::node_options& options, const application* types,
-                     const std::function<void()>& when_ready) {
+                     const std::function<void()>& when_ready, std::shared_ptr<security::declared_acls> acls) {
   end_at_signals();
   appoint_memory_heir();
   set_up_logging(options);
   take_descriptors();
   system_clock clock;
   node_ports ports{&storage::posix_file_system(), &clock, system_seed()};
+  ports.declared_acls = std::move(acls);
   ports.runs_actors = types != nullptr;
   if (types)
     ports.actor_types = std::make_shared<application>(*types);
@@ -207,8 +209,6 @@ int run_node_process(const config::node_options& options, const application* typ
   // still runs may log: the logger stays, and has written each line as it came.
   std::_Exit(code);
 }
-
-} // namespace
 
 int run_node(const config::node_options& options, const std::function<void()>& when_ready) {
   return run_node(options, {}, when_ready);

@@ -4,10 +4,14 @@
 #include "config/node_options.hpp"
 
 #include <functional>
+#include <memory>
 
 namespace troupe {
 
 class application;
+namespace security {
+class declared_acls;
+}
 
 /// Runs a node until it is told to stop. Gives the exit code of the process: 0 after an orderly stop;
 /// otherwise the reason has been said in one sentence on standard error. `when_ready` is called on a thread of the node
@@ -17,5 +21,8 @@ int run_node(const config::node_options& options, const std::function<void()>& w
 int run_node(const config::node_options& options, const application& types, const std::function<void()>& when_ready);
 /// The node has no actor types at all, so it runs no placed actor.
 int run_node_without_actors(const config::node_options& options, const std::function<void()>& when_ready);
+/// With the ACLs of the node's file. Without `types` it runs no actors.
+int run_node_process(const config::node_options& options, const application* types,
+                     const std::function<void()>& when_ready, std::shared_ptr<security::declared_acls> acls = nullptr);
 
 } // namespace troupe

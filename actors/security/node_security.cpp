@@ -1,6 +1,7 @@
 #include "actors/security/node_security.hpp"
 
 #include "actors/security/audit_log.hpp"
+#include "actors/security/declared_acls.hpp"
 #include "actors/security/jwks_source.hpp"
 #include "config/node/security_checks.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
@@ -21,6 +22,7 @@ struct node_security::state {
   std::vector<sasl_mechanism> mechanisms;
   principal_mapper mapper;
   std::optional<authorizer> acls;
+  std::shared_ptr<const declared_acls> declared;
   std::vector<metadata::credential_record> bootstrap;
   std::optional<jwks_source> jwks;
   std::unique_ptr<audit_log> audit;
@@ -79,6 +81,12 @@ struct node_security::state {
 
 result<std::shared_ptr<node_security>> node_security::create(const config::node_options& options,
                                                              const clock_port& clock) {
+  return create(options, clock, nullptr);
+}
+
+result<std::shared_ptr<node_security>> node_security::create(const config::node_options& options,
+                                                             const clock_port& clock,
+                                                             std::shared_ptr<const declared_acls> declared) {
   if (auto problems = config::check_security_options(options); !problems.empty())
     return fail(errc::invalid_config, std::string{problems.front().option} + ": " + problems.front().message);
   auto parts = std::make_unique<state>();
@@ -86,6 +94,7 @@ result<std::shared_ptr<node_security>> node_security::create(const config::node_
   for (auto mechanism : metadata::split_list(options.sasl_enabled_mechanisms))
     parts->mechanisms.push_back(*parse_mechanism(mechanism));
   parts->mapper = *principal_mapper::parse(options.ssl_principal_mapping_rules);
+  parts->declared = std::move(declared);
   if (options.authorizer_enable)
     parts->acls.emplace(*parse_super_users(options.super_users), options.allow_everyone_if_no_acl_found);
   for (auto load : {&state::load_bootstrap_user, &state::load_jwks, &state::open_audit_log})
@@ -150,9 +159,17 @@ void node_security::audit_login(const principal& client, std::string_view listen
 
 const authorizer* node_security::acls() const { return state_->acls ? &*state_->acls : nullptr; }
 
+const declared_acls* node_security::declared() const { return state_->declared.get(); }
+
 bool node_security::authorize(const security_image& image, const principal& client, acl_operation operation,
                               acl_resource resource, std::string_view name, std::string_view request) const {
-  if (!state_->acls || state_->acls->allows(image, client, operation, resource, name))
+  if (!state_->acls)
+    return true;
+  auto allows = [&](const security_image& acls) {
+    return state_->acls->allows(acls, client, operation, resource, name);
+  };
+  const auto restrictions = state_->declared ? state_->declared->restrictions(resource) : nullptr;
+  if (allows(image) && (!restrictions || allows(*restrictions)))
     return true;
   if (state_->audit && !request.empty())
     state_->audit->record("denied", client,

@@ -18,6 +18,7 @@ namespace troupe::security {
 
 class audit_log;
 class authorizer;
+class declared_acls;
 
 using metadata::acl_operation;
 using metadata::acl_resource;
@@ -27,6 +28,9 @@ class node_security {
 public:
   /// Opens the audit log and loads the JWKS, if configured. `clock` must outlive the result.
   static result<std::shared_ptr<node_security>> create(const config::node_options& options, const clock_port& clock);
+  /// It also enforces `declared`, which may be null.
+  static result<std::shared_ptr<node_security>> create(const config::node_options& options, const clock_port& clock,
+                                                       std::shared_ptr<const declared_acls> declared);
   ~node_security();
 
   /// The credentials of bootstrap_user, if one is configured.
@@ -45,6 +49,8 @@ public:
 
   /// Null if ACLs are disabled.
   const authorizer* acls() const;
+  /// Null if the node has no file.
+  const declared_acls* declared() const;
   /// True without an authorizer. A denial is audited under `request` (an API or a route) unless that is empty, as when
   /// a listing is filtered. The name of the cluster resource may be left empty.
   bool authorize(const metadata::security_image& image, const principal& client, acl_operation operation,

@@ -1,6 +1,7 @@
 // troupe node: reads the configuration and runs a node.
 #include "actors/node/node_check.hpp"
 #include "actors/node/run_node.hpp"
+#include "actors/security/declared_acls.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/json.hpp"
 #include "cli/config/cluster_file.hpp"
@@ -12,7 +13,10 @@
 #include "config/node/host_checks.hpp"
 
 #include <ostream>
+#include <thread>
 #include <utility>
+
+#include <spdlog/spdlog.h>
 
 namespace troupe::command {
 
@@ -26,6 +30,20 @@ struct node_arguments {
   bool without_actors = false;
   bool is_json = false;
 };
+
+/// The client that applies the file may never succeed, or may be another process.
+void limit_acl_startup(const std::shared_ptr<security::declared_acls>& acls) {
+  if (acls->pending_count() == 0)
+    return;
+  std::thread{[acls] {
+    std::this_thread::sleep_for(std::chrono::minutes{1});
+    acls->end_startup();
+    if (const auto count = acls->pending_count(); count > 0)
+      spdlog::error("node: the cluster lacks {} of the ACLs in this node's file. This node enforces their "
+                    "restrictions, but they grant nothing: run `troupe apply` as an administrator",
+                    count);
+  }}.detach();
+}
 
 int run_node_command(const node_arguments& arguments, const streams& to) {
   auto request = arguments.request;
@@ -50,15 +68,19 @@ int run_node_command(const node_arguments& arguments, const streams& to) {
   if (const auto warning = volume_warning(*options); !warning.empty())
     report(to, "warning: " + warning);
   to.out.flush();
+  const auto acls =
+      std::make_shared<security::declared_acls>(options->authorizer_enable ? file->acls : decltype(file->acls){});
   // Not again when the node begins a new life: somebody may have deleted one of them.
   auto when_ready = [&, is_first = true]() mutable {
     attach_in_background(*options,
                          connection_to(options->is_broker() ? std::vector{*options} : file->nodes, arguments.file));
-    if (std::exchange(is_first, false) && file->declares_resources && !arguments.without_topics)
-      apply_in_background(*file, arguments.file, *options);
+    if (!std::exchange(is_first, false))
+      return;
+    limit_acl_startup(acls);
+    if (file->declares_resources && !arguments.without_topics)
+      apply_in_background(*file, arguments.file, *options, [acls] { acls->end_startup(); });
   };
-  return arguments.without_actors ? run_node_without_actors(*options, when_ready)
-                                  : run_node(*options, program_types(), when_ready);
+  return run_node_process(*options, arguments.without_actors ? nullptr : &program_types(), when_ready, acls);
 }
 
 } // namespace

@@ -47,21 +47,41 @@ step quota_step(security_admin cluster, const security::quota_entity& entity,
   return make_step(std::move(shown), std::bind_front(&security_admin::alter_quotas, cluster, changes));
 }
 
-/// The steps so far that concern the cluster. They decide whether a later one leaves an administrator.
-struct planned_acls {
-  acl_list added;
-  acl_list removed;
-};
+bool is_on_cluster(const security::acl_binding& acl) { return acl.resource == security::acl_resource::cluster; }
 
-result<void> change_acl(admin_client& admin, const std::shared_ptr<planned_acls>& earlier,
-                        const security::acl_binding& acl, bool adds, bool is_dry_run) {
-  if (auto valid = check_new_acls({acl}); adds && !valid)
-    return fail(std::move(valid));
-  if (!is_dry_run || acl.resource != security::acl_resource::cluster)
-    return adds ? add_acls(admin, {acl}, is_dry_run) : remove_acls(admin, {acl}, is_dry_run).map([](const auto&) {});
-  (adds ? earlier->added : earlier->removed).push_back(acl);
-  return check_acl_change(admin, earlier->added, earlier->removed);
-}
+/// Runs or checks the steps of one plan, in their order.
+class acl_changer {
+public:
+  acl_changer(admin_client& admin, const config::topology& file, std::set<security::acl_binding> existing)
+      : admin_(admin), file_(file), existing_(std::move(existing)) {}
+
+  /// The first ACL on the cluster closes it to the caller, so its step adds all of them in one request.
+  result<void> add(const security::acl_binding& acl, bool is_dry_run) {
+    if (!is_on_cluster(acl))
+      return check_new_acls({acl}).and_then([&](const auto& acls) { return add_acls(admin_, acls, is_dry_run); });
+    if (!added_.empty())
+      return {};
+    acl_list missing;
+    std::ranges::copy_if(file_.acls, std::back_inserter(missing),
+                         [&](const auto& one) { return is_on_cluster(one) && !existing_.contains(one); });
+    return add_acls(admin_, missing, is_dry_run).map([&] { added_ = missing; });
+  }
+
+  result<void> remove(const security::acl_binding& acl, bool is_dry_run) {
+    if (!is_dry_run || !is_on_cluster(acl))
+      return remove_acls(admin_, {acl}, is_dry_run).map([](const auto&) {});
+    removed_.push_back(acl);
+    return check_acl_change(admin_, added_, removed_);
+  }
+
+private:
+  admin_client& admin_;
+  const config::topology& file_;
+  std::set<security::acl_binding> existing_;
+  // On the cluster. They decide whether a later step leaves an administrator.
+  acl_list added_;
+  acl_list removed_;
+};
 
 } // namespace
 
@@ -108,18 +128,19 @@ result<std::vector<step>> plan_acls(admin_client& admin, const config::topology&
   if (!listed)
     return fail(std::move(listed));
   const std::set existing(listed->begin(), listed->end());
-  const auto change = std::bind_front(change_acl, std::ref(admin), std::make_shared<planned_acls>());
-  for (auto permission : {security::acl_permission::deny, security::acl_permission::allow})
-    for (const auto& acl : file.acls)
-      if (acl.permission == permission && !existing.contains(acl))
-        steps.push_back(
-            make_step({.kind = "acl", .name = security::to_text(acl), .deletion_name = metadata::deletion_name(acl)},
-                      std::bind_front(change, acl, true)));
+  const auto changer = std::make_shared<acl_changer>(admin, file, existing);
+  for (const auto on_cluster : {false, true}) // last, because they may end the caller's permission to add more
+    for (auto permission : {security::acl_permission::deny, security::acl_permission::allow})
+      for (const auto& acl : file.acls)
+        if (acl.permission == permission && is_on_cluster(acl) == on_cluster && !existing.contains(acl))
+          steps.push_back(
+              make_step({.kind = "acl", .name = security::to_text(acl), .deletion_name = metadata::deletion_name(acl)},
+                        std::bind_front(&acl_changer::add, changer, acl)));
   for (auto permission : {security::acl_permission::allow, security::acl_permission::deny})
     for (const auto& acl : existing)
       if (acl.permission == permission && !file.acls.contains(acl))
-        steps.push_back(
-            make_step({change_action::remove, "acl", security::to_text(acl)}, std::bind_front(change, acl, false)));
+        steps.push_back(make_step({change_action::remove, "acl", security::to_text(acl)},
+                                  std::bind_front(&acl_changer::remove, changer, acl)));
   return steps;
 }
 

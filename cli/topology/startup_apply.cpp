@@ -99,6 +99,8 @@ result<void> startup_apply::skip_deleted(admin_client& admin, std::vector<step>&
       topics_left_.erase(what.name);
     return true;
   });
+  // One step creates all ACLs on the cluster that the file has then.
+  std::erase_if(file_.acls, [&](const auto& acl) { return deleted["acl"].contains(metadata::deletion_name(acl)); });
   return {};
 }
 
@@ -147,7 +149,8 @@ void startup_apply::attempt(admin_client& admin) {
   has_failed_ |= is_done_ && !topics_left_.empty();
 }
 
-void apply_in_background(const config::topology& file, const std::string& path, const config::node_options& node) {
+void apply_in_background(const config::topology& file, const std::string& path, const config::node_options& node,
+                         const std::function<void()>& when_stopped) {
   auto connection = connection_to({node}, path);
   auto brokers = connection_to(file.nodes, path).servers.size();
   if (brokers == 0)
@@ -157,13 +160,18 @@ void apply_in_background(const config::topology& file, const std::string& path, 
                         [](const std::string& text) { spdlog::info("node: {}", text); }};
   if (connection.servers.empty())
     return;
-  std::thread{[connection, startup]() mutable {
+  std::thread{[connection, startup, when_stopped]() mutable {
     auto opened = session::open(connection);
-    if (!opened)
-      return spdlog::error("node: cannot apply the file: {}", sentence_of(opened.error()));
+    if (!opened) {
+      spdlog::error("node: cannot apply the file: {}", sentence_of(opened.error()));
+      return when_stopped();
+    }
     startup.use(**opened);
-    for (auto& admin = (*opened)->admin(); !startup.is_done(); sleep_ms(startup_retry_ms))
+    for (auto& admin = (*opened)->admin(); !startup.is_done(); sleep_ms(startup_retry_ms)) {
       startup.attempt(admin);
+      if (startup.is_done() || !(*opened)->check_login())
+        when_stopped();
+    }
   }}.detach();
 }
 

@@ -46,7 +46,10 @@ private:
   bool has_failed_ = false;
 };
 
-/// Creates the missing resources on a detached thread, through `node`, and logs the outcome.
-void apply_in_background(const config::topology& file, const std::string& path, const config::node_options& node);
+/// Creates the missing resources on a detached thread, through `node`, and logs the outcome. `when_stopped` is called
+/// when it has finished, and whenever its login fails.
+void apply_in_background(
+    const config::topology& file, const std::string& path, const config::node_options& node,
+    const std::function<void()>& when_stopped = [] {});
 
 } // namespace troupe::command

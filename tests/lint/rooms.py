@@ -97,7 +97,7 @@ ROOMS = {
                        "runtime/schema_client", "runtime/security:http_client", "runtime/worker"],
     "actors/simulated": ["actors/interface", "runtime/base", "runtime/replication:replica_messages"],
     "actors/testing": ["*"],
-    "cli": ["actors/operations", "runtime/directories", "actors/application:public", "actors/application:actor_moves", "actors/application:actor_replay",
+    "cli": ["actors/security:declared_acls", "actors/operations", "runtime/directories", "actors/application:public", "actors/application:actor_moves", "actors/application:actor_replay",
             "actors/application:open_calls",
             "actors/worker", "actors/node", "actors/admin_client", "actors/client:public", "actors/remote:public", "runtime/client:public", "runtime/base",
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",

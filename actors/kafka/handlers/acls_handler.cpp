@@ -2,6 +2,7 @@
 #include "actors/kafka/access/permissions.hpp"
 #include "actors/kafka/handlers/security_operation.hpp"
 #include "actors/kafka/server/handlers.hpp"
+#include "actors/security/declared_acls.hpp"
 #include "runtime/security/authorizer.hpp"
 #include "runtime/security/wire_conversion.hpp"
 
@@ -20,7 +21,7 @@ std::optional<Acl> accept_acl(const operation_context& context, const auto& fiel
   return std::nullopt;
 }
 
-/// Fails all `outcomes` if no principal could change an ACL afterwards.
+/// Fails all `outcomes` if no principal could change an ACL afterwards, unless the node's own file asks for the change.
 void keep_an_administrator(const operation_context& context, const metadata::alter_security& change, auto&& outcomes) {
   const auto* acls = permissions::are_enforced(context) ? context.environment.security->acls() : nullptr;
   auto may_concern_cluster = [](const auto& acl) {
@@ -29,6 +30,10 @@ void keep_an_administrator(const operation_context& context, const metadata::alt
   if (!acls || acls->has_super_users()
       || (std::ranges::none_of(change.new_acls, may_concern_cluster)
           && std::ranges::none_of(change.acl_deletions, may_concern_cluster)))
+    return;
+  if (const auto* declared = context.environment.security->declared();
+      declared && change.acl_deletions.empty()
+      && std::ranges::all_of(change.new_acls, [&](const auto& acl) { return declared->is_pending(acl); }))
     return;
   const auto& before = context.view.image->security();
   auto after = before;
