@@ -1,5 +1,6 @@
 #include "cli/command_line.hpp"
 
+#include "actors/operations/permission_check.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/json.hpp"
 #include "cli/help/completion.hpp"
@@ -10,6 +11,7 @@
 
 #include <algorithm>
 #include <ostream>
+#include <set>
 
 namespace troupe::command {
 
@@ -38,11 +40,9 @@ std::string usage_problem(const CLI::App& command, const CLI::ParseError& wrong)
   return is_unknown ? unknown_word(command, unused.front()) : wrong.what();
 }
 
-bool is_json_dry_run(const CLI::App& command) {
-  return std::ranges::all_of(std::array{"--dry-run", "--json"}, [&](const char* name) {
-    const auto* flag = command.get_option_no_throw(name);
-    return flag != nullptr && flag->count() > 0 && flag->as<bool>();
-  });
+bool is_flag_set(const CLI::App& command, const std::string& name) {
+  const auto* flag = command.get_option_no_throw(name);
+  return flag != nullptr && flag->count() > 0 && flag->as<bool>();
 }
 
 /// No command's dry run can then be mistaken for its real run.
@@ -53,6 +53,17 @@ int run_marked_as_dry(const invocation& chosen, const streams& to) {
     if (auto object = json::parse(line, nullptr, false); object.is_object() && object.emplace("dry_run", true).second)
       line = dump(std::move(object));
   return code;
+}
+
+int run_as_dry_run(const CLI::App& command, const invocation& chosen, const streams& to) {
+  std::set<std::string> shown;
+  std::optional<permission_warnings> warnings;
+  if (!is_flag_set(command, "--check-permissions"))
+    warnings.emplace([&](const error& why) {
+      if (shown.insert(why.detail).second)
+        report(to, "warning: the real run may fail: " + why.detail);
+    });
+  return is_flag_set(command, "--json") ? run_marked_as_dry(chosen, to) : chosen(to);
 }
 
 } // namespace
@@ -126,7 +137,8 @@ int run_command_line(std::vector<std::string> arguments, const streams& to) {
            << " --help`." << std::endl;
     return exit_usage;
   }
-  auto code = is_json_dry_run(*named_command(app)) ? run_marked_as_dry(chosen, to) : chosen(to);
+  const auto& command = *named_command(app);
+  auto code = is_flag_set(command, "--dry-run") ? run_as_dry_run(command, chosen, to) : chosen(to);
   to.out.flush();
   return code == exit_done && !to.out ? exit_failed : code;
 }

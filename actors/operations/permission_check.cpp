@@ -66,9 +66,7 @@ result<std::int32_t> allowed_operations(admin_client& admin, acl_resource resour
   return asked || asked.error() == errc::permission_denied ? allowed : asked;
 }
 
-} // namespace
-
-result<void> check_permissions(admin_client& admin, const std::vector<needed_permission>& needed) {
+result<void> require_permissions(admin_client& admin, const std::vector<needed_permission>& needed) {
   for (const auto& [operation, resource, name] : needed) {
     const auto text = permission_text(operation, resource) + (name.empty() ? "" : " '" + name + "'");
     const auto bit = 1 << static_cast<int>(operation);
@@ -84,8 +82,27 @@ result<void> check_permissions(admin_client& admin, const std::vector<needed_per
   return {};
 }
 
+} // namespace
+
+permission_warnings::permission_warnings(std::function<void(const error&)> warn) : warn_(std::move(warn)) {
+  current_ = this;
+}
+
+permission_warnings::~permission_warnings() { current_ = nullptr; }
+
+result<void> permission_warnings::filter(result<void> allowed) {
+  if (allowed || !current_)
+    return allowed;
+  current_->warn_(allowed.error());
+  return {};
+}
+
+result<void> check_permissions(admin_client& admin, const std::vector<needed_permission>& needed) {
+  return permission_warnings::filter(require_permissions(admin, needed));
+}
+
 bool is_hidden_topic(admin_client& admin, const std::string& topic) {
-  const auto allowed = check_permissions(admin, {{acl_operation::describe, acl_resource::topic, topic}});
+  const auto allowed = require_permissions(admin, {{acl_operation::describe, acl_resource::topic, topic}});
   return !allowed && allowed.error() == errc::permission_denied;
 }
 

@@ -16,6 +16,23 @@ struct needed_permission {
   std::string name{};
 };
 
+/// While it exists, the permission checks of this process pass, and it receives what they would have failed with. A dry
+/// run on the command line then still shows its plan.
+class permission_warnings {
+public:
+  explicit permission_warnings(std::function<void(const error&)> warn);
+  ~permission_warnings();
+  permission_warnings(const permission_warnings&) = delete;
+  permission_warnings& operator=(const permission_warnings&) = delete;
+
+  /// Takes the outcome of a check, and returns what the dry run continues with.
+  static result<void> filter(result<void> allowed);
+
+private:
+  static inline const permission_warnings* current_ = nullptr;
+  std::function<void(const error&)> warn_;
+};
+
 /// A missing ACL is permission_denied, and any other error means that the permission is unknown.
 result<void> check_permissions(admin_client& admin, const std::vector<needed_permission>& needed);
 /// Whether the user may not describe the topic. A listing then lacks it even if it exists.

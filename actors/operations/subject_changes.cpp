@@ -1,5 +1,6 @@
 #include "actors/operations/subject_changes.hpp"
 
+#include "actors/operations/permission_check.hpp"
 #include "actors/operations/version_check.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
@@ -45,7 +46,7 @@ result<void> check_deletable(const schema_deletion& what, const std::vector<std:
                               + " version " + std::to_string(one->version) + " refers to it"));
     }
   }
-  return registry.check_permission("delete", subject);
+  return permission_warnings::filter(registry.check_permission("delete", subject));
 }
 
 reply<void> delete_versions(const schema_deletion& what, std::int32_t version, const registry_client& registry) {
@@ -125,7 +126,9 @@ result<std::vector<std::int32_t>> delete_schemas(const schema_deletion& what, co
 
 reply<std::optional<schema::compatibility>> change_level(const registry_client& registry, const std::string& subject,
                                                          std::optional<schema::compatibility> level, bool is_dry_run) {
-  if (auto allowed = is_dry_run ? registry.check_permission("configure", subject) : result<void>{}; !allowed)
+  if (auto allowed =
+          is_dry_run ? permission_warnings::filter(registry.check_permission("configure", subject)) : result<void>{};
+      !allowed)
     return fail(std::move(allowed));
   if (is_dry_run)
     return registry.own_level(subject).map([&](const auto&) { return level; });

@@ -182,6 +182,10 @@ void add_conventional_options(CLI::App& command) {
   auto* original = command.get_option_no_throw("--command-config");
   if (!original)
     return;
+  if (auto* dry_run = command.get_option_no_throw("--dry-run"))
+    command.add_flag("--check-permissions")
+        ->description("Make the dry run fail, instead of warn, if you lack a permission for the change")
+        ->needs(dry_run);
   if (auto* own = command.get_option_no_throw("--config")) {
     if (own->get_type_name() == "NAME=VALUE")
       own->description(own->get_description() + ". --config FILE names the cluster, as in other commands");

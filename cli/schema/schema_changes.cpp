@@ -1,4 +1,5 @@
 // troupe schema register, check and delete
+#include "actors/operations/permission_check.hpp"
 #include "actors/operations/version_check.hpp"
 #include "cli/common/json.hpp"
 #include "cli/schema/schema_actions.hpp"
@@ -58,9 +59,10 @@ int register_schema(const schema_arguments& arguments, const streams& to, const 
   if (!found && (found.error().is_transient() || found.error() == errc::invalid_config))
     return report(to, found.error().detail);
   auto is_new = !found;
-  auto allowed = arguments.is_dry_run ? registry.check_permission("register", subject) : result<void>{};
+  auto allowed = arguments.is_dry_run ? permission_warnings::filter(registry.check_permission("register", subject))
+                                      : result<void>{};
   if (allowed && arguments.is_dry_run && arguments.level)
-    allowed = registry.check_permission("configure", subject);
+    allowed = permission_warnings::filter(registry.check_permission("configure", subject));
   if (!allowed)
     return report(to, allowed.error());
   if (arguments.is_dry_run && is_new) {

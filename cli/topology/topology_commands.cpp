@@ -124,9 +124,11 @@ private:
     for (const auto& [what, run, check] : steps_) {
       if (auto allowed = check ? check() : check_may_alter_cluster(admin_); !allowed) {
         const auto text = "cannot " + change_title(what) + ": " + sentence_of(allowed.error());
-        if (!changes_acls || allowed.error() != errc::permission_denied)
+        const auto is_denied = allowed.error() == errc::permission_denied;
+        if (is_denied && changes_acls)
+          report(to_, "warning: with the current ACLs, you " + text);
+        else if (!is_denied || !permission_warnings::filter(allowed))
           return report(to_, text);
-        report(to_, "warning: with the current ACLs, you " + text);
       }
       changes_acls |= what.kind == "acl";
     }

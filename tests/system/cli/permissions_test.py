@@ -13,6 +13,7 @@ from report import Cases, check, check_contains, check_equal, expect, main
 
 cases = Cases("permissions")
 
+STRICT = ["--dry-run", "--check-permissions"]
 NEEDED = re.compile(r"needs (\w+) on the (cluster|topic|group|transactional id)(?: '(.*?)')?")
 ACLS = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true", "super_users": "User:root"}
 VIEWER = "acl add --user * --topic * --group * --transactional-id * --cluster --operation describe".split()
@@ -21,6 +22,7 @@ CONFIG_VIEWER = "acl add --user * --topic * --group * --cluster --operation desc
 WITHOUT_ACLS = ["bootstrap", "recover", "log set-aside", "tier clean"]
 # These have nothing to change before a disaster. A case below and tiering/copies_test.py deny them.
 AFTER_DISASTERS = ["restore", "tier attach", "tier own", "tier repair", "link repair", "link failback"]
+WITHOUT_PREVIEW = []
 # The others that STEPS runs only to be refused, or not at all.
 CLUSTER_CHANGES = [
     "cluster reassign old --replication-factor 1",
@@ -106,7 +108,12 @@ def a_viewer_can_change_nothing(source):
         broker.run(*"acl remove --user * --cluster --operation alter".split())
         lines = [line.replace("create u", "create w") for line, _, probe in STEPS if probe] + CLUSTER_CHANGES
         changes = [words_of(line, broker, source) + ["--yes"] * (line[0] == "!") for line in lines]
-        check_denied(broker, [[*words, "--dry-run"] for words in changes])
+        check_denied(broker, [[*words, *STRICT] for words in changes])
+        previews = [(" ".join(words[:2]), broker.run(*words, "--dry-run", code=None)) for words in changes]
+        check_equal([name for name, done in previews if not names_a_permission(done.text)], [], "silent dry runs")
+        check_equal(
+            sorted({name for name, done in previews if done.returncode != 0}), WITHOUT_PREVIEW, "failed dry runs"
+        )
         records = [
             line.split() for line in ("produce old", "consume old --from 0 --count 1", "consume old -g g --count 1")
         ]
@@ -127,7 +134,7 @@ def a_dry_run_does_not_take_a_hidden_resource_for_a_missing_one(source):
     with prepared(source) as broker:
         broker.run(*"acl add --user other --topic * --group * --transactional-id * --cluster --operation all".split())
         lines = [line for line, _, probe in STEPS if probe] + CLUSTER_CHANGES + ["topic delete old --if-exists"]
-        check_denied(broker, [[*words_of(line, broker, source), "--dry-run"] for line in lines])
+        check_denied(broker, [[*words_of(line, broker, source), *STRICT] for line in lines])
 
 
 @cases.background
@@ -142,7 +149,7 @@ def a_viewer_cannot_restart_a_mirror(_):
         process.wait_until(lambda: "link repair" in link("status", code=None), 30, "the failure", 0.1)
         for broker, line in (standby, "link repair l"), (primary, "link failback back"):
             broker.run(*"acl add --user * --cluster --operation describe --operation describe-configs".split())
-            check_denied(broker, [[*line.split(), flag] for flag in ("--dry-run", "--yes")])
+            check_denied(broker, [[*line.split(), *flags] for flags in (STRICT, ["--yes"])])
 
 
 @cases.background
@@ -170,7 +177,7 @@ def the_permissions_that_a_dry_run_names_are_enough(_):
         file.write_text('topic = [{name = "new"}, {name = "dead", partitions = 9, retention_ms = -1}]')
         for line in [*ACTOR_CHANGES, f"apply {file}"]:
             granted = set()
-            while (dry := broker.run(*line.split(), "--dry-run", code=None)).returncode != 0:
+            while (dry := broker.run(*line.split(), *STRICT, code=None)).returncode != 0:
                 needed = NEEDED.search(dry.err)
                 check(needed and needed[0] not in granted, f"{line}: {dry.err}")
                 granted.add(needed[0])

@@ -375,14 +375,14 @@ def dry_runs_need_alter_on_the_cluster():
     with older:
         await_status(older, 1, "detached")
         older.run(*deny)
-        check_contains(upkeep(older, "attach", "--keep", "store", "--dry-run", code=1), denial)
+        check_contains(upkeep(older, "attach", "--keep", "store", "--dry-run", "--check-permissions", code=1), denial)
     with StoreCluster(first.store, **acls) as second:
         second.restore("--topic", "events")
         write(second, range(10), second.add_topic("later", TIERED))
         min(second.folder_of("later").glob("*.data")).unlink()
         second.run(*deny)
-        check_contains(upkeep(second, "own", "--force", "--dry-run", code=1), denial)
-        check_contains(upkeep(second, "repair", "--dry-run", code=1), denial)
+        check_contains(upkeep(second, "own", "--force", "--dry-run", "--check-permissions", code=1), denial)
+        check_contains(upkeep(second, "repair", "--dry-run", "--check-permissions", code=1), denial)
         check_contains(
             second.run("restore", "--from", second.url, "--topic", "other", "--dry-run", code=1).text, denial
         )
