@@ -50,6 +50,15 @@ result<offset_cells> take_table_row(std::string_view& text, std::string_view sep
   return cells;
 }
 
+/// Below a header of just the three usual columns, a row may also be separated by commas and blanks.
+result<offset_cells> take_offset_row(std::string_view& text, const offset_layout& layout) {
+  auto rest = text;
+  auto row = take_table_row(text, layout.separators);
+  if (!row || row->size() >= offset_columns.size() || !std::ranges::equal(layout.columns, offset_columns))
+    return row;
+  return take_table_row(rest, ",\t ");
+}
+
 result<offset_cells> take_json_row(std::string_view& text) {
   const auto object = security::parse_json(take_rest_of_line(text));
   if (!std::ranges::all_of(offset_columns, [&](const char* name) { return object.contains(name); }))
@@ -59,7 +68,7 @@ result<offset_cells> take_json_row(std::string_view& text) {
 }
 
 std::optional<offset_layout> take_offset_header(std::string_view& text) {
-  for (const auto* separators : {",", ";", "|", "\t", "\t "}) {
+  for (const auto* separators : {",", ";", "|", "\t", "\t ", ",\t "}) {
     auto rest = text;
     auto names = take_table_row(rest, separators).value_or(offset_cells{});
     std::ranges::transform(names, names.begin(), strings::lower);
@@ -114,8 +123,7 @@ result<admin_client::topic_offsets> parse_offset_lines(std::string_view text) {
     static const offset_layout plain;
     static const offset_layout json_lines{.columns = {"topic", "partition", "offset", "group"}};
     const auto& layout = header ? *header : is_json ? json_lines : plain;
-    const auto row =
-        is_json && text.find_first_of("\r\n") != 0 ? take_json_row(text) : take_table_row(text, layout.separators);
+    const auto row = is_json && text.find_first_of("\r\n") != 0 ? take_json_row(text) : take_offset_row(text, layout);
     const auto added = row.and_then([&](const offset_cells& cells) {
       return cells.empty() ? result<void>{} : add_offset_row(offsets, cells, layout.columns, group);
     });

@@ -1,5 +1,6 @@
 #include "cli/common/offsets.hpp"
 
+#include "cli/common/outcome.hpp"
 #include "cli/common/time_unit.hpp"
 #include "config/text/quantity.hpp"
 #include "runtime/schema_client/record_filter.hpp"
@@ -36,13 +37,6 @@ result<start_point> parse_start(std::string_view text) {
     return start_point{end, 0};
   if (text.starts_with('@')) {
     auto time = config::parse_integer(text.substr(1));
-    if (auto unit = is_date_without_separators(std::to_string(time.value_or(0)))
-                        ? "a date"
-                        : suspected_time_unit(time.value_or(0));
-        !unit.empty())
-      return fail(errc::invalid_argument, "'" + std::string{text} + "' looks like " + std::string{unit}
-                                              + ", but a number after @ is milliseconds since 1970: use @$(date "
-                                                "+%s%3N), or a time such as @2026-01-31T12:00:00Z");
     if (!time && text.starts_with("@-"))
       if (auto ago_ms = config::parse_duration_ms(text.substr(2)); ago_ms && *ago_ms >= 0)
         time = std::max<std::int64_t>(wall_time().value() - *ago_ms, 0);
@@ -56,6 +50,22 @@ result<start_point> parse_start(std::string_view text) {
   return fail(errc::invalid_argument, "'" + std::string{text}
                                           + "' is not a valid position: use beginning, end, an offset, -N for the last "
                                             "N, @-15m, @MILLISECONDS or @2026-01-31T12:00:00Z");
+}
+
+std::string time_unit_warning(std::string_view text) {
+  const auto time = text.starts_with('@') ? config::parse_integer(text.substr(1)).value_or(0) : 0;
+  const auto unit = is_date_without_separators(std::to_string(time)) ? "a date" : suspected_time_unit(time);
+  if (unit.empty())
+    return {};
+  return "'" + std::string{text} + "' looks like " + std::string{unit}
+         + ", but a number after @ is milliseconds since 1970: use @$(date +%s%3N), or a time such as "
+           "@2026-01-31T12:00:00Z";
+}
+
+result<start_point> read_start(const streams& to, std::string_view text) {
+  if (const auto warning = time_unit_warning(text); !warning.empty())
+    report(to, "warning: " + warning);
+  return parse_start(text);
 }
 
 result<topic_info> select_partitions(admin_client& client, const std::string& topic,

@@ -12,9 +12,15 @@
 
 namespace troupe::command {
 
+struct streams;
+
 /// "beginning", "end", "17", "-5" (five before the end), "@1700000000000" (milliseconds since 1970) or
 /// "@2026-01-31T12:00:00Z"; also "earliest", "latest" and "@-15m" (that long ago). The error's detail is a sentence.
 result<start_point> parse_start(std::string_view text);
+/// Empty unless the text is a number after @ that is probably not meant as milliseconds.
+std::string time_unit_warning(std::string_view text);
+/// parse_start(), which also prints that warning.
+result<start_point> read_start(const streams& to, std::string_view text);
 
 /// The topic with only these partitions, or with all if the list is empty.
 result<topic_info> select_partitions(admin_client& client, const std::string& topic,

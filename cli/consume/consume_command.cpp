@@ -40,10 +40,10 @@ struct consume_arguments {
   selection_arguments selecting;
 };
 
-result<read_options> to_read_options(const consume_arguments& arguments) {
+result<read_options> to_read_options(const consume_arguments& arguments, const streams& to) {
   auto options = arguments.consuming;
-  auto from = parse_start(arguments.from.value_or("end"));
-  auto until = from ? parse_start(arguments.until.value_or("end")) : from;
+  auto from = read_start(to, arguments.from.value_or("end"));
+  auto until = from ? read_start(to, arguments.until.value_or("end")) : from;
   if (!until)
     return fail(std::move(until));
   options.from = *from;
@@ -166,7 +166,7 @@ int report_output(const streams& to, const record_printer& printer) {
 
 int run_consume(const consume_arguments& arguments, const streams& to, session& connected) {
   auto& client = connected.admin();
-  auto options = to_read_options(arguments);
+  auto options = to_read_options(arguments, to);
   auto format = record_format::parse(arguments.format.value_or(arguments.job_command.empty() ? "%s\\n" : "%s"));
   if (!options || !format)
     return report_usage(to, options ? format.error() : options.error());

@@ -3,6 +3,7 @@
 #include "cli/common/arguments.hpp"
 #include "cli/common/json.hpp"
 #include "cli/schema/registry_access.hpp"
+#include "runtime/base/strings.hpp"
 
 #include <re2/re2.h>
 
@@ -14,6 +15,47 @@ namespace {
 
 constexpr std::size_t decode_warnings_max = 20;
 constexpr std::int64_t unknown_id_retry_ms = 10'000;
+
+/// A key or value as filters see it. Text is matched by its content, whatever the output format. The printed form
+/// counts for binary data, and where a filter spells it out.
+class filtered_part {
+public:
+  filtered_part(std::optional<std::string_view> data, std::optional<std::string_view> content, byte_format format)
+      : content_(content) {
+    if (!data || format == byte_format::text)
+      return;
+    printed_ = format_bytes(format, *data);
+    auto is_control = [](unsigned char c) { return c < ' ' && std::isspace(c) == 0; };
+    is_binary_ = (format != byte_format::hex && format != byte_format::base64)
+                 || std::ranges::any_of(content.value_or(""), is_control) || !is_utf8(content.value_or(""));
+  }
+
+  bool contains(const RE2& pattern) const {
+    if (content_ && RE2::PartialMatch({content_->data(), content_->size()}, pattern))
+      return true;
+    return printed_
+           && (is_binary_ || pattern.pattern().starts_with('^') ? RE2::PartialMatch(*printed_, pattern)
+                                                                : RE2::FullMatch(*printed_, pattern));
+  }
+
+  std::optional<std::string_view> compared_by(std::string_view conditions) const {
+    return printed_ && (is_binary_ || is_literal_in(conditions, *printed_)) ? std::optional<std::string_view>{*printed_}
+                                                                            : content_;
+  }
+
+private:
+  static bool is_literal_in(std::string_view conditions, std::string_view text) {
+    auto is_boundary = [&](std::size_t at) { return conditions.find_first_of(" =\"'", at) == at; };
+    for (auto at = conditions.find(text); at != conditions.npos; at = conditions.find(text, at + 1))
+      if (at > 0 && is_boundary(at - 1) && is_boundary(at + text.size()))
+        return true;
+    return false;
+  }
+
+  std::optional<std::string_view> content_;
+  std::optional<std::string> printed_;
+  bool is_binary_ = false;
+};
 
 } // namespace
 
@@ -32,6 +74,7 @@ void selection_arguments::add_to(CLI::App& consume) {
                                         "Only records whose key or value contains this regular expression")
       ->type_name("REGEX");
   auto add_conditions = [this](const std::vector<std::string>& all) {
+    condition_text = ' ' + strings::join(all, " ") + ' ';
     for (const auto& text : all) {
       auto condition = schema_client::field_condition::parse(text);
       if (!condition)
@@ -104,18 +147,11 @@ result<bool> record_selection::take(const client::received_record& record, shown
         return fail(std::move(done));
   if (!arguments_.pattern && arguments_.conditions.empty())
     return true;
-  auto formatted = [](byte_format format, std::optional<std::string_view> data) {
-    return data && format != byte_format::text ? format_bytes(format, *data) : std::nullopt;
-  };
-  const auto key_text = formatted(arguments_.key_format, shown.key);
-  const auto value_text = formatted(arguments_.value_format, shown.value);
-  auto key = key_text ? std::optional<std::string_view>{*key_text} : shown.decoded_key.or_else(shown.key);
-  auto value = value_text ? std::optional<std::string_view>{*value_text} : shown.decoded_value.or_else(shown.value);
-  auto has_pattern = [&](std::optional<std::string_view> text) {
-    return text && RE2::PartialMatch({text->data(), text->size()}, *arguments_.pattern);
-  };
-  return (!arguments_.pattern || has_pattern(key) || has_pattern(value))
-         && schema_client::meets_all(arguments_.conditions, key, value);
+  const filtered_part key{shown.key, shown.decoded_key.or_else(shown.key), arguments_.key_format};
+  const filtered_part value{shown.value, shown.decoded_value.or_else(shown.value), arguments_.value_format};
+  const auto& text = arguments_.condition_text;
+  return (!arguments_.pattern || key.contains(*arguments_.pattern) || value.contains(*arguments_.pattern))
+         && schema_client::meets_all(arguments_.conditions, key.compared_by(text), value.compared_by(text));
 }
 
 } // namespace troupe::command

@@ -23,7 +23,7 @@ struct selection_arguments {
   std::string registry{};
   std::shared_ptr<const re2::RE2> pattern{};
   std::vector<schema_client::field_condition> conditions{};
-  /// Filters see a key or value as it is printed.
+  std::string condition_text{}; ///< all conditions as they were typed, between blanks
   byte_format key_format = byte_format::text;
   byte_format value_format = byte_format::text;
 

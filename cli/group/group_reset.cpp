@@ -94,7 +94,7 @@ int reset_offsets(const group_arguments& arguments, const streams& to, admin_cli
     return offsets_of_group(client, model).map(aim);
   };
   auto aimed = arguments.shift            ? result<void>{}
-               : !arguments.where.empty() ? parse_start(arguments.where).map(aim)
+               : !arguments.where.empty() ? read_start(to, arguments.where).map(aim)
                : !arguments.file.empty()  ? offsets_in_file(arguments.file).map(aim)
                                           : client.describe_group(arguments.model_group).and_then(copy);
   if (!aimed)

@@ -113,7 +113,7 @@ int delete_records_of(const topic_info& topic, const topic_arguments& arguments,
 int show_offsets(const topic_arguments& arguments, const streams& to, admin_client& client) {
   std::optional<start_point> where;
   if (!arguments.where.empty()) {
-    auto parsed = parse_start(arguments.where);
+    auto parsed = read_start(to, arguments.where);
     if (!parsed)
       return report_usage(to, parsed.error());
     where = *parsed;
@@ -145,9 +145,12 @@ int show_offsets(const topic_arguments& arguments, const streams& to, admin_clie
 }
 
 int delete_records(const topic_arguments& arguments, const streams& to, admin_client& client) {
-  auto where = parse_start(arguments.where);
+  auto where = read_start(to, arguments.where);
   if (!where)
     return report_usage(to, where.error());
+  if (!time_unit_warning(arguments.where).empty() && where->number > wall_time().value())
+    return report_usage(
+        to, {errc::invalid_argument, "that time is in the future: to delete every record, use --before end"});
   if (refuses_internal(arguments, to))
     return exit_failed;
   int code = exit_done;

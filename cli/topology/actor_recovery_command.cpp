@@ -77,7 +77,7 @@ void show_actor_reset(const actor_recovery_arguments& arguments, const streams& 
 }
 
 int reset_actor_state(const actor_recovery_arguments& arguments, const streams& to, admin_client& admin) {
-  auto where = parse_start(arguments.where);
+  auto where = read_start(to, arguments.where);
   if (!where)
     return report_usage(to, where.error());
   auto plan = plan_actor_reset(admin, arguments.name, arguments.keeps_offsets ? std::nullopt : std::optional{*where});

@@ -27,6 +27,9 @@ def saved_offsets_survive_a_spreadsheet(broker):
         saved.replace(",", ";"),
         saved.replace("\n", "\r"),
         "Group,Topic,Partition,Offset\nold,o,0,4\n,o,1,0\n",
+        "topic partition offset\no,0,4\n",
+        "topic,partition offset\no\t0\t4\n",
+        "topic,partition,offset\no 0 4\n",
         "offset, topic, partition\n4, o, 0\n,,\n",
         "TOPIC   OFFSET  PARTITION\no       4       0\n",
         "old offset\ttopic\tpartition\toffset\n\to\t0\t4\n",
@@ -52,15 +55,39 @@ def saved_offsets_survive_a_spreadsheet(broker):
 
 
 @cases.case
-def a_time_in_another_unit_is_refused(broker):
+def a_time_in_another_unit_gets_a_warning(broker):
     records = [json.dumps({"value": "", "timestamp": 1769860800000 + ms}) for ms in (-1, 0, 1)]
     broker.run("topic", "create", "times", "-o", "retention.ms=-1")
     broker.produce("times", records, "--input-format", "json")
     for time, at in ("1769860800000", 1), ("2026-01-31T13:00+01:00", 1), ("2026-01-31 12:00:00.001", 2):
         check_equal(reset(broker, "timed", "-t", "times", "--to", f"@{time}"), f"times,0,{at}\n", time)
-    for command in "group reset-offsets timed --to", "consume times -e --from", "topic delete-records times --before":
-        for time in 1769860800, 20260131, 202601311200, 20260131120000, 1769860800 * 10**6, 1769860800 * 10**9:
-            check_contains(broker.refused(*command.split(), f"@{time}", code=2), "is milliseconds")
+    past, future = (
+        (86400000, 1769860800, 20260131, 202601311200),
+        (20260131120000, 1769860800 * 10**6, 1769860800 * 10**9),
+    )
+    for time in past + future:
+        for command in "group reset-offsets timed --to", "consume times -e --from":
+            check_contains(broker.run(*command.split(), f"@{time}").err, "warning", "is milliseconds")
+        done = broker.run(
+            "topic", "delete-records", "times", "--yes", "--before", f"@{time}", code=0 if time in past else 2
+        )
+        check_contains(done.err, "is milliseconds")
+    check_equal(len(broker.values("times")), 3, "records")
+
+
+@cases.case
+def the_output_format_does_not_change_a_selection(broker):
+    broker.produce("people", ['ada={"country":"FR","age":7}', 'bob={"country":"DE"}'], "-k", "=", "-p", 0)
+
+    def offsets(form, *selection):
+        return broker.consume("people", "--key-format", form, "--value-format", form, "-f", "%o", *selection).out
+
+    for form, ada in ("text", "ada"), ("hex", "616461"), ("base64", "YWRh"):
+        for condition in "country=FR", "country!=DE", "age!=null", "key=ada", "key<b", f"key={ada}":
+            check_equal(offsets(form, "--where", condition), "0", f"{condition} with {form}")
+        check_equal(offsets(form, "--where", f"key!={ada}"), "1", f"the other key with {form}")
+        for pattern in '"FR"', "7", ada, f"^{ada[:2]}":
+            check_equal(offsets(form, "--filter", pattern), "0", f"{pattern} with {form}")
 
 
 @cases.case
