@@ -144,6 +144,7 @@ void caf_handler::ask(const caf::message& arguments, context& in) {
   };
   turn_ = std::make_shared<caf_turn>(std::move(on_end), is_starting_);
   auto& own = (*contexts_)[is_starting_ ? 0 : 1 + calls_++ % (contexts_->size() - 1)] = context{in, turn_};
+  turn_->set_argument(own);
   state_.progress.is_between_turns = false;
   request_directly(host_.self, actor_, with_shared_element(arguments, std::shared_ptr<context>{contexts_, &own}),
                    [open = turn_](caf::message response) { open->respond(std::move(response)); });

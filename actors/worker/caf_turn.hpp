@@ -23,9 +23,9 @@ public:
   caf_turn(std::function<void(caf::message)> on_end, bool is_start) : on_end_(std::move(on_end)), is_start_(is_start) {}
 
   bool is_open() const noexcept { return is_open_; }
-  /// A source's `started` ignores holds, because it may begin an endless chain of requests. Its context is valid in all
-  /// later turns.
-  bool is_start() const noexcept { return is_start_; }
+  /// The context that the handler received is valid only in this turn, but its copies are valid in every turn.
+  void set_argument(const context& argument) noexcept { argument_ = is_start_ ? nullptr : &argument; }
+  bool is_argument(const context& used) const noexcept { return &used == argument_; }
   void respond(caf::message response);
   void hold();
   void release(const caf::error& failure);
@@ -38,7 +38,8 @@ private:
   std::function<void(caf::message)> on_end_;
   std::optional<caf::message> response_;
   int holds_ = 0;
-  const bool is_start_;
+  const context* argument_ = nullptr;
+  const bool is_start_; ///< a source's `started` ignores holds, because it may begin an endless chain of requests
   std::atomic<bool> is_open_{true};
 };
 

@@ -122,7 +122,7 @@ void detail::reject_use(const context& in, const std::string& why) {
 }
 
 void context::require_turn() const {
-  if (turn_ && turn_->is_start())
+  if (turn_ && !turn_->is_argument(*this))
     require_any_turn(state_.get());
   else if (turn_ && !turn_->is_open())
     worker::reject_late_use(*state_);

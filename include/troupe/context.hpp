@@ -43,8 +43,7 @@ class entity_rows;
 
 } // namespace detail
 
-/// A handle; copies refer to the same instance. The context of a CAF actor is valid only for the call that it came
-/// with.
+/// A handle; copies refer to the same instance. A CAF actor may use its copy whenever one of its calls is open.
 class context {
 public:
   using timer_id = std::uint64_t;
@@ -237,7 +236,7 @@ private:
   void unschedule_encoded(std::string_view key);
   std::optional<std::int64_t> scheduled_encoded(std::string_view key);
   void require_stores() const;
-  /// Throws std::logic_error if this context came with a call of a CAF actor that has ended.
+  /// Throws std::logic_error if a CAF actor uses this context outside a call.
   void require_turn() const;
   void note_unreadable_option(std::string_view key) const;
   std::shared_ptr<void>& store_slot(std::string_view name, const std::type_info& type);

@@ -251,7 +251,7 @@ CAF_TEST(a failed ask or continuation of a CAF actor fails its own record) {
 }
 
 CAF_TEST(a context that is used after its call is an error that blames no record) {
-  for (const auto& values : std::vector<lines>{{"copy"}, {"store"}, {"copy", "open"}, {"reference", "open"}}) {
+  for (const auto& values : std::vector<lines>{{"copy"}, {"store"}, {"reference", "open"}}) {
     shop cluster{{actor_handler(late_user)}};
     for (const auto& value : values)
       cluster.write("in", {{"k", value}});
