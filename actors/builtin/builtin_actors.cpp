@@ -5,6 +5,7 @@
 #include "actors/builtin/file_source.hpp"
 #include "actors/builtin/http_actor.hpp"
 #include "actors/builtin/line_writer.hpp"
+#include "runtime/metadata/own_type.hpp"
 
 #include <troupe/application.hpp>
 
@@ -67,12 +68,15 @@ using builtin::option_reader;
 
 enum class topic_use : std::uint8_t { none, optional, required };
 
+constexpr auto first_actors_level = metadata::metadata_level::transactions;
+
 struct builtin_type {
   std::string_view name;
   topic_use inputs;
   topic_use outputs;
   void (*read_options)(option_reader& read, const metadata::actor_definition& actor);
   handler_type (*make)(const node_permissions& node);
+  metadata::metadata_level since = first_actors_level;
 };
 
 template <class Actor>
@@ -98,9 +102,9 @@ const std::array<builtin_type, 5> builtin_types{{
      [](auto& read, const auto& actor) {
        builtin::aggregate_options{read, actor.outputs};
      },
-     [](const auto&) { return builtin::aggregate_type(); }},
+     [](const auto&) { return builtin::aggregate_type(); }, metadata::metadata_level::release_0_6},
     {"http", topic_use::required, topic_use::optional, [](auto& read, const auto&) { builtin::http_options{read}; },
-     builtin::http_type},
+     builtin::http_type, metadata::metadata_level::release_0_6},
     {"file_source", topic_use::none, topic_use::required, read_file_source_options, file_actor<builtin::file_source>},
     {"file_sink", topic_use::required, topic_use::none, read_file_sink_options, file_actor<file_sink>},
 }};
@@ -158,20 +162,37 @@ config::mistakes check_builtin_actor(const config::actor_entry& actor) {
   return type ? check_against(*type, actor, read) : config::mistakes{};
 }
 
+std::map<std::string, metadata::metadata_level> builtin_type_levels() {
+  std::map<std::string, metadata::metadata_level> levels;
+  for (const auto& type : builtin_types)
+    levels.emplace(type.name, type.since);
+  return levels;
+}
+
+bool may_be_own_type(const std::string& type) {
+  const auto* found = find_builtin_type(type);
+  return found && found->since > first_actors_level;
+}
+
+config::mistakes prepare_builtin_actor(config::topology& file, config::actor_entry& entry, const application& program) {
+  auto& actor = entry.definition;
+  const auto* type = find_builtin_type(actor.type);
+  if (!type || program.types().contains(actor.type) || has_own_type(actor))
+    return {};
+  option_reader read{actor.options, file.actor_lists[actor.name]};
+  if (auto found = check_against(*type, entry, read); !found.empty())
+    return found;
+  actor.options = read.stored();
+  file.builtin_actors.insert(actor.name);
+  if (actor.type == "http" && file.declares_nodes && actor.options.contains("url"))
+    warn_of_forbidden_url(file, entry);
+  return {};
+}
+
 config::mistakes prepare_builtin_actors(config::topology& file, const application& program) {
   config::mistakes found;
-  for (auto& entry : file.actors) {
-    auto& actor = entry.definition;
-    const auto* type = find_builtin_type(actor.type);
-    if (!type || program.types().contains(actor.type))
-      continue;
-    option_reader read{actor.options, file.actor_lists[actor.name]};
-    config::append(found, check_against(*type, entry, read));
-    actor.options = read.stored();
-    file.builtin_actors.insert(actor.name);
-    if (actor.type == "http" && file.declares_nodes && found.empty())
-      warn_of_forbidden_url(file, entry);
-  }
+  for (auto& entry : file.actors)
+    config::append(found, prepare_builtin_actor(file, entry, program));
   return found;
 }
 

@@ -49,7 +49,14 @@ supervision::child_options worker_child_of(caf::actor_system& system, const node
   settings.is_broker = options.is_broker();
   if (parts.ports.actor_types)
     settings.types = *parts.ports.actor_types;
+  for (const auto& [name, type] : settings.types.types())
+    settings.own_types.push_back(name);
   add_builtin_actors(settings.types, options);
+  settings.builtin_types = builtin_type_levels();
+  settings.check_builtin = [](const metadata::actor_definition& actor) -> std::string {
+    const auto found = may_be_own_type(actor.type) ? check_builtin_actor({actor, {}}) : config::mistakes{};
+    return found.empty() ? "" : found.front().hint + "; if " + actor.type + " is a type of your own, start its program";
+  };
   if (!parts.ports.runs_actors)
     settings.types = {};
   for (const auto& voter : options.voters)

@@ -7,6 +7,7 @@
 #include "actors/worker/placed_actor.hpp"
 #include "actors/worker/read_router.hpp"
 #include "actors/worker/state_actor.hpp"
+#include "actors/worker/type_resolver.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
@@ -36,11 +37,16 @@ public:
         report_.messages[type].emplace_back(message);
       report_.has_tasks |= !code.tasks().empty();
     }
+    report_.own_types = settings_.own_types;
   }
 
   caf::behavior start() {
     children_.log_to(settings_.log);
     self_->set_down_handler([this](const caf::down_msg& down) { children_.on_down(down); });
+    types_.emplace(self_, settings_, [this] {
+      read_definitions();
+      reconcile();
+    });
     settings_.board->clear();
     settings_.board->set(report_);
     if (settings_.gate)
@@ -75,6 +81,7 @@ private:
 
   void on_metadata(const metadata_update& update) {
     image_ = update.image;
+    types_->on_metadata(image_);
     const auto& delta = *update.delta;
     if (delta.everything || delta.actors || delta.cluster) {
       read_definitions();
@@ -99,7 +106,7 @@ private:
         inputs[actor] = definition->inputs.front();
       if (definition->paused)
         paused_.insert(actor);
-      if (can_run(*definition))
+      if (types_->resolves_here(*definition))
         wanted_.emplace(actor, std::move(*definition));
     }
     directory_->set(std::move(inputs));
@@ -108,11 +115,6 @@ private:
   caf::actor running_actor(const std::string& actor) const {
     auto found = hosted_.find(actor);
     return found == hosted_.end() ? caf::actor{} : found->second.running;
-  }
-
-  bool can_run(const metadata::actor_definition& actor) const {
-    return settings_.types.types().contains(actor.type)
-           && (actor.nodes.empty() || std::ranges::count(actor.nodes, settings_.name) > 0);
   }
 
   /// A node of release 0.2.0 would ignore the version of the state.
@@ -160,6 +162,10 @@ private:
            .last_error =
                "a type with a version needs metadata.version 9: upgrade all nodes, then run `troupe cluster upgrade`",
            .needs_operator = true});
+      return;
+    }
+    if (auto mismatch = types_->mismatch(one.definition); !mismatch.empty()) {
+      one.status = statuses_->add({.actor = actor, .last_error = std::move(mismatch), .needs_operator = true});
       return;
     }
     auto spawn = [this, &one]() -> result<caf::actor> {
@@ -245,6 +251,7 @@ private:
     node_report now{report_.node, report_.name, report_.types, statuses_->list()};
     now.trial = trials_->update({report_.node, claims_, nodes_down()}, client::monotonic_ms(self_->system()));
     now.keyed_types = report_.keyed_types;
+    now.own_types = report_.own_types;
     now.messages = report_.messages;
     now.has_tasks = report_.has_tasks;
     now.crashed = trials_->crashed();
@@ -282,6 +289,7 @@ private:
 
   void on_peer_status(const peer_status& status) {
     reads_.on(status);
+    types_->on_peer_status(status);
     auto is_lost = connected_.update(status);
     if (connected_.contains(status.node)) {
       send_to(status.node, bytes::copy_of(encode_report(report_)));
@@ -307,6 +315,7 @@ private:
   }
 
   void take_report(node_report theirs) {
+    types_->on_report(theirs);
     claims_[theirs.node] = theirs.trial;
     trials_->remember(theirs.crashed);
     directory_->set_messages(theirs.node, theirs.messages);
@@ -329,6 +338,7 @@ private:
   std::shared_ptr<trial_gate> trials_ = std::make_shared<trial_gate>(settings_.gate != nullptr);
   std::map<std::int32_t, trial_claim> claims_; ///< of the connected nodes
   std::set<std::string> paused_;               ///< including the actors that cannot run here
+  std::optional<type_resolver> types_;
   std::optional<member_evictor> evictor_;
   std::shared_ptr<actor_directory> directory_ = std::make_shared<actor_directory>();
   read_router reads_{self_, settings_.node, settings_.gate, settings_.board,

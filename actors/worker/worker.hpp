@@ -4,6 +4,7 @@
 
 #include "actors/interface/peer_messages.hpp"
 #include "actors/supervision/supervision_log.hpp"
+#include "runtime/metadata/actor_definition.hpp"
 #include "runtime/worker/report.hpp"
 #include "runtime/worker/state_backend.hpp"
 
@@ -30,6 +31,10 @@ struct worker_settings {
   std::shared_ptr<state_backends> backends;
   /// For an actor's principal, which may be empty.
   std::function<std::shared_ptr<troupe::detail::registry_link>(const std::string& principal)> schemas;
+  std::vector<std::string> own_types{};                            ///< those of `types` that the program has added
+  std::map<std::string, metadata::metadata_level> builtin_types{}; ///< with the level of the release that added each
+  /// Why a built-in type must not start this actor, or nothing.
+  std::function<std::string(const metadata::actor_definition&)> check_builtin{};
 };
 
 caf::actor spawn_worker(caf::actor_system& system, worker_settings settings);

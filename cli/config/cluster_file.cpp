@@ -1,9 +1,8 @@
 #include "cli/config/cluster_file.hpp"
 
-#include "actors/builtin/builtin_actors.hpp"
 #include "cli/config/container.hpp"
-#include "cli/program.hpp"
 #include "cli/schema/declared_schemas.hpp"
+#include "cli/topology/own_types.hpp"
 #include "cli/topology/states.hpp"
 #include "config/node/environment.hpp"
 #include "config/node/host_checks.hpp"
@@ -18,13 +17,16 @@ namespace troupe::command {
 namespace {
 
 /// For a running cluster the planner checks the brokers' limits, because it knows their values.
-config::mistakes check_resources(config::topology& loaded, bool for_running_cluster) {
-  auto found = prepare_builtin_actors(loaded, program_types());
+config::mistakes check_resources(config::topology& loaded, const config::topology_request& request) {
+  auto found = prepare_declared_actors(loaded, request);
+  if (loaded.declares_nodes && !loaded.acls.empty()
+      && std::ranges::none_of(loaded.nodes, &config::node_options::authorizer_enable))
+    loaded.warnings.push_back({{}, "the file declares ACLs, but no node enforces them", "set authorizer_enable"});
   auto file = loaded;
-  file.declares_nodes |= !for_running_cluster; // the default node
+  file.declares_nodes |= !request.for_running_cluster; // the default node
   auto desired = desired_state_of(file);
   auto problems = topology::check_definitions(desired);
-  if (!for_running_cluster)
+  if (!request.for_running_cluster)
     std::ranges::move(topology::check_broker_limits(desired), std::back_inserter(problems));
   for (auto& problem : problems)
     found.push_back(locate(problem, file));
@@ -36,13 +38,12 @@ config::mistakes check_resources(config::topology& loaded, bool for_running_clus
 
 config::checked<config::topology> load_cluster_file(const std::string& path, config::topology_request request) {
   request.host_name = config::local_host_name();
-  auto for_running_cluster = request.for_running_cluster;
   auto is_for_one_node = request.selects_node; // which starts even if its machine lacks the schemas' files
-  auto file = config::load_topology(path, config::with_topic_checks(std::move(request)));
+  auto file = config::load_topology(path, config::with_topic_checks(request));
   if (file)
     fit_to_volumes(*file);
   if (file && file->declares_resources)
-    if (auto found = check_resources(*file, for_running_cluster); !found.empty())
+    if (auto found = check_resources(*file, request); !found.empty())
       return tl::unexpected(std::move(found));
   if (file && !is_for_one_node)
     if (auto found = check_declared_schemas(*file); !found.empty())

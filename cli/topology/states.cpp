@@ -169,8 +169,10 @@ struct cluster_state_reader {
   result<void> read_workers() {
     return list_workers(admin).map([&](const std::vector<worker::node_report>& reports) {
       for (auto& one : reports)
-        state.workers[one.node] = {
-            one.name, {one.types.begin(), one.types.end()}, {one.keyed_types.begin(), one.keyed_types.end()}};
+        state.workers[one.node] = {one.name,
+                                   {one.types.begin(), one.types.end()},
+                                   {one.keyed_types.begin(), one.keyed_types.end()},
+                                   one.own_types};
     });
   }
 };

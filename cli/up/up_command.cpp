@@ -3,6 +3,7 @@
 #include "cli/config/cluster_file.hpp"
 #include "cli/config/host_check.hpp"
 #include "cli/topology/file_arguments.hpp"
+#include "cli/topology/own_types.hpp"
 #include "cli/up/run_cluster.hpp"
 #include "config/node/host_checks.hpp"
 
@@ -67,11 +68,15 @@ int bring_up(const up_arguments& arguments, const streams& to) {
       run.nodes.push_back(node);
   if (std::ranges::any_of(run.nodes, [&](auto& node) { return report_foreign_data(to, node); }))
     return exit_usage;
-  if (run.nodes.size() == file->nodes.size() && std::ranges::any_of(run.nodes, &config::node_options::is_controller))
-    if (auto found = check_actors_before_start(*file); !found.empty()) {
+  if (run.nodes.size() == file->nodes.size() && std::ranges::any_of(run.nodes, &config::node_options::is_controller)) {
+    auto found = check_actors_before_start(*file);
+    for (const auto& actor : file->actors) // every node runs this program
+      config::append(found, deferred_mistakes(*file, actor));
+    if (!found.empty()) {
       report(to, found);
       return exit_usage;
     }
+  }
   report_unused_data(to, run.nodes);
   return run_cluster(run, to);
 }

@@ -1,6 +1,7 @@
 #include "runtime/topology/actor_status.hpp"
 
 #include "runtime/base/strings.hpp"
+#include "runtime/metadata/own_type.hpp"
 
 #include <algorithm>
 #include <set>
@@ -50,8 +51,8 @@ nlohmann::ordered_json standby_rows(const std::string& actor, const std::vector<
 
 std::string missing_host(const metadata::actor_definition& actor, const std::vector<worker::node_report>& workers) {
   auto can_host = [&](auto& host) {
-    return std::ranges::count(host.types, actor.type) > 0
-           && (actor.nodes.empty() || std::ranges::count(actor.nodes, host.name) > 0);
+    return std::ranges::count(has_own_type(actor) ? host.own_types : host.types, actor.type) > 0
+           && may_run_on(actor, host.name);
   };
   return std::ranges::any_of(workers, can_host) ? "" : "none of its nodes is running with the type " + actor.type;
 }

@@ -65,7 +65,8 @@ struct broker_state {
 struct worker_state {
   std::string name = {};
   std::set<std::string> types = {};
-  std::set<std::string> keyed_types = {}; ///< those that can be rescaled
+  std::set<std::string> keyed_types = {};  ///< those that can be rescaled
+  std::vector<std::string> own_types = {}; ///< those that the node's program has added
 };
 
 struct cluster_state {

@@ -122,7 +122,8 @@ void describe_workers(const worker::worker_board& board, Result& into) {
          .name = report.name,
          .types = report.types,
          .keyed_types = report.keyed_types,
-         .has_tasks = report.has_tasks});
+         .has_tasks = report.has_tasks,
+         .own_types = report.own_types});
     for (const auto& instance : report.instances)
       add({.node = report.node, .instances = {instance}});
     for (const auto& standby : report.standbys)

@@ -1,0 +1,75 @@
+#include "cli/topology/own_types.hpp"
+
+#include "actors/builtin/builtin_actors.hpp"
+#include "cli/program.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/metadata/own_type.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+bool is_own_in_cluster(const config::actor_entry& entry, const topology::cluster_state& actual) {
+  const auto& actor = entry.definition;
+  for (const auto& name : {actor.name, entry.renamed_from})
+    if (const auto stored = actual.actors.find(name);
+        stored != actual.actors.end() && stored->second.type == actor.type && has_own_type(stored->second))
+      return true;
+  return (actor.nodes.empty() && program_types().types().contains(actor.type))
+         || std::ranges::any_of(actual.workers, [&](const auto& one) { return is_own_type_of(actor, one.second); });
+}
+
+} // namespace
+
+config::mistakes prepare_declared_actors(config::topology& file, const config::topology_request& request) {
+  const auto has_peers = std::ranges::any_of(file.nodes, [](const auto& node) { return !node.peer_listener.empty(); });
+  const auto has_workers = std::ranges::any_of(file.nodes, &config::node_options::is_worker_only);
+  config::mistakes errors;
+  for (auto& entry : file.actors) {
+    const auto& actor = entry.definition;
+    const auto has_other_programs =
+        request.for_running_cluster || (request.selects_node && has_peers) || has_workers || !actor.nodes.empty();
+    for (auto& mistake : prepare_builtin_actor(file, entry, program_types())) {
+      if (!has_other_programs || !may_be_own_type(actor.type)) {
+        errors.push_back(std::move(mistake));
+      } else if (!request.for_running_cluster) {
+        mistake.hint +=
+            "; if " + actor.type + " is a type of your own, set options." + metadata::own_type_option + " = true";
+        file.warnings.push_back(std::move(mistake));
+      }
+    }
+  }
+  return errors;
+}
+
+config::mistakes deferred_mistakes(const config::topology& file, config::actor_entry entry) {
+  const auto& name = entry.definition.name;
+  if (file.builtin_actors.contains(name))
+    return {};
+  config::topology scratch;
+  if (const auto lists = file.actor_lists.find(name); lists != file.actor_lists.end())
+    scratch.actor_lists.insert(*lists);
+  return prepare_builtin_actor(scratch, entry, program_types());
+}
+
+config::mistakes resolve_own_types(const config::topology& file, const topology::cluster_state& actual,
+                                   topology::desired_state& desired) {
+  const auto builtin_types = builtin_type_levels();
+  config::mistakes found;
+  for (const auto& entry : file.actors) {
+    auto& actor = desired.actors.at(entry.definition.name);
+    if (!builtin_types.contains(actor.type))
+      continue;
+    if (!is_own_in_cluster(entry, actual)) {
+      config::append(found, deferred_mistakes(file, entry));
+      continue;
+    }
+    actor.options[metadata::own_type_option] = "true";
+    if (desired.builtin_actors.erase(actor.name) > 0) // a program reads lists with commas
+      for (const auto& [key, items] : file.actor_lists.at(actor.name))
+        actor.options[key] = strings::join(items, ",");
+  }
+  return found;
+}
+
+} // namespace troupe::command
