@@ -51,6 +51,7 @@ add_simulation_test(simulation_cluster/thirty-brokers --only --brokers 30 --seed
 add_simulation_test(simulation_cluster/little-memory --only --memory 30000 --seeds 1-10 --seconds 20)
 add_simulation_test(simulation_healing/seeds --only --healing --seeds 1-15 --seconds 20)
 add_simulation_test(simulation_links/seeds --only --links --seeds 1-12 --seconds 10)
+add_simulation_test(simulation_tiering/first-seeds --only --tiering --seeds 21-24 --seconds 20)
 foreach(feature caching queues tiering transactions)
   add_simulation_test(simulation_${feature}/seeds --only --${feature} --seeds 1-20 --seconds 30)
   troupe_slow(simulation_${feature}/seeds)

@@ -1,4 +1,3 @@
 troupe_system_tests(manual)
 set_tests_properties(manual/readme manual/use_cases PROPERTIES RESOURCE_LOCK default-ports)
-troupe_slow(manual/use_cases)
 troupe_default_timeouts(manual/disasters)
