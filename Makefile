@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build install run test test-rest test-slow test-all release-check timing demo tutorial-test deb deb-test dist dist-test arm64 deploy-test rollout object-stores tiering ecosystem migration clients dashboard screenshots faults failover hosts growth simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build install run test test-rest test-slow test-all test-previous release-check timing demo tutorial-test deb deb-test dist dist-test arm64 deploy-test rollout object-stores tiering ecosystem migration clients dashboard screenshots faults failover hosts growth simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
 
 # No job may reach the cluster of the developer's current profile.
 export TROUPE_PROFILE := none
@@ -61,7 +61,12 @@ test-all: test ## run test, test-rest and test-slow
 	@$(MAKE) test-rest
 	@$(MAKE) test-slow
 
-release-check: ## run the checks that CI leaves out because they seldom fail: test-slow, the packages, the chart, S3 servers, other clients, the console and fuzzing
+test-previous: ## run the previous release's system tests and guides against this build; CASES=regex for some
+	@$(install) test hosts
+	@$(call programs,all)
+	@PYTHONPATH=tests/support python3 -B tests/system/release/previous_tests.py $(TEST_JOBS) '$(CASES)'
+
+release-check: ## run the checks that CI leaves out because they seldom fail: test-slow, test-previous, the packages, the chart, S3 servers, other clients, the console and fuzzing
 	@.ci/run --release
 
 timing: ## check the tests' upper bounds on wall time; needs an idle machine

@@ -24,11 +24,12 @@ jobs:
           - {machine: x86_64, runner: ubuntu-24.04}
           - {machine: aarch64, runner: ubuntu-24.04-arm}
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 180
+    timeout-minutes: 330
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          fetch-depth: 0 # for the previous release's tests
       - name: Build the image on Debian 12
         run: |
           docker build -f Containerfile --build-arg JOBS="$(nproc)" --target build -t builder .
@@ -43,7 +44,7 @@ jobs:
         run: |
           # The tests create namespaces and mounts, and some list the files with git.
           docker create --name dist --init --privileged builder \
-            sh -ec 'apt-get -q -y install git; make test-all dist-test TROUPE_CCACHE=no'
+            sh -ec 'apt-get -q -y install git; make test test-rest release-check dist-test TROUPE_CCACHE=no'
           docker cp .git dist:/source
           docker start --attach dist
           docker cp dist:/source/build/dist dist
