@@ -6,6 +6,7 @@ import json
 import released
 import stored_features
 import stored_groups
+import stored_pipeline
 import stored_services
 import stored_state
 import stored_work
@@ -76,6 +77,8 @@ for version in released.RELEASES:
         cases.add(f"{version}/{fixture}", functools.partial(opens_whole, fixture, version))
     if version >= released.FIFTH:
         cases.add(f"{version}/{stored_work.FIXTURE}", functools.partial(stored_work.check_restored, version))
+    if version >= released.SIXTH:
+        cases.add(f"{version}/{stored_pipeline.FIXTURE}", functools.partial(stored_pipeline.check_restored, version))
 
 if __name__ == "__main__":
     main(cases)

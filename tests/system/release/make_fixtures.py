@@ -19,6 +19,7 @@ import process
 import released
 import stored_features
 import stored_groups
+import stored_pipeline
 import stored_services
 import stored_state
 import stored_work
@@ -108,6 +109,8 @@ for fixture in released.DATA_FIXTURES:
     fixtures.add(fixture, functools.partial(data_directories, fixture))
 if RELEASE >= released.FIFTH:
     fixtures.add(stored_work.FIXTURE, lambda: pack(stored_work.FIXTURE, *stored_work.populate(SOURCE)))
+if RELEASE >= released.SIXTH:
+    fixtures.add(stored_pipeline.FIXTURE, lambda: pack(stored_pipeline.FIXTURE, *stored_pipeline.populate()))
 fixtures.add(
     "sources", lambda: pack("sources", SOURCE, [*sorted(SOURCE.glob("examples/*.*")), SOURCE / "config/topologies"])
 )

@@ -21,8 +21,8 @@ LOST = [f"lost-{number}" for number in range(10)]
 
 
 @contextlib.contextmanager
-def ticket_node(folder, responds):
-    """Yields the node, not started, and the idempotency key that the payment service has seen for each card."""
+def payment_service(responds, port=0):
+    """Yields its URL, and the idempotency key that it has seen for each card."""
     keys, ends = {}, threading.Event()
 
     class Payments(http.server.BaseHTTPRequestHandler):
@@ -34,22 +34,36 @@ def ticket_node(folder, responds):
             else:
                 ends.wait(60)
 
-    service = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Payments)
+    service = http.server.ThreadingHTTPServer(("127.0.0.1", port), Payments)
     threading.Thread(target=service.serve_forever, daemon=True).start()
+    try:
+        yield f"http://127.0.0.1:{service.server_port}", keys
+    finally:
+        ends.set()
+        service.shutdown()
+        service.server_close()
+
+
+def fifty_years_ahead():
+    library = next(pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"))
+    return {"LD_PRELOAD": str(library), "FAKETIME": "+50y", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
+
+
+@contextlib.contextmanager
+def ticket_node(folder, responds):
+    """Yields the node, not started, and the keys of its payment service."""
     settings = {
         "admin_listener": "off",
         "extra_data_directories": folder / "data-2",
         "transaction_state_log_num_partitions": 3,
     }
-    env = {"PAYMENT_URL": f"http://127.0.0.1:{service.server_port}", "no_proxy": "*"}
-    broker = node.Node(folder, settings=released.SETTINGS | settings, env=env)
-    broker.binary = str(pathlib.Path(node.BINARY).with_name("tickets"))
-    try:
-        yield broker, keys
-    finally:
-        broker.kill()
-        ends.set()
-        service.shutdown()
+    with payment_service(responds) as (url, keys):
+        broker = node.Node(folder, settings=released.SETTINGS | settings, env={"PAYMENT_URL": url, "no_proxy": "*"})
+        broker.binary = str(pathlib.Path(node.BINARY).with_name("tickets"))
+        try:
+            yield broker, keys
+        finally:
+            broker.kill()
 
 
 def set_aside_values(broker):
@@ -84,8 +98,7 @@ def populate(source):
     """Returns a folder, and what to pack of it."""
     folder = pathlib.Path(process.workdir(FIXTURE))
     with ticket_node(folder, responds=False) as (broker, keys):
-        library = next(pathlib.Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"))
-        broker.env |= {"LD_PRELOAD": str(library), "FAKETIME": "+50y", "FAKETIME_DONT_FAKE_MONOTONIC": "1"}
+        broker.env |= fifty_years_ahead()
         lose_a_topic(broker.start())
         with broker.connect_leader(broker.create_topic("idempotent")) as c:
             producers = [c.new_producer() for _ in range(40)]

@@ -246,6 +246,8 @@ FIFTH_ONLINE = (
     "cluster elect-leaders --dry-run",
     "tier attach --from STORE --dry-run",
 )
+# Since 0.6.0.
+SIXTH_ONLINE = ("quota traffic", "cluster reassign --dry-run", "actor reset copier --dry-run")
 FIFTH_ON_FILES = ("log set-aside data-2 --json", "log set-aside data-2 --free --dry-run --json")
 REGISTRY_ROUTES = (
     "/subjects",
@@ -448,6 +450,8 @@ def running_cluster(release):
             brokers.await_settled()
         if release >= released.FIFTH:
             yield from commands(FIFTH_ONLINE)
+        if release >= released.SIXTH:
+            yield from commands(SIXTH_ONLINE)
         consumer.kill()
         yield from commands(MEMBERSHIP, flag="")
         for member in brokers.members:
