@@ -144,6 +144,13 @@ std::string words_after_reset(const client::group_offset& before, std::int64_t r
       .reset = reset_ms, .failed_asks = mark.failed_asks, .answered = std::max(mark.answered, before.next.value())});
 }
 
+/// The watermark starts again with the state.
+std::string words_without_time(const client::group_offset& before) {
+  auto mark = worker::parse_crash_mark(before.metadata);
+  mark.time = mark.seen = mark.leap = mark.closed = mark.shared = 0;
+  return to_words(mark);
+}
+
 std::vector<std::string> reset_warnings(admin_client& admin, const metadata::actor_definition& actor) {
   std::vector<std::string> warnings;
   for (const auto& input : actor.inputs)
@@ -312,7 +319,7 @@ result<void> reset_actor(admin_client& admin, const actor_reset& plan) {
     const auto reset_ms = has_replays ? wall_ms_of(admin) : 0;
     auto before = *commits;
     for (auto& [input, position] : *commits)
-      position.metadata = plan.offsets ? "" : to_words(worker::parse_crash_mark(position.metadata));
+      position.metadata = plan.offsets ? "" : words_without_time(position);
     for (const auto& [topic, offsets] : plan.offsets.value_or(admin_client::topic_offsets{}))
       for (auto [partition, next] : offsets)
         (*commits)[{topic, partition}] = {next, no_leader_epoch,

@@ -38,7 +38,7 @@ struct actor_reset {
   std::optional<admin_client::new_topic> changelog{};   ///< to delete and create again; empty: there is none
   std::optional<admin_client::topic_offsets> offsets{}; ///< empty: keep the committed ones
   std::string dead_letter_topic{}; ///< if the originals of its letters are read again, so that none may be replayed
-  bool may_reorder = false;        ///< a key's records may be in several partitions, which are read again in any order
+  bool may_reorder = false;        ///< a key's records may be in several partitions, which are merged by time
   std::vector<std::string> warnings{};
 };
 

@@ -6,6 +6,7 @@
 #include "actors/worker/actor_topics.hpp"
 #include "actors/worker/output_buffer.hpp"
 #include "runtime/worker/crash_mark.hpp"
+#include "runtime/worker/input_lanes.hpp"
 #include "runtime/worker/rescale_cuts.hpp"
 
 namespace troupe::command {
@@ -170,10 +171,12 @@ private:
       return fail(std::move(ends));
     for (const auto& [partition, end] : *ends) {
       const auto handled = commits.extract({old_topic, partition});
-      auto cuts = worker::parse_crash_mark(handled ? handled.mapped().metadata : "").cuts;
+      auto mark = worker::parse_crash_mark(handled ? handled.mapped().metadata : "");
       std::int64_t before_cut = 0;
       auto add = [&, number = partition.value()](const client::received_record& one) {
-        before_cut += one.offset.value() < cuts[worker::forwarded_stage] ? 1 : 0;
+        if (worker::is_handled_ahead(mark.lanes, one))
+          return;
+        before_cut += one.offset.value() < mark.cuts[worker::forwarded_stage] ? 1 : 0;
         write.records[new_topic].push_back(
             worker::to_record({one.key, one.value, one.headers(), one.timestamp.value(), number}));
       };

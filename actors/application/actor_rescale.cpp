@@ -222,7 +222,7 @@ private:
         cuts[input] = *cut;
       }
     }
-    worker::add_stage(commits, stage, cuts);
+    worker::add_stage(commits, stage, cuts, choices_.former_instances);
     report_.backlog += worker::backlog_of_stage(commits, stage, cuts);
     return {};
   }

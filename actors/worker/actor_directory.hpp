@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -13,6 +14,8 @@ namespace troupe::worker {
 
 /// A node that is restarting still counts for this long, so that a rollout loses no message.
 constexpr std::int64_t message_memory_ms = 600'000;
+
+class actor_graph;
 
 class actor_directory {
 public:
@@ -33,6 +36,16 @@ public:
   bool is_first_input(std::string_view topic) const {
     std::lock_guard lock{mutex_};
     return std::ranges::any_of(inputs_, [topic](const auto& one) { return one.second == topic; });
+  }
+
+  void set_graph(std::shared_ptr<const actor_graph> graph) {
+    const std::lock_guard lock{mutex_};
+    graph_ = std::move(graph);
+  }
+  /// Null outside a node.
+  std::shared_ptr<const actor_graph> graph() const {
+    const std::lock_guard lock{mutex_};
+    return graph_;
   }
 
   using messages_by_type = std::map<std::string, std::vector<std::string>>;
@@ -61,6 +74,7 @@ private:
 
   mutable std::mutex mutex_;
   inputs_by_actor inputs_;
+  std::shared_ptr<const actor_graph> graph_;
   std::map<std::int32_t, node_messages> messages_;
 };
 

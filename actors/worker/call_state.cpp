@@ -1,5 +1,6 @@
 #include "actors/worker/call_state.hpp"
 
+#include "runtime/worker/call_rows.hpp"
 #include "runtime/worker/requests.hpp"
 
 namespace troupe::worker {
@@ -46,8 +47,11 @@ const clock_port& call_state::clock() const {
 std::string call_state::record_name() const {
   if (progress.timer != 0)
     return "call " + std::string{record->header(call_header).value_or("")};
-  return (has_come_back ? settings.definition.inputs.back() : std::string{record->topic()}) + "-"
-         + std::to_string(record->partition()) + " offset " + std::to_string(record->offset());
+  if (has_come_back)
+    return settings.definition.inputs.back() + "-" + std::to_string(settings.instance) + " offset "
+           + std::to_string(progress.record_offset);
+  return std::string{record->topic()} + "-" + std::to_string(record->partition()) + " offset "
+         + std::to_string(record->offset());
 }
 
 void call_state::warn_once(std::string text) {
@@ -78,6 +82,7 @@ void call_state::end_call() {
 void call_state::accept() {
   if (deletes_entity && key) {
     times.unschedule_all(*key);
+    abandon_results(stores, *key);
     if (const auto count = deletions_of(stores, *key))
       store_deletions(stores, *key, *count + 1, wall_ms());
   }

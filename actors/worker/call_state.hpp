@@ -101,6 +101,7 @@ struct call_settings {
   std::int64_t idempotency_ms = 0;
   std::shared_ptr<const cluster_access> cluster{}; ///< null in a consumer
   std::shared_ptr<const input_marks> marks{};      ///< as committed before the instance has started; null in a consumer
+  bool merges_forwarded = false;                   ///< the intake merges the records of all instances by time
 
   bool has_repartition_topic() const noexcept { return repartitions || forwards; }
 };
@@ -110,6 +111,7 @@ struct call_progress {
   std::atomic<std::int64_t> record_offset{0};
   std::atomic<std::uint64_t> timer{0};              ///< the due_row::id() of the current call, or 0
   std::atomic<bool> is_ask{false};                  ///< the caller waits for a reply to the current record
+  std::atomic<std::size_t> slice{0};                ///< as handler_step::slice
   std::atomic<bool> should_yield{false};            ///< ends the step after the current call
   std::atomic<int> thread{0};                       ///< the kernel's id of the handler's own thread
   std::atomic<std::int64_t> shared_watermark_ms{0}; ///< set by the instance
@@ -173,8 +175,8 @@ public:
   bool has_new_replies = false;   ///< since the last step
   std::uint64_t late_records = 0; ///< of accepted calls
   std::uint64_t tentative_late_records = 0;
-  bool shares_watermark = false;  ///< then records do not move it
-  std::int64_t input_time_ms = 0; ///< the latest that was read from an input other than the repartition topic
+  bool shares_watermark = false;  ///< the event times of all instances move it
+  std::int64_t input_time_ms = 0; ///< unused; kept for programs of 0.6.0
   std::int64_t reset_at_ms = 0;
   std::string warning; ///< since the last step
   bool has_warned = false;
@@ -203,6 +205,8 @@ public:
   std::int64_t reached_ms = 0;        ///< by context::report_progress(); 0: the handler reports none
   std::int64_t tentative_reached_ms = 0;
   std::map<std::string, std::int64_t> window_floors; ///< what window_table::apply_grace() has returned, by name
+  bool has_rounds = false; ///< a progress_tracker moves the watermark to the times that were held back
+  bool has_record_events = false;
 
 private:
   void end_call();

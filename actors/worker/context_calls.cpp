@@ -87,10 +87,6 @@ void context::delete_entity() {
 
 bool detail::entity_rows::is_deleted(const context& in) { return in.state_->deletes_entity; }
 
-void detail::entity_rows::erase(context& in, std::string_view key) {
-  if (is_deleted(in))
-    worker::abandon_results(in.state_->stores, key);
-  of(in).set(key, std::nullopt);
-}
+void detail::entity_rows::erase(context& in, std::string_view key) { of(in).set(key, std::nullopt); }
 
 } // namespace troupe

@@ -98,8 +98,9 @@ std::int64_t context::watermark() {
                ? std::max(*known, worker::watermark_floor_ms(state_->stores, *state_->key))
                : *known;
   require_stores();
-  const auto first_ms = state_->shares_watermark ? std::nullopt : state_->record_time_ms;
-  worker::require_stored(state_->stores, state_->times.start_watermark(first_ms, now()));
+  if (!state_->shares_watermark && !state_->settings.repartitions) // the earlier records were no events
+    state_->times.input = {};
+  worker::require_stored(state_->stores, state_->times.start_watermark(state_->record_time_ms, now()));
   return *state_->times.watermark();
 }
 

@@ -16,6 +16,7 @@ namespace troupe::worker {
 namespace {
 
 constexpr std::string_view deletions_header = "troupe.deletions";
+constexpr std::int64_t undecodable_log_interval_ms = 10'000;
 
 struct dead_letter {
   std::string subject; ///< for the log
@@ -82,7 +83,7 @@ arrival arrival_of_replay(const call_state& state, const message& input) {
 bool give_up(call_state& state, const message& input, const failed_record& failure) {
   return send_letter(state,
                      {fmt::format("{}-{} offset {}", input.topic(), input.partition(), input.offset()),
-                      whole_copy(input),
+                      whole_copy(as_input(state.settings, input)),
                       {{"troupe.origin.topic", std::string{input.topic()}},
                        {"troupe.origin.partition", std::to_string(input.partition())},
                        {"troupe.origin.offset", std::to_string(input.offset())},
@@ -117,6 +118,21 @@ bool give_up(call_state& state, const due_row& due, const failed_record& failure
   return send_letter(state, std::move(letter), failure);
 }
 
+void undecodable_log::add(const message& input, const std::string& error) {
+  ++count_;
+  latest_ = fmt::format("{}-{} offset {}: {}", input.topic(), input.partition(), input.offset(), error);
+}
+
+void undecodable_log::report(call_state& state) {
+  if (count_ == 0 || !state.warning.empty() || state.monotonic_ms() < quiet_until_ms_)
+    return;
+  state.warning =
+      fmt::format("{} {} to the dead-letter topic '{}'; the latest: {}", count_,
+                  count_ == 1 ? "record went" : "records went", state.settings.definition.dead_letter_topic, latest_);
+  count_ = 0;
+  quiet_until_ms_ = state.monotonic_ms() + undecodable_log_interval_ms;
+}
+
 outgoing_message result_record(const due_row& due) {
   const auto [key, id] = split_sized(due.key);
   const auto [type, value] = split_sized(std::string_view{due.value}.substr(std::min(time_bytes, due.value.size())));
@@ -134,6 +150,8 @@ arrival arrival_of(const call_state& state, const message& input) {
                                                                                      : arrival::ask;
     else if (header.key == replay_header)
       found = arrival_of_replay(state, input);
+    else if (header.key == reply_to_header && found == arrival::record)
+      found = arrival::reply_to;
   return found;
 }
 

@@ -15,6 +15,7 @@ outgoing_message result_record(const due_row& due);
 enum class arrival : std::uint8_t {
   record,
   ask,             ///< to any actor
+  reply_to,        ///< the ask of a Kafka client
   failed_ask,      ///< its caller was told before a reset that it had no effect
   replayed_record, ///< see replayed_letter.hpp
   replayed_row,    ///< likewise, for a stored timer, window or result
@@ -26,5 +27,18 @@ arrival arrival_of(const call_state& state, const message& input);
 
 /// Whether the entity of a replayed letter was deleted after that letter was written.
 bool is_for_deleted_entity(call_state& state, const message& input);
+
+/// Counts the records that became dead letters without a failure of the handler.
+class undecodable_log {
+public:
+  void add(const message& input, const std::string& error);
+  /// Sets the warning of the step that ends, unless the last one is recent.
+  void report(call_state& state);
+
+private:
+  std::uint64_t count_ = 0;
+  std::string latest_;
+  std::int64_t quiet_until_ms_ = INT64_MIN;
+};
 
 } // namespace troupe::worker

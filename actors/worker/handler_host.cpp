@@ -5,6 +5,7 @@
 #include "actors/worker/caf_handler.hpp"
 #include "actors/worker/repartition.hpp"
 #include "actors/worker/state_actor.hpp"
+#include "actors/worker/step_records.hpp"
 #include "actors/worker/stored_calls.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/worker/state_version.hpp"
@@ -81,10 +82,11 @@ private:
       on_failure({.error = "the handler threw an exception that is not a std::exception"});
     }
     state_.progress.thread = 0;
-    if (step_.handled > 0 && !awaits_actor())
-      stored_.end_step();
-    if (!awaits_actor())
-      self_->send(settings_.processor, std::exchange(step_, {}));
+    if (awaits_actor())
+      return;
+    stored_.end_step();
+    undecodable_.report(state_);
+    self_->send(settings_.processor, std::exchange(step_, {}));
   }
 
   /// On another thread, while this one waits in its signal handler.
@@ -136,6 +138,8 @@ private:
       return tell_assignment();
     case records:
       return handle_records();
+    case times:
+      return read_times(state_, step_, *handler_);
     case timers:
       return fire_timers();
     case flush:
@@ -170,6 +174,8 @@ private:
   }
 
   void accept_call() {
+    if (state_.progress.timer != 0 && !stored_.end_row())
+      return count_call();
     step_.dropped_late_records += state_.times.call.dropped_late_records;
     state_.accept();
     count_call();
@@ -312,10 +318,9 @@ private:
   }
 
   void handle_records() {
-    auto& cursor = *step_.cursor;
-    cursor.use_schemas(state_.settings.schemas);
-    while (!cursor.is_at_end() && (step_.handled == 0 || !should_yield())) {
-      const auto& input = cursor.current();
+    step_.cursor->use_schemas(state_.settings.schemas);
+    while ((step_.handled == 0 || !should_yield()) && find_record(state_, step_)) {
+      const auto& input = step_.cursor->current();
       if (step_.handled == step_.records_max || input.offset() >= step_.end_offset)
         return;
       state_.progress.record_offset.store(input.offset(), std::memory_order_relaxed);
@@ -326,8 +331,31 @@ private:
         stored_.fail_record(input, "an ask at this offset has failed before");
       if (arrival_ == arrival::failed_ask || arrival_ == arrival::surplus_replay)
         record_handled();
-      else if (!route(input))
+      else if (!route_or_give_up(input))
         return;
+    }
+  }
+
+  /// A record that leaves the handler intact costs neither a restart nor a commit.
+  bool route_or_give_up(const message& input) {
+    try {
+      return route(input);
+    } catch (const decode_error& thrown) {
+      const auto& actor = state_.settings.definition;
+      const auto& traits = settings_.type.traits();
+      const auto type = input.header(type_header);
+      const auto is_intact =
+          traits.survives_bad_records || dynamic_cast<const troupe::detail::undecodable_message*>(&thrown) != nullptr;
+      if (!is_intact || actor.dead_letter_topic.empty() || actor.is_queue() || actor_ != nullptr || settings_.prepared
+          || state_.progress.timer != 0 || state_.stores.fault() || arrival_ == arrival::ask
+          || (type && !traits.takes(*type)))
+        throw;
+      state_.roll_back();
+      const failed_record failure{1, handler_failure{thrown.what()}.to_string()};
+      undecodable_.add(input, failure.error);
+      send_dead_letter(input, failure);
+      ++step_.undecodable;
+      return true;
     }
   }
 
@@ -339,16 +367,16 @@ private:
       return end_call(&handler_host::record_handled);
     }
     if (arrival_ == arrival::replayed_row) {
-      state_.outputs.set_origin(offset{input.offset()});
+      note_origin(state_, step_);
       stored_.fire_replayed(input);
       return end_call(&handler_host::record_handled);
     }
     const auto time_ms = stored_.observe(input, arrival_);
-    if (stored_.fire_next(step_))
+    if (stored_.fire_next(step_) || stored_.fire_before(input, time_ms, step_))
       return end_call(&handler_host::accept_call) && !should_yield();
     if (actor_ != nullptr)
       state_.held_record = input;
-    state_.outputs.set_origin(offset{input.offset()});
+    note_origin(state_, step_);
     const auto kind = stored_.begin_record(actor_ != nullptr ? state_.held_record : input, time_ms);
     if (kind == request_kind::conflicting) {
       send_dead_letter(step_.cursor->current(), {1, conflict_error(input)});
@@ -385,7 +413,8 @@ private:
       return take(input);
     }
     state_.has_come_back = is_repartitioned(settings, input);
-    const auto needs_key = arrival_ != arrival::replayed_row && must_repartition(settings, input);
+    const auto needs_key = arrival_ != arrival::replayed_row && must_repartition(settings, input)
+                           && !stays_without_key(settings_.type.traits(), input);
     const auto due_ms = state_.has_come_back ? forwarded_timer(settings, input) : std::nullopt;
     if (settings.forwards && state_.has_come_back && !due_ms
         && !is_forwarded(input)) // it would be deleted once handled
@@ -396,13 +425,21 @@ private:
       share_watermark(state_);
     if (!needs_key && !is_astray && !due_ms)
       return state_.has_come_back ? take(as_input(settings, input)) : take(input);
-    state_.outputs.set_origin(offset{input.offset()});
+    note_origin(state_, step_);
     if (due_ms) {
       stored_.expire();
       stored_.call_expired({input.key()}, *due_ms);
     } else {
+      state_.progress.is_ask.store(arrival_ == arrival::ask && ask_id(state_, input), std::memory_order_relaxed);
+      new_key_ = needs_key ? handler_->key_of(input) : std::string{input.key()};
+      const auto is_excluded = needs_key && new_key_ == troupe::detail::excluded_key;
+      if (needs_key && !is_excluded && settings_.type.traits().ignores_order && !is_foreign(settings, new_key_))
+        return take(batch_cursor::with_key(input, new_key_));
       stored_.observe_forwarded(input, arrival_);
-      repartition(state_, input, needs_key ? handler_->key_of(input) : std::string{input.key()});
+      if (is_excluded)
+        return end_call(&handler_host::record_handled);
+      repartition(state_, input,
+                  {new_key_, needs_key ? handler_->forwarded_value(input) : std::nullopt, !step_.is_forwarding});
     }
     record_handled();
     ++step_.repartitioned;
@@ -417,6 +454,8 @@ private:
   }
 
   void record_handled() {
+    if (stored_.defers_deletion())
+      return count_call();
     stored_.end_record(arrival_);
     step_.has_passed_ask |= (arrival_ == arrival::ask || arrival_ == arrival::failed_ask) && !step_.failed_ask;
     step_.cursor->advance();
@@ -442,7 +481,9 @@ private:
   handler_host_settings settings_;
   call_state& state_;
   context context_;
-  stored_calls stored_{state_, context_};
+  stored_calls stored_{state_, context_, [this] { return next_record_time_ms(state_, step_, *handler_); }};
+  undecodable_log undecodable_;
+  std::string new_key_; ///< of the record at the cursor
   std::shared_ptr<troupe::detail::any_handler> handler_;
   handler_step step_;
   arrival arrival_ = arrival::record; ///< of the record at the cursor

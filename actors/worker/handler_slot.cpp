@@ -78,10 +78,10 @@ handler_slot::due_timers handler_slot::check_timers() {
   const auto has_message = !state_->new_outcomes.empty() || !state_->outcomes.empty() || state_->progress.has_turn;
   auto& times = state_->times;
   auto memory_ms = state_->timers.next_due_ms();
-  if (!memory_ms && !times.is_used())
-    return {has_message};
   if (settings_.progress != nullptr)
     settings_.progress->update(*state_);
+  if (!memory_ms && !times.is_used())
+    return {has_message};
   const auto now_ms = state_->monotonic_ms();
   const auto wall_ms = state_->wall_ms();
   auto on_own_clock = [&](std::optional<std::int64_t> at_ms) { // the wall clock may be set meanwhile
@@ -102,17 +102,27 @@ handler_slot::due_timers handler_slot::check_timers() {
       settings_.progress->request_survey(is_timer);
     return is_handled;
   };
-  const due_timers due{is_reached(times.timer_due_ms(), true) || is_reached(times.request_due_ms(), false)
-                           || has_message || times.has_result() || is_due(memory_ms)
-                           || is_due(on_own_clock(times.expiry_due_ms(doubt_ms))) || times.has_due_event()
-                           || state_->trails_shared_watermark() || waiting_keys() != shown_waiting_keys_,
-                       is_reached(times.idle_due_ms(), false), times.waiting && times.waiting->holds_records()};
+  const auto idle_ms = times.idle_due_ms();
+  const due_timers due{
+      is_reached(times.timer_due_ms(), true) || is_reached(times.request_due_ms(), false) || has_message
+          || times.has_result() || is_due(memory_ms) || is_due(on_own_clock(times.expiry_due_ms(doubt_ms)))
+          || times.has_due_event() || state_->trails_shared_watermark() || waiting_keys() != shown_waiting_keys_,
+      is_reached(idle_ms, false) && idle_ms <= times.settled_ms, times.waiting && times.waiting->holds_records()};
   if (wake_ms)
     timer_.set(wake_ms);
   return due;
 }
 
 std::size_t handler_slot::waiting_keys() const { return state_->times.waiting ? state_->times.waiting->size() : 0; }
+
+std::optional<client::named_partition> handler_slot::current_input() const {
+  return slices_ ? slices_->at(state_->progress.slice).input : input_;
+}
+
+void handler_slot::poll_progress() {
+  if (settings_.progress != nullptr)
+    settings_.progress->poll();
+}
 
 void handler_slot::on_timer() {
   interrupt();
@@ -126,12 +136,14 @@ void handler_slot::run(handler_step step) {
   state_->verdict = step.verdict;
   std::ranges::move(std::exchange(state_->new_outcomes, {}), std::back_inserter(state_->outcomes));
   input_.reset();
+  slices_ = step.slices;
+  state_->progress.slice = 0;
   if (step.cursor) {
     input_ = step.cursor->input();
     state_->progress.record_offset = step.cursor->position().next.value();
   }
-  if (settings_.progress != nullptr)
-    settings_.progress->update(*state_, input_);
+  if (settings_.progress != nullptr && step.what == handler_step::kind::start) // otherwise check_timers() has just run
+    settings_.progress->update(*state_);
   if (!std::exchange(is_watched_, true))
     watch(steps_ + state_->progress.calls, 0);
   self_->send(host_, std::move(step));
@@ -141,6 +153,7 @@ bool handler_slot::step_returned(handler_step& step) {
   if (self_->current_sender() != host_ || !is_busy_ || !note_wait(step))
     return false;
   is_busy_ = false;
+  slices_ = nullptr;
   if (const auto letters = state_->outputs.take_own_letters(); letters > 0)
     settings_.history->status->update([letters](instance_status& status) { status.dead_letters += letters; });
   if (const auto problem = std::exchange(state_->problem, {}); problem || step.what == handler_step::kind::start)
@@ -200,7 +213,7 @@ void handler_slot::show_slow_call(std::int64_t running_ms) {
   if (!std::exchange(shows_slow_call_, running_ms > 0) && running_ms == 0)
     return;
   const auto subject = input_ && state_->progress.timer == 0
-                           ? input_->to_string() + " offset " + std::to_string(state_->progress.record_offset)
+                           ? current_input()->to_string() + " offset " + std::to_string(state_->progress.record_offset)
                            : "a call outside a record";
   settings_.history->status->update([&](instance_status& status) {
     status.slow_call = running_ms == 0 ? "" : subject + ", for at least " + std::to_string(running_ms) + " ms";
@@ -218,7 +231,7 @@ void handler_slot::time_out() {
   const auto timer = state_->progress.timer.load();
   tell_.lost({.error = "the handler did not return within handler_timeout_ms ("
                        + std::to_string(settings_.calls.definition.handler_timeout_ms) + ")",
-              .input = timer == 0 ? input_ : std::nullopt,
+              .input = timer == 0 ? current_input() : std::nullopt,
               .record_offset = state_->progress.record_offset,
               .timer = timer,
               .is_ask = state_->progress.is_ask});

@@ -55,6 +55,8 @@ public:
   bool is_current(const handler_crashed& crash) const {
     return (is_busy_ || crash.is_in_prepare) && crash.of == state_.get();
   }
+  /// After each event, also during a step.
+  void poll_progress();
   /// Ends the current step early.
   void interrupt();
 
@@ -68,6 +70,7 @@ private:
   void show_slow_call(std::int64_t running_ms);
   /// False if the wait for prepare(), over all the steps that have yielded, has timed out.
   bool note_wait(const handler_step& step);
+  std::optional<client::named_partition> current_input() const;
   std::size_t waiting_keys() const;
   void time_out();
   void on_timer();
@@ -81,6 +84,7 @@ private:
   supervision::child_id id_ = 0;
   caf::actor host_;
   std::optional<client::named_partition> input_; ///< of the current step
+  step_slices slices_;                           ///< likewise
   deadline_timer timer_{self_, [this] { on_timer(); }, [this] { return state_->monotonic_ms(); }};
   std::uint64_t steps_ = 0;
   std::size_t shown_waiting_keys_ = 0; ///< only a step corrects the status, also if the rows that waited are gone

@@ -2,11 +2,9 @@
 
 #include "actors/worker/actor_request.hpp"
 #include "actors/worker/actor_topics.hpp"
+#include "runtime/client/broker_errors.hpp"
 #include "runtime/client/fetched_offsets.hpp"
 #include "runtime/wire/list_offsets.hpp"
-#include "runtime/worker/crash_mark.hpp"
-
-#include <troupe/blocking.hpp>
 
 namespace troupe::worker {
 
@@ -15,11 +13,13 @@ namespace {
 constexpr std::int64_t progress_request_timeout_ms = 2'000;
 constexpr std::int64_t latest_offset_timestamp = -1;
 
-std::optional<client::offset_map> commits_in(const result<wire::offset_fetch_response>& response) {
+result<client::offset_map> commits_in(const result<wire::offset_fetch_response>& response) {
   if (!response)
-    return std::nullopt;
+    return fail(response.error().code, response.error().detail);
   auto all = client::offsets_in(*response);
-  return all.front().first_error_code() == 0 ? std::optional{std::move(all.front().offsets)} : std::nullopt;
+  if (const auto code = all.front().first_error_code(); code != 0)
+    return fail(client::errc_of(code), "cannot fetch the committed offsets");
+  return std::move(all.front().offsets);
 }
 
 } // namespace
@@ -33,7 +33,7 @@ client::partition_set all_partitions_of(const metadata::metadata_image& image, s
 }
 
 void list_ends(caf::event_based_actor* self, const cluster_access& cluster, const metadata::metadata_image& image,
-               const end_query& query, const std::function<void(const end_offsets&)>& done) {
+               const end_query& query, const std::function<void(const partition_offsets&)>& done) {
   std::map<node_id, wire::list_offsets_request> by_leader;
   for (const auto& [name, number] : query.partitions) {
     const auto* topic = image.find_topic(name);
@@ -49,7 +49,7 @@ void list_ends(caf::event_based_actor* self, const cluster_access& cluster, cons
     return done({});
   struct listing {
     std::size_t open_requests = 0;
-    end_offsets ends{};
+    partition_offsets ends{};
   };
   auto collect = [all = std::make_shared<listing>(listing{by_leader.size()}),
                   done](const result<wire::list_offsets_response>& response) {
@@ -67,46 +67,12 @@ void list_ends(caf::event_based_actor* self, const cluster_access& cluster, cons
   }
 }
 
-void list_commits(caf::event_based_actor* self, const placed_settings& actor, bool is_retry,
-                  const std::function<void(const std::optional<client::offset_map>&)>& done) {
-  const auto& group = actor.definition.name;
-  request_in<wire::offset_fetch_response>(self, *actor.cluster, client::destination::group_coordinator(group),
+void list_commits(caf::event_based_actor* self, const cluster_access& cluster, const std::string& group, bool is_retry,
+                  const std::function<void(const result<client::offset_map>&)>& done) {
+  request_in<wire::offset_fetch_response>(self, cluster, client::destination::group_coordinator(group),
                                           client::fetch_all_offsets({group}, false),
                                           {progress_request_timeout_ms, client::offsets_by_name_version, !is_retry},
                                           [done](const auto& response) { done(commits_in(response)); });
-}
-
-/// The stable ends come last, so that one is below its end only if a transaction is open.
-void survey_inputs(caf::event_based_actor* self, const placed_settings& actor, const metadata::image_ptr& image,
-                   const survey_query& query, const std::function<void(input_survey&)>& done) {
-  const auto partitions = query.own ? *query.own : all_partitions_of(*image, actor.definition.inputs);
-  const auto survey =
-      std::make_shared<input_survey>(input_survey{actor.wall_ms(), client::monotonic_ms(self->system()), !query.own});
-  for (const auto& input : partitions)
-    survey->partitions.try_emplace(input);
-  auto on_stable_ends = [survey, done](const end_offsets& ends) {
-    for (const auto& [input, end] : ends)
-      survey->partitions[input].stable_end = end;
-    done(*survey);
-  };
-  auto on_ends = [=, &actor](const end_offsets& ends) {
-    for (const auto& [input, end] : ends)
-      survey->partitions[input].end = end;
-    list_ends(self, *actor.cluster, *image, {query.finds_transactions ? partitions : client::partition_set{}, true},
-              on_stable_ends);
-  };
-  if (query.own)
-    return list_ends(self, *actor.cluster, *image, {partitions}, on_ends);
-  list_commits(self, actor, query.is_retry, [=, &actor](const std::optional<client::offset_map>& commits) {
-    for (const auto& [input, position] : commits.value_or(client::offset_map{}))
-      if (partitions.contains(input))
-        survey->partitions[input] = {.committed = position.next, .event_ms = parse_crash_mark(position.metadata).time};
-    list_ends(self, *actor.cluster, *image, {partitions}, on_ends);
-  });
-}
-
-bool lacks_commits(const input_survey& survey) {
-  return std::ranges::none_of(survey.partitions, [](const auto& one) { return one.second.committed.has_value(); });
 }
 
 } // namespace troupe::worker

@@ -3,7 +3,7 @@
 
 #include "actors/worker/placed_settings.hpp"
 #include "runtime/metadata/image.hpp"
-#include "runtime/worker/stream_progress.hpp"
+#include "runtime/worker/rescale_cuts.hpp"
 
 #include <span>
 
@@ -19,25 +19,11 @@ struct end_query {
 
 /// The result lacks the partitions that have not answered. `done` may be called at once.
 void list_ends(caf::event_based_actor* self, const cluster_access& cluster, const metadata::metadata_image& image,
-               const end_query& query, const std::function<void(const end_offsets&)>& done);
+               const end_query& query, const std::function<void(const partition_offsets&)>& done);
 
-/// Nothing after any error, because a missing commit would look like an instance that has not started.
-void list_commits(caf::event_based_actor* self, const placed_settings& actor, bool is_retry,
-                  const std::function<void(const std::optional<client::offset_map>&)>& done);
-
-struct survey_query {
-  std::optional<client::partition_set> own{}; ///< empty: a shared survey
-  bool finds_transactions = true;             ///< which takes another request
-  bool is_retry = false;                      ///< the previous survey has found no commit
-};
-
-using survey_ptr = std::shared_ptr<const input_survey>;
-
-/// What cannot be read is unknown in the result. `actor` must live as long as `self`. `done` may be called at once.
-void survey_inputs(caf::event_based_actor* self, const placed_settings& actor, const metadata::image_ptr& image,
-                   const survey_query& query, const std::function<void(input_survey&)>& done);
-bool lacks_commits(const input_survey& survey);
+/// Fails after any error, because a missing commit would look like an instance that has not started. The error is
+/// permission_denied if the ACLs hide the group.
+void list_commits(caf::event_based_actor* self, const cluster_access& cluster, const std::string& group, bool is_retry,
+                  const std::function<void(const result<client::offset_map>&)>& done);
 
 } // namespace troupe::worker
-
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::survey_ptr)

@@ -39,7 +39,8 @@ public:
         actor_(*settings_.actor), changelog_{metadata::changelog_topic(actor_.definition.name),
                                              partition_id{settings_.number}},
         children_(self, name), writer_(self),
-        processor_(self, children_, writer_, *this, instance_processor_settings(settings_, progress_, marks_)) {}
+        processor_(self, children_, writer_, *this,
+                   instance_processor_settings(settings_, progress_, marks_, intake_)) {}
 
   caf::behavior start() {
     children_.log_to(actor_.log);
@@ -117,6 +118,8 @@ private:
     has_commit_ = !found.empty();
     offsets_.load(std::move(found), settings_.partitions);
     auto commit = offsets_.positions();
+    for (const auto& input : intake_ ? settings_.partitions : client::partition_set{})
+      intake_->partition(input).resume(commit.at(input));
     rescale_.load(commit);
     auto is_first = !std::exchange(settings_.history->has_loaded_crashes, true); // else this process has survived
     for (const auto& [input, position] : commit) {
@@ -168,13 +171,14 @@ private:
 
   supervision::child_id read(std::vector<client::assignment> assignments) {
     const auto is_merged =
-        actor_.definition.inputs.size() > (actor_.forwards ? 2U : 1U) || actor_.type.traits().keeps_time;
+        actor_.definition.inputs.size() > (actor_.forwards ? 2U : 1U) || (intake_ && actor_.is_singleton());
     auto consumer = spawn_reader(self_, *actor_.cluster, std::move(assignments), is_merged);
     if (!consumer) {
       quit(consumer.error().message());
       return 0;
     }
     readers_.push_back(consumer->address());
+    processor_.read_from(*consumer); // that of the inputs is the last
     return children_.add(supervision::tree::actor_client, {}, supervision::untyped(*consumer));
   }
 
@@ -261,7 +265,7 @@ private:
 
   void on_batch(client::handed_batch& batch) {
     if (!is_changelog(batch.records.topic()))
-      return rescale_.on_batch(batch);
+      return is_frozen_ ? void() : processor_.on_batch(batch);
     if (restore_reader_ == 0)
       return;
     if (auto applied = restorer_.on_batch(batch.records); !applied)
@@ -276,7 +280,7 @@ private:
   void on_notice(const client::partition_notice& notice) {
     using enum client::partition_notice::kind;
     if (!is_changelog(notice.topic)) {
-      rescale_.on_notice(notice);
+      on_input_notice(notice);
     } else if (auto taken = restorer_.on_notice(notice); !taken) {
       quit(taken.error().detail);
     } else if (restore_reader_ != 0 && notice.what == end_of_partition) {
@@ -290,6 +294,8 @@ private:
 
   void on_input_notice(const client::partition_notice& notice) {
     using enum client::partition_notice::kind;
+    if (is_frozen_)
+      return;
     const client::named_partition input{notice.topic, notice.partition};
     if ((notice.what == truncated || notice.what == reset) && notice.next < notice.from)
       offsets_.note_truncation(input, notice.next);
@@ -298,6 +304,7 @@ private:
   }
 
   void start_processing() {
+    progress_.start(offsets_.positions(), processor_.state());
     processor_.hold_for_commit(transactions_);
     if (actor_.forwards) // once, whatever the guarantee
       processor_.divert(actor_.definition.inputs.back(), transactions_);
@@ -313,14 +320,13 @@ private:
     std::vector<client::assignment> inputs;
     for (const auto& [input, position] : offsets_.positions())
       inputs.push_back({input.topic, input.partition, client::start_point::at(position.next, position.last_epoch)});
-    progress_.start(offsets_.positions(), [this, inputs] { read(inputs); });
+    read(std::move(inputs));
   }
 
   // --- committing ---
 
   void commit(const client::offset_map& offsets) override {
-    offsets_.move_to(offsets,
-                     settings_.homes > 1 ? std::max(processor_.input_time_ms(), progress_.released_event_ms()) : 0);
+    offsets_.move_to(offsets, progress_.marks(processor_.state()), intake_.get());
     std::vector<client::new_record> changes;
     processor_.stores().take_changes([&](std::string_view key, std::optional<std::string_view> value) {
       changes.push_back(to_record({.key = key, .value = value, .partition = settings_.number}));
@@ -420,7 +426,7 @@ private:
   }
 
   void freeze() {
-    rescale_.freeze();
+    is_frozen_ = true;
     progress_.freeze();
   }
 
@@ -447,18 +453,20 @@ private:
   supervision::supervisor children_;
   output_writer writer_;
   std::shared_ptr<input_marks> marks_ = std::make_shared<input_marks>(); ///< constant once the handler runs
+  std::shared_ptr<intake> intake_ = make_intake(settings_);
   progress_tracker progress_{self_,
                              settings_,
+                             intake_.get(),
                              {[this]() -> const client::offset_map& { return processor_.positions(); },
-                              [this] { return rescale_.is_closed(); }, [this] { processor_.advance(); }}};
+                              [this] { processor_.advance(); }, [this] { processor_.publish(); }}};
   processor processor_;
   instance_reads reads_{self_, *actor_.cluster, settings_.identity};
   task_runner tasks_{self_, settings_, processor_.state(), [this] { processor_.advance(); }};
-  rescale_gate rescale_{self_,
-                        settings_,
-                        {[this](client::handed_batch& batch) { processor_.on_batch(batch); },
-                         [this](const client::partition_notice& notice) { on_input_notice(notice); },
-                         [this] { processor_.advance(); }}};
+  rescale_gate rescale_{self_, settings_, intake_.get(), [this](std::optional<std::int32_t> stage) {
+                          progress_.enter_rescale_stage(stage);
+                          processor_.publish();
+                          processor_.advance();
+                        }};
   repartition_purger purger_{self_, *actor_.cluster};
   client::transactional_producer_actor transactions_;
   supervision::child_id transactions_id_ = 0;
@@ -466,13 +474,14 @@ private:
   supervision::child_id restore_reader_ = 0;
   std::unique_ptr<changelog_copy> copy_; ///< once the stores are restored
   std::vector<caf::actor_addr> readers_;
-  instance_offsets offsets_;
+  instance_offsets offsets_{metadata::repartition_topic(actor_.definition.name)};
   offset changelog_end_{0};
   bool has_commit_ = false;
   bool has_seen_changelog_end_ = false;
   bool is_state_ahead_ = false; ///< the changelog has committed records beyond the mark, as after a loss of offsets
   bool awaits_changelog_ = false;
   bool must_persist_ = false;
+  bool is_frozen_ = false;
 };
 
 } // namespace

@@ -33,6 +33,7 @@ struct instance_settings {
   std::int32_t homes = 0;                                                   ///< as in call_settings
   std::function<std::shared_ptr<const metadata::metadata_image>()> image{}; ///< the current one
   std::function<void(const std::string& why)> step_aside{};                 ///< lets other nodes take over
+  caf::actor_addr parent{};
 };
 
 handler_settings handler_settings_of(const instance_settings& instance);

@@ -6,7 +6,10 @@
 
 namespace troupe::worker {
 
+/// Null if batches are handled as they arrive.
+std::shared_ptr<intake> make_intake(const instance_settings& instance);
+
 processor_settings instance_processor_settings(const instance_settings& instance, progress_tracker& progress,
-                                               std::shared_ptr<const input_marks> marks);
+                                               std::shared_ptr<const input_marks> marks, std::shared_ptr<intake> lanes);
 
 } // namespace troupe::worker

@@ -1,7 +1,6 @@
 #include "actors/worker/placed_actor.hpp"
 
 #include "actors/supervision/tree.hpp"
-#include "actors/worker/input_progress.hpp"
 #include "actors/worker/instance.hpp"
 #include "actors/worker/instance_reads.hpp"
 #include "actors/worker/ownership.hpp"
@@ -9,6 +8,7 @@
 #include "actors/worker/stall_watch.hpp"
 #include "actors/worker/standbys.hpp"
 #include "actors/worker/state_actor.hpp"
+#include "actors/worker/surveys.hpp"
 #include "actors/worker/table_loaders.hpp"
 #include "actors/worker/topic_setup.hpp"
 #include "runtime/base/text.hpp"
@@ -20,7 +20,6 @@ namespace troupe::worker {
 
 namespace {
 
-constexpr std::chrono::milliseconds shared_survey_interval{200};
 constexpr std::int64_t instance_backoff_max_ms = 2'000;
 /// Each announcement is a rebalance, so those of many standbys are gathered.
 constexpr std::chrono::milliseconds standby_announcement_delay{250};
@@ -91,6 +90,7 @@ public:
             self_->send(found->second.running, std::move(asked));
         },
         [this](caf::update_atom, const std::string& why) { step_aside(why); },
+        [this](const survey_query& query) { surveys_.request(query); },
         [this](calls_drained notice) { on_drained(notice.instance); },
         [this](finish_work) { finish({}); },
     };
@@ -114,9 +114,6 @@ private:
   };
 
   void on_topics_checked() {
-    if (topics_.are_complete() && actor_->is_keyed() && actor_->has_repartition_topic()
-        && !std::exchange(is_surveying_, true))
-      survey_later(false);
     if (topics_.can_start() && !has_joined() && !is_finishing_)
       join();
     reconcile();
@@ -255,7 +252,8 @@ private:
                                       [image = shared_image_] { return image->get(); },
                                       [parent = self_->address()](const std::string& why) {
                                         caf::anon_send(caf::actor_cast<caf::actor>(parent), caf::update_atom_v, why);
-                                      }});
+                                      },
+                                      self_->address()});
       return one.running;
     };
     one.id = children_.add(supervision::tree::actor_instance,
@@ -354,22 +352,6 @@ private:
     }
   }
 
-  /// The shared watermark needs a steady series of surveys, so the instances of a node share them.
-  void survey_later(bool is_retry) {
-    supervision::run_after(self_, shared_survey_interval, [this, is_retry] {
-      const auto uses_time = [](const auto& one) { return one.second.history->status->get().watermark_ms >= 0; };
-      if (topics_.homes() < 2 || std::ranges::none_of(instances_, uses_time))
-        return survey_later(false);
-      survey_inputs(self_, *actor_, shared_image_->get(), {.is_retry = is_retry}, [this](input_survey& found) {
-        const auto survey = std::make_shared<const input_survey>(std::move(found));
-        for (const auto& [number, one] : instances_)
-          if (one.running)
-            self_->send(one.running, survey);
-        survey_later(lacks_commits(*survey));
-      });
-    });
-  }
-
   stall_watch::watched_inputs watched_inputs() const {
     stall_watch::watched_inputs all;
     for (const auto& [number, one] : instances_)
@@ -414,8 +396,8 @@ private:
   std::set<std::int32_t> standby_for_;
   standbys standbys_{self_, children_, actor_, [this] { announce(); }};
   stall_watch stalls_{self_, *actor_, {[this] { return shared_image_->get(); }, [this] { return watched_inputs(); }}};
+  survey_batcher surveys_{self_, *actor_, [this] { return shared_image_->get(); }};
   caf::error exit_reason_;
-  bool is_surveying_ = false;
   bool is_announcing_ = false;
   bool is_outdated_ = false;
   bool is_finishing_ = false;

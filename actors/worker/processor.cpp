@@ -24,10 +24,7 @@ void processor::carry_out(step_effect& next) {
   if (const auto* batch = std::get_if<effect::release_batch>(&next)) {
     self_->send(consumer_, client::batch_done{batch->id});
   } else if (const auto* flow = std::get_if<effect::regulate_input>(&next)) {
-    if (flow->is_paused)
-      self_->send(consumer_, client::pause_partition{flow->input.topic, flow->input.partition});
-    else
-      self_->send(consumer_, client::resume_partition{flow->input.topic, flow->input.partition});
+    regulate(*flow);
   } else if (const auto* assignment = std::get_if<effect::confirm_assignment>(&next)) {
     std::exchange(on_assigned_, {})(assignment->starts);
   } else if (const auto* commit = std::get_if<effect::commit>(&next)) {
@@ -39,6 +36,22 @@ void processor::carry_out(step_effect& next) {
   } else if (std::holds_alternative<effect::end>(next)) {
     owner_.on_processor_ended();
   }
+}
+
+void processor::regulate(const effect::regulate_input& flow) {
+  const auto& [topic, partition] = flow.input;
+  if (flow.next)
+    self_->send(consumer_, client::seek_partition{topic, partition, client::start_point::at(*flow.next)});
+  if (flow.is_paused)
+    self_->send(consumer_, client::pause_partition{topic, partition});
+  else
+    self_->send(consumer_, client::resume_partition{topic, partition});
+  auto confirm = [this, input = flow.input](const client::partition_position&) {
+    machine_.confirm_pause(input);
+    advance();
+  };
+  if (flow.needs_confirmation) // the response follows all batches that the reader has sent before the pause
+    self_->request(consumer_, caf::infinite, client::get_position{}).then(confirm, [](const caf::error&) {});
 }
 
 void processor::assign(client::partition_set partitions, std::function<void(const start_offsets&)> done) {

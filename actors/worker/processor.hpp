@@ -43,7 +43,7 @@ public:
   /// Only before start(), during a commit and in serve_reads().
   state_store& stores() { return driver_.state().stores; }
   /// Likewise.
-  std::int64_t input_time_ms() { return driver_.state().input_time_ms; }
+  std::int64_t input_time_ms() { return driver_.state().times.input.latest_ms; }
   /// Before start().
   void note_reset(std::int64_t at_ms) { driver_.state().reset_at_ms = std::max(driver_.state().reset_at_ms, at_ms); }
   /// Unused; kept for programs of 0.5.0.
@@ -64,6 +64,10 @@ public:
   void start(client::producer_actor outputs) { driver_.start(std::move(outputs)); }
   /// Drops the input of other partitions. Calls `done` once the handler knows, after a commit.
   void assign(client::partition_set partitions, std::function<void(const start_offsets&)> done = {});
+  /// Its intake may pause the consumer before the first batch.
+  void read_from(client::consumer_actor consumer) { consumer_ = std::move(consumer); }
+  /// The next advance() commits, even without new work.
+  void publish() { machine_.publish_by(0); }
   void on_batch(client::handed_batch& batch);
   /// Error: the partition cannot be read any further. With `is_unread`, offset 0 only stands for its beginning.
   result<void> on_notice(const client::partition_notice& notice, bool is_unread = true);
@@ -82,6 +86,7 @@ public:
 
 private:
   void carry_out(step_effect& next);
+  void regulate(const effect::regulate_input& flow);
 
   caf::event_based_actor* self_;
   output_writer& writer_;

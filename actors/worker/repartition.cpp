@@ -8,6 +8,7 @@
 #include "runtime/wire/error_code.hpp"
 #include "runtime/wire/metadata.hpp"
 #include "runtime/worker/homes.hpp"
+#include "runtime/worker/record_origin.hpp"
 #include "runtime/worker/replies.hpp"
 
 #include <spdlog/spdlog.h>
@@ -25,6 +26,19 @@ void send_home(call_state& state, outgoing_message record) {
   if (state.settings.homes > 0)
     record.partition = home_of(record.key.value_or(""), state.settings.homes);
   state.outputs.add(state.settings.definition.inputs.back(), to_record(record));
+}
+
+/// A record that is forwarded again keeps its origin, if it has one.
+std::optional<record_origin> origin_for(const call_settings& settings, const message& input, bool is_merged) {
+  const auto& topics = settings.definition.inputs;
+  const auto rank = std::ranges::find(topics, input.topic()) - topics.begin();
+  const auto lane = static_cast<std::int32_t>((input.partition() * (std::ssize(topics) - 1) + rank) % origin_lanes_max);
+  auto origin = is_repartitioned(settings, input)
+                    ? origin_of(batch_cursor::record_of(input))
+                    : record_origin{lane, static_cast<std::uint8_t>(rank), input.partition(), input.offset()};
+  if (origin && (is_merged || !settings.merges_forwarded))
+    origin->lane = settings.merges_forwarded ? settings.instance % origin_lanes_max : unordered_lane;
+  return origin;
 }
 
 void purge_repartitioned(caf::scheduled_actor* self, const cluster_access& cluster, const std::string& topic,
@@ -58,7 +72,9 @@ bool is_repartitioned(const call_settings& settings, const message& input) {
   return settings.has_repartition_topic() && input.topic() == settings.definition.inputs.back();
 }
 
-bool is_forwarded(const message& input) { return input.header(repartitioned_from_header).has_value(); }
+bool is_forwarded(const message& input) {
+  return origin_of(batch_cursor::record_of(input)) || input.header(repartitioned_from_header);
+}
 
 bool must_repartition(const call_settings& settings, const message& input) {
   if (!settings.repartitions || is_repartitioned(settings, input))
@@ -71,18 +87,34 @@ bool is_foreign(const call_settings& settings, std::string_view key) {
   return settings.homes > 1 && home_of(key, settings.homes) != settings.instance;
 }
 
-void repartition(call_state& state, const message& input, std::string_view key) {
-  auto moved = whole_copy(input);
-  moved.key = key;
+bool stays_without_key(const handler_traits& traits, const message& input) {
+  return traits.keeps_keyless_records && !input.has_key() && !input.header(call_header);
+}
+
+void repartition(call_state& state, const message& input, const forwarding& how) {
+  auto moved = whole_copy(as_input(state.settings, input));
+  moved.key = how.key;
+  if (how.value) {
+    moved.value = *how.value;
+    std::erase_if(moved.headers, [](const auto& header) { return header.key == "__value_schema_id"; });
+  }
   if (!is_repartitioned(state.settings, input))
     moved.headers.push_back({repartitioned_from_header, input.topic()});
+  const auto origin = origin_for(state.settings, input, how.is_merged);
+  const auto position = origin ? encode_origin(*origin) : "";
+  if (origin)
+    moved.headers.push_back({origin_header, position});
   send_home(state, std::move(moved));
   state.has_new_replies |= is_awaited(state, input);
 }
 
 message as_input(const call_settings& settings, const message& input) {
   const auto topic = is_repartitioned(settings, input) ? input.header(repartitioned_from_header) : std::nullopt;
-  return batch_cursor::with_topic(input, topic.value_or(input.topic()));
+  if (!topic)
+    return input;
+  const auto origin = origin_of(batch_cursor::record_of(input));
+  return batch_cursor::with_topic(
+      origin ? batch_cursor::with_position(input, origin->partition, origin->offset) : input, *topic);
 }
 
 std::optional<message> as_handled(const call_state& state, const message& input) {
@@ -111,6 +143,8 @@ void share_watermark(call_state& state) {
   require_stored(state.stores, note_forwarding(state.stores, state.settings.homes));
   state.stores.accept();
   state.shares_watermark = true;
+  if (!state.settings.merges_forwarded)
+    state.times.set_progress(state.times.handled_ms(), true);
 }
 
 void repartition_purger::committed(const std::string& topic, const client::offset_map& offsets) {

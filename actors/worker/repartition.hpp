@@ -5,6 +5,7 @@
 #include "actors/worker/call_state.hpp"
 
 #include <troupe/cluster_access.hpp>
+#include <troupe/handler.hpp>
 
 namespace troupe::worker {
 
@@ -17,8 +18,17 @@ bool must_repartition(const call_settings& settings, const message& input);
 /// Whether the key's home is another instance.
 bool is_foreign(const call_settings& settings, std::string_view key);
 
-void repartition(call_state& state, const message& input, std::string_view key);
-/// A record of the repartition topic, with the name of the input that it came from.
+/// Whether key_of() is not for this record, so that it is handled where it is.
+bool stays_without_key(const handler_traits& traits, const message& input);
+
+struct forwarding {
+  std::string_view key;
+  std::optional<std::string> value{}; ///< replaces the record's
+  bool is_merged = false;             ///< the intake has merged it with other lanes, as after a rescale
+};
+
+void repartition(call_state& state, const message& input, const forwarding& how);
+/// A record of the repartition topic, with the topic, partition and offset that it came from.
 message as_input(const call_settings& settings, const message& input);
 
 /// Likewise for any record; nothing if this instance's handler does not get it.

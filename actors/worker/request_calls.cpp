@@ -14,7 +14,6 @@ namespace troupe::worker {
 
 namespace {
 
-constexpr std::string_view reply_to_header = "reply-to";
 constexpr std::size_t reply_address_max_bytes = 8 * limits::kib;
 /// The tells that follow a deferred reply bring commits forward for this long, so that a cycle of them stops doing so.
 constexpr std::int64_t awaited_chain_ms = 30'000;

@@ -23,17 +23,18 @@ void stall_watch::poll() {
   end_query query{.partitions = {}, .read_committed = true};
   for (const auto& [input, status] : owner_.inputs())
     query.partitions.insert(input);
-  list_ends(self_, *actor_.cluster, *owner_.image(), query, [this](const end_offsets& ends) {
+  list_ends(self_, *actor_.cluster, *owner_.image(), query, [this](const partition_offsets& ends) {
     if (ends.empty())
       return judge({}, ends);
-    list_commits(self_, actor_, has_failed_, [this, ends](const std::optional<client::offset_map>& commits) {
-      has_failed_ = !commits;
-      commits ? judge(*commits, ends) : start();
-    });
+    list_commits(self_, *actor_.cluster, actor_.definition.name, has_failed_,
+                 [this, ends](const result<client::offset_map>& commits) {
+                   has_failed_ = !commits;
+                   commits ? judge(*commits, ends) : start();
+                 });
   });
 }
 
-void stall_watch::judge(client::offset_map commits, const end_offsets& ends) {
+void stall_watch::judge(client::offset_map commits, const partition_offsets& ends) {
   const auto now_ms = client::monotonic_ms(self_->system());
   const auto& options = actor_.definition;
   const auto patience_ms = std::max(progress_patience_ms, options.handler_timeout_ms + 2 * options.commit_interval_ms);
@@ -48,6 +49,9 @@ void stall_watch::judge(client::offset_map commits, const end_offsets& ends) {
     if (const auto cuts = parse_crash_mark(commits[input].metadata).cuts;
         status.rescale_backlog > 0 && !cuts.empty() && next.offset >= cuts.rbegin()->second)
       continue; // it waits for the backlog of other instances
+    const auto has_handled = std::exchange(handled_[input], status.handled) != status.handled;
+    if (!status.blocked_at && status.slow_call.empty() && (has_handled || !status.waits_for.empty()))
+      earlier.erase(next); // it awaits its turn
     behind_since_ms_[next] = earlier.try_emplace(next, now_ms).first->second;
     if (now_ms - behind_since_ms_[next] >= patience_ms)
       stalled[status.instance] = next;

@@ -20,12 +20,13 @@ public:
 
 private:
   void poll();
-  void judge(client::offset_map commits, const end_offsets& ends);
+  void judge(client::offset_map commits, const partition_offsets& ends);
 
   caf::event_based_actor* self_;
   const placed_settings& actor_;
   owner owner_;
-  std::map<record_id, std::int64_t> behind_since_ms_; ///< by committed offset
+  std::map<record_id, std::int64_t> behind_since_ms_;        ///< by committed offset
+  std::map<client::named_partition, std::uint64_t> handled_; ///< by its instance, at the last poll
   bool has_stalled_ = false;
   bool has_failed_ = false;
 };

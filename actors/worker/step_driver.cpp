@@ -48,6 +48,8 @@ void step_driver::advance() {
       apply(next);
   is_advancing_ = false;
   timer_.set(machine_.take_deadline_ms());
+  if (machine_.current_phase() == step_machine::phase::running)
+    handler_.poll_progress();
 }
 
 step_surroundings step_driver::observe() {

@@ -49,6 +49,8 @@ public:
 private:
   void on_notice(const client::partition_notice& notice) {
     using enum client::partition_notice::kind;
+    if (notice.what == end_of_partition)
+      settings_.table->note_end(notice.partition, notice.next);
     if (notice.what == stopped)
       give_up({notice.why.code, "cannot read table '" + notice.topic + "': " + notice.why.message()});
     else if (notice.what == end_of_partition && unread_.erase(notice.partition) > 0 && unread_.empty())

@@ -10,6 +10,7 @@
 #include "actors/worker/type_resolver.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include "runtime/worker/actor_graph.hpp"
 
 #include <troupe/blocking.hpp>
 
@@ -72,6 +73,7 @@ private:
   struct hosted_actor {
     metadata::actor_definition definition;
     bool awaits_upgrade = false;
+    bool may_commit_lanes = false;
     supervision::child_id id = 0;
     caf::actor running{};
     status_entry status{}; ///< while it is paused or waits for its restart
@@ -96,6 +98,7 @@ private:
     wanted_.clear();
     paused_.clear();
     actor_directory::inputs_by_actor inputs;
+    const auto graph = std::make_shared<actor_graph>();
     for (const auto& [actor, configs] : image_->actors()) {
       auto definition = metadata::parse_actor(actor, configs);
       if (!definition) {
@@ -104,13 +107,26 @@ private:
       }
       if (!definition->inputs.empty())
         inputs[actor] = definition->inputs.front();
+      graph->add(
+          {actor, definition->inputs, definition->outputs, definition->is_queue(), may_use_event_time(*definition)});
       if (definition->paused)
         paused_.insert(actor);
       if (types_->resolves_here(*definition))
         wanted_.emplace(actor, std::move(*definition));
     }
     directory_->set(std::move(inputs));
+    directory_->set_graph(graph);
   }
+
+  /// A type does not show whether it has a join, and only other nodes may have the type.
+  bool may_use_event_time(const metadata::actor_definition& actor) const {
+    const auto& types = settings_.types.types();
+    const auto type = types.find(actor.type);
+    return type == types.end() || type->second.traits().keeps_time || type->second.traits().has_time_of
+           || (!type->second.is_stateless() && actor.inputs.size() > 1);
+  }
+
+  bool may_commit_lanes() const { return image_->level() >= metadata::metadata_level::release_0_7; }
 
   caf::actor running_actor(const std::string& actor) const {
     auto found = hosted_.find(actor);
@@ -126,7 +142,7 @@ private:
   bool is_current(const hosted_actor& one) const {
     auto found = wanted_.find(one.definition.name);
     return found != wanted_.end() && found->second == one.definition
-           && one.awaits_upgrade == awaits_upgrade(one.definition);
+           && one.awaits_upgrade == awaits_upgrade(one.definition) && one.may_commit_lanes == may_commit_lanes();
   }
 
   /// An actor whose definition has changed finishes before its successor starts.
@@ -145,7 +161,7 @@ private:
     });
     for (const auto& [actor, definition] : wanted_)
       if (!hosted_.contains(actor))
-        host(hosted_[actor] = {definition, awaits_upgrade(definition)});
+        host(hosted_[actor] = {definition, awaits_upgrade(definition), may_commit_lanes()});
     if (!std::exchange(is_reporting_, true))
       report();
   }
@@ -189,7 +205,9 @@ private:
                                         standby_statuses_,
                                         settings_.backends,
                                         registry_links_[definition.principal],
-                                        image_->level() >= metadata::metadata_level::release_0_4});
+                                        image_->level() >= metadata::metadata_level::release_0_4,
+                                        false,
+                                        one.may_commit_lanes});
       return one.running;
     };
     auto on_end = [this, &one](const std::string& why) {

@@ -87,7 +87,7 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
     to.err << "warning: " << warning << '\n';
   if (plan->may_reorder)
     to.err << "warning: after a rescale, or with clients that partition differently, a key has records in several "
-              "partitions. They are not handled in their former order, so the reset may not rebuild the same state\n";
+              "partitions. They are merged by time, which is their former order only if their times ascend\n";
   if (!arguments.only_shows) {
     auto effect = std::string{"the reset discards the "}
                   + (!plan->offsets    ? "state"

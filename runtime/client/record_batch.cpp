@@ -2,7 +2,6 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
-#include "runtime/client/batch_prefix.hpp"
 #include "runtime/client/open_batches.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/record/builder.hpp"
@@ -31,7 +30,6 @@ struct record_batch::content {
   std::vector<section> sections;
   std::vector<bytes> stored;
   std::vector<record::growing_buffer> owned;
-  std::optional<record_batch> whole; ///< of a prefix: the batch that owns the memory
 };
 
 namespace {
@@ -177,19 +175,6 @@ result<record_batch> make_batch(std::string topic, partition_id partition, offse
   if (builder.empty())
     return record_batch{};
   return open_batches(topic, partition, first, {builder.build()}, false).batches.at(0);
-}
-
-record_batch batch_prefix(const record_batch& whole, offset end) {
-  auto part = std::make_shared<content>();
-  part->topic = whole.topic();
-  part->partition = whole.partition();
-  part->first = std::min(whole.first_offset(), end);
-  part->next = end;
-  part->size_bytes = whole.size_bytes();
-  part->whole = whole;
-  for (auto one = whole.begin(); one != whole.end() && one->offset < end; ++one, ++part->record_count)
-    part->sections.push_back({one->raw.raw, offset{one->offset.value() - one->raw.offset_delta}, one->timestamp, true});
-  return record_batch{std::move(part)};
 }
 
 record_batch::record_batch() : content_(nothing()) {}

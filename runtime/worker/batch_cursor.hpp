@@ -33,7 +33,7 @@ public:
   batch_cursor(client::named_partition input, offset next) : input_(std::move(input)), end_{next} {}
 
   const client::named_partition& input() const noexcept { return input_; }
-  bool is_at_end() const noexcept { return at_ == client::record_batch::iterator{} || at_->offset == end_.next; }
+  bool is_at_end() const noexcept { return at_ == client::record_batch::iterator{} || at_->offset >= end_.next; }
   /// Where to resume if everything before the cursor is handled.
   client::group_offset position() const { return is_at_end() ? end_ : client::group_offset{at_->offset}; }
   /// Of the first record that is not part of it.
@@ -50,6 +50,19 @@ public:
     input.topic_ = topic;
     return input;
   }
+  /// `key` must live as long as the message is used.
+  static message with_key(message input, std::string_view key) {
+    input.record_.key = key;
+    return input;
+  }
+  /// For a forwarded record, whose last header has this position. The header is left out.
+  static message with_position(message input, std::int32_t partition, std::int64_t record_offset) {
+    input.partition_ = partition;
+    input.offset_ = record_offset;
+    --input.record_.header_count;
+    return input;
+  }
+  static const record::record_view& record_of(const message& input) { return input.record_; }
   void use_schemas(const troupe::detail::schema_access& schemas) { message_.schemas_ = schemas; }
   void advance() { ++at_; }
 

@@ -16,6 +16,11 @@ inline std::uint64_t timer_of_origin(offset origin) {
   return origin < no_offset ? static_cast<std::uint64_t>(no_offset.value() - origin.value()) : 0;
 }
 
+/// The records of a step that merges lanes, in their order.
+using step_slices = std::shared_ptr<const std::vector<input_slice>>;
+/// The outputs of such a step have the origin `offset * step_slices_max + the index of the slice`.
+constexpr std::int64_t step_slices_max = 1'024;
+
 /// The handler has thrown retry_later.
 struct retry_request {
   std::string why;
@@ -23,7 +28,7 @@ struct retry_request {
 };
 
 struct handler_step {
-  enum class kind : std::uint8_t { start, assignment, records, timers, flush, stop };
+  enum class kind : std::uint8_t { start, assignment, records, timers, flush, stop, times };
 
   kind what = kind::start;
   client::partition_set partitions{};   ///< assignment: all that are owned now
@@ -67,6 +72,12 @@ struct handler_step {
   std::string postponed{};                  ///< why one has just begun to wait
   std::optional<std::int64_t> failed_ask{}; ///< its offset; it ends the step
   bool has_passed_ask = false;              ///< any other ask was handled
+
+  step_slices slices{};                 ///< null: the cursor has all its records
+  std::size_t slice = 0;                ///< the index of that of the cursor
+  bool is_forwarding = false;           ///< the records are of forwarding lanes
+  std::vector<std::int64_t> times_ms{}; ///< the result of `times`: time_of() for the first records, or -1
+  std::uint64_t undecodable = 0;        ///< those of `dead_lettered` that have not replaced the handler
 };
 
 } // namespace troupe::worker

@@ -1,7 +1,4 @@
-// Merges the inputs of an instance by timestamp. Pure.
-//
-// The record with the lowest timestamp goes first, as long as every other input either has a record waiting or is known
-// to be at its end. Each input keeps its own order, and the input that is listed first wins a tie.
+// What the intake hands out; see intake.hpp.
 #pragma once
 
 #include <troupe/group_types.hpp>
@@ -15,19 +12,30 @@ namespace troupe::worker {
 /// How long the other inputs wait for one that delivers nothing, such as a partition without a leader.
 constexpr std::int64_t merge_patience_ms = 10'000;
 
+class intake;
+
+struct lane_address {
+  std::uint32_t partition = 0;
+  std::uint32_t lane = 0;
+};
+
 /// Consecutive records of one batch.
 struct input_slice {
   client::named_partition input;
   client::record_batch records{};         ///< empty: only progress, up to the current end of the input
   client::record_batch::iterator first{}; ///< into `records`
   offset next = no_offset;
+  lane_address lane{};
 };
 
+/// An intake that only merges by timestamp. It is kept for programs of 0.6.0.
 class input_merger {
 public:
   struct flow_change {
     client::named_partition input;
     bool is_paused = false;
+    bool needs_confirmation = false; ///< once the batches from before the pause have arrived
+    std::optional<offset> next{};    ///< where the reader resumes, if not where it is
   };
 
   explicit input_merger(const std::vector<client::named_partition>& inputs);
@@ -41,28 +49,13 @@ public:
   /// When take() stops waiting, if it does wait.
   std::optional<std::int64_t> due_at_ms() const;
   /// The inputs that take() has stopped waiting for.
-  std::vector<client::named_partition> take_overdue() { return std::exchange(overdue_, {}); }
-  /// Bounds the memory: an input is paused while it has two batches here.
-  std::vector<flow_change> take_flow_changes() { return std::exchange(flow_changes_, {}); }
+  std::vector<client::named_partition> take_overdue();
+  /// Bounds the memory.
+  std::vector<flow_change> take_flow_changes();
 
 private:
-  struct lane {
-    client::named_partition input;
-    std::deque<client::record_batch> batches{};
-    client::record_batch::iterator head{}; ///< into the first batch
-    std::optional<offset> end{};           ///< to pass on after the batches
-    bool is_awaited = true;                ///< it may have more than `batches`
-    bool is_paused = false;
-  };
-
-  void regulate(lane& which);
-  input_slice cut(lane& from, const lane* rival);
-
-  std::vector<lane> lanes_;
-  std::map<client::named_partition, std::size_t> lane_of_;
-  std::optional<std::int64_t> waits_since_ms_;
-  std::vector<client::named_partition> overdue_;
-  std::vector<flow_change> flow_changes_;
+  std::shared_ptr<intake> intake_;
+  std::map<client::named_partition, offset> ends_; ///< to pass on after the batches
 };
 
 } // namespace troupe::worker

@@ -26,9 +26,10 @@ void input_queue::retain(const client::partition_set& partitions) {
     std::erase_if(*offsets, [&](const auto& one) { return !partitions.contains(one.first); });
 }
 
-bool input_queue::note_position(const batch_cursor& cursor) {
-  auto now = cursor.position();
-  auto& before = positions_[cursor.input()];
+bool input_queue::note_position(const batch_cursor& cursor) { return note_position(cursor.input(), cursor.position()); }
+
+bool input_queue::note_position(const client::named_partition& input, client::group_offset now) {
+  auto& before = positions_[input];
   if (before.next == now.next)
     return false;
   before = std::move(now);

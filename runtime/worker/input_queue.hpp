@@ -28,6 +28,7 @@ public:
   void leave_all() { next_ = entries_.size(); }
   /// Everything before the cursor is handled. False if that was known.
   bool note_position(const batch_cursor& cursor);
+  bool note_position(const client::named_partition& input, client::group_offset now);
   const client::offset_map& positions() const noexcept { return positions_; }
 
   /// The first entry that is neither handled nor prepared; null if there is none.

@@ -8,6 +8,8 @@ namespace troupe::worker {
 
 class instance_offsets {
 public:
+  explicit instance_offsets(std::string repartition_topic) : repartition_topic_(std::move(repartition_topic)) {}
+
   /// A partition without a commit gets a placeholder.
   void load(client::offset_map committed, const client::partition_set& partitions);
   const client::offset_map& positions() const noexcept { return positions_; }
@@ -18,16 +20,16 @@ public:
   void note_step(const handler_step& step);
   /// The partition was truncated, so other records may get the offsets from `next` on.
   void note_truncation(const client::named_partition& input, offset next);
-  /// These offsets are about to be committed. `event_ms` is as crash_mark::time.
-  void move_to(const client::offset_map& handled, std::int64_t event_ms);
+  /// These offsets are about to be committed. `time` has the words about the progress of time, and `lanes` may be null.
+  void move_to(const client::offset_map& handled, const crash_mark& time, intake* lanes);
   crash_mark mark(const client::named_partition& input, const crash_tracker& crashes) const;
 
 private:
+  const std::string repartition_topic_;
   client::offset_map positions_;
   std::map<client::named_partition, crash_mark> marks_;
   std::map<client::named_partition, std::int64_t> open_runs_; ///< no ask has succeeded from this offset on
   std::map<std::pair<client::named_partition, std::int64_t>, std::int64_t> uncommitted_runs_;
-  std::int64_t event_ms_ = 0;
 };
 
 } // namespace troupe::worker

@@ -11,6 +11,7 @@
 namespace troupe::worker {
 
 using troupe::detail::ask_header;
+constexpr std::string_view reply_to_header = "reply-to";
 /// Of a tell that follows a deferred reply: until this wall-clock time, its instance commits at once.
 constexpr std::string_view awaited_header = "troupe.awaited";
 /// Of a tell: the teller's first input, a space and its key.

@@ -2,10 +2,12 @@
 
 #include "runtime/worker/crash_mark.hpp"
 #include "runtime/worker/homes.hpp"
+#include "runtime/worker/input_lanes.hpp"
 
 namespace troupe::worker {
 
-void add_stage(client::offset_map& commits, std::int32_t stage, const partition_offsets& cuts) {
+void add_stage(client::offset_map& commits, std::int32_t stage, const partition_offsets& cuts,
+               std::int32_t former_homes) {
   std::set<std::int32_t> stages;
   for (const auto& [input, position] : commits) {
     for (const auto& earlier : parse_crash_mark(position.metadata).cuts)
@@ -18,6 +20,9 @@ void add_stage(client::offset_map& commits, std::int32_t stage, const partition_
     // A rescale that is repeated keeps the cuts of its input, because it can no longer tell the earlier records.
     if (stages.contains(stage) && cuts.contains(input) && (stage == forwarded_stage || !mark.cuts.contains(stage)))
       mark.cuts[stage] = cuts.at(input).value();
+    if (const auto read = mark.lanes.find(lane_of_foreign_keys(former_homes));
+        stage == forwarded_stage && stages.contains(stage) && read != mark.lanes.end())
+      mark.cuts.try_emplace(stage, read->second);
     for (const auto pending : stages)
       mark.cuts.try_emplace(pending, position.next.value());
     position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);

@@ -17,7 +17,9 @@ constexpr std::int32_t forwarded_stage = 0;
 using partition_offsets = std::map<client::named_partition, offset>;
 
 /// Adds a stage unless it has no records. A partition that lacks a cut of any stage gets its committed offset as one.
-void add_stage(client::offset_map& commits, std::int32_t stage, const partition_offsets& cuts);
+/// Stage 0 also gets the records that an entity with `former_homes` had read and kept, so it merges them as before.
+void add_stage(client::offset_map& commits, std::int32_t stage, const partition_offsets& cuts,
+               std::int32_t former_homes = 0);
 
 /// The number of offsets that are left before the cuts of this stage, in the partitions of `ends`.
 std::int64_t backlog_of_stage(const client::offset_map& commits, std::int32_t stage, const partition_offsets& ends);

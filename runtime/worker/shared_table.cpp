@@ -52,6 +52,11 @@ result<void> shared_table::apply(const client::record_batch& records) {
   return is_complete_;
 }
 
+void shared_table::note_end(partition_id partition, offset next) {
+  const std::lock_guard lock{mutex_};
+  positions_[partition] = next;
+}
+
 std::optional<offset> shared_table::next(partition_id partition) const {
   const std::shared_lock lock{mutex_};
   auto found = positions_.find(partition);

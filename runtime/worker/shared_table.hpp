@@ -26,6 +26,8 @@ public:
 
   /// Ignores records without a key. Error: no_space, with a complete message; every later call has it too.
   result<void> apply(const client::record_batch& records);
+  /// The partition has no further record before `next`.
+  void note_end(partition_id partition, offset next);
   /// Where a partition is to be read from; nothing: its start.
   std::optional<offset> next(partition_id partition) const;
 

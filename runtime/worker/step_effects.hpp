@@ -14,6 +14,7 @@ constexpr std::size_t prepare_window_factor = 2;
 struct output_source {
   std::optional<client::named_partition> input{}; ///< of a stream; empty outside its records
   std::uint64_t delivery = 0;                     ///< in a queue: the id of the record, or 0
+  step_slices slices{};
 };
 
 namespace effect {

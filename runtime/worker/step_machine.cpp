@@ -69,7 +69,7 @@ void step_machine::run_next() {
     return;
   if (is_backing_off())
     wake_at(retry_at_ms_);
-  else if (!seen_.holds_records && (run_records() || on_idle()))
+  if (is_backing_off() || seen_.holds_records ? run_other_records() : run_records() || on_idle())
     return;
   if (!run_timers() && seen_.has_idle_timer && is_caught_up())
     run({.what = handler_step::kind::timers, .is_input_idle = true});
@@ -124,7 +124,7 @@ void step_machine::returned(handler_step step, std::int64_t now_ms) {
   needs_flush_ = has_flush_ && step.what != flush;
   if (step.has_outputs)
     emit(effect::write_outputs{std::move(*source)});
-  if (step.handled > 0)
+  if (step.handled > 0 && step.is_forwarding == is_retrying_forward_)
     retries_ = 0;
   if (step.retry)
     back_off(step);
@@ -135,6 +135,7 @@ void step_machine::returned(handler_step step, std::int64_t now_ms) {
 }
 
 void step_machine::back_off(const handler_step& step) {
+  is_retrying_forward_ = step.is_forwarding;
   retry_at_ms_ =
       seen_.now_ms
       + std::max(history_.failures.backoff_ms(++retries_), std::min(step.retry->delay_ms, retry_delay_max_ms));

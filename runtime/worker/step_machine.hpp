@@ -101,6 +101,8 @@ protected:
   virtual bool run_start() = 0;
   virtual bool run_assignment() { return false; }
   virtual bool run_records() = 0;
+  /// The next record has to wait, but others may not depend on it.
+  virtual bool run_other_records() { return false; }
   /// There is no record to handle now.
   virtual bool on_idle() { return false; }
   /// Every input is read to its end and handled.
@@ -185,6 +187,7 @@ private:
   bool needs_flush_ = false;
   bool timers_had_turn_ = false;
   std::int64_t retries_ = 0; ///< in a row
+  bool is_retrying_forward_ = false;
   std::int64_t retry_at_ms_ = INT64_MIN;
   std::optional<handler_failure> rejection_;
   std::optional<handler_crash> crash_;

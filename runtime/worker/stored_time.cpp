@@ -4,6 +4,7 @@
 #include "runtime/base/text.hpp"
 #include "runtime/worker/sized_text.hpp"
 #include "runtime/worker/waiting_rows.hpp"
+#include "runtime/worker/window_table.hpp"
 
 #include <algorithm>
 #include <span>
@@ -177,6 +178,28 @@ std::size_t stored_time::pending_count() {
 
 // --- the watermark ---
 
+void event_clock::advance(std::int64_t time_ms) {
+  if (time_ms > latest_ms) {
+    pace_ms = latest_ms > 0 ? time_ms - latest_ms : 0;
+    latest_ms = time_ms;
+  }
+  if (leap_ms != 0 && leap_ms <= latest_ms + event_time_leap_ms)
+    advance(std::exchange(leap_ms, 0));
+}
+
+/// A record may be noted several times, so an equal time confirms nothing.
+void event_clock::note(std::int64_t time_ms, std::size_t partition) {
+  if (is_leap(time_ms) && time_ms >= leap_ms) {
+    leap_partition = partition;
+    if (const auto earlier_ms = std::exchange(leap_ms, time_ms); earlier_ms != time_ms)
+      advance(earlier_ms);
+    return;
+  }
+  advance(time_ms);
+  if (leap_partition.value_or(partition) == partition)
+    leap_ms = 0;
+}
+
 std::optional<std::int64_t> stored_time::watermark() {
   refresh();
   return time_of_key(watermark_, {});
@@ -249,7 +272,8 @@ std::optional<std::int64_t> stored_time::idle_due_ms() {
 }
 
 void stored_time::advance_idle(std::int64_t wall_ms) {
-  if (auto due_ms = idle_due_ms(); due_ms && *due_ms <= std::min(wall_ms, handled_ms_) && !has_due_event()) {
+  if (auto due_ms = idle_due_ms();
+      due_ms && *due_ms <= std::min({wall_ms, handled_ms_, settled_ms}) && !has_due_event()) {
     set_watermark(*earliest_time(earliest_event_table()));
     store_activity();
   }
@@ -309,6 +333,54 @@ state_table* stored_time::earliest_timer_table() {
     if (waiting && table != nullptr)
       waiting->pass_over(*table);
   return earliest_table(timers_);
+}
+
+std::optional<std::int64_t> stored_time::event_due_ms() {
+  refresh();
+  return earliest_time(earliest_table(event_tables_));
+}
+
+std::int64_t stored_time::closing_watermark_ms(std::int64_t end_ms) {
+  refresh();
+  std::int64_t latest_ms = 0;
+  for (auto* table : event_tables_)
+    for (auto row = table->name().starts_with(window_table_prefix) ? table->first_from(key_order::bytes, {})
+                                                                   : std::nullopt;
+         row; row = table->first_after(key_order::bytes, std::string{row->key}))
+      if (parse_window(*row).end_ms <= end_ms)
+        latest_ms = std::max(latest_ms, bounded_time(row->value));
+  return latest_ms;
+}
+
+std::optional<due_row> stored_time::find_due(std::string_view key, const key_deadlines& until) {
+  refresh();
+  std::optional<due_row> found;
+  auto search = [&](state_table* table, std::int64_t until_ms, time_domain domain) {
+    const auto first = table != nullptr && until_ms != INT64_MIN ? table->earliest() : std::nullopt;
+    if (!first || bounded_time(first->value) > until_ms)
+      return;
+    const auto has_one_row = table == timers_[0] || table == event_timers_[0];
+    const auto candidates = has_one_row || split_sized(first->key).text == key
+                                ? std::vector{std::string{has_one_row ? key : first->key}}
+                                : rows_of_key(stores_, table->name(), key);
+    for (const auto& row_key : candidates)
+      if (const auto due_ms = time_of_key(table, row_key);
+          due_ms && *due_ms <= until_ms && (!found || *due_ms < found->due_ms()))
+        found = due_row{table, row_key, *table->find(row_key), domain};
+  };
+  for (auto* table : event_tables_)
+    if (waiting && waiting->holds_records())
+      break;
+    else if (table == event_timers_[0] || table == event_timers_[1])
+      search(table, until.event_timers_ms, time_domain::event);
+    else if (table->name().starts_with(window_table_prefix))
+      search(table, until.windows_ms, time_domain::event);
+  if (waiting && waiting->holds(key))
+    return found;
+  for (auto* table : timers_)
+    search(table, until.timers_ms, time_domain::wall);
+  search(results_, until.results_ms, time_domain::wall);
+  return found;
 }
 
 bool stored_time::has_due_event() {

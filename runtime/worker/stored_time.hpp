@@ -35,6 +35,8 @@ constexpr std::string_view watermark_table = "__troupe.watermark";
 constexpr std::string_view idle_table = "__troupe.idle";
 /// A record from further in the future does not move the watermark. As Kafka's log.message.timestamp.after.max.ms.
 constexpr std::int64_t event_time_ahead_max_ms = 3'600'000;
+/// A time that is this far ahead of the records before and after it is taken for a mistake.
+constexpr std::int64_t event_time_leap_ms = 3'600'000;
 
 enum class time_domain : std::uint8_t { wall, event };
 
@@ -74,6 +76,27 @@ struct due_row {
   std::string to_string() const;
   /// The same in each attempt. It is never 0, and below 2^53, so that JSON holds it.
   std::uint64_t id() const;
+};
+
+/// Which rows of one key are due, whatever the watermark and the progress of the other keys are.
+struct key_deadlines {
+  std::int64_t timers_ms = INT64_MIN;
+  std::int64_t event_timers_ms = INT64_MIN;
+  std::int64_t windows_ms = INT64_MIN;
+  std::int64_t results_ms = INT64_MIN;
+};
+
+/// The latest event time of an instance's input. A leap counts only once another record confirms it.
+struct event_clock {
+  bool is_leap(std::int64_t time_ms) const { return time_ms > latest_ms + std::max(event_time_leap_ms, 2 * pace_ms); }
+  void advance(std::int64_t time_ms);
+  /// An earlier time that follows a leap in the same `partition` refutes it.
+  void note(std::int64_t time_ms, std::size_t partition);
+
+  std::int64_t latest_ms = 0;
+  std::int64_t leap_ms = 0;                    ///< 0: there is none
+  std::optional<std::size_t> leap_partition{}; ///< unknown after a restart
+  std::int64_t pace_ms = 0;                    ///< how far latest_ms has last moved
 };
 
 class waiting_rows;
@@ -144,6 +167,12 @@ public:
   bool has_due_event();
   /// Erases and returns the earliest row that is due. Without `wall_ms`, only those of event time count.
   std::optional<due_row> take_due(std::optional<std::int64_t> wall_ms);
+  /// The earliest such row of the key. It is not erased.
+  std::optional<due_row> find_due(std::string_view key, const key_deadlines& until);
+  /// The watermark at which the next event timer, window or record of a join is due.
+  std::optional<std::int64_t> event_due_ms();
+  /// The watermark that closes all windows that end by `end_ms`; 0 if there is none.
+  std::int64_t closing_watermark_ms(std::int64_t end_ms);
 
   /// What the current call has done with event time.
   struct call_effects {
@@ -151,6 +180,8 @@ public:
     std::uint64_t dropped_late_records = 0;
   };
   call_effects call;
+  event_clock input;
+  std::int64_t settled_ms = INT64_MAX;   ///< idleness also waits for the upstream; see progress_times
   std::shared_ptr<waiting_rows> waiting; ///< null until a row has had to wait
 
 private:

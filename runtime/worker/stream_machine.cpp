@@ -1,13 +1,27 @@
 #include "runtime/worker/stream_machine.hpp"
 
+#include "runtime/worker/slice_queue.hpp"
+
 #include <algorithm>
 
 namespace troupe::worker {
 
+namespace {
+
+/// Other instances may wait for what this one has read, so it commits this soon whatever its commit interval is.
+constexpr std::int64_t forwarding_commit_ms = 100;
+
+} // namespace
+
 stream_machine::stream_machine(step_settings common, stream_settings stream)
     : step_machine(std::move(common)), stream_(std::move(stream)), crashes_(history().crashes) {
-  if (!stream_.merged_inputs.empty())
-    merger_.emplace(stream_.merged_inputs);
+  intake_ = stream_.lanes || stream_.merged_inputs.empty() ? stream_.lanes
+                                                           : std::make_shared<intake>(merging(stream_.merged_inputs));
+  if (intake_) {
+    handling_ = std::make_shared<slice_queue>(*intake_, false);
+    forwarding_ = std::make_shared<slice_queue>(*intake_, true);
+    queue_ = forwarding_.get();
+  }
   crashes_.cancel_try();
 }
 
@@ -24,8 +38,9 @@ void stream_machine::assign(client::partition_set partitions, bool is_confirmed)
 
 void stream_machine::add_batch(client::record_batch records, std::uint64_t id) {
   at_end_.erase({records.topic(), records.partition()});
-  if (merger_ && current_phase() == phase::running) { // released at once, or one input could use up the credit of all
-    merger_->add(std::move(records));
+  if (intake_ && current_phase() == phase::running) { // released at once, or one input could use up the credit of all
+    intake_->add(records);
+    has_new_input_ = true;
     regulate_inputs();
     return emit(effect::release_batch{id});
   }
@@ -43,11 +58,14 @@ result<void> stream_machine::add_notice(const client::partition_notice& notice, 
   if (notice.what == truncated
       || (notice.what == reset && (notice.from > offset{0} || (!is_unread && notice.next > offset{0}))))
     note_gap(notice);
+  if (intake_ && (notice.what == truncated || notice.what == reset) && notice.next < notice.from)
+    intake_->truncate(input, notice.next);
   if (notice.what != end_of_partition || current_phase() != phase::running)
     return {};
   at_end_.insert(input);
-  if (merger_)
-    merger_->add_end(input, notice.next);
+  has_new_input_ = true;
+  if (intake_)
+    intake_->add_end(input, notice.next);
   else
     inputs_.add_end(input, notice.next);
   return {};
@@ -68,30 +86,53 @@ void stream_machine::note_gap(const client::partition_notice& notice) {
   });
 }
 
-bool stream_machine::take_merged() {
-  if (!merger_)
-    return false;
-  auto slice = merger_->take(seen().now_ms);
-  wake_at(merger_->due_at_ms());
-  for (const auto& input : merger_->take_overdue())
+void stream_machine::confirm_pause(const client::named_partition& input) { intake_->partition(input).confirm_pause(); }
+
+void stream_machine::regulate_inputs() {
+  for (auto& change : intake_->regulate(seen().now_ms))
+    emit(std::move(change));
+  if (const auto due_ms = intake_->due_at_ms(); due_ms > seen().now_ms)
+    wake_at(due_ms);
+  for (const auto& input : intake_->take_overdue())
     emit(effect::warn{settings().actor + ": " + input.to_string() + " has delivered nothing for "
                       + std::to_string(merge_patience_ms)
                       + " ms: continuing with the other inputs, out of timestamp order"});
-  regulate_inputs();
-  if (slice && slice->records.empty())
-    inputs_.add_end(slice->input, slice->next);
-  else if (slice)
-    inputs_.add(batch_cursor{*slice}, std::nullopt);
-  return slice.has_value();
 }
 
-void stream_machine::regulate_inputs() {
-  for (auto& change : merger_->take_flow_changes())
-    emit(std::move(change));
+/// Only between steps and commits.
+void stream_machine::follow_intake() {
+  for (const auto& one : intake_->partitions()) {
+    if (one.has_read() && inputs_.note_position(one.settings().input, one.position())) {
+      has_uncommitted_ = true;
+      schedule_commit();
+    }
+    if (one.has_caught_up_once())
+      crashes_.reached_end(one.settings().input);
+  }
+}
+
+bool stream_machine::can_run(const slice_queue& queue) const {
+  return !(queue.is_backing_off && is_backing_off()) && !(seen().holds_records && &queue == handling_.get());
+}
+
+const batch_cursor* stream_machine::find_in_intake() {
+  const auto now_ms = seen().now_ms;
+  const auto has_own = handling_->first(now_ms) != nullptr;
+  if (!is_trying_alone_ && !(can_run(*queue_) && queue_->first(now_ms) != nullptr))
+    queue_ = has_own && can_run(*handling_) ? handling_.get() : forwarding_.get();
+  const auto* cursor = can_run(*queue_) ? queue_->first(now_ms) : nullptr;
+  regulate_inputs();
+  return cursor;
+}
+
+bool stream_machine::is_caught_up() {
+  return (intake_ ? intake_->is_empty() : !inputs_.current()) && std::ranges::includes(at_end_, partitions_);
 }
 
 const batch_cursor* stream_machine::find_records() {
-  for (; inputs_.current() || take_merged(); inputs_.leave_current()) {
+  if (intake_)
+    return find_in_intake();
+  for (; inputs_.current(); inputs_.leave_current()) {
     const auto& one = *inputs_.current();
     if (one.is_revoked)
       continue;
@@ -126,26 +167,54 @@ failed_records stream_machine::dead_letters(const client::named_partition& input
   return all;
 }
 
-/// Looks ahead, but not into a batch whose records need care: those are prepared one by one, at their turn.
+/// Not for a batch whose records need care: those are prepared one by one, at their turn.
+bool stream_machine::announce(const batch_cursor& cursor) {
+  const auto verdict = crashes_.judge(cursor.input(), cursor.position().next.value());
+  if (verdict.records_max != UINT64_MAX || verdict.end_offset < cursor.end_offset())
+    return false;
+  emit(effect::prepare{cursor, cursor.end_offset(), dead_letters(cursor.input())});
+  return true;
+}
+
+/// A running step has moved past the first cursor, so that one is not announced.
 void stream_machine::review() {
+  if (intake_)
+    regulate_inputs();
   auto window = prepare_window_factor * settings().concurrency;
   if (window == 0 || !has_started() || told_partitions_ != partitions_ || current_phase() == phase::finishing)
     return;
-  for (; inputs_.unprepared() || (!inputs_.has_ahead(window) && take_merged()); inputs_.leave_unprepared()) {
-    const auto* one = inputs_.unprepared();
-    if (!one || (one == inputs_.current() && !is_handler_idle())) // a running step has moved past its cursor
+  for (; intake_ && (handling_->has_prepared_first() || is_handler_idle()); handling_->leave_unprepared())
+    if (const auto cursor = handling_->unprepared(seen().now_ms, window); !cursor || !announce(*cursor))
       return;
-    const auto& cursor = one->cursor;
-    if (one->is_revoked || cursor.is_at_end())
-      continue;
-    auto verdict = crashes_.judge(cursor.input(), cursor.position().next.value());
-    if (verdict.records_max != UINT64_MAX || verdict.end_offset < cursor.end_offset())
+  for (; const auto* one = inputs_.unprepared(); inputs_.leave_unprepared())
+    if ((one == inputs_.current() && !is_handler_idle())
+        || (!one->is_revoked && !one->cursor.is_at_end() && !announce(one->cursor)))
       return;
-    emit(effect::prepare{cursor, cursor.end_offset(), dead_letters(cursor.input())});
-  }
+}
+
+/// The others learn from a commit how far this instance has forwarded, even if it has found nothing to forward.
+void stream_machine::publish_forwarding() {
+  if (!has_new_input_ || intake_->partitions().front().settings().forwarding_lane == 0 || intake_->is_empty())
+    return;
+  auto delay_ms = settings().commit_interval_ms;
+  if (handling_->first(seen().now_ms) == nullptr && intake_->is_waiting() && intake_->is_round_shared())
+    delay_ms = intake_->is_urgent() && forwarding_->first(seen().now_ms) == nullptr
+                   ? 0
+                   : std::min(delay_ms, forwarding_commit_ms);
+  publish_by(seen().now_ms + delay_ms);
 }
 
 bool stream_machine::before_step() {
+  if (intake_ && started_ms_) {
+    follow_intake();
+    publish_forwarding();
+  }
+  if (publish_at_ms_ && seen().now_ms >= *publish_at_ms_) {
+    has_uncommitted_ = true;
+    request_commit();
+  } else {
+    wake_at(publish_at_ms_);
+  }
   if (current_phase() == phase::finishing)
     crashes_.end_probation();
   return commit_crash_marks();
@@ -180,8 +249,32 @@ bool stream_machine::run_assignment() {
   return std::exchange(must_confirm_, false);
 }
 
+/// Records that are given up, or have crashed a process, are left out: time_of() may be the cause.
+bool stream_machine::run_times() {
+  if (is_trying_alone_ || !can_run(*handling_) || handling_->first(seen().now_ms) != nullptr)
+    return false;
+  auto slices = intake_->take_untimed();
+  if (slices.empty())
+    return false;
+  handler_step step{.what = handler_step::kind::times,
+                    .cursor = batch_cursor{slices.front()},
+                    .dead_letters = dead_letters(slices.front().input)};
+  step.dead_letters.try_emplace(crashes_.mark(slices.front().input, offset{0}).suspect);
+  step.slices = std::make_shared<const std::vector<input_slice>>(std::move(slices));
+  run(std::move(step));
+  return true;
+}
+
+bool stream_machine::is_ordinary(const client::named_partition& input, std::int64_t first, std::int64_t end) const {
+  const auto verdict = crashes_.judge(input, first);
+  return verdict.records_max == UINT64_MAX && verdict.end_offset >= end && dead_letters(input).empty()
+         && !history().failures.next_without_room(input, first);
+}
+
 bool stream_machine::run_records() {
   using verdict_kind = crash_verdict::kind;
+  if (intake_ && run_times())
+    return true;
   const auto* cursor = find_records();
   if (!cursor)
     return false;
@@ -214,11 +307,17 @@ bool stream_machine::run_records() {
   }
   if (full = history().failures.next_without_room(input, first + 1); full)
     verdict.end_offset = std::min(verdict.end_offset, full->first);
-  run({.what = handler_step::kind::records,
-       .cursor = *cursor,
-       .dead_letters = std::move(dead),
-       .records_max = is_trying_alone_ ? 1 : verdict.records_max,
-       .end_offset = verdict.end_offset});
+  handler_step step{.what = handler_step::kind::records,
+                    .cursor = *cursor,
+                    .dead_letters = std::move(dead),
+                    .records_max = is_trying_alone_ ? 1 : verdict.records_max,
+                    .end_offset = verdict.end_offset,
+                    .is_forwarding = intake_ && queue_ == forwarding_.get()};
+  if (intake_ && (step.is_forwarding || settings().concurrency == 0) && is_ordinary(input, first, INT64_MAX))
+    step.slices = queue_->for_step(seen().now_ms, [this](const input_slice& next) {
+      return is_ordinary(next.input, next.first->offset.value(), next.next.value());
+    });
+  run(std::move(step));
   return true;
 }
 
@@ -244,7 +343,8 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
     is_trying_alone_ = false;
   }
   // Else the next failure could repeat a dead letter.
-  if (step.records_max != UINT64_MAX || step.dead_lettered > 0 || step.given_up_timer != 0 || step.needs_commit)
+  if (step.records_max != UINT64_MAX || step.dead_lettered > step.undecodable || step.given_up_timer != 0
+      || step.needs_commit)
     request_commit();
   if (step.given_up_timer != 0) {
     history().failures.dead_timers_written();
@@ -259,6 +359,8 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
   } else if (step.what == assignment) {
     told_partitions_ = std::move(step.partitions);
     starts_ = std::move(step.starts);
+  } else if (step.cursor && intake_) {
+    take_progress(step);
   } else if (step.what == records && !inputs_.current()->is_revoked && step.handled > 0) {
     inputs_.current()->cursor = *step.cursor;
     note_position(*step.cursor);
@@ -270,7 +372,23 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
   for (auto& [input, position] : step.manual_commits)
     manual_commits_[input] = std::move(position);
   show_result(step);
-  return output_source{step.cursor ? std::optional{step.cursor->input()} : std::nullopt};
+  return output_source{step.cursor ? std::optional{step.cursor->input()} : std::nullopt, 0, step.slices};
+}
+
+/// Handling and forwarding take turns. One that fails replaces the handler, so the other first does all that it can.
+void stream_machine::take_progress(const handler_step& step) {
+  auto* own = (step.is_forwarding ? forwarding_ : handling_).get();
+  auto* other = (step.is_forwarding ? handling_ : forwarding_).get();
+  own->is_backing_off = step.retry.has_value();
+  own->is_failing = step.failure.has_value();
+  if (step.what == handler_step::kind::times)
+    return intake_->add_times(step.times_ms);
+  own->note_result(step);
+  queue_ = other->is_failing && !own->is_failing ? own : other;
+  has_uncommitted_ |= step.handled > 0;
+  has_new_input_ |= step.is_forwarding && step.handled > 0;
+  schedule_commit();
+  follow_intake();
 }
 
 void stream_machine::show_result(const handler_step& step) {
@@ -300,16 +418,24 @@ void stream_machine::show_result(const handler_step& step) {
 /// Any other failure is left to the owner. So a consumer that has nowhere to put the input ends with the error.
 void stream_machine::output_failed(const output_failure& failure) {
   auto has_origin = failure.origin > no_offset;
-  if (failure.is_fault_of_record && (!stream_.keeps_batches || (has_origin && settings().has_dead_letter_topic)))
-    reject_output({.error = failure.error,
-                   .input = has_origin ? failure.source.input : std::nullopt,
-                   .record_offset = failure.origin.value(),
-                   .timer = timer_of_origin(failure.origin)});
+  if (!failure.is_fault_of_record || (stream_.keeps_batches && !(has_origin && settings().has_dead_letter_topic)))
+    return;
+  handler_failure cause{.error = failure.error,
+                        .input = has_origin ? failure.source.input : std::nullopt,
+                        .record_offset = failure.origin.value(),
+                        .timer = timer_of_origin(failure.origin)};
+  if (has_origin && failure.source.slices) {
+    cause.input = failure.source.slices->at(static_cast<std::size_t>(cause.record_offset % step_slices_max)).input;
+    cause.record_offset /= step_slices_max;
+  }
+  reject_output(std::move(cause));
 }
 
 // --- commits ---
 
 void stream_machine::commit() {
+  has_new_input_ = false;
+  publish_at_ms_.reset();
   emit(effect::commit{stream_.commits_manually ? std::exchange(manual_commits_, {}) : inputs_.positions()});
 }
 

@@ -8,6 +8,8 @@
 
 namespace troupe::worker {
 
+class slice_queue;
+
 struct stream_settings {
   /// For a handler without stores and transactions: batches are kept until a commit covers them, so the machine can go
   /// back by itself. It then also commits whenever it runs out of input.
@@ -15,6 +17,7 @@ struct stream_settings {
   bool is_job = false; ///< in a client's process, whose next run gets new attempts after a refusal
   bool commits_manually = false;
   std::vector<client::named_partition> merged_inputs{}; ///< by timestamp; empty: batches are handled as they arrive
+  std::shared_ptr<intake> lanes{};                      ///< replaces merged_inputs
 };
 
 class stream_machine final : public step_machine {
@@ -27,6 +30,10 @@ public:
   void add_batch(client::record_batch records, std::uint64_t id);
   /// Error: the partition cannot be read any further. With `is_unread`, offset 0 only stands for its beginning.
   result<void> add_notice(const client::partition_notice& notice, bool is_unread);
+  /// After an effect::regulate_input that needs a confirmation.
+  void confirm_pause(const client::named_partition& input);
+  /// Commits by then even without new work, because other instances or actors wait for the marks.
+  void publish_by(std::int64_t at_ms) { publish_at_ms_ = std::min(at_ms, publish_at_ms_.value_or(at_ms)); }
   void output_failed(const output_failure& failure) override;
   /// Of the inputs that have moved since the start, including what is not committed yet.
   const client::offset_map& positions() const noexcept { return inputs_.positions(); }
@@ -37,8 +44,9 @@ private:
   bool run_start() override;
   bool run_assignment() override;
   bool run_records() override;
+  bool run_other_records() override { return intake_ && run_records(); }
   bool on_idle() override;
-  bool is_caught_up() override { return !inputs_.current() && std::ranges::includes(at_end_, partitions_); }
+  bool is_caught_up() override;
   bool is_on_trial() const override { return is_trying_alone_ || crashes_.is_on_trial(); }
   std::optional<output_source> take_result(handler_step& step) override;
   void on_stop_request() override { finish(false); }
@@ -54,8 +62,16 @@ private:
   void on_stopped() override;
 
   void note_gap(const client::partition_notice& notice);
-  bool take_merged();
   void regulate_inputs();
+  void follow_intake();
+  void publish_forwarding();
+  const batch_cursor* find_in_intake();
+  bool can_run(const slice_queue& queue) const;
+  bool run_times();
+  /// Whether records need neither a verdict of their own nor a dead letter.
+  bool is_ordinary(const client::named_partition& input, std::int64_t first, std::int64_t end) const;
+  bool announce(const batch_cursor& cursor);
+  void take_progress(const handler_step& step);
   /// Moves on to the next input that has records; null if there is none.
   const batch_cursor* find_records();
   failed_records dead_letters(const client::named_partition& input) const;
@@ -74,7 +90,13 @@ private:
   const stream_settings stream_;
   crash_tracker& crashes_;
   input_queue inputs_;
-  std::optional<input_merger> merger_;
+  // With an intake, `inputs_` has only the positions.
+  std::shared_ptr<intake> intake_;
+  std::shared_ptr<slice_queue> handling_;
+  std::shared_ptr<slice_queue> forwarding_;
+  slice_queue* queue_ = nullptr; ///< that of the current or the next step
+  bool has_new_input_ = false;   ///< since the last commit began
+  std::optional<std::int64_t> publish_at_ms_;
   client::offset_map manual_commits_;
   bool has_uncommitted_ = false;
 

@@ -1,128 +1,224 @@
 #include "runtime/worker/stream_progress.hpp"
 
 #include <algorithm>
+#include <array>
+#include <tuple>
 #include <utility>
 
 namespace troupe::worker {
 
 namespace {
 
-// Beyond these numbers, a survey replaces the latest one that is not reached yet.
-constexpr std::size_t input_marks_max = 2;
-constexpr std::size_t repartition_marks_max = 1'000;
-/// A busy partition whose event time stands still for this long, as under a load of asks, follows the others.
-constexpr std::int64_t event_standstill_ms = 5'000;
+/// A later round covers an earlier one, so any can be left out.
+constexpr std::size_t open_rounds_max = 12;
+constexpr std::int64_t stuck_after_ms = 300;
 
-progress_times later_of(const progress_times& a, const progress_times& b) {
-  return {std::max(a.handled_ms, b.handled_ms), std::max(a.timers_ms, b.timers_ms), std::max(a.event_ms, b.event_ms)};
+std::string obstacle_name(const progress_stage& stage, const client::named_partition& key,
+                          const progress_gauge& gauge) {
+  if (gauge.awaits_transaction())
+    return "an open transaction in " + key.to_string();
+  if (stage.what == progress_stage::kind::sources || stage.what == progress_stage::kind::upstream)
+    return "actor '" + (stage.actor.empty() ? key.topic : stage.actor) + "'";
+  return key.to_string();
+}
+
+/// An instance whose commit lacks the cut is in a later stage, which this one is about to enter too.
+std::int64_t goal_in_rescale(const input_survey& survey, const client::named_partition& input, std::int32_t stage) {
+  const auto cuts = survey.cuts.find(input);
+  if (cuts == survey.cuts.end() || !cuts->second.contains(stage))
+    return unknown_goal;
+  return stage == forwarded_stage ? 0 : std::min(cuts->second.at(stage), survey.ends.gauges.at(input).goal);
 }
 
 } // namespace
 
-bool stream_progress::lane::add(const surveyed_partition& found, const progress_times& times, std::int64_t now_ms,
-                                std::size_t marks_max) {
-  if (std::exchange(last, found).event_ms != found.event_ms)
-    event_moved_ms = now_ms;
-  while (!marks.empty() && (marks.back().first >= found.end || marks.size() == marks_max))
-    marks.pop_back();
-  marks.emplace_back(found.end, times);
-  move_to(position);
-  if (marks.empty() || waits_for_transaction()) { // a transaction has a timeout of its own
-    blocked_since_ms.reset();
-    is_stalled = false;
-    return false;
-  }
-  blocked_since_ms = blocked_since_ms.value_or(now_ms);
-  return now_ms - *blocked_since_ms >= timer_patience_ms && !std::exchange(is_stalled, true);
+stream_progress::stream_progress(const client::partition_set& own, std::string repartition_topic)
+    : repartition_topic_(std::move(repartition_topic)) {
+  for (const auto& input : own)
+    own_.gauges[input].done = 0;
 }
 
-void stream_progress::lane::move_to(offset next) {
-  if (std::exchange(position, next) != next) {
-    blocked_since_ms.reset();
-    is_stalled = false;
-  }
-  for (; !marks.empty() && marks.front().first <= position; marks.erase(marks.begin()))
-    passed = later_of(passed, marks.front().second);
-}
+// --- stages ---
 
-progress_times stream_progress::lane::reached() const {
-  return is_stalled ? later_of(passed, {.timers_ms = marks.back().second.timers_ms}) : passed;
-}
-
-progress_times stream_progress::earliest(const lanes& all) {
-  auto found = all.empty() ? progress_times{} : progress_times{INT64_MAX, INT64_MAX, INT64_MAX};
-  for (const auto& [input, one] : all) {
-    const auto times = one.reached();
-    found = {std::min(found.handled_ms, times.handled_ms), std::min(found.timers_ms, times.timers_ms),
-             std::min(found.event_ms, times.event_ms)};
-  }
-  return found;
-}
-
-std::vector<client::named_partition> stream_progress::add(const input_survey& survey, std::int64_t now_ms) {
-  if (survey.is_shared && forwarded_)
-    return add_shared(survey, *forwarded_, now_ms);
-  std::vector<client::named_partition> stalled;
-  for (const auto& [input, found] : survey.partitions)
-    if (own_[input].add(found, {survey.wall_ms, survey.wall_ms, survey.held_event_ms}, now_ms, input_marks_max))
-      stalled.push_back(input);
-  return stalled;
-}
-
-/// An instance that is behind may still forward records from its event time on, so that bounds the watermark of all.
-std::vector<client::named_partition>
-stream_progress::add_shared(const input_survey& survey, const client::named_partition& forwarded, std::int64_t now_ms) {
-  // The ends of a survey that overlaps the previous one may be older than the commits that are known.
-  if (survey.began_ms <= last_shared_ms_ || !survey.partitions.contains(forwarded))
-    return {};
-  last_shared_ms_ = now_ms;
-  std::int64_t latest_ms = 0;
-  for (const auto& [input, found] : survey.partitions)
-    latest_ms = std::max(latest_ms, found.event_ms);
-  std::vector<client::named_partition> stalled;
-  auto event_ms = latest_ms;
-  for (const auto& [input, found] : survey.partitions) {
-    if (input.topic == forwarded.topic)
+void stream_progress::update(progress_stage& stage, progress_stage found) const {
+  for (auto& [key, gauge] : found.gauges) {
+    const auto& before = stage.gauges[key];
+    if (!gauge.done)
+      std::tie(gauge.done, gauge.activity) = std::pair{before.done.value_or(0), before.activity};
+    const auto is_active = gauge.activity != before.activity && gauge.goal != unknown_goal;
+    if (gauge.done >= gauge.goal)
       continue;
-    auto& one = inputs_[input];
-    one.move_to(found.committed.value_or(one.position));
-    if (one.add(found, {survey.wall_ms, survey.wall_ms, latest_ms}, now_ms, input_marks_max))
-      stalled.push_back(input);
-    const auto follows = one.marks.empty() || now_ms - one.event_moved_ms >= event_standstill_ms;
-    event_ms = std::min(event_ms, std::max(found.event_ms, follows ? one.passed.event_ms : 0));
+    const auto is_still = before.still_since_ms && !has_paused_ && gauge.done == before.done && !is_active
+                          && (gauge.awaits_transaction() || !before.awaits_transaction());
+    gauge.still_since_ms = is_still ? before.still_since_ms : surveyed_ms_;
+    gauge.is_given_up = is_still && before.is_given_up;
   }
-  auto times = earliest(inputs_);
-  times.event_ms = event_ms;
-  if (repartition_.add(survey.partitions.at(forwarded), times, now_ms, repartition_marks_max))
-    stalled.push_back(forwarded);
-  return stalled;
+  stage = std::move(found);
+}
+
+void stream_progress::update_stages(const round_start& start, const input_survey& survey, const own_progress& own) {
+  auto ours = own_;
+  progress_stage tables{progress_stage::kind::tables};
+  progress_stage peers{progress_stage::kind::peers};
+  auto surveyed = [&](const client::named_partition& input, std::optional<std::int64_t> done, std::int64_t activity) {
+    const auto found = survey.ends.gauges.contains(input) ? survey.ends.gauges.at(input) : progress_gauge{};
+    return progress_gauge{found.goal, done, activity, found.stable_goal};
+  };
+  for (auto& [input, gauge] : ours.gauges) {
+    gauge = surveyed(input, gauge.done, own.activity);
+    tables.gauges[input] = {gauge.goal == unknown_goal ? unknown_goal : 0, 0};
+  }
+  for (const auto& [table, position] : own.tables)
+    tables.gauges[table] = surveyed(table, position.value(), 0);
+  update(own_, std::move(ours));
+  update(tables_, std::move(tables));
+  for (const auto& [input, gauge] : survey.ends.gauges)
+    if (survey.cuts.contains(input) && input.topic != repartition_topic_) {
+      peers.gauges[input] = gauge;
+      if (start.rescale_stage)
+        peers.gauges[input].goal = goal_in_rescale(survey, input, *start.rescale_stage);
+    }
+  if (survey.is_shared)
+    update(peers_, std::move(peers));
+  if (!survey.upstream)
+    return;
+  if (!std::ranges::equal(upstream_, *survey.upstream, {}, &progress_stage::actor, &progress_stage::actor))
+    events_.rounds.clear();
+  upstream_.resize(survey.upstream->size());
+  for (std::size_t index = 0; index < upstream_.size(); ++index)
+    update(upstream_[index], (*survey.upstream)[index]);
+}
+
+void stream_progress::forget_upstream() {
+  if (!std::exchange(upstream_, {}).empty())
+    events_.rounds.clear();
+}
+
+partition_offsets stream_progress::ends() const {
+  partition_offsets known;
+  for (const auto& [input, gauge] : own_.gauges)
+    if (gauge.goal != unknown_goal)
+      known[input] = offset{gauge.goal};
+  return known;
+}
+
+// --- rounds ---
+
+void stream_progress::series::begin(round_start start) {
+  if (rounds.size() == open_rounds_max)
+    rounds.pop_back();
+  rounds.push_back({std::move(start)});
+}
+
+std::optional<intake_round> stream_progress::add(const round_start& start, const input_survey& survey,
+                                                 const own_progress& own, std::int64_t now_ms) {
+  has_paused_ = now_ms - std::exchange(surveyed_ms_, now_ms) >= merge_patience_ms && !is_stuck_;
+  is_stuck_ = false;
+  peer_patience_ms_ = own.peer_patience_ms;
+  update_stages(start, survey, own);
+  if (!start.rescale_stage) {
+    timers_.begin({start.wall_ms, start.awaits_peers});
+    handled_.begin({start.wall_ms, start.awaits_peers});
+    if (start.event_ms)
+      events_.begin({start.wall_ms, start.awaits_peers, start.event_ms});
+  }
+  advance_time(true);
+  if (start.records)
+    records_.begin({.awaits_peers = start.records->awaits_peers, .records = start.records});
+  const auto had_gap = std::exchange(has_gap_, false);
+  auto ended = advance(records_, {&peers_, &tables_}, true);
+  has_gap_ = ended ? has_gap_ : had_gap;
+  return ended ? std::move(ended->records) : std::nullopt;
 }
 
 void stream_progress::move_to(const client::offset_map& positions) {
-  for (const auto& [input, position] : positions) {
-    own_[input].move_to(position.next);
-    if (input == forwarded_)
-      repartition_.move_to(position.next);
+  auto has_moved = false;
+  for (auto& [input, gauge] : own_.gauges)
+    if (const auto found = positions.find(input);
+        found != positions.end() && gauge.done != found->second.next.value()) {
+      gauge.done = found->second.next.value();
+      gauge.still_since_ms.reset();
+      has_moved = true;
+    }
+  if (has_moved && (is_behind() || has_event_round()))
+    advance_time(false);
+}
+
+void stream_progress::advance_time(bool is_surveyed) {
+  std::vector stages{&peers_, &own_};
+  if (const auto ended = advance(timers_, stages, is_surveyed))
+    reached_.timers_ms = ended->wall_ms;
+  if (const auto ended = advance(handled_, stages, is_surveyed))
+    reached_.handled_ms = ended->wall_ms;
+  for (auto& stage : upstream_)
+    stages.insert(stages.end() - 2, &stage);
+  if (const auto ended = advance(events_, stages, is_surveyed)) {
+    reached_.settled_ms = ended->wall_ms;
+    reached_.event_ms = std::max(reached_.event_ms, ended->event_ms.value_or(0));
   }
 }
 
-bool stream_progress::needs_shared_survey(bool exchanges_records) const {
-  return forwarded_ && (exchanges_records || repartition_.reached().timers_ms == INT64_MIN);
+std::optional<round_start> stream_progress::advance(series& of, const std::vector<progress_stage*>& stages,
+                                                    bool is_surveyed) {
+  if (is_surveyed)
+    of.waits_for = {};
+  auto open = of.rounds.begin();
+  for (auto one = open; one != of.rounds.end(); ++one) {
+    for (; one->stage < stages.size() && (is_surveyed || one->stage + 1 == stages.size())
+           && has_passed(of, *one, *stages[one->stage]);
+         ++one->stage)
+      one->goals.clear();
+    if (one->stage == stages.size())
+      open = one + 1;
+  }
+  if (open == of.rounds.begin())
+    return std::nullopt;
+  auto ended = std::move(std::prev(open)->start);
+  of.rounds.erase(of.rounds.begin(), open);
+  of.waits_for = {};
+  return ended;
 }
 
-progress_times stream_progress::reached(bool exchanges_records) const {
-  const auto shared = repartition_.reached();
-  return needs_shared_survey(exchanges_records) ? shared : later_of(shared, reached_alone());
+std::int64_t stream_progress::patience_ms(const series& of, const progress_stage& stage) const {
+  if (&of == &records_)
+    return &stage == &peers_ ? peer_patience_ms_ : merge_patience_ms;
+  if (&of == &timers_)
+    return timer_patience_ms;
+  return stage.what == progress_stage::kind::sources ? source_patience_ms : INT64_MAX;
 }
 
-bool stream_progress::is_behind() const {
-  return std::ranges::any_of(own_, [](const auto& one) { return !one.second.marks.empty(); });
+/// A goal that was unknown, or whose partition was truncated, is replaced by that of a later survey.
+bool stream_progress::has_passed(series& of, round& one, progress_stage& stage) {
+  if (&stage == &peers_ && !one.start.awaits_peers)
+    return true;
+  auto is_open = false;
+  for (auto& [key, gauge] : stage.gauges) {
+    auto& goal = one.goals.try_emplace(key, gauge.goal).first->second;
+    if (goal = std::min(goal, gauge.goal); gauge.done >= goal)
+      continue;
+    const auto since_ms = gauge.still_since_ms.value_or(surveyed_ms_);
+    is_stuck_ |= surveyed_ms_ - since_ms >= stuck_after_ms;
+    if (surveyed_ms_ - since_ms < patience_ms(of, stage) || gauge.awaits_transaction()) { // which has its own timeout
+      is_open = true;
+      if (of.waits_for.name.empty())
+        of.waits_for = {obstacle_name(stage, key, gauge), since_ms};
+      continue;
+    }
+    has_gap_ |= &of == &records_;
+    const auto* waiting = &of == &timers_ ? "timers" : "windows";
+    if (!std::exchange(gauge.is_given_up, true))
+      warnings_.push_back(obstacle_name(stage, key, gauge) + " has made no progress for "
+                          + std::to_string(patience_ms(of, stage)) + " ms: "
+                          + (&of == &records_ ? "the other inputs" : waiting) + " no longer wait for its records");
+  }
+  return !is_open;
 }
 
-bool stream_progress::hides_records(const client::named_partition& current) const {
-  return std::ranges::any_of(own_, [&](const auto& one) {
-    return one.second.waits_for_transaction() && one.first != current && one.first != forwarded_;
-  });
+bool stream_progress::needs_shared_survey() const {
+  auto has_shared = [](const series* of) {
+    return std::ranges::any_of(of->rounds, [](const round& one) { return one.start.awaits_peers; });
+  };
+  return std::ranges::any_of(std::array{&records_, &timers_, &handled_, &events_}, has_shared);
 }
 
 } // namespace troupe::worker

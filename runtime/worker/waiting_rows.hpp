@@ -20,6 +20,7 @@ public:
   void pass_over(state_table& table);
 
   bool holds_records() const { return waits_.contains(std::nullopt); }
+  bool holds(std::string_view key) const { return waits_.contains(holder{key}); }
   std::size_t size() const noexcept { return waits_.size(); }
   /// Since when the oldest row waits, and its id; -1 and 0 if there is none.
   using age = std::pair<std::int64_t, std::uint64_t>;

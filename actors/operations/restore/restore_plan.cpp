@@ -7,6 +7,7 @@
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/worker/changelog_mark.hpp"
+#include "runtime/worker/input_lanes.hpp"
 
 namespace troupe::command {
 
@@ -41,8 +42,9 @@ public:
       auto at = clamped(*topic, input.partition, one.at);
       const auto& stored = topic->partitions[static_cast<std::size_t>(input.partition)].state;
       auto keeps_epoch = at == one.at && at > stored.start && one.epoch <= stored.last_epoch;
-      group.offsets[{topic->name, partition_id{input.partition}}] = {at, keeps_epoch ? one.epoch : no_leader_epoch,
-                                                                     is_orphaned ? "" : one.metadata};
+      group.offsets[{topic->name, partition_id{input.partition}}] = {
+          at, keeps_epoch ? one.epoch : no_leader_epoch,
+          is_orphaned ? "" : worker::with_lanes_up_to(one.metadata, stored.end)};
     }
     for (const auto& [input, start] : saved.share_starts)
       if (const auto* known = image.find_topic(input.topic))

@@ -8,7 +8,7 @@ using namespace troupe::worker;
 
 CAF_TEST(failed asks are committed in a bounded number of runs) {
   const client::named_partition input{"in", partition_id{0}};
-  instance_offsets offsets;
+  instance_offsets offsets{"a-repartition"};
   offsets.load({{input, {offset{0}, no_leader_epoch, " answered=2"}}}, {input});
   auto fail_at = [&](std::int64_t at, bool follows_success) {
     offsets.note_step(
@@ -18,13 +18,13 @@ CAF_TEST(failed asks are committed in a bounded number of runs) {
   for (const auto at : {1, 3, 6, 9})
     fail_at(at, at == 9);
   CAF_CHECK_EQUAL(to_words(mark()), " answered=2");
-  offsets.move_to({{input, {offset{10}}}}, 0);
+  offsets.move_to({{input, {offset{10}}}}, {}, nullptr);
   CAF_CHECK_EQUAL(to_words(mark()), " ask3=4 ask9=1");
   CAF_CHECK(!mark().has_failed_ask(2) && mark().has_failed_ask(6) && !mark().has_failed_ask(7));
   offsets.note_truncation(input, offset{5});
   CAF_CHECK_EQUAL(to_words(mark()), " ask3=2");
   for (std::int64_t at = 10; at < 1'000; at += 2)
     fail_at(at, true);
-  offsets.move_to({}, 0);
+  offsets.move_to({}, {}, nullptr);
   CAF_CHECK(mark().failed_asks.size() == failed_ask_runs_max && mark().has_failed_ask(998));
 }
