@@ -186,7 +186,7 @@ simulation = build/release/tests/simulation/cluster/simulation-cluster --seeds $
 simulate: ## simulate a combination of features, faults and disasters for each seed in SEEDS (1-1000, new, new:300), with faults for VIRTUAL_SECONDS
 	@$(install) test
 	@$(call programs,simulation-cluster test-ordinary_days test-worker)
-	@$(if $(filter 1-1000 new,$(SEEDS)),TROUPE_SEEDS=1000) build/release/tests/integration/worker/test-worker -n -r 3600 -s '^model_runs$$'
+	@$(if $(filter 1-1000 new,$(SEEDS)),TROUPE_SEEDS=1000) build/release/tests/integration/worker/test-worker -n -r 3600 -s '^(model|topology)_runs$$'
 	@$(if $(filter 1-1000 new,$(SEEDS)),TROUPE_SEEDS=300) build/release/tests/simulation/ordinary_days/test-ordinary_days -n -r 3600
 	@$(simulation) $(if $(filter 1-1000 new,$(SEEDS)),--coverage)
 	@$(simulation) --only --memory 30000

@@ -125,7 +125,8 @@ own_progress progress_tracker::own_progress_in(const input_survey& survey) {
 void progress_tracker::add(const input_survey& survey) {
   if (is_frozen_ || !survey_)
     return;
-  auto start = std::exchange(survey_, {}).value_or(round_start{});
+  auto start = std::move(*survey_);
+  survey_.reset();
   surveyed_ms_ = timer_.now_ms();
   requested_pause_ms_.reset();
   watermark_.add(survey, start);

@@ -133,13 +133,17 @@ std::optional<intake_round> stream_progress::add(const round_start& start, const
 
 void stream_progress::move_to(const client::offset_map& positions) {
   auto has_moved = false;
+  auto has_recovered = false;
   for (auto& [input, gauge] : own_.gauges)
     if (const auto found = positions.find(input);
         found != positions.end() && gauge.done != found->second.next.value()) {
       gauge.done = found->second.next.value();
       gauge.still_since_ms.reset();
       has_moved = true;
+      has_recovered |= std::exchange(gauge.is_given_up, false);
     }
+  if (has_recovered) // timers wait again for a partition that has recovered
+    reached_.timers_ms = reached_.handled_ms;
   if (has_moved && (is_behind() || has_event_round()))
     advance_time(false);
 }

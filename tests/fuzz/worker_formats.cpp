@@ -7,6 +7,7 @@
 #include "runtime/worker/crash_mark.hpp"
 #include "runtime/worker/homes.hpp"
 #include "runtime/worker/placement.hpp"
+#include "runtime/worker/record_origin.hpp"
 #include "runtime/worker/report.hpp"
 #include "runtime/worker/requests.hpp"
 #include "runtime/worker/rescale_plan.hpp"
@@ -63,6 +64,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   const auto standbys = worker::parse_standby_list(text);
   CHECK(worker::parse_standby_list(to_words(standbys)) == standbys);
+  record::record_view forwarded;
+  forwarded.raw_headers = text;
+  if (const auto origin = worker::origin_of(forwarded)) {
+    const auto header = std::string{worker::origin_header} + ' ' + encode_origin(*origin);
+    forwarded.raw_headers = header;
+    CHECK(worker::origin_of(forwarded) == origin && origin->lane <= worker::unordered_lane);
+  }
   restore_and_drain(text);
   CHECK(worker::parse_call(encode_call(worker::parse_call(text))) == worker::parse_call(text));
   const auto failure = codec<call_failed>::decode(text);

@@ -1,8 +1,8 @@
 // What the entity of model_program.hpp does if each record is handled when it is written. The model knows nothing of
 // partitions, instances or disturbances.
 //
-// It leaves one thing open, as the manual does: an event that is already due when its entity is deleted or its timer is
-// cancelled may come first or not at all. It must never reach the key's next entity.
+// What is due by a record's timestamp happens before that record. What comes due between its timestamp and its write
+// is concurrent with it, as are an open call and an event whose handler is failing.
 #pragma once
 
 #include "tests/integration/worker/model_program.hpp"
@@ -32,24 +32,31 @@ public:
     if (what.verb == "count") {
       count(one, at.event_ms);
     } else if (what.verb.ends_with("timer")) {
-      one.events["timer " + encoded(what.id)].due_ms = what.number + (what.verb == "timer" ? 0 : lag_ms_);
+      const auto is_wall = what.verb == "timer";
+      one.events["timer " + encoded(what.id)] = {what.number + (is_wall ? 0 : lag_ms_),
+                                                 what.number + (is_wall ? 1 : 0)};
     } else if (what.verb == "call") {
       one.events[one.results.emplace_back("result " + encoded(what.id))].due_ms = at.wall_ms;
       calls_.push_back(what.id);
     } else if (const auto timer = one.events.find("timer " + encoded(what.number));
                what.verb == "cancel" && timer != one.events.end()) {
-      timer->second.is_optional = true;
+      timer->second.is_cancelled = true;
+      timer->second.is_optional |= !timer->second.precedes(at);
       if (timer->second.due_ms > at.wall_ms)
         one.events.erase(timer);
     } else if (what.verb == "delete") {
       for (const auto& [name, pending] : std::exchange(one.events, {}))
-        if (pending.due_ms <= at.wall_ms)
+        if (pending.precedes(at) && !pending.is_optional)
           one.before_deletion.push_back(pending.line(name));
+        else if (pending.due_ms <= at.wall_ms)
+          one.concurrent.push_back(pending.line(name));
       one.digest = 0;
     }
     return replies_[what.id];
   }
 
+  /// The key's events fail or wait from now on, also those before records that are not handled yet.
+  void expect_outage(const std::string& key) { keys_[key].has_outage = true; }
   /// A result that has become a dead letter comes after those that have not.
   void expect_replays(const std::string& key) { keys_[key].has_replays = true; }
 
@@ -69,10 +76,13 @@ public:
 
 private:
   struct event {
-    std::int64_t due_ms = 0; ///< by the wall clock
-    int count = 0;           ///< of a window
+    std::int64_t due_ms = 0;               ///< by the wall clock
+    std::int64_t timestamp_ms = INT64_MAX; ///< of the first record that comes after it
+    int count = 0;                         ///< of a window
     bool is_optional = false;
+    bool is_cancelled = false;
 
+    bool precedes(moment record) const { return timestamp_ms <= record.event_ms; }
     std::string line(const std::string& name) const { return count > 0 ? name + " " + encoded(count) : name; }
   };
   struct key_history {
@@ -81,6 +91,8 @@ private:
     line_list results;
     std::map<std::string, event> events; ///< of its current entity
     line_list before_deletion;
+    line_list concurrent; ///< with a deletion
+    bool has_outage = false;
     bool has_replays = false;
   };
 
@@ -90,6 +102,7 @@ private:
          start -= drawn.advance_ms) {
       auto& open = one.events["window " + encoded(start)];
       open.due_ms = start + drawn.window_ms + grace_ms + lag_ms_;
+      open.timestamp_ms = open.due_ms - lag_ms_;
       ++open.count;
     }
   }
@@ -116,9 +129,12 @@ private:
     for (const auto& [name, expected] : one.events)
       if (events.extract(expected.line(name)))
         ++handled;
-      else if (!expected.is_optional)
+      else if (!expected.is_optional && !(expected.is_cancelled && one.has_outage))
         found.push_back("lacks " + expected.line(name));
     for (const auto& line : one.before_deletion)
+      if (!events.extract(line) && !one.has_outage)
+        found.push_back("lacks " + line + " before its deletion");
+    for (const auto& line : one.concurrent)
       events.extract(line);
     for (const auto& line : events)
       found.push_back("has a surplus " + line);

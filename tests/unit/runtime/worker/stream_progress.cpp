@@ -12,81 +12,74 @@ const client::named_partition first{"in", partition_id{0}};
 const client::named_partition second{"in", partition_id{1}};
 const client::named_partition forwarded{"a-repartition", partition_id{0}};
 
-struct lone_instance {
-  progress_times at(std::int64_t now_ms, std::int64_t position, const surveyed_partition& found) {
-    core.move_to({{first, {offset{position}}}});
-    core.add({now_ms, now_ms, false, {{first, found}}}, now_ms);
-    return core.reached(false);
-  }
-
-  stream_progress core{std::nullopt};
-};
-
-surveyed_partition committed(std::int64_t position, std::int64_t end, std::int64_t event_ms) {
-  return {offset{end}, offset{end}, offset{position}, event_ms};
+progress_gauge ending(std::int64_t end, std::int64_t stable_end = unknown_goal) {
+  return {.goal = end, .stable_goal = stable_end};
 }
 
-input_survey shared(std::int64_t now_ms, const surveyed_partition& one, const surveyed_partition& other,
-                    std::int64_t forwarded_end = 0) {
-  return {now_ms, now_ms, true, {{first, one}, {second, other}, {forwarded, {offset{forwarded_end}}}}};
+struct lone_instance {
+  progress_times at(std::int64_t now_ms, std::int64_t position, const progress_gauge& found, std::int64_t handled = 0) {
+    core.move_to({{first, {offset{position}}}});
+    core.add({now_ms}, {{.gauges = {{first, found}}}}, {.activity = handled}, now_ms);
+    return core.reached();
+  }
+
+  stream_progress core{{first}, forwarded.topic};
+};
+
+input_survey shared(const progress_gauge& other, std::int64_t forwarded_end) {
+  return {
+      {.gauges = {{first, {0, 0}}, {second, other}, {forwarded, {forwarded_end}}}}, true, {{first, {}}, {second, {}}}};
 }
 
 } // namespace
 
 CAF_TEST(only timers stop waiting for a blocked or unavailable partition) {
-  for (const auto& found : {surveyed_partition{offset{9}, offset{9}}, surveyed_partition{}}) {
+  for (const auto& found : {ending(9), progress_gauge{}}) {
     lone_instance one;
     one.at(0, 1, found);
     one.at(70'000, 2, found);
+    one.at(71'000, 2, found);
     CAF_CHECK(one.at(129'999, 2, found).timers_ms == INT64_MIN);
     const auto stalled = one.at(130'000, 2, found);
     CAF_CHECK(stalled.timers_ms == 130'000 && stalled.handled_ms == INT64_MIN);
     CAF_CHECK(one.at(130'001, 3, found).timers_ms == INT64_MIN);
-    CAF_CHECK(one.at(130'002, 9, {offset{9}}).handled_ms == 130'002);
+    CAF_CHECK(one.at(130'002, 9, ending(9)).handled_ms == 130'002);
   }
 }
 
-CAF_TEST(an open transaction holds up timers for as long as it lasts) {
-  lone_instance one;
-  one.at(0, 2, {offset{9}, offset{2}});
-  CAF_CHECK(one.at(900'000, 2, {offset{9}, offset{2}}).timers_ms == INT64_MIN);
-  CAF_CHECK(one.core.hides_records(second) && !one.core.hides_records(first));
-  CAF_CHECK(one.at(900'001, 2, {offset{10}, offset{10}}).timers_ms == INT64_MIN);
+CAF_TEST(timers wait for an open transaction and for a partition that awaits its turn) {
+  lone_instance behind_transaction;
+  lone_instance busy;
+  for (std::int64_t now_ms = 0; now_ms <= 900'000; now_ms += 5'000) {
+    CAF_CHECK(behind_transaction.at(now_ms, 2, ending(9, 2)).timers_ms == INT64_MIN);
+    CAF_CHECK(busy.at(now_ms, 2, ending(9), now_ms).timers_ms == INT64_MIN);
+  }
+  CAF_CHECK(behind_transaction.at(900'001, 2, ending(10, 10)).timers_ms == INT64_MIN);
 }
 
 CAF_TEST(time moves on for an instance that never catches up) {
   lone_instance one;
-  for (std::int64_t now = 0; now < 100; ++now)
-    if (const auto reached = one.at(now, now, {offset{now + 5}}); now >= 5)
-      CAF_CHECK(reached.handled_ms <= now - 5 && reached.handled_ms >= now - 10);
+  for (std::int64_t now = 0; now < 300; ++now)
+    if (const auto reached = one.at(now, now, ending(now + 50)); now >= 50)
+      CAF_CHECK(reached.handled_ms <= now - 50 && reached.handled_ms >= now - 100);
 }
 
-CAF_TEST(only an instance that is behind holds the shared watermark) {
-  auto watermark = [](const surveyed_partition& one, const surveyed_partition& other) {
-    stream_progress core{forwarded};
-    core.add(shared(0, one, other), 0);
-    return core.reached(true).event_ms;
-  };
-  CAF_CHECK_EQUAL(watermark(committed(5, 6, 50), committed(9, 10, 90)), 50);
-  CAF_CHECK_EQUAL(watermark(committed(5, 5, 50), committed(9, 9, 90)), 90);
-  CAF_CHECK_EQUAL(watermark({offset{0}}, committed(9, 9, 90)), 90);
-  CAF_CHECK_EQUAL(watermark({offset{1}}, committed(9, 9, 90)), 0);
-  CAF_CHECK_EQUAL(watermark({}, committed(9, 9, 90)), 0);
-}
-
-CAF_TEST(a partition that is busy with asks follows the others) {
-  stream_progress core{forwarded};
-  for (std::int64_t i = 0; i < 7; ++i) {
-    core.add(shared(i * 1'000, committed(i, i + 1, 50), committed(9, 9, 90)), i * 1'000);
-    CAF_CHECK_EQUAL(core.reached(true).event_ms, i < 5 ? 50 : 90);
-  }
-}
-
-CAF_TEST(shared time waits for the records that were forwarded) {
-  stream_progress core{forwarded};
-  core.add(shared(10, committed(5, 5, 50), committed(9, 9, 90), 3), 20);
-  core.add(shared(15, committed(5, 5, 50), committed(8, 9, 80), 0), 21); // it overlaps, and has older ends
-  CAF_CHECK(core.reached(false).handled_ms == INT64_MIN && core.reached(true).event_ms == 0);
+CAF_TEST(a round waits for the other instances and then for what they have forwarded) {
+  stream_progress core{{first, forwarded}, forwarded.topic};
+  CAF_CHECK(!core.add({10, true, 90, intake_round{{}, true}}, shared({9, 8}, 0), {}, 10));
+  CAF_CHECK_EQUAL(core.waits_for().name, "in-1");
+  CAF_CHECK(core.add({20, true, 95}, shared({12, 9}, 3), {}, 20));
+  CAF_CHECK(core.ends().at(forwarded) == offset{3});
+  CAF_CHECK(core.reached().handled_ms == INT64_MIN && core.reached().event_ms == 0);
   core.move_to({{forwarded, {offset{3}}}});
-  CAF_CHECK(core.reached(true).handled_ms == 10 && core.reached(true).event_ms == 90);
+  CAF_CHECK(core.reached().handled_ms == 10 && core.reached().event_ms == 90);
+}
+
+CAF_TEST(only event time waits for the upstream) {
+  stream_progress core{{first}, forwarded.topic};
+  auto survey = shared({0, 0}, 0);
+  survey.upstream = {{progress_stage{progress_stage::kind::upstream, "parser", {{second, {5, 4}}}}}};
+  core.add({10, false, 90}, survey, {}, 10);
+  CAF_CHECK(core.reached().timers_ms == 10 && core.reached().event_ms == 0);
+  CAF_CHECK_EQUAL(core.waits_for().name, "actor 'parser'");
 }

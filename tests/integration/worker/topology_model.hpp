@@ -1,0 +1,153 @@
+// The actor types that topology_runs.cpp combines with the built-in ones, and what one process would make of their
+// input.
+#pragma once
+
+#include <troupe/json_codec.hpp>
+#include <troupe/test_cluster.hpp>
+
+namespace troupe::test::staged {
+
+struct event {
+  std::int64_t id = 0;
+  std::string device{};
+  std::int64_t at = 0;
+  std::string verb{}; ///< beat, price, delete or end
+  int side = 0;       ///< its input, its file, or its branch of a diamond
+};
+TROUPE_JSON(event, id, device, at, verb, side)
+
+constexpr std::int64_t silence_ms = 15'000;
+constexpr std::int64_t size_ms = 10'000;
+constexpr std::int64_t rollup_ms = 60'000;
+constexpr std::int64_t wait_ms = 2'000;
+
+/// By key. Windows have keys of their own, because they may close after later records of their device.
+using results = std::map<std::string, std::vector<std::string>>;
+
+/// Reports its records, its silences and its beats in each window.
+struct monitor {
+  windows<int> beats{
+      "beats", tumbling{std::chrono::milliseconds{size_ms}}, {.grace = std::chrono::milliseconds{wait_ms}}};
+  int records = 0;
+
+  void operator()(const message& input, context& in) {
+    if (input.header("reply-to"))
+      return in.reply(records);
+    const auto one = input.value<event>();
+    in.send("out", in.key(), one.verb + " " + encoded(one.id) + " is number " + encoded(++records));
+    if (one.verb == "beat") {
+      in.schedule(in.key(), event_time{one.at + silence_ms});
+      beats.update(input, in, [](int& count) { ++count; });
+    } else if (one.verb == "price" && !in.table<std::int64_t, int>("prices").get(one.id)) {
+      in.send("out", in.key(), "no price");
+    } else if (one.verb == "delete") {
+      in.delete_entity();
+    }
+  }
+  static void expired(const timer& due, context& in) { in.send("out", due.key(), "silent at " + encoded(due.due())); }
+  static void closed(const window& done, context& in) {
+    in.send("out", std::string{done.key()} + " " + encoded(done.start()), done.value());
+  }
+};
+TROUPE_JSON(monitor, records)
+
+struct timed_monitor : monitor {
+  static event_time time_of(const message& input) {
+    return {input.header("reply-to") ? input.timestamp() : input.value<event>().at};
+  }
+};
+TROUPE_JSON(timed_monitor, records)
+
+struct rekeyed_monitor : timed_monitor {
+  static new_key key_of(const message& input) { return {input.value<event>().device}; }
+};
+TROUPE_JSON(rekeyed_monitor, records)
+
+inline results monitored(const std::vector<event>& events) {
+  struct device {
+    int records = 0;
+    std::int64_t silent_at = INT64_MAX;
+    std::map<std::int64_t, int> windows;
+  };
+  results sent;
+  for (std::map<std::string, device> devices; const auto& one : events) {
+    auto& [records, silent_at, open] = devices[one.device];
+    if (silent_at <= one.at)
+      sent[one.device].push_back("silent at " + encoded(std::exchange(silent_at, INT64_MAX)));
+    for (; !open.empty() && open.begin()->first + size_ms + wait_ms <= one.at; open.erase(open.begin()))
+      sent[one.device + " " + encoded(open.begin()->first)].push_back(encoded(open.begin()->second));
+    sent[one.device].push_back(one.verb + " " + encoded(one.id) + " is number " + encoded(++records));
+    if (one.verb == "beat") {
+      silent_at = one.at + silence_ms;
+      ++open[one.at / size_ms * size_ms];
+    } else if (one.verb == "delete") {
+      devices.erase(one.device);
+    }
+  }
+  return sent;
+}
+
+/// As SQL's GROUP BY device and window.
+inline results counted(const std::vector<event>& events, std::int64_t window_ms) {
+  results sent;
+  for (std::map<std::string, int> counts; const auto& one : events)
+    if (const auto key = one.device + " " + encoded(one.at / window_ms * window_ms); one.verb != "end")
+      sent[key] = {encoded(++counts[key])};
+  return sent;
+}
+
+/// Makes a call for each record, and counts the results in windows that only idleness closes.
+struct caller {
+  windows<int> outcomes{"outcomes", tumbling{std::chrono::seconds{2}}, {.idle = std::chrono::seconds{1}}};
+  int total = 0;
+
+  void operator()(const message& input, context& in) const {
+    if (input.header(call_header))
+      outcomes.update(input, in, [](int& count) { ++count; });
+    else
+      in.call("echo", input.value());
+  }
+  void closed(const window& done, context& in) {
+    for (auto left = done.value<int>(); left > 0; --left)
+      in.send("out", done.key(), ++total);
+  }
+};
+TROUPE_JSON(caller, total)
+
+inline results called(const std::vector<event>& events) {
+  results sent;
+  for (const auto& one : events)
+    sent[one.device].push_back(encoded(sent[one.device].size() + 1));
+  return sent;
+}
+
+/// Reads files as file_source does, but from memory: one after the other, and slowly.
+struct file_reader {
+  static inline std::array<std::vector<event>, 2> files;
+
+  static void start(context& in) {
+    in.report_progress(0);
+    in.every(std::chrono::milliseconds{100}, poll);
+  }
+  static void poll(context& in) {
+    auto& positions = in.store<std::size_t, std::size_t>("positions");
+    for (std::size_t file = 0; file < files.size(); ++file)
+      if (const auto next = positions.get(file).value_or(0); next < files[file].size()) {
+        in.send("a", files[file][next].id, files[file][next]);
+        return positions.put(file, next + 1);
+      }
+    in.report_progress(in.now());
+  }
+};
+
+inline application program() {
+  return application{}
+      .add_entity<monitor>("monitor")
+      .add_entity<timed_monitor>("timed")
+      .add_entity<rekeyed_monitor>("rekeyed")
+      .add_entity<caller>("caller")
+      .add<file_reader>("files")
+      .add_task("echo", [](const std::string& text, const attempt&) { return text; });
+}
+
+} // namespace troupe::test::staged

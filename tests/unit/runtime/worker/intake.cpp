@@ -1,0 +1,156 @@
+#define CAF_SUITE intake
+#include "caf/test/unit_test.hpp"
+
+#include "runtime/base/random.hpp"
+#include "runtime/worker/crash_mark.hpp"
+#include "runtime/worker/homes.hpp"
+#include "runtime/worker/intake.hpp"
+#include "tests/support/seeds.hpp"
+
+using namespace troupe;
+using namespace troupe::worker;
+
+namespace {
+
+const std::array<client::named_partition, 2> names{{{"in", partition_id{0}}, {"a-repartition", partition_id{0}}}};
+constexpr std::int32_t homes = 4;
+
+client::new_record record_at(std::int64_t time_ms, std::size_t size = 0) {
+  auto record = client::make_record(std::to_string(time_ms), std::string(size, 'x'));
+  record.timestamp = timestamp_ms{time_ms};
+  return record;
+}
+
+client::record_batch batch_of(std::size_t index, std::int64_t first, const std::vector<client::new_record>& records) {
+  return client::make_batch(names[index].topic, names[index].partition, offset{first}, records).value();
+}
+
+void handle(intake& lanes, const std::optional<input_slice>& slice, std::vector<std::int64_t>& times) {
+  if (!slice)
+    return;
+  for (auto at = slice->first; at != slice->records.end() && at->offset < slice->next; ++at)
+    times.push_back(at->timestamp.value());
+  lanes.handled(slice->lane, slice->next);
+}
+
+/// Instance 0 of an entity, with a backlog that is several times as large as its lanes.
+struct backlog_run {
+  struct reader {
+    std::int64_t next = 0;
+    std::uint64_t in_flight = 0; ///< batches that still arrive after a pause
+    bool is_paused = false;
+    bool must_confirm = false;
+  };
+
+  explicit backlog_run(std::uint64_t seed) : random(seed) {
+    std::array<std::deque<client::new_record>, homes> sent;
+    for (std::int64_t time_ms = 1; time_ms <= 800; ++time_ms) {
+      const auto from = static_cast<std::int32_t>(random.below(homes));
+      auto record = record_at(time_ms, 4'000);
+      (from == 0 && home_of(std::to_string(time_ms), homes) != 0 ? to_forward : to_handle).push_back(time_ms);
+      record.headers.push_back({std::string{origin_header}, bytes::copy_of(encode_origin({from, 0, from, time_ms}))});
+      from == 0 ? logs[0].push_back(record) : sent.at(static_cast<std::size_t>(from)).push_back(record);
+    }
+    while (logs[0].size() + logs[1].size() < 800) {
+      auto& from = sent.at(random.below(homes));
+      for (auto left = random.below(seed % 2 == 0 ? 200 : 5); left > 0 && !from.empty(); --left, from.pop_front())
+        logs[1].push_back(from.front());
+    }
+    restart();
+  }
+
+  void restart() {
+    intake_settings settings{.partitions = {}, .merges = false, .peers = peer_wait::always};
+    for (const auto& name : names)
+      settings.partitions.push_back({name, 0, name == names[1], lane_of_foreign_keys(homes), false, 1'000});
+    const auto former = std::exchange(lanes, std::make_unique<intake>(settings));
+    for (std::size_t index = 0; former && index < 2; ++index) {
+      auto commit = former->partitions()[index].position();
+      commit.metadata = to_words({.lanes = former->partitions()[index].lanes_ahead_of(commit.next)});
+      lanes->partition(names[index]).resume(commit);
+      readers[index] = {commit.next.value()};
+    }
+  }
+
+  void deliver(std::size_t index) {
+    auto& [next, in_flight, is_paused, must_confirm] = readers[index];
+    if (is_paused && in_flight == 0)
+      return std::exchange(must_confirm, false) ? lanes->partition(names[index]).confirm_pause() : void();
+    in_flight -= is_paused ? 1 : 0;
+    const auto first =
+        std::exchange(next, std::min(next + 1 + static_cast<std::int64_t>(random.below(8)), std::ssize(logs[index])));
+    if (first == next)
+      lanes->add_end(names[index], offset{next});
+    else
+      lanes->add(batch_of(index, first, {logs[index].begin() + first, logs[index].begin() + next}));
+  }
+
+  void step(std::int64_t now_ms) {
+    if (random.one_in(1'000))
+      restart();
+    deliver(random.below(2));
+    if (random.one_in(10) && lanes->wants_round())
+      lanes->add_barrier(lanes->begin_round(),
+                         {{names[0], offset{std::ssize(logs[0])}}, {names[1], offset{std::ssize(logs[1])}}}, now_ms);
+    if (random.one_in(2))
+      handle(*lanes, lanes->take(now_ms), handled);
+    if (random.one_in(4))
+      handle(*lanes, lanes->take_forwarded(), forwarded);
+    for (const auto& change : lanes->regulate(now_ms)) {
+      auto& one = readers[change.input == names[0] ? 0 : 1];
+      one = {change.next.value_or(offset{one.next}).value(), one.is_paused ? one.in_flight : random.below(3),
+             change.is_paused, change.needs_confirmation};
+      seeks += change.next ? 1 : 0;
+    }
+    for (const auto& partition : lanes->partitions())
+      for (const auto& lane : partition.lanes())
+        peak_bytes = std::max(peak_bytes, lane.size_bytes());
+  }
+
+  random_source random;
+  std::array<std::vector<client::new_record>, 2> logs;
+  std::array<reader, 2> readers;
+  std::unique_ptr<intake> lanes;
+  std::vector<std::int64_t> to_handle, to_forward, handled, forwarded;
+  std::size_t peak_bytes = 0;
+  int seeks = 0;
+};
+
+} // namespace
+
+CAF_TEST(a backlog is handled once and in order in bounded memory through restarts) {
+  for (std::uint64_t seed = 1; seed <= test::seeds_wanted(10); ++seed) {
+    backlog_run run{seed};
+    for (std::int64_t now_ms = 0; now_ms < 30'000 && run.handled.size() + run.forwarded.size() < 800; ++now_ms)
+      run.step(now_ms);
+    CAF_CHECK(run.handled == run.to_handle && run.forwarded == run.to_forward);
+    CAF_CHECK(run.seeks > 0);
+    CAF_CHECK_LESS(run.peak_bytes, 400'000U);
+  }
+}
+
+CAF_TEST(one wrong time does not hold up its lane) {
+  intake lanes{merging({names.begin(), names.end()})};
+  lanes.add(batch_of(0, 0, {record_at(1), record_at(9'000'000), record_at(3)}));
+  lanes.add(batch_of(1, 0, {record_at(2), record_at(4)}));
+  lanes.add_end(names[0], offset{3});
+  std::vector<std::int64_t> times;
+  while (const auto slice = lanes.take(0))
+    handle(lanes, slice, times);
+  CAF_CHECK_EQUAL(times, (std::vector<std::int64_t>{1, 2, 9'000'000, 3, 4}));
+}
+
+CAF_TEST(a busy input with older times does not starve another) {
+  auto settings = merging({names.begin(), names.end()});
+  settings.needs_rounds = true;
+  intake lanes{settings};
+  lanes.add(batch_of(1, 0, {record_at(1'000)}));
+  std::vector<std::int64_t> times;
+  for (std::int64_t next = 0; next < 20; ++next) {
+    lanes.add_barrier(lanes.begin_round(), {{names[0], offset{next}}, {names[1], offset{1}}}, next * 100);
+    lanes.add(batch_of(0, next, {record_at(next)}));
+    while (const auto slice = lanes.take(next * 100))
+      handle(lanes, slice, times);
+  }
+  CAF_CHECK_EQUAL(times.at(10), 1'000);
+}
