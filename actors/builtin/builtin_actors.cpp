@@ -85,9 +85,7 @@ handler_type file_actor(const node_permissions& node) {
 }
 
 void read_file_source_options(option_reader& read, const metadata::actor_definition& /*actor*/) {
-  read.required_text("path");
-  read.text("key");
-  read.pattern("multiline");
+  builtin::file_source_options{read};
 }
 
 void read_file_sink_options(option_reader& read, const metadata::actor_definition& /*actor*/) {

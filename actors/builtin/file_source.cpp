@@ -2,8 +2,8 @@
 
 #include "actors/builtin/log_follower.hpp"
 #include "actors/builtin/log_names.hpp"
-
-#include <re2/re2.h>
+#include "actors/builtin/option_reader.hpp"
+#include "runtime/base/strings.hpp"
 
 namespace troupe::builtin {
 
@@ -12,28 +12,45 @@ namespace {
 /// By the log's name and not by its path, which has many spellings; a position also has a checksum.
 auto& log_positions(context& in) { return in.store<std::string, std::string>("files"); }
 
-record_start multiline_option(const context& in) {
-  const auto text = in.option("multiline");
-  if (!text)
-    return {};
-  auto pattern = std::make_shared<const RE2>(*text, RE2::Quiet);
-  if (!pattern->ok())
-    throw std::invalid_argument{"options.multiline is not a valid regular expression: " + pattern->error()};
-  return [pattern](std::string_view line) { return RE2::PartialMatch({line.data(), line.size()}, *pattern); };
+std::string summarize_file_problems(std::vector<std::string> problems) {
+  constexpr std::size_t shown_max = 3;
+  if (const auto count = problems.size(); count > shown_max) {
+    problems.resize(shown_max);
+    problems.push_back("and " + std::to_string(count - shown_max) + " more");
+  }
+  return strings::join(problems, "; ");
 }
 
 } // namespace
 
+file_source_options::file_source_options(option_reader& read)
+    : path(read.required_text("path")), key(read.text("key")), line_timeout(read.duration("line_timeout", {}, 0)) {
+  if (!read.has("key"))
+    key.reset();
+  if (const std::shared_ptr<const RE2> pattern = read.pattern("multiline"))
+    starts_record = [pattern](std::string_view line) {
+      return RE2::PartialMatch({line.data(), line.size()}, *pattern);
+    };
+}
+
+file_source_options file_source_options::of(const metadata::actor_configs& written) {
+  option_reader read{written};
+  file_source_options options{read};
+  read.require_valid();
+  return options;
+}
+
 void file_source::start(context& in) {
-  const std::filesystem::path path = in.option("path").value_or("");
+  options_ = file_source_options::of(in.options());
+  const auto& path = options_.path;
   auto top = path; // up to its first wildcard, unless a directory really has that name
   for (std::error_code ignored; !allowed_.empty() && has_wildcard(top.parent_path().string())
                                 && !is_directory(allowed_.front() / top.parent_path(), ignored);)
     top = top.parent_path();
   std::map<std::string, std::string> positions;
   log_positions(in).for_each([&](const std::string& name, const std::string& text) { positions[name] = text; });
-  follow_options options{multiline_option(in), [in](const std::string& text) { in.warn(text); },
-                         [in]() mutable { in.renew(); }};
+  follow_options options{options_.starts_record, [in](const std::string& text) { in.warn(text); },
+                         [in]() mutable { in.renew(); }, allowed_, options_.line_timeout.count()};
   const auto pattern = top == path ? path.filename() : top.filename() / path.lexically_relative(top);
   follower_ =
       std::make_shared<log_follower>(log_listing{{allowed_, top}, pattern.string(), std::move(options)}, positions);
@@ -43,7 +60,7 @@ void file_source::start(context& in) {
 void file_source::poll(context& in) {
   const auto made = follower_->read(in.now());
   for (const auto& [name, values] : made.records) {
-    const auto key = in.option("key").value_or(name);
+    const auto key = options_.key.value_or(name);
     for (const auto& value : values)
       for (const auto& topic : in.outputs())
         in.send(topic, {.key = key.empty() ? std::nullopt : std::optional<std::string_view>{key}, .value = value});
@@ -53,6 +70,8 @@ void file_source::poll(context& in) {
       log_positions(in).put(name, *position);
     else
       log_positions(in).erase(name);
+  in.report_progress(follower_->reached_ms());
+  in.report_problem(summarize_file_problems(follower_->problems(in.now())));
   in.after(std::chrono::milliseconds{made.wait_ms}, [this](context& later) { poll(later); });
 }
 

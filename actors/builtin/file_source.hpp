@@ -1,11 +1,27 @@
 // The built-in actor that sends the records of log files.
 #pragma once
 
+#include "actors/builtin/log_records.hpp"
+#include "runtime/metadata/actor_definition.hpp"
+
 #include <troupe/context.hpp>
 
 namespace troupe::builtin {
 
 class log_follower;
+class option_reader;
+
+struct file_source_options {
+  file_source_options() = default;
+  explicit file_source_options(option_reader& read);
+  /// Throws std::invalid_argument.
+  static file_source_options of(const metadata::actor_configs& written);
+
+  std::filesystem::path path;
+  std::optional<std::string> key;
+  record_start starts_record;
+  std::chrono::milliseconds line_timeout{};
+};
 
 class file_source {
 public:
@@ -18,6 +34,7 @@ private:
   void poll(context& in);
 
   std::vector<std::string> allowed_;
+  file_source_options options_;
   std::shared_ptr<log_follower> follower_;
 };
 

@@ -19,6 +19,8 @@ constexpr std::int64_t copy_age_max_ns = 60'000'000'000;
 constexpr std::int64_t record_quiet_ms = 1'000;
 /// A deleted file is closed after this time without a write, which frees its disk space.
 constexpr std::int64_t deleted_quiet_ms = 5'000;
+/// A last line without a line end is reported after this time without a write.
+constexpr std::int64_t unfinished_line_quiet_ms = 10'000;
 
 std::string log_sample(const user_file& file) { return file.read(first_written_byte(file), log_sample_bytes); }
 
@@ -29,12 +31,18 @@ file_mark first_line_end(const user_file& file) {
 
 bool has_compressed_name(const std::string& name) { return without_compression(name) != name; }
 
+std::string describe_damage(const std::string& path) {
+  return "lines of " + path + " may be missing: the gzip file is incomplete or corrupt";
+}
+
 } // namespace
 
 followed_log::followed_log(log_listing& listing, std::string name, const log_position& position)
-    : listing_(listing), name_(std::move(name)), since_ns_(position.since_ns), predates_gzip_(position.predates_gzip) {
+    : listing_(listing), log_name_(std::move(name)), since_ns_(position.since_ns),
+      predates_gzip_(position.predates_gzip) {
   for (const auto& file : position.files)
     files_.push_back({file});
+  had_latest_file_ = std::ranges::any_of(files_, &log_file::is_latest);
 }
 
 log_position followed_log::position() const { return {{files_.begin(), files_.end()}, since_ns_}; }
@@ -46,6 +54,8 @@ void followed_log::move_to(log_file& file, const std::string& name) {
   file.name = name;
   const auto& stamp = listing_.files().at(name);
   file.next.inode = stamp.inode;
+  if (is_neighbour(file))
+    file.seen = stamp;
   if (has_compressed_name(name)) { // find_by_inode() trusts these two to describe the same file
     file.next.modified_ns = stamp.modified_ns;
     file.is_drained = file.is_drained && stamp == file.seen;
@@ -53,6 +63,7 @@ void followed_log::move_to(log_file& file, const std::string& name) {
 }
 
 void followed_log::find_by_inode() {
+  name_ = listing_.file_of(log_name_);
   new_files_.clear();
   undecided_.clear();
   for (auto& file : files_) {
@@ -61,7 +72,7 @@ void followed_log::find_by_inode() {
       listing_.add_directories_beside(name_);
     for (const auto& name : listing_.names_of(file.next.inode)) {
       const auto& stamp = listing_.files().at(name);
-      if (!S_ISREG(stamp.mode) || !listing_.is_unclaimed(name) || (name == name_ && !file.is_latest))
+      if (!S_ISREG(stamp.mode) || !listing_.is_unclaimed(name) || (name == log_name_ && !file.is_latest))
         continue;
       if (has_compressed_name(name) && stamp != file.seen) {
         // Compression frees inodes, and the next log's compressed file often gets one of them.
@@ -86,7 +97,7 @@ bool followed_log::find_copy(log_file& file) {
   std::erase_if(names, [&](const std::string& name) {
     return age_ns(name) > copy_age_max_ns || (name == name_ && !file.is_latest)
            || (has_compressed_name(name) && listing_.files().contains(std::string{without_compression(name)}))
-           || (!name.starts_with(name_) && !is_numbered_name(name_, name) && matches_pattern(listing_.pattern(), name));
+           || (!name.starts_with(name_) && !is_numbered_name(name_, name) && listing_.matches().contains(name));
   });
   std::ranges::sort(names, {}, [&](const std::string& name) {
     return std::pair{name == name_, std::abs(age_ns(name))};
@@ -127,9 +138,8 @@ bool followed_log::keeps_missing(log_file& file, std::int64_t now_ms) {
     return file.handle->status().st_nlink > 0 || now_ms - file.changed_at_ms < deleted_quiet_ms;
   // It is no gap if a log that has been read to its end is deleted for good while it is watched.
   if (!file.is_drained || (file.is_latest && (file.seen == file_stamp{} || listing_.files().contains(name_))))
-    listing_.options().warn(
-        "lines of " + listing_.path_of(name_) + " may be missing: a file was truncated, deleted or moved away after "
-        + std::to_string(file.next.offset) + " bytes were read, and no plain or gzip copy was found");
+    listing_.report_gap(name_, "a file was truncated, deleted or moved away after " + std::to_string(file.next.offset)
+                                   + " bytes were read, and no plain or gzip copy was found");
   return false;
 }
 
@@ -141,10 +151,45 @@ void followed_log::find_copies(std::int64_t now_ms) {
 
 // --- new files ---
 
+/// A dated file that was skipped may be another logger's. It is remembered only so that it is never read.
+bool followed_log::is_neighbour(const log_file& file) const {
+  return file.head.offset == 0 && file.is_drained && !file.is_latest && is_dated_name(name_, file.name)
+         && !listing_.matches().contains(file.name);
+}
+
 bool followed_log::is_rotated(const std::string& name) const {
   return is_rotated_name(name_, name) || std::ranges::any_of(files_, [&](const log_file& file) {
-           return file.name != name_ && have_same_scheme(file.name.empty() ? file.copy_name : file.name, name);
+           return file.name != name_ && !is_neighbour(file)
+                  && have_same_scheme(file.name.empty() ? file.copy_name : file.name, name);
          });
+}
+
+/// For a log without a file that shows how it is rotated. A dated file counts as rotated if it appeared while the log
+/// was not watched, precedes the log's current file, and no other logger has been seen to write such a file.
+bool followed_log::was_rotated_unseen(const std::string& dated) const {
+  constexpr std::int64_t compression_max_ns = 600'000'000'000;
+  const auto& listed = listing_.files();
+  const auto rotated_ns = listed.at(dated).modified_ns - (has_compressed_name(dated) ? compression_max_ns : 0);
+  return is_first_listing_ && (listed.contains(name_) ? rotated_ns <= listed.at(name_).modified_ns : had_latest_file_)
+         && std::ranges::none_of(files_, [](const log_file& neighbour) {
+              return !has_compressed_name(neighbour.name) && neighbour.seen.size > neighbour.next.offset;
+            });
+}
+
+/// Under names such as app.log.monday, the files between the last known one and the current one cannot be recognized.
+void followed_log::report_skipped_rotations() {
+  const auto last = std::ranges::find_if(files_, &log_file::is_latest);
+  if (last == files_.end() || last->name.empty() || is_numbered_name(name_, last->name))
+    return;
+  const auto& listed = listing_.files();
+  const auto prefix = rotation_prefix(name_, last->name);
+  for (auto file = listed.lower_bound(prefix); file != listed.end() && file->first.starts_with(prefix); ++file)
+    if (const auto& [name, stamp] = *file;
+        listing_.is_unclaimed(name) && stamp.size > 0 && stamp.modified_ns > listed.at(last->name).modified_ns
+        && (!listed.contains(name_) || stamp.modified_ns <= listed.at(name_).modified_ns))
+      listing_.report_gap(name_,
+                          listing_.path_of(name)
+                              + " looks like a rotated file, but was skipped; to read it, make options.path match it");
 }
 
 /// Rotation copies a file before it has its number, and compresses any plain one.
@@ -174,8 +219,7 @@ void followed_log::examine(const std::string& name, bool belongs) {
   if (format.empty() && !sample.empty() && has_compressed_name(name) && !file.is_unpacked())
     format = "unknown";
   if (!format.empty()) {
-    const auto problem =
-        "cannot read " + file.path() + ": its format is " + std::string{format} + "; use UTF-8 text or gzip";
+    const auto problem = describe_unreadable(file, format);
     if (name == name_)
       throw std::runtime_error{problem};
     listing_.report(problem);
@@ -187,25 +231,31 @@ void followed_log::examine(const std::string& name, bool belongs) {
   }
 }
 
-void followed_log::skip(const std::string& name) {
+void followed_log::skip(const std::string& name) try {
   const auto& stamp = listing_.files().at(name);
   const auto end = has_compressed_name(name) ? file_mark{} : listing_.open(name).mark(stamp.size);
   new_files_.push_back({{end, {}, true}, name, stamp});
   move_to(new_files_.back(), name);
+} catch (const std::system_error&) {
+  if (!is_dated_name(name_, name)) // another logger's file need not be readable
+    throw;
 }
 
 void followed_log::find_new_files(bool skips_rotated) {
   const auto was_rotated = std::ranges::count(files_, name_, &log_file::name) == 0;
+  const auto has_own_files = !std::ranges::all_of(files_, [&](const log_file& file) { return is_neighbour(file); });
   if (listing_.is_unclaimed(name_))
     examine(name_, true);
   for (const auto& name : listing_.relatives_of(name_)) {
-    const auto belongs = is_rotated(name);
+    const auto is_matched = listing_.matches().contains(name);
+    const auto is_dated = is_dated_name(name_, name);
+    const auto belongs = is_rotated(name) || (is_dated && (is_matched || (!has_own_files && was_rotated_unseen(name))));
     if (name == name_ + ".tmp") {
       listing_.claim(name); // it is about to be copied or renamed, and is read then
-    } else if (matches_pattern(listing_.pattern(), name)) {
+    } else if (is_matched) {
       if (belongs || (is_numbered_name(name_, name) && directory_of(name) == directory_of(name_)))
         examine(name, belongs);
-    } else if (belongs && (skips_rotated || (predates_gzip_ && has_compressed_name(name)))) {
+    } else if (belongs ? skips_rotated || (predates_gzip_ && has_compressed_name(name)) : is_dated && !has_own_files) {
       skip(name);
     } else if (belongs && was_rotated && listing_.files().at(name).modified_ns >= since_ns_) {
       examine(name, true);
@@ -215,10 +265,13 @@ void followed_log::find_new_files(bool skips_rotated) {
 
 void followed_log::accept_new_files() {
   predates_gzip_ = false;
+  if (std::exchange(is_first_listing_, false))
+    report_skipped_rotations();
   std::ranges::sort(new_files_, [](const log_file& a, const log_file& b) { // NAME.2 is older than NAME.1
     return std::tie(a.is_latest, a.next.modified_ns, b.name) < std::tie(b.is_latest, b.next.modified_ns, a.name);
   });
-  if (!new_files_.empty() && !files_.empty() && !has_compressed_name(files_.back().name))
+  if (!new_files_.empty() && !files_.empty() && !has_compressed_name(files_.back().name)
+      && !is_neighbour(files_.back()))
     files_.back().is_drained = false; // its unfinished line is now complete
   if (!new_files_.empty() && new_files_.back().is_latest)
     since_ns_ = new_files_.back().next.modified_ns;
@@ -227,9 +280,9 @@ void followed_log::accept_new_files() {
   std::ranges::move(std::exchange(new_files_, {}), std::back_inserter(files_));
   auto surplus = std::ssize(files_) - 1 - static_cast<std::ptrdiff_t>(file_tail::finished_max);
   std::erase_if(files_, [&](const log_file& file) {
-    const auto is_unneeded = file.name.empty() ? undecided_.empty()
-                                               : file.seen == listing_.files().at(file.name)
-                                                     && !matches_pattern(listing_.pattern(), file.name);
+    const auto is_unneeded =
+        file.name.empty() ? undecided_.empty()
+                          : file.seen == listing_.files().at(file.name) && !listing_.matches().contains(file.name);
     return file.is_drained && file.seen.modified_ns < since_ns_ && is_unneeded && surplus-- > 0;
   });
 }
@@ -241,7 +294,8 @@ bool followed_log::check(bool includes_rotated) {
     if (listing_.stamp_now(name) != stamp)
       throw outdated_listing{};
   for (auto& file : files_) {
-    if (!file.is_drained || !(includes_rotated || file.is_latest) || (file.name.empty() && !file.handle))
+    if (!file.is_drained || !(includes_rotated || file.is_latest) || (file.name.empty() && !file.handle)
+        || is_neighbour(file))
       continue;
     const auto stamp = file.handle ? file_stamp::of(file.handle->status()) : listing_.stamp_now(file.name);
     if (stamp.inode != file.next.inode)
@@ -251,6 +305,14 @@ bool followed_log::check(bool includes_rotated) {
   return !std::ranges::all_of(files_, &log_file::is_drained);
 }
 
+file_end followed_log::end_of(const log_file& file, std::int64_t now_ms) const {
+  const auto& options = listing_.options();
+  const auto quiet_ms = now_ms - file.changed_at_ms;
+  if (file.lacks_line_end && options.line_timeout_ms > 0)
+    return quiet_ms >= options.line_timeout_ms ? file_end::complete : file_end::growing;
+  return !options.starts_record || quiet_ms >= record_quiet_ms ? file_end::quiet : file_end::growing;
+}
+
 std::vector<std::string> followed_log::read_file(log_file& file, bool is_complete, std::int64_t now_ms) {
   const auto is_opened = !file.handle;
   const auto& content = is_opened ? file.handle.emplace(listing_.open(file.name)) : *file.handle;
@@ -258,10 +320,11 @@ std::vector<std::string> followed_log::read_file(log_file& file, bool is_complet
   const auto stamp = file_stamp::of(status);
   if (stamp != file.seen)
     file.changed_at_ms = now_ms;
-  const auto is_quiet = !listing_.options().starts_record || now_ms - file.changed_at_ms >= record_quiet_ms;
-  const auto end = is_complete || content.is_unpacked() || status.st_nlink == 0 ? file_end::complete
-                   : is_quiet                                                   ? file_end::quiet
-                                                                                : file_end::growing;
+  file.round_end = file.round_end.value_or(content.is_unpacked() ? INT64_MAX : stamp.size);
+  file.lacks_line_end =
+      !content.is_unpacked() && stamp.size > file.next.offset && content.read(stamp.size - 1, 1) != "\n";
+  const auto end =
+      is_complete || content.is_unpacked() || status.st_nlink == 0 ? file_end::complete : end_of(file, now_ms);
   const auto head = file.next.offset == 0 || file.head.offset == 0 ? first_line_end(content) : file.head;
   auto records = read_records(content, file.next.offset, listing_.options().starts_record, end);
   const auto next = content.mark(records.end_offset);
@@ -273,13 +336,15 @@ std::vector<std::string> followed_log::read_file(log_file& file, bool is_complet
   }
   file.seen = stamp;
   file.is_drained = records.values.empty() && end != file_end::growing;
-  if (!records.values.empty()) {
+  if (!records.values.empty() || file.next.offset > 0)
     file.head = head;
+  if (!records.values.empty()) {
     file.next = next;
     since_ns_ = file.name == name_ ? stamp.modified_ns : since_ns_;
   } else if (content.is_unpacked()) {
-    if (content.is_damaged())
-      listing_.report("lines of " + content.path() + " may be missing: the gzip file is incomplete or corrupt");
+    if (content.is_damaged() && !file.is_damaged)
+      listing_.options().warn(describe_damage(content.path()));
+    file.is_damaged = content.is_damaged();
     if (!file.name.empty())
       file.handle.reset();
   }
@@ -298,6 +363,28 @@ std::vector<std::string> followed_log::read(std::int64_t now_ms) {
       file->handle.reset();
   }
   return {};
+}
+
+void followed_log::start_round() {
+  for (auto& file : files_)
+    file.round_end = file.is_drained ? std::optional{file.next.offset} : std::nullopt;
+}
+
+bool followed_log::has_finished_round() const {
+  return std::ranges::all_of(files_, [](const log_file& file) {
+    return file.is_drained || file.next.offset >= file.round_end.value_or(INT64_MAX);
+  });
+}
+
+void followed_log::add_problems(std::vector<std::string>& problems, std::int64_t now_ms) const {
+  for (const auto& file : files_) {
+    const auto& name = file.name.empty() ? name_ : file.name;
+    if (file.is_damaged)
+      problems.push_back(describe_damage(listing_.path_of(name)));
+    else if (file.lacks_line_end && file.is_drained && now_ms - file.changed_at_ms >= unfinished_line_quiet_ms)
+      problems.push_back("the last line of " + listing_.path_of(name)
+                         + " has not been sent, because it has no line end; add one, or set options.line_timeout");
+  }
 }
 
 bool followed_log::is_unpacking() const {

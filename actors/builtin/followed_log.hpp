@@ -26,6 +26,12 @@ public:
   std::vector<std::string> read(std::int64_t now_ms);
   void close_files();
 
+  /// A round ends when all that the files had at the last check() has been read.
+  void start_round();
+  bool has_finished_round() const;
+  /// Adds what keeps the end of a file from being sent.
+  void add_problems(std::vector<std::string>& problems, std::int64_t now_ms) const;
+
   log_position position() const;
   bool has_files() const { return !files_.empty() || !undecided_.empty(); }
   /// Closing the file now would mean decompressing it again.
@@ -37,23 +43,33 @@ private:
     file_stamp seen{};
     std::optional<user_file> handle{};
     std::int64_t changed_at_ms = 0;
-    std::string copy_name{}; ///< of a deleted file, which is faster to finish than a compressed copy
+    std::string copy_name{};                 ///< of a deleted file, which is faster to finish than a compressed copy
+    std::optional<std::int64_t> round_end{}; ///< its size at the first read of the round
+    bool lacks_line_end = false;
+    bool is_damaged = false;
   };
 
   void move_to(log_file& file, const std::string& name);
   bool find_copy(log_file& file);
   bool keeps_missing(log_file& file, std::int64_t now_ms);
+  bool is_neighbour(const log_file& file) const;
   bool is_rotated(const std::string& name) const;
+  bool was_rotated_unseen(const std::string& dated) const;
+  void report_skipped_rotations();
   bool is_copy(std::string_view sample, bool is_compressed) const;
   void examine(const std::string& name, bool belongs);
   void skip(const std::string& name);
+  file_end end_of(const log_file& file, std::int64_t now_ms) const;
   std::vector<std::string> read_file(log_file& file, bool is_complete, std::int64_t now_ms);
 
   log_listing& listing_;
-  std::string name_;
+  std::string log_name_;
+  std::string name_; ///< of the file to which log_name_ leads
   std::int64_t since_ns_;
   bool predates_gzip_;
-  std::vector<log_file> files_; ///< oldest first
+  bool is_first_listing_ = true;
+  bool had_latest_file_ = false; ///< in the stored position
+  std::vector<log_file> files_;  ///< oldest first
   std::vector<log_file> new_files_;
   std::map<std::string, file_stamp> undecided_; ///< empty files, and copies of files that still exist
 };

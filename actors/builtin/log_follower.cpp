@@ -1,6 +1,7 @@
 #include "actors/builtin/log_follower.hpp"
 
 #include "actors/builtin/log_names.hpp"
+#include "actors/builtin/log_renaming.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -26,14 +27,21 @@ constexpr std::size_t open_logs_max = 32;
 } // namespace
 
 log_follower::log_follower(log_listing listing, const std::map<std::string, std::string>& positions)
-    : listing_(std::move(listing)) {
-  for (const auto& [name, text] : positions)
-    if (matches_pattern(listing_.pattern(), name)) {
-      const auto position = log_position::parse(text);
-      logs_.emplace(name, entry{{listing_, name, position}, text});
-      since_ns_ = std::max(since_ns_, position.since_ns);
-      is_first_start_ = false;
+    : listing_(std::move(listing)), stored_positions_(positions) {}
+
+void log_follower::resume_logs(progress& made) {
+  for (const auto& [name, former_name] : match_stored_logs(listing_, stored_positions_)) {
+    const auto& text = stored_positions_.at(former_name);
+    const auto position = log_position::parse(text);
+    logs_.emplace(name, entry{{listing_, name, position}, text});
+    if (name != former_name) {
+      made.positions[name] = text;
+      made.positions.emplace(former_name, std::nullopt);
     }
+    since_ns_ = std::max(since_ns_, position.since_ns);
+    is_first_start_ = false;
+  }
+  stored_positions_.clear();
   if (const auto& name = listing_.pattern(); !has_wildcard(name))
     logs_.emplace(name, entry{{listing_, name, {}}});
 }
@@ -58,18 +66,18 @@ void log_follower::store(const std::string& name, entry& one, progress& made) {
 
 void log_follower::find_new_files() {
   std::set<std::pair<std::size_t, std::string>> names; // app.log claims app.log.1 before that can become a log
-  for (const auto& [name, stamp] : listing_.files()) {
-    if (matches_pattern(listing_.pattern(), name))
-      names.emplace(name.size(), name);
-    if (is_first_start_)
+  for (const auto& [file, log] : listing_.matches())
+    names.emplace(log.size(), log);
+  if (is_first_start_)
+    for (const auto& [name, stamp] : listing_.files())
       since_ns_ = std::max(since_ns_, stamp.modified_ns + 1);
-  }
-  if (names.empty() && std::ranges::none_of(logs_, [](const auto& one) { return one.second.log.has_files(); }))
+  if (names.empty() && listing_.problems().empty()
+      && std::ranges::none_of(logs_, [](const auto& one) { return one.second.log.has_files(); }))
     listing_.report("no file matches " + listing_.path_of(listing_.pattern()) + "; waiting for one");
   for (const auto& [name, one] : logs_)
     names.emplace(name.size(), name);
   for (const auto& [size, name] : names) {
-    if (listing_.is_unclaimed(name))
+    if (listing_.is_unclaimed(listing_.file_of(name)))
       logs_.emplace(name, entry{{listing_, name, {{}, is_first_start_ ? 0 : since_ns_}}});
     if (logs_.contains(name))
       attempt(logs_.at(name), [&](followed_log& log) { log.find_new_files(is_first_start_); });
@@ -80,6 +88,7 @@ void log_follower::list(std::int64_t now_ms, progress& made) try {
   listed_at_ms_ = now_ms;
   list_after_ms_ = std::exchange(is_outdated_, false) ? second_listing_ms : idle_listing_ms;
   listing_.refresh(failed_listings_ >= failed_listings_max);
+  resume_logs(made);
   for (auto& [name, one] : logs_) {
     one.has_failed = false;
     attempt(one, &followed_log::find_by_inode);
@@ -104,6 +113,7 @@ void log_follower::list(std::int64_t now_ms, progress& made) try {
   is_first_start_ = false;
   failed_listings_ = 0;
   check(true);
+  start_round(now_ms);
 } catch (const outdated_listing&) {
   is_outdated_ = true;
   ++failed_listings_;
@@ -120,6 +130,15 @@ void log_follower::check(bool includes_rotated) {
     if (has_work && !std::exchange(one.is_queued, true))
       queue_.push_back(name);
   }
+}
+
+/// Rounds make progress even if some file has new lines at every check.
+void log_follower::start_round(std::int64_t now_ms) {
+  if (round_started_ms_ || is_outdated_)
+    return;
+  round_started_ms_ = now_ms;
+  for (auto& [name, one] : logs_)
+    one.log.start_round();
 }
 
 void log_follower::take_turn(std::int64_t now_ms, progress& made) {
@@ -154,14 +173,27 @@ log_follower::progress log_follower::read(std::int64_t now_ms) {
     checked_at_ms_ = now_ms;
     is_outdated_ = is_outdated_ || !listing_.is_current();
     check(++checks_ % checks_per_rotated_check == 0);
+    start_round(now_ms);
   }
   if (has_passed(listed_at_ms_,
                  std::ssize(listing_.files()) / files_listed_per_ms + (is_outdated_ ? 0 : list_after_ms_)))
     list(now_ms, made);
   for (std::size_t turns = 0; turns < open_logs_max && !queue_.empty() && made.size_bytes < progress_max_bytes; ++turns)
     take_turn(now_ms, made);
+  auto has_finished = [](const auto& one) { return one.second.has_failed || one.second.log.has_finished_round(); };
+  if (round_started_ms_ && std::ranges::all_of(logs_, has_finished))
+    reached_ms_ = *std::exchange(round_started_ms_, std::nullopt);
   made.wait_ms = !queue_.empty() ? 1 : is_outdated_ ? outdated_wait_ms : interval_ms;
   return made;
+}
+
+std::vector<std::string> log_follower::problems(std::int64_t now_ms) const {
+  std::vector<std::string> found{listing_.problems().begin(), listing_.problems().end()};
+  if (!listing_.last_gap().empty())
+    found.insert(found.begin(), listing_.last_gap() + " (`troupe actor restart` clears this)");
+  for (const auto& [name, one] : logs_)
+    one.log.add_problems(found, now_ms);
+  return found;
 }
 
 } // namespace troupe::builtin

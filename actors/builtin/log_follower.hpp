@@ -25,6 +25,10 @@ public:
 
   /// With wildcards, a log that cannot be read is reported and tried again. Without, the error is thrown.
   progress read(std::int64_t now_ms);
+  /// read() has returned every record that the readable files had at this time. 0 at first.
+  std::int64_t reached_ms() const { return reached_ms_; }
+  /// The last gap, and what currently keeps lines from being sent.
+  std::vector<std::string> problems(std::int64_t now_ms) const;
 
 private:
   struct entry {
@@ -35,6 +39,8 @@ private:
   };
 
   void attempt(entry& one, const std::function<void(followed_log&)>& step);
+  void resume_logs(progress& made);
+  void start_round(std::int64_t now_ms);
   void list(std::int64_t now_ms, progress& made);
   void find_new_files();
   void check(bool includes_rotated);
@@ -42,6 +48,7 @@ private:
   static void store(const std::string& name, entry& one, progress& made);
 
   log_listing listing_;
+  std::map<std::string, std::string> stored_positions_; ///< until the first listing
   std::map<std::string, entry> logs_;
   std::list<std::string> queue_;     ///< the logs that have work
   std::list<std::string> open_logs_; ///< most recently read first
@@ -53,6 +60,8 @@ private:
   std::int64_t list_after_ms_ = 0;
   std::int64_t checked_at_ms_ = 0;
   std::int64_t checks_ = 0;
+  std::optional<std::int64_t> round_started_ms_;
+  std::int64_t reached_ms_ = 0;
 };
 
 } // namespace troupe::builtin

@@ -10,6 +10,18 @@
 
 namespace troupe::builtin {
 
+namespace {
+
+/// Unlike canonical(), it also resolves a link whose target is missing, as it is during a rotation.
+std::filesystem::path final_link_target(std::filesystem::path path) {
+  constexpr auto links_max = 40;
+  for (auto links = 0; links < links_max && is_symlink(path); ++links)
+    path = weakly_canonical(path.parent_path() / read_symlink(path));
+  return path;
+}
+
+} // namespace
+
 file_stamp file_stamp::of(const struct stat& status) {
   return {status.st_dev, status.st_ino, status.st_size, status.st_mtim.tv_sec * 1'000'000'000 + status.st_mtim.tv_nsec,
           status.st_mode};
@@ -24,32 +36,95 @@ void log_listing::refresh(bool tolerates_changes) {
   files_.clear();
   names_.clear();
   claimed_.clear();
-  add_directory("");
+  matches_.clear();
+  targets_.clear();
+  matched_directories_.clear();
+  match_directory("", "");
+  while (!unfollowed_links_.empty()) // last, so that a file which also matches without a link keeps that name
+    follow_link(unfollowed_links_.extract(unfollowed_links_.begin()).value());
 }
 
-void log_listing::add_directory(const std::string& name) {
+const log_listing::directory& log_listing::add_directory(const std::string& name) {
   if (directories_.contains(name))
-    return;
-  auto& children = directories_.emplace(name, directory{stamp_now(name)}).first->second.children;
-  std::error_code problem;
-  for (const auto& entry : std::filesystem::directory_iterator{base_.directory().descriptor_path() / name, problem}) {
+    return directories_.at(name);
+  auto& added = directories_.emplace(name, directory{stamp_now(name)}).first->second;
+  for (const auto& entry :
+       std::filesystem::directory_iterator{base_.directory().descriptor_path() / name, added.error}) {
     auto child = name + entry.path().filename().string();
     if (auto stamp = stamp_now(child); S_ISDIR(stamp.mode)) {
-      children.push_back(child + '/');
+      added.children.push_back(child + '/');
+    } else if (S_ISLNK(stamp.mode)) {
+      added.links.push_back(child);
     } else if (stamp.mode != 0) {
       files_[child] = stamp;
       names_[stamp.inode].push_back(child);
     }
   }
-  if (problem && problem != std::errc::no_such_file_or_directory && matches_pattern(pattern_, name)) {
-    if (problem != std::errc::permission_denied) // its files must not count as deleted
-      throw std::system_error{problem, "cannot list " + path_of(name)};
-    report("cannot list " + path_of(name) + ": " + problem.message());
-  }
   options_.on_progress();
-  for (const auto& child : children)
-    if (matches_pattern(pattern_, child))
-      add_directory(child);
+  return added;
+}
+
+const log_listing::directory& log_listing::add_required_directory(const std::string& name) {
+  const auto& added = add_directory(name);
+  if (added.error == std::errc::permission_denied)
+    report("cannot list " + path_of(name) + ": " + added.error.message());
+  else if (added.error && added.error != std::errc::no_such_file_or_directory) // its files must not count as deleted
+    throw std::system_error{added.error, "cannot list " + path_of(name)};
+  return added;
+}
+
+void log_listing::match_directory(const std::string& path, const std::string& name) {
+  if (!matched_directories_.insert(name).second && pattern_.find("**") != pattern_.npos)
+    return; // links can form a cycle
+  targets_[path] = name;
+  const auto& listed = add_required_directory(name);
+  auto path_to = [&](const std::string& child) { return path + child.substr(name.size()); };
+  for (auto file = files_.lower_bound(name); file != files_.end() && file->first.starts_with(name); ++file)
+    if (directory_of(file->first) == name && matches_pattern(pattern_, path_to(file->first)))
+      matches_.emplace(file->first, path_to(file->first));
+  for (const auto& link : listed.links)
+    unfollowed_links_.insert(path_to(link));
+  for (const auto& child : listed.children)
+    if (matches_pattern(pattern_, path_to(child)))
+      match_directory(path_to(child), child);
+}
+
+void log_listing::follow_link(const std::string& path) {
+  std::error_code ignored;
+  std::filesystem::path target = path_of(file_of(path));
+  const auto leads_to_directory = is_directory(target, ignored);
+  if (!matches_pattern(pattern_, leads_to_directory ? path + '/' : path))
+    return;
+  try {
+    target = final_link_target(target);
+    if (leads_to_directory)
+      target /= "*";
+    locate(target);
+  } catch (const std::runtime_error& cause) {
+    return report(path_of(path) + " is a symbolic link that cannot be followed: " + cause.what());
+  }
+  const auto name = target.lexically_relative(base_.directory().path()).string();
+  if (leads_to_directory)
+    return match_directory(path + '/', directory_of(name));
+  targets_[path] = name;
+  add_required_directory(directory_of(name));
+  if (files_.contains(name))
+    matches_.emplace(name, path);
+}
+
+file_location log_listing::locate(const std::filesystem::path& file) const {
+  return {options_.allowed.empty() ? std::vector{base_.directory().path()} : options_.allowed, file};
+}
+
+std::string log_listing::file_of(const std::string& log) const {
+  for (const auto& start : {log, directory_of(log)})
+    if (const auto target = targets_.find(start); target != targets_.end())
+      return target->second + log.substr(start.size());
+  return log;
+}
+
+std::string log_listing::path_of(const std::string& name) const {
+  return (std::filesystem::path{base_.directory().path()} / name).lexically_normal();
 }
 
 void log_listing::add_directories_beside(const std::string& log) {
@@ -100,7 +175,9 @@ file_stamp log_listing::stamp_now(const std::string& name) const {
 }
 
 user_file log_listing::open(const std::string& name) const {
-  auto file = files_.contains(name) ? base_.open(name, O_RDONLY) : std::nullopt;
+  auto file = !files_.contains(name)    ? std::nullopt
+              : name.starts_with("../") ? locate(path_of(name)).open(std::string{file_name_of(name)}, O_RDONLY)
+                                        : base_.open(name, O_RDONLY);
   if (!file || file->status().st_ino != files_.at(name).inode)
     throw outdated_listing{};
   if (compressor_of(file->read(0, 3)) == "gzip")
@@ -112,6 +189,11 @@ user_file log_listing::open(const std::string& name) const {
 void log_listing::report(const std::string& problem) {
   if (problems_.insert(problem).second && !previous_problems_.contains(problem))
     options_.warn(problem);
+}
+
+void log_listing::report_gap(const std::string& file, const std::string& cause) {
+  last_gap_ = "lines of " + path_of(file) + " may be missing: " + cause;
+  options_.warn(last_gap_);
 }
 
 } // namespace troupe::builtin

@@ -1,4 +1,7 @@
 // The files in the directories of a pattern at one moment, and which of them a log has claimed.
+//
+// A log is named by the path that the pattern matches, which may contain symbolic links. A file is named by its path
+// without links, which may start with "../". So a linked log is followed through the rotations beside its target.
 #pragma once
 
 #include "actors/builtin/log_records.hpp"
@@ -12,6 +15,8 @@ struct follow_options {
   record_start starts_record{};
   std::function<void(const std::string&)> warn = [](const std::string&) {};
   std::function<void()> on_progress = [] {}; ///< called during long work
+  std::vector<std::string> allowed{};        ///< the directories into which links may lead; empty: that of the pattern
+  std::int64_t line_timeout_ms = 0;          ///< completes a last line without a line end; 0: never
 };
 
 /// All zero for a missing file.
@@ -43,6 +48,10 @@ public:
   void require_current() const;
 
   const std::map<std::string, file_stamp>& files() const { return files_; }
+  /// The files that the pattern matches, each with the name of its log.
+  const std::map<std::string, std::string>& matches() const { return matches_; }
+  /// The file that a log's name leads to, whether or not it exists.
+  std::string file_of(const std::string& log) const;
   std::vector<std::string> names_of(std::uint64_t inode) const;
   /// The unclaimed regular files that start with the log's stem, in its directory and the listed ones beside it.
   std::vector<std::string> relatives_of(const std::string& log) const;
@@ -56,27 +65,45 @@ public:
 
   const std::string& pattern() const { return pattern_; }
   const follow_options& options() const { return options_; }
-  std::string path_of(const std::string& name) const { return base_.directory().path() + '/' + name; }
+  std::string path_of(const std::string& name) const;
   /// Warns of a lasting problem, unless the previous listing had it too.
   void report(const std::string& problem);
+  const std::set<std::string>& problems() const { return problems_; }
+  /// Warns that lines may have been lost, which no later listing can undo.
+  void report_gap(const std::string& file, const std::string& cause);
+  const std::string& last_gap() const { return last_gap_; }
 
 private:
   struct directory {
     file_stamp stamp;
     std::vector<std::string> children{};
+    std::vector<std::string> links{};
+    std::error_code error{};
   };
 
-  void add_directory(const std::string& name);
+  const directory& add_directory(const std::string& name);
+  const directory& add_required_directory(const std::string& name);
+  /// `path` is how the pattern has reached the directory `name`.
+  void match_directory(const std::string& path, const std::string& name);
+  void follow_link(const std::string& path);
+  /// Throws std::runtime_error unless the file's directory exists and is allowed.
+  file_location locate(const std::filesystem::path& file) const;
 
   file_location base_;
   std::string pattern_;
   follow_options options_;
   std::map<std::string, directory> directories_;
   std::map<std::string, file_stamp> files_;
+  std::map<std::string, std::string> matches_;
+  std::map<std::string, std::string>
+      targets_; ///< the names of the matched directories and linked files, by their paths
+  std::set<std::string> matched_directories_;
+  std::set<std::string> unfollowed_links_;
   std::map<std::uint64_t, std::vector<std::string>> names_; ///< by inode
   std::set<std::pair<std::uint64_t, std::uint64_t>> claimed_;
   std::set<std::string> problems_;
   std::set<std::string> previous_problems_;
+  std::string last_gap_;
   bool tolerates_changes_ = false;
 };
 

@@ -10,8 +10,6 @@ namespace {
 
 bool is_name_digit(char c) { return c >= '0' && c <= '9'; }
 
-std::string_view file_name_of(std::string_view path) { return path.substr(path.rfind('/') + 1); }
-
 bool has_numbers_between(std::string_view name, std::string_view prefix, std::string_view suffix) {
   if (!name.starts_with(prefix) || !name.substr(prefix.size()).ends_with(suffix))
     return false;
@@ -43,6 +41,8 @@ bool matches_pattern(std::string_view pattern, std::string_view path) {
 
 std::string directory_of(std::string_view path) { return std::string{path.substr(0, path.rfind('/') + 1)}; }
 
+std::string_view file_name_of(std::string_view path) { return path.substr(path.rfind('/') + 1); }
+
 std::string_view stem_of(std::string_view path) {
   auto name = file_name_of(path);
   auto dot = name.rfind('.');
@@ -63,10 +63,22 @@ bool is_numbered_name(std::string_view log, std::string_view path) {
 }
 
 bool is_rotated_name(std::string_view log, std::string_view path) {
+  return directory_of(log) == directory_of(path) && is_numbered_name(log, path) && path.starts_with(log);
+}
+
+bool is_dated_name(std::string_view log, std::string_view path) {
   constexpr auto date_digits = 8;
   auto digits = [](std::string_view text) { return std::ranges::count_if(text, is_name_digit); };
-  return directory_of(log) == directory_of(path) && is_numbered_name(log, path)
-         && (path.starts_with(log) || digits(path) - digits(log) >= date_digits);
+  return directory_of(log) == directory_of(path) && is_numbered_name(log, path) && !path.starts_with(log)
+         && digits(path) - digits(log) >= date_digits;
+}
+
+std::string rotation_prefix(std::string_view log, std::string_view rotated) {
+  const auto name = file_name_of(rotated);
+  const auto shared = static_cast<std::size_t>(std::ranges::mismatch(name, file_name_of(log)).in1 - name.begin());
+  const auto separator = std::min(name.find_first_of(".-_", std::max<std::size_t>(shared, 1) - 1), name.size() - 1);
+  return directory_of(rotated).append(
+      name.substr(0, std::min(separator + 1, name.find_first_of("0123456789", shared))));
 }
 
 bool have_same_scheme(std::string_view first, std::string_view second) {

@@ -15,10 +15,16 @@ std::int64_t first_written_byte(const user_file& file) {
   return offset;
 }
 
+std::string describe_unreadable(const user_file& file, std::string_view format) {
+  return "cannot read " + file.path() + ": its format is " + std::string{format} + "; use UTF-8 text or gzip";
+}
+
 log_records read_records(const user_file& file, std::int64_t offset, const record_start& starts_record, file_end end) {
   constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
   if (offset == 0)
     offset = file.read(0, 3) == byte_order_mark ? 3 : first_written_byte(file);
+  else if (const auto edge = file.read(offset - 1, 3); edge.size() > 1 && edge[0] != '\n') // that line has been sent
+    offset += edge[1] == '\n' ? 1 : edge.ends_with("\r\n") ? 2 : 0;
   const auto data = file.read(offset, file_tail::line_max_bytes);
   const auto is_full = std::ssize(data) == file_tail::line_max_bytes;
   std::string_view rest = data;

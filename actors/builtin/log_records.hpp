@@ -23,6 +23,9 @@ struct log_records {
 /// A writer without O_APPEND continues at its old offset after a truncation, which leaves zeros in front.
 std::int64_t first_written_byte(const user_file& file);
 
+/// The error for a file in a format such as "zstd".
+std::string describe_unreadable(const user_file& file, std::string_view format);
+
 /// The complete records among the next file_tail::line_max_bytes. The lines of a record are joined by LF.
 log_records read_records(const user_file& file, std::int64_t offset, const record_start& starts_record, file_end end);
 

@@ -20,7 +20,9 @@ namespace {
 struct log_folder {
   fs::path root;
   std::string pattern = "app.log";
+  std::string base; ///< the directory of the pattern
   record_start starts_record;
+  std::int64_t line_timeout_ms = 0;
   std::map<std::string, std::string> positions;
   std::map<std::string, std::string> records; ///< by log, each followed by '|'
   std::string warnings;
@@ -58,7 +60,10 @@ struct log_folder {
   void step() {
     if (!follower)
       follower.emplace(
-          log_listing{{{root}, "x"}, pattern, {starts_record, [this](const auto& text) { warnings += text + '\n'; }}},
+          log_listing{
+              {{root}, base + "x"},
+              pattern,
+              {starts_record, [this](const auto& text) { warnings += text + '\n'; }, [] {}, {root}, line_timeout_ms}},
           positions);
     const auto made = follower->read(now_ms);
     for (const auto& [name, values] : made.records)
@@ -78,13 +83,27 @@ struct log_folder {
     auto taken = records.extract("app.log");
     return taken ? taken.mapped() : "";
   }
+  void link(const std::string& name, const fs::path& target) const {
+    fs::create_directories((root / name).parent_path());
+    fs::remove(root / name);
+    fs::create_symlink(target, root / name);
+  }
+  void follow(const std::string& directory, const std::string& files) {
+    base = directory;
+    pattern = files;
+    follower.reset();
+  }
+  bool has_one_problem(std::string_view text) const {
+    const auto problems = follower->problems(now_ms);
+    return problems.size() == 1 && problems.front().find(text) != text.npos;
+  }
   bool has_one_warning(std::string_view text) const {
     return std::ranges::count(warnings, '\n') == 1 && warnings.find(text) != text.npos;
   }
 };
 
 /// The follower runs or restarts between any two steps of the writer and of the rotation.
-void rotate_at_random(unsigned seed) {
+void rotate_at_random(unsigned seed, bool is_linked) {
   std::mt19937 random{seed};
   log_folder logs;
   logs.pattern = std::array{"app.log", "*.log", "app*"}[random() % 3];
@@ -111,6 +130,10 @@ void rotate_at_random(unsigned seed) {
     meanwhile();
   };
   fs::create_directory(logs.root / "old");
+  if (is_linked) {
+    logs.link("links/app.log", "../app.log");
+    logs.base = "links/";
+  }
   write("app.log");
   logs.step();
   for (auto number = 10; number < 23; ++number) {
@@ -143,7 +166,7 @@ void rotate_at_random(unsigned seed) {
   if (found != expected || !logs.records.empty() || !logs.warnings.empty()) {
     std::erase(found, '.');
     std::erase(expected, '.');
-    CAF_ERROR("seed " << seed << ", " << logs.pattern << " to " << rotated(10) << ", copies " << copies
+    CAF_ERROR("seed " << seed << ", " << logs.base << logs.pattern << " to " << rotated(10) << ", copies " << copies
                       << ", compresses " << compresses << ", other logs " << logs.records.size() << '\n'
                       << logs.warnings << found << '\n'
                       << expected);
@@ -153,8 +176,8 @@ void rotate_at_random(unsigned seed) {
 } // namespace
 
 CAF_TEST(every line is read once and in order under any rotation) {
-  for (unsigned seed = 1; seed <= 60; ++seed)
-    rotate_at_random(seed);
+  for (unsigned seed = 1; seed <= 90; ++seed)
+    rotate_at_random(seed, seed > 60);
 }
 
 CAF_TEST(patterns match as in a shell) {
@@ -185,7 +208,7 @@ CAF_TEST(a pattern follows logs as they come and go) {
   CAF_CHECK(has_one_warning("no file matches"));
 }
 
-CAF_TEST(a pattern follows no symbolic link and reads the other logs) {
+CAF_TEST(a pattern follows no link out of the allowed directories and reads the other logs) {
   log_folder outside;
   outside.append("secret.log", "secret\n");
   fs::create_symlink(outside.root / "secret.log", root / "link.log");
@@ -193,7 +216,159 @@ CAF_TEST(a pattern follows no symbolic link and reads the other logs) {
   pattern = "**/*.log";
   append("app.log", "1\n");
   CAF_CHECK_EQUAL(run(), "1|");
-  CAF_CHECK(records.empty() && has_one_warning("link.log is a symbolic link"));
+  CAF_CHECK(records.empty() && follower->problems(now_ms).size() == 2);
+  fs::remove(root / "folder");
+  run();
+  CAF_CHECK(has_one_problem("link.log is a symbolic link") && has_one_problem("file_directories"));
+}
+
+CAF_TEST(a file is read once however many links lead to it) {
+  append("logs/app.log", "1\n");
+  append("data/shop/web.log", "2\n");
+  link("logs/a.log", "app.log");
+  link("logs/loop", ".");
+  link("logs/self.log", "self.log");
+  link("logs/shop", root / "data/shop/");
+  link("logs/store", "shop");
+  follow("logs/", "**/*.log");
+  CAF_CHECK_EQUAL(run(), "1|");
+  CAF_CHECK(records.size() == 1 && records["shop/web.log"] == "2|");
+  CAF_CHECK(has_one_problem("self.log"));
+}
+
+CAF_TEST(a link may be pointed at the next file and back) {
+  append("blue", "1\n");
+  link("app.log", "blue");
+  CAF_CHECK_EQUAL(run(), "1|");
+  follower.reset();
+  append("blue", "2\n");
+  append("green", "3\n");
+  link("app.log", "green");
+  CAF_CHECK_EQUAL(run(), "2|3|");
+  link("app.log", "blue");
+  append("blue", "4\n");
+  CAF_CHECK_EQUAL(run() + warnings, "4|");
+}
+
+CAF_TEST(no change of the pattern repeats or loses a line) {
+  const std::vector<std::pair<std::string, std::string>> patterns{
+      {"shop/", "app.log"}, {"shop/", "app*"}, {"", "*/app.log"}, {"", "**/*.log"}, {"links/", "*.log"}};
+  for (const auto& first : patterns)
+    for (const auto& second : patterns)
+      for (const auto rotates : {false, true}) {
+        log_folder logs;
+        logs.append("app.log", "other\n");
+        logs.append("shop/app.log", "1\n");
+        logs.link("links/web.log", "../shop/app.log");
+        std::string found;
+        auto read_with = [&](const auto& chosen) {
+          logs.follow(chosen.first, chosen.second);
+          for (auto steps = 0; steps < 5; ++steps)
+            logs.step();
+          for (const auto& [name, lines] : std::exchange(logs.records, {}))
+            found += lines == "other|" ? "" : lines;
+        };
+        read_with(first);
+        logs.append("shop/app.log", "2\n");
+        if (rotates)
+          logs.rename("shop/app.log", "shop/app.log.1");
+        logs.append("shop/app.log", "3\n");
+        read_with(second);
+        logs.append("shop/app.log", "4\n");
+        read_with(first);
+        const auto change =
+            first.first + first.second + " to " + second.first + second.second + (rotates ? " rotated " : " ");
+        CAF_CHECK_EQUAL(change + found, change + "1|2|3|4|");
+      }
+}
+
+CAF_TEST(the dated files of another logger are never read) {
+  for (unsigned seed = 1; seed <= 40; ++seed) {
+    std::mt19937 random{seed};
+    log_folder logs;
+    auto day = 10;
+    auto write_neighbour = [&] { logs.append("app-2026-01-" + std::to_string(day) + ".log", "foreign\n"); };
+    if (seed % 2 == 0)
+      logs.append("app.log", "");
+    write_neighbour();
+    logs.step();
+    std::string expected;
+    for (auto turn = 0; turn < 20; ++turn) {
+      write_neighbour();
+      day += random() % 3 == 0 ? 1 : 0;
+      if (random() % 4 == 0) {
+        logs.append("app.log", std::to_string(turn) + '\n');
+        expected += std::to_string(turn) + '|';
+        if (random() % 2 == 0)
+          logs.rename("app.log", "app.log." + std::to_string(turn));
+      }
+      if (random() % 3 == 0)
+        logs.follower.reset();
+      else
+        logs.step();
+    }
+    CAF_CHECK_EQUAL(logs.run(), expected);
+  }
+}
+
+CAF_TEST(an empty log may be rotated to dated names during an outage) {
+  append("app-2026-01-29.log", "earlier\n");
+  append("app.log", "");
+  CAF_CHECK_EQUAL(run(), "");
+  follower.reset();
+  append("app-2026-01-30.log", "1\n");
+  append("app-2026-01-31.log", "2\n");
+  append("app.log", "3\n");
+  CAF_CHECK_EQUAL(run() + warnings, "1|2|3|");
+}
+
+CAF_TEST(a skipped file that looks rotated is reported) {
+  append("app.log", "1\n");
+  CAF_CHECK_EQUAL(run(), "1|");
+  follower.reset();
+  rename("app.log", "app.log.monday");
+  append("app.log.tuesday", "2\n");
+  append("app-error.log", "foreign\n");
+  append("app.log", "3\n");
+  CAF_CHECK_EQUAL(run(), "3|");
+  CAF_CHECK(has_one_warning("app.log.tuesday") && has_one_problem("app.log.tuesday"));
+}
+
+CAF_TEST(a last line without a line end is reported or sent after its timeout) {
+  append("app.log", "1\n2");
+  CAF_CHECK(run(5'000) == "1|" && follower->problems(now_ms).empty());
+  CAF_CHECK(run().empty() && has_one_problem("no line end"));
+  line_timeout_ms = 5'000;
+  follower.reset();
+  CAF_CHECK_EQUAL(run(4'000), "");
+  CAF_CHECK(run() == "2|" && follower->problems(now_ms).empty());
+  append("app.log", "\r\n");
+  CAF_CHECK(run().empty() && follower->problems(now_ms).empty());
+  append("app.log", "\n3\n");
+  CAF_CHECK_EQUAL(run(), "|3|");
+}
+
+CAF_TEST(progress keeps up with busy files and passes no unsent record) {
+  pattern = "*.log";
+  starts_record = [](std::string_view) { return true; };
+  std::mt19937 random{1};
+  std::map<std::string, std::vector<std::int64_t>> written_ms;
+  for (const auto* name : {"0.log", "1.log", "2.log"})
+    append(name, "");
+  for (auto turn = 0; turn < 200; ++turn) {
+    for (const auto& name : {std::string{"app.log"}, std::to_string(random() % 3) + ".log"}) {
+      append(name, "line\n");
+      written_ms[name].push_back(now_ms);
+    }
+    step();
+    now_ms += 50;
+    for (const auto& [name, times] : written_ms)
+      CAF_REQUIRE(std::ranges::count(records[name], '|')
+                  >= std::ranges::upper_bound(times, follower->reached_ms()) - times.begin());
+  }
+  CAF_CHECK(now_ms - follower->reached_ms() < 3'000);
+  run(3'000);
+  CAF_CHECK(now_ms - follower->reached_ms() <= 100);
 }
 
 CAF_TEST(neighbours and earlier rotations are not read) {
@@ -295,7 +470,7 @@ CAF_TEST(a large gzip file is resumed and a damaged one reported) {
   std::ranges::replace(text, '\n', '|');
   CAF_CHECK(records["whole.gz"] == text);
   CAF_CHECK(records["half.gz"].size() > 1'000'000 && text.starts_with(records["half.gz"]));
-  CAF_CHECK(has_one_warning("half.gz may be missing"));
+  CAF_CHECK(has_one_warning("half.gz may be missing") && has_one_problem("half.gz"));
 }
 
 CAF_TEST(a record of several lines waits for its end) {

@@ -1,0 +1,12 @@
+// Finds the stored logs after a change of the pattern. A wider pattern can turn app.log into shop/app.log.
+#pragma once
+
+#include "actors/builtin/log_listing.hpp"
+
+namespace troupe::builtin {
+
+/// For each log that has one of the `positions`, the name under which it is stored. May throw outdated_listing.
+std::map<std::string, std::string> match_stored_logs(const log_listing& listing,
+                                                     const std::map<std::string, std::string>& positions);
+
+} // namespace troupe::builtin
