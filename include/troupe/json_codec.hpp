@@ -2,10 +2,12 @@
 //
 //     TROUPE_JSON(order, customer, amount)
 //
-// json_codec<T> works for every type that nlohmann::json converts.
+// json_codec<T> works for every type that nlohmann::json converts. A number that does not fit its field is a
+// decode_error: 19.99 is no int.
 #pragma once
 
 #include <troupe/codec.hpp>
+#include <troupe/json_numbers.hpp>
 
 #include <map>
 
@@ -56,7 +58,14 @@ struct json_codec {
       return true;
     };
     try {
-      return nlohmann::json::parse(data, limit_depth).template get<T>();
+      // Parsing is faster without a callback.
+      auto document =
+          std::ssize(data) > depth_max ? nlohmann::json::parse(data, limit_depth) : nlohmann::json::parse(data);
+      auto value = document.template get<T>();
+      if constexpr (std::is_constructible_v<nlohmann::json, const T&> && !std::is_same_v<T, nlohmann::json>)
+        if (const auto problem = detail::find_narrowed_number(std::move(document), value); !problem.empty())
+          throw decode_error{"JSON", data, problem};
+      return value;
     } catch (const nlohmann::json::exception& thrown) {
       throw decode_error{"JSON", data, thrown.what()};
     }

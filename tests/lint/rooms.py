@@ -70,7 +70,7 @@ ROOMS = {
     "actors/client": ["actors/interface", "actors/scheduler", "runtime/base", "runtime/record", "runtime/metadata",
                       "actors/supervision", "actors/remote", "runtime/client", "runtime/wire"],
     "actors/remote": ["actors/scheduler", "actors/supervision", "runtime/client", "runtime/security", "runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/metadata"],
-    "actors/admin": ["actors/operations", "actors/registry:gateway", "runtime/registry", "runtime/schema", "runtime/schema_client",
+    "actors/admin": ["actors/application:open_windows", "actors/operations", "actors/registry:gateway", "runtime/registry", "runtime/schema", "runtime/schema_client",
                      "runtime/mirror:report/", "runtime/tier:tier_board", "runtime/directories", "actors/admin_client", "actors/application:public", "actors/remote", "runtime/client", "runtime/security", "runtime/topology", "runtime/wire",
                      "runtime/worker", "actors/security", "runtime/net", "actors/supervision", "config", "actors/http", "actors/interface", "runtime/base", "runtime/record", "runtime/metadata", "runtime/metrics"],
     "actors/admin_client": ["runtime/mirror:report/", "runtime/metadata", "runtime/worker",
@@ -98,7 +98,7 @@ ROOMS = {
     "actors/simulated": ["actors/interface", "runtime/base", "runtime/replication:replica_messages"],
     "actors/testing": ["*"],
     "cli": ["actors/security:declared_acls", "actors/operations", "runtime/directories", "actors/application:public", "actors/application:actor_moves", "actors/application:actor_replay",
-            "actors/application:open_calls",
+            "actors/application:actor_windows", "actors/application:open_calls", "actors/application:open_windows",
             "actors/worker", "actors/node", "actors/admin_client", "actors/client:public", "actors/remote:public", "runtime/client:public", "runtime/base",
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
                             "runtime/metrics", "config", "actors/builtin", "runtime/recovery", "runtime/topology", "runtime/worker",
@@ -115,12 +115,12 @@ PUBLIC = {
     "actors/admin_client": ["admin", "security_admin"],
     "actors/remote": ["kafka_request", "remote_cluster"],
     "actors/node": ["embedded_node"],
-    "actors/worker": ["actor_handler", "application", "boost_codec", "context", "entity", "handler", "join", "json_codec", "store", "table", "timer",
+    "actors/worker": ["actor_handler", "application", "boost_codec", "context", "entity", "handler", "join", "json_codec", "json_numbers", "store", "table", "timer",
                       "windows"],
     "runtime/worker": ["codec", "entity_ref", "message", "messages", "task"],
-    "actors/application": ["actor_calls", "cluster", "entity_request", "troupe"],
+    "actors/application": ["actor_calls", "cluster", "entity_request", "test_handler", "troupe"],
     "actors/typed_records": ["avro_codec", "json_optional", "json_schema_codec", "protobuf_codec", "schema_codec"],
-    "actors/testing": ["test_cluster", "test_handler", "test_node"],
+    "actors/testing": ["test_cluster", "test_node"],
 }
 
 # What no public header may include, directly or not.

@@ -1,0 +1,76 @@
+#define CAF_SUITE json_numbers
+
+#include <troupe/json_codec.hpp>
+
+#include "caf/test/unit_test.hpp"
+
+#include <random>
+
+using namespace troupe;
+
+namespace {
+
+template <class T>
+std::string json_error(const std::string& text) {
+  try {
+    json_codec<T>::decode(text);
+    return {};
+  } catch (const decode_error& thrown) {
+    return thrown.what();
+  }
+}
+
+template <class T>
+void check_integer(std::int64_t number) {
+  const auto text = std::to_string(number);
+  if (json_error<T>(text).empty() != std::in_range<T>(number))
+    CAF_ERROR(text << " in " << sizeof(T) << " bytes");
+  if (number / (1LL << 50) == 0
+      && (json_error<T>(text + ".0").empty() != std::in_range<T>(number) || json_error<T>(text + ".5").empty()))
+    CAF_ERROR(text << " with a fraction in " << sizeof(T) << " bytes");
+}
+
+struct basket {
+  std::set<int> sizes;
+  std::map<std::string, std::int64_t> cents;
+  float weight = 0;
+};
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(basket, sizes, cents, weight)
+
+/// Reads euros, writes cents, and ignores the id that it is given.
+struct converted {
+  long cents = 0;
+};
+void to_json(nlohmann::json& out, const converted& value) { out = {{"id", 0}, {"price", value.cents}}; }
+void from_json(const nlohmann::json& in, converted& value) {
+  value.cents = std::lround(in.at("price").get<double>() * 100);
+}
+
+} // namespace
+
+CAF_TEST(an integer field takes exactly the numbers that it can hold) {
+  std::mt19937_64 random{1};
+  for (auto shift = 0; shift < 640; ++shift) {
+    const auto number = static_cast<std::int64_t>(random()) >> (shift % 64);
+    check_integer<std::int8_t>(number);
+    check_integer<std::uint16_t>(number);
+    check_integer<std::int32_t>(number);
+    check_integer<std::uint32_t>(number);
+    check_integer<std::int64_t>(number);
+    check_integer<std::uint64_t>(number);
+  }
+  for (const auto* text : {"9223372036854775808", "18446744073709551616", "1e30", "-1e30", "1e-3"})
+    CAF_CHECK(!json_error<std::int64_t>(text).empty());
+}
+
+CAF_TEST(nested numbers are checked and named) {
+  CAF_CHECK(json_error<basket>(R"({"cents":{"tea":19.99}})").find("19.99 does not fit the type of value.cents.tea")
+            != std::string::npos);
+  CAF_CHECK(!json_error<basket>(R"({"sizes":[2.5,1]})").empty());
+  CAF_CHECK(!json_error<basket>(R"({"weight":1e300})").empty());
+}
+
+CAF_TEST(reordering and rounding and handwritten conversions are no errors) {
+  CAF_CHECK_EQUAL(json_error<basket>(R"({"sizes":[257,1,1,2e3],"weight":0.1,"unknown":0.5})"), "");
+  CAF_CHECK_EQUAL(json_error<converted>(R"({"id":256,"price":19.99})"), "");
+}
