@@ -8,6 +8,7 @@
 #include "cli/help/help_format.hpp"
 #include "cli/help/kafka_spellings.hpp"
 #include "cli/kafka_tools/kafka_tools.hpp"
+#include "cli/try/try_command.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -73,6 +74,7 @@ void add_all_commands(CLI::App& app, invocation& chosen) {
   add_node_command(app, chosen);
   add_up_command(app, chosen);
   add_topology_commands(app, chosen);
+  add_try_command(app, chosen);
   add_actor_commands(app, chosen);
   add_cluster_commands(app, chosen);
   add_status_command(app, chosen);

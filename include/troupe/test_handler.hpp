@@ -6,7 +6,7 @@
 //     auto told = accounts.sent("auditor");
 //
 // Time is virtual. If the handler throws, its call is discarded and the exception reaches the test. The definition's
-// `outputs` also name the actors that the handler may tell. For tables, schemas and failures, use a test_cluster.
+// `outputs` also name the actors that the handler may tell. For schemas and failures, use a test_cluster.
 #pragma once
 
 #include <troupe/troupe.hpp>
@@ -26,10 +26,17 @@ struct made_call {
   }
 };
 
+struct test_handler_options {
+  std::int64_t start_ms = 1'800'000'000'000; ///< of the virtual clock
+  bool is_import = false;                    ///< records do not move the watermark, so none is late
+  std::vector<actor_definition> actors{};    ///< further actors that the handler may tell
+};
+
 class test_handler {
 public:
   /// Calls start(). Without `name` and `inputs`, both are "tested".
   explicit test_handler(const handler_type& type, actor_definition definition = {});
+  test_handler(const handler_type& type, actor_definition definition, const test_handler_options& options);
   test_handler(test_handler&& other) noexcept;
   ~test_handler();
 
@@ -38,7 +45,7 @@ public:
     return test_handler{application{}.add_entity<T>("tested").types().at("tested"), std::move(definition)};
   }
 
-  /// A record of any input, followed by flush().
+  /// A record of any input, followed by flush(), or a row of one of the `tables`.
   void handle(std::string_view topic, const outgoing_message& record);
 
   /// To the first input. `options.timeout` is not used.
@@ -73,9 +80,13 @@ public:
   std::optional<Value> get(const Key& key, std::string_view store = "state") const {
     return decoded<Value>(find(store, encoded(key)));
   }
+  /// Encoded and sorted.
+  std::vector<std::string> keys(std::string_view store = "state") const;
 
   /// Fires the timers that come due.
   void advance(std::chrono::milliseconds time);
+  /// Closes all open windows, and fires the event timers before them.
+  void close_windows();
 
 private:
   class parts;

@@ -9,23 +9,30 @@ namespace troupe::testing {
 
 namespace {
 
-constexpr std::int64_t test_handler_start_ms = 1'800'000'000'000;
-
 struct stepped_clock final : clock_port {
-  timestamp_ms wall() const override { return timestamp_ms{test_handler_start_ms + elapsed_ms}; }
+  explicit stepped_clock(std::int64_t wall_ms) : start_ms(wall_ms) {}
+  timestamp_ms wall() const override { return timestamp_ms{start_ms + elapsed_ms}; }
   std::int64_t monotonic_ns() const override { return elapsed_ms * ns_per_ms; }
 
+  std::int64_t start_ms;
   std::int64_t elapsed_ms = 0;
 };
 
+using test_tables = std::map<std::string, std::shared_ptr<worker::shared_table>, std::less<>>;
+
+/// Also creates the `tables` of the definition.
 worker::call_settings test_call_settings(const handler_type& type, actor_definition definition,
-                                         const clock_port& clock) {
+                                         const test_handler_options& options, const clock_port& clock,
+                                         test_tables& tables) {
   if (definition.name.empty())
     definition.name = "tested";
   if (definition.inputs.empty())
     definition.inputs = {definition.name};
   definition.guarantee = actor_guarantee::exactly_once; // nothing can repeat here
   worker::actor_directory::inputs_by_actor inputs{{definition.name, definition.inputs.front()}};
+  for (const auto& actor : options.actors)
+    if (!actor.inputs.empty())
+      inputs.emplace(actor.name, actor.inputs.front());
   for (const auto& output : definition.outputs)
     inputs.emplace(output, output);
   const auto directory = std::make_shared<worker::actor_directory>();
@@ -34,6 +41,8 @@ worker::call_settings test_call_settings(const handler_type& type, actor_definit
   settings.actors = directory;
   settings.is_entity = type.traits().is_entity;
   settings.idempotency_ms = worker::bounded_delay(type.traits().idempotency_retention).count();
+  for (const auto& topic : settings.definition.tables)
+    settings.tables.push_back(tables[topic] = std::make_shared<worker::shared_table>(topic, SIZE_MAX));
   return settings;
 }
 
@@ -41,16 +50,24 @@ worker::call_settings test_call_settings(const handler_type& type, actor_definit
 
 class test_handler::parts {
 public:
-  parts(const handler_type& type, actor_definition definition)
-      : state_(std::make_shared<worker::call_state>(test_call_settings(type, std::move(definition), clock_))),
-        traits_(type.traits()), handler_(type.create()) {
+  parts(const handler_type& type, actor_definition definition, const test_handler_options& options)
+      : clock_(options.start_ms), state_(std::make_shared<worker::call_state>(
+                                      test_call_settings(type, std::move(definition), options, clock_, tables_))),
+        traits_(type.traits()), handler_(type.create()), has_other_actors_(!options.actors.empty()) {
+    state_->times.set_progress(INT64_MAX, options.is_import);
     stored_.adopt(*handler_);
     call([this] { handler_->start(context_); });
   }
 
   void handle(std::string_view topic, outgoing_message record) {
+    if (const auto table = tables_.find(topic); table != tables_.end()) {
+      (void)table->second->apply(to_batch(topic, worker::to_record(record))); // it has no limit
+      ++next_offset_;
+      if (std::ranges::count(state_->settings.definition.inputs, topic) == 0)
+        return;
+    }
     std::string new_key;
-    if (traits_.repartitions)
+    if (traits_.repartitions && (record.key || !traits_.keeps_keyless_records))
       if (const auto input = to_message(topic, worker::to_record(record)); !worker::ask_id(*state_, input))
         record.key = new_key = handler_->key_of(input);
     const auto input = to_message(topic, worker::to_record(record));
@@ -59,6 +76,8 @@ public:
     std::int64_t time_ms = 0;
     call([&] { time_ms = stored_.observe(input, arrived); });
     fire({worker::handler_step::kind::records});
+    if (new_key == detail::excluded_key)
+      return stored_.end_step();
     call([&] {
       stored_.observe(input, arrived); // the calls of timers have ended what it has begun
       const auto kind = stored_.begin_record(input, time_ms);
@@ -89,7 +108,7 @@ public:
 
   void advance(std::chrono::milliseconds time) {
     for (const auto end_ms = clock_.elapsed_ms + time.count(); clock_.elapsed_ms < end_ms;) {
-      const auto stored_ms = state_->times.wall_due_ms().value_or(INT64_MAX) - test_handler_start_ms;
+      const auto stored_ms = state_->times.wall_due_ms().value_or(INT64_MAX) - clock_.start_ms;
       const auto due_ms = std::min({end_ms, stored_ms, state_->timers.next_due_ms().value_or(INT64_MAX)});
       clock_.elapsed_ms = std::max(clock_.elapsed_ms + 1, due_ms);
       while (const auto action = state_->timers.pop(clock_.elapsed_ms))
@@ -98,6 +117,20 @@ public:
     }
     call([this] { handler_->flush(context_); });
   }
+
+  void close_windows() {
+    std::int64_t last_ms = 0;
+    for (const auto* table : state_->stores.reserved_tables())
+      if (table->name().starts_with(worker::window_table_prefix))
+        for (const auto& key : table->sorted_keys())
+          last_ms = std::max(last_ms, worker::read_time(*table->find(key)));
+    if (last_ms > state_->times.watermark().value_or(INT64_MAX))
+      call([&] { state_->times.set_watermark(last_ms); });
+    fire({worker::handler_step::kind::records});
+    call([this] { handler_->flush(context_); });
+  }
+
+  std::vector<std::string> keys(std::string_view store) const { return state_->stores.table(store).sorted_keys(); }
 
   std::optional<std::string> find(std::string_view store, std::string_view key) const {
     const auto* value = state_->stores.table(store).find(key);
@@ -123,19 +156,24 @@ public:
   }
 
   std::vector<message> take_sent(const std::string& output) {
-    if (!state_->settings.definition.outputs.empty() && !state_->settings.actors->input_of(output))
+    const auto& definition = state_->settings.definition;
+    if (output == definition.dead_letter_topic
+        || (has_other_actors_ && std::ranges::count(definition.outputs, output) > 0))
+      return std::exchange(sent_[output], {});
+    if (!definition.outputs.empty() && !state_->settings.actors->input_of(output))
       throw std::invalid_argument{"'" + output + "' is not among the handler's outputs"};
     return std::exchange(sent_[state_->settings.actors->input_of(output).value_or(output)], {});
   }
   std::vector<std::string> take_replies() { return std::exchange(replies_, {}); }
 
 private:
-  message to_message(std::string_view topic, client::new_record record) const {
+  client::record_batch to_batch(std::string_view topic, client::new_record record) const {
     if (record.timestamp == no_timestamp)
       record.timestamp = clock_.wall();
-    return worker::batch_cursor{
-        client::make_batch(std::string{topic}, partition_id{0}, offset{next_offset_}, {std::move(record)}).value()}
-        .current();
+    return client::make_batch(std::string{topic}, partition_id{0}, offset{next_offset_}, {std::move(record)}).value();
+  }
+  message to_message(std::string_view topic, client::new_record record) const {
+    return worker::batch_cursor{to_batch(topic, std::move(record))}.current();
   }
 
   void fire(worker::handler_step step) {
@@ -163,11 +201,13 @@ private:
   }
 
   stepped_clock clock_;
+  test_tables tables_;
   std::shared_ptr<worker::call_state> state_;
   context context_{state_};
   worker::stored_calls stored_{*state_, context_};
   handler_traits traits_;
   std::unique_ptr<detail::any_handler> handler_;
+  bool has_other_actors_; ///< then `outputs` are topics, even if an actor has the same name
   std::int64_t next_offset_ = 0;
   std::map<std::string, std::vector<message>> sent_;
   std::vector<std::string> open_asks_;
@@ -175,7 +215,9 @@ private:
 };
 
 test_handler::test_handler(const handler_type& type, actor_definition definition)
-    : parts_(std::make_unique<parts>(type, std::move(definition))) {}
+    : test_handler(type, std::move(definition), {}) {}
+test_handler::test_handler(const handler_type& type, actor_definition definition, const test_handler_options& options)
+    : parts_(std::make_unique<parts>(type, std::move(definition), options)) {}
 test_handler::test_handler(test_handler&& other) noexcept = default;
 test_handler::~test_handler() = default;
 
@@ -183,6 +225,8 @@ void test_handler::handle(std::string_view topic, const outgoing_message& record
 std::vector<std::string> test_handler::replies() { return parts_->take_replies(); }
 std::vector<message> test_handler::sent(const std::string& output) { return parts_->take_sent(output); }
 void test_handler::advance(std::chrono::milliseconds time) { parts_->advance(time); }
+void test_handler::close_windows() { parts_->close_windows(); }
+std::vector<std::string> test_handler::keys(std::string_view store) const { return parts_->keys(store); }
 
 std::optional<std::string> test_handler::send(std::string_view key, std::string_view value, std::string_view type,
                                               const ask_options& options, bool wants_reply) {

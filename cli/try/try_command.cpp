@@ -1,0 +1,217 @@
+#include "cli/try/try_command.hpp"
+
+#include "actors/builtin/builtin_actors.hpp"
+#include "actors/builtin/file_source.hpp"
+#include "cli/common/json.hpp"
+#include "cli/config/cluster_file.hpp"
+#include "cli/consume/record_format.hpp"
+#include "cli/produce/input_format.hpp"
+#include "cli/program.hpp"
+#include "cli/topology/file_arguments.hpp"
+#include "cli/try/local_topology.hpp"
+#include "cli/try/sample_file.hpp"
+#include "runtime/base/clock.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
+
+#include <unistd.h>
+
+namespace troupe::command {
+
+namespace {
+
+/// The built-in types that use nothing but topics and their own state.
+constexpr std::array<std::string_view, 3> types_without_io{"aggregate", "copy", "delay"};
+
+struct try_arguments {
+  std::string file;
+  config::topology_request request;
+  std::vector<std::string> samples;
+  std::string topic;
+  input_format format;
+  std::int64_t limit = 10'000;
+  bool is_json = false;
+};
+
+/// Where the sample enters the topology.
+struct sample_target {
+  std::vector<std::string> topics;
+  const actor_definition* source = nullptr; ///< the file_source whose files the sample replaces
+};
+
+application types_to_try(const config::topology& file) {
+  application builtin_types;
+  add_builtin_actors(builtin_types, file.nodes.front());
+  application chosen;
+  for (const auto& [name, type] : builtin_types.types())
+    if (std::ranges::count(types_without_io, name) > 0 && !program_types().types().contains(name))
+      chosen.add(name, type);
+  return chosen;
+}
+
+result<sample_target> find_sample_target(const std::vector<actor_definition>& actors, const application& types,
+                                         const std::string& topic) {
+  std::set<std::string> inputs;
+  std::set<std::string> written;
+  std::vector<sample_target> targets;
+  for (const auto& actor : actors) {
+    written.insert(actor.outputs.begin(), actor.outputs.end());
+    written.insert(actor.dead_letter_topic);
+    if (types.types().contains(actor.type))
+      inputs.insert(actor.inputs.begin(), actor.inputs.end());
+    if (actor.type != "file_source")
+      continue;
+    inputs.insert(actor.outputs.begin(), actor.outputs.end());
+    if (topic.empty() || std::ranges::count(actor.outputs, topic) > 0)
+      targets.push_back({actor.outputs, &actor});
+  }
+  for (const auto& input : inputs)
+    if (topic.empty() ? !written.contains(input) : input == topic)
+      targets.push_back({{input}});
+  if (inputs.empty())
+    return fail(errc::invalid_argument, "the topology has no actor to try; the types that can be tried are "
+                                            + strings::join(types_without_io, ", ") + " and file_source");
+  auto is_another = [&](const sample_target& one) { return one.topics != targets.front().topics; };
+  if (targets.empty() || (topic.empty() && std::ranges::any_of(targets, is_another)))
+    return fail(errc::invalid_argument,
+                "choose the topic that gets the sample with --topic: " + strings::join(inputs, ", "));
+  return targets.front();
+}
+
+void write_sample(const try_arguments& arguments, const std::string& path, const sample_target& target,
+                  local_topology& actors, const streams& to) {
+  const auto is_log =
+      target.source && arguments.format.kind == input_kind::lines && arguments.format.key_separator.empty();
+  const auto source =
+      is_log ? builtin::file_source_options::of(target.source->options) : builtin::file_source_options{};
+  const auto key = source.key.value_or(path == "-" ? "stdin" : std::filesystem::path{path}.filename().string());
+  std::int64_t count = 0;
+  read_sample(path, source.starts_record, [&](const std::string& text, const std::string& place) {
+    if (arguments.format.is_filler(text))
+      return true;
+    if (++count > arguments.limit) {
+      report(to, "stopped before " + place + "; raise --limit to read more records");
+      return false;
+    }
+    auto record = arguments.format.parse(text);
+    if (!record)
+      throw std::runtime_error{place + ": " + record.error().detail};
+    if (is_log && !key.empty())
+      record->key = bytes::copy_of(key);
+    for (const auto& topic : target.topics)
+      actors.write(topic, *record, place);
+    return true;
+  });
+}
+
+std::string tried_entry_line(json line, const local_topology::entry& entry) {
+  set_bytes(line, "key", entry.key);
+  set_bytes(line, "value", entry.value);
+  return to_line(std::move(line));
+}
+
+void print_tried_entries(const std::string& kind, const std::string& name,
+                         const std::vector<local_topology::entry>& entries, bool is_json, std::ostream& out) {
+  if (!is_json)
+    out << kind << ' ' << name << " (" << entries.size() << ")\n";
+  for (const auto& entry : entries)
+    if (is_json)
+      out << tried_entry_line({{kind, name}}, entry);
+    else
+      out << "  " << (entry.key ? printable(*entry.key) + "  " : "") << printable(entry.value.value_or("(null)"))
+          << '\n';
+}
+
+void print_tried_failures(const std::vector<local_topology::failure>& failures, bool is_json, std::ostream& out) {
+  if (!is_json)
+    out << "failures (" << failures.size() << ")\n";
+  for (const auto& one : failures)
+    if (is_json)
+      out << tried_entry_line({{"actor", one.actor}, {"at", one.origin}, {"error", one.error}}, one.record);
+    else
+      out << "  " << printable(one.origin) << ": actor " << one.actor << ": " << printable(one.error) << '\n';
+}
+
+int print_trial(const config::topology& file, const local_topology& actors, bool is_json, const streams& to) {
+  std::set<std::string> printed;
+  auto print_topic = [&](const std::string& name) {
+    if (actors.topics().contains(name) && printed.insert(name).second)
+      print_tried_entries("topic", name, actors.topics().at(name), is_json, to.out);
+  };
+  for (const auto& topic : file.topics) // in the order of the file
+    print_topic(topic.name);
+  for (const auto& [name, records] : actors.topics())
+    print_topic(name);
+  for (const auto& [name, entries] : actors.states())
+    print_tried_entries("state", name, entries, is_json, to.out);
+  print_tried_failures(actors.failures(), is_json, to.out);
+  for (const auto& one : actors.failures())
+    if (one.dead_letter_topic.empty())
+      return report(to, "actor " + one.actor + " has no dead_letter_topic, so in a cluster it would not get past "
+                            + one.origin);
+  return exit_done;
+}
+
+int try_topology(const try_arguments& arguments, const streams& to) try {
+  const auto file = load_cluster_file(arguments.file, arguments.request);
+  if (!file) {
+    report(to, file.error());
+    return exit_usage;
+  }
+  report_warnings(to, *file);
+  const auto types = types_to_try(*file);
+  std::vector<actor_definition> definitions;
+  for (const auto& actor : file->actors)
+    definitions.push_back(actor.definition);
+  const auto target = find_sample_target(definitions, types, arguments.topic);
+  if (!target)
+    return report_usage(to, target.error());
+  for (const auto& actor : definitions)
+    if (!types.types().contains(actor.type) && &actor != target->source)
+      report(to, "skipping actor " + actor.name + ", because the type " + actor.type + " may use files or the network");
+  if (arguments.samples.empty() && ::isatty(STDIN_FILENO) != 0)
+    report(to, "reading the sample from the terminal; end it with Ctrl-D");
+  local_topology actors{definitions, types, system_clock{}.wall().value()};
+  for (const auto& path : arguments.samples.empty() ? std::vector<std::string>{"-"} : arguments.samples)
+    write_sample(arguments, path, *target, actors, to);
+  actors.finish();
+  return print_trial(*file, actors, arguments.is_json, to);
+} catch (const std::exception& thrown) {
+  return report(to, thrown.what());
+}
+
+} // namespace
+
+void add_try_command(CLI::App& app, invocation& chosen) {
+  static const std::map<std::string, input_kind> formats{{"lines", input_kind::lines},
+                                                         {"json", input_kind::json_lines}};
+  auto* command =
+      add_command(app, "try",
+                  "Run the built-in actors of a topology file on a sample, without a cluster.\n"
+                  "Prints what reaches each topic, and each failure. It calls no service and writes no file.",
+                  "  troupe try logs.toml access.log\n  tail -n 100 app.log | troupe try logs.toml --topic lines\n");
+  auto arguments = std::make_shared<try_arguments>();
+  arguments->request.for_running_cluster = true;
+  command->add_option("FILE", arguments->file, "TOML topology file")->required();
+  command->add_option("SAMPLE", arguments->samples, "Text or gzip files; by default standard input");
+  add_overlay_option(*command, arguments->request);
+  command->add_option("--topic", arguments->topic, "The topic that gets the sample, if the topology has several inputs")
+      ->type_name("TOPIC");
+  auto* format = add_choice(*command, "--input-format", arguments->format.kind, formats,
+                            "lines, or json as `consume --json` prints it [lines]")
+                     ->type_name("FORMAT");
+  command
+      ->add_option("-k,--key-separator", arguments->format.key_separator,
+                   "Separator between the key and the value in each line")
+      ->transform([](const std::string& text) { return unescape(text); })
+      ->type_name("TEXT")
+      ->excludes(format);
+  command->add_option("--limit", arguments->limit, "At most this many records of each sample (default 10000)")
+      ->check(CLI::Range(1, 10'000'000).description(""))
+      ->type_name("N");
+  add_json_flag(*command, arguments->is_json, "Print one JSON object per record, state entry and failure");
+  command->callback(
+      [arguments, &chosen] { chosen = [arguments](const streams& to) { return try_topology(*arguments, to); }; });
+}
+
+} // namespace troupe::command
