@@ -1,5 +1,7 @@
 #include "cli/topology/actor_call_command.hpp"
 
+#include "actors/application/open_windows.hpp"
+#include "actors/operations/moment.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
 #include "runtime/base/text.hpp"
@@ -23,6 +25,7 @@ struct actor_call_arguments {
   std::optional<std::string> from;
   std::optional<std::string> to;
   bool has_integer_keys = false;
+  bool shows_windows = false;
 
   std::chrono::milliseconds timeout() const { return std::chrono::milliseconds{connection.timeout_ms}; }
   ask_options message_options() const {
@@ -61,8 +64,40 @@ int tell_actor(const actor_call_arguments& arguments, const streams& to, admin_c
   return exit_done;
 }
 
+/// Returns how many it has printed.
+result<std::size_t> print_open_windows(const actor_call_arguments& arguments, const streams& to, admin_client& admin) {
+  const auto limit = arguments.read.limit;
+  auto windows = read_open_windows(admin, arguments.name, arguments.key,
+                                   {{}, arguments.read.instance, limit + 1, arguments.timeout()});
+  if (!windows)
+    return fail(std::move(windows));
+  if (windows->size() > limit) {
+    to.err << "there are more open windows: raise --limit\n";
+    windows->resize(limit);
+  }
+  for (const auto& window : *windows) {
+    json line{{"window", window.name}, {"start", window.start_ms}, {"end", window.end_ms}};
+    set_bytes(line, "key", window.key);
+    set_bytes(line, "value", window.value);
+    if (arguments.is_json)
+      to.out << to_line(std::move(line));
+    else
+      to.out << printable(window.key) << '\t' << utc_text(timestamp_ms{window.start_ms}) << '\t'
+             << utc_text(timestamp_ms{window.end_ms}) << '\t' << printable(window.value) << '\n';
+  }
+  return windows->size();
+}
+
+/// For an actor whose only state is its windows. Returns whether it has any.
+bool print_windows_instead(const actor_call_arguments& arguments, const streams& to, admin_client& admin) {
+  if (!arguments.read.store.empty() || arguments.from || arguments.to)
+    return false;
+  const auto stores = actor_calls{admin.access()}.stores(arguments.name, {.timeout = std::chrono::seconds{2}});
+  return stores && stores->empty() && print_open_windows(arguments, to, admin).value_or(0) > 0;
+}
+
 template <class Key>
-int list_actor_entries(const actor_call_arguments& arguments, const streams& to, const actor_calls& actors,
+int list_actor_entries(const actor_call_arguments& arguments, const streams& to, admin_client& admin,
                        troupe::read_options options) {
   std::optional<Key> first;
   std::optional<Key> end;
@@ -73,11 +108,13 @@ int list_actor_entries(const actor_call_arguments& arguments, const streams& to,
     return report_usage(to, error{errc::invalid_argument, std::string{"--from, --to: "} + thrown.what()});
   }
   const auto limit = options.limit++;
-  auto entries = actors.scan<Key>(arguments.name, first, end, options);
+  auto entries = actor_calls{admin.access()}.scan<Key>(arguments.name, first, end, options);
   if (!entries)
     return report(to, entries.error().detail);
   for (std::size_t i = 0; i < std::min(limit, entries->size()); ++i)
     print_actor_value(arguments, to, encoded((*entries)[i].first), "value", (*entries)[i].second);
+  if (entries->empty())
+    print_windows_instead(arguments, to, admin);
   if (entries->empty() && !options.store.empty())
     to.err << "no entries: the store '" << printable(options.store) << "' is empty in this range, or does not exist\n";
   if (entries->size() > limit)
@@ -87,15 +124,20 @@ int list_actor_entries(const actor_call_arguments& arguments, const streams& to,
 }
 
 int get_actor_state(const actor_call_arguments& arguments, const streams& to, admin_client& admin) {
-  const actor_calls actors{admin.access()};
+  if (arguments.shows_windows) {
+    const auto printed = print_open_windows(arguments, to, admin);
+    return printed ? exit_done : report(to, printed.error().detail);
+  }
   auto options = arguments.read;
   options.timeout = arguments.timeout();
   if (!arguments.key)
-    return arguments.has_integer_keys ? list_actor_entries<std::int64_t>(arguments, to, actors, options)
-                                      : list_actor_entries<std::string>(arguments, to, actors, options);
-  auto found = actors.get(arguments.name, *arguments.key, options);
+    return arguments.has_integer_keys ? list_actor_entries<std::int64_t>(arguments, to, admin, options)
+                                      : list_actor_entries<std::string>(arguments, to, admin, options);
+  auto found = actor_calls{admin.access()}.get(arguments.name, *arguments.key, options);
   if (!found)
     return report(to, found.error().detail);
+  if (!*found && print_windows_instead(arguments, to, admin))
+    return exit_done;
   if (!*found)
     return report(to, "actor '" + printable(arguments.name) + "' has no entry for key '" + printable(*arguments.key)
                           + "'" + (options.store.empty() ? "" : " in a store '" + printable(options.store) + "'"));
@@ -107,7 +149,7 @@ void add_actor_get_command(CLI::App& actor, invocation& chosen) {
   auto get = add_listing_command(
       actor, chosen, "get",
       "Print the committed value of a key in an actor's store, or without a key, the entries of all instances.\n"
-      "Exits with 1 if the key has no entry.",
+      "An actor that has nothing but open windows shows those. Exits with 1 if the key has no entry.",
       "  troupe actor get accounts ada\n  troupe actor get counter --store totals --from a --to c\n", get_actor_state);
   auto& arguments = *get.arguments;
   get->add_option("ACTOR", arguments.name, "The name of the actor")->required();
@@ -120,9 +162,10 @@ void add_actor_get_command(CLI::App& actor, invocation& chosen) {
   get->add_option("--to", arguments.to, "The first key to leave out")->type_name("KEY")->excludes(key);
   get->add_option("--limit", arguments.read.limit, "At most this many entries (default 1000)")
       ->check(CLI::Range(1, 10'000'000).description(""))
-      ->type_name("N")
-      ->excludes(key);
+      ->type_name("N");
   get->add_flag("--integer-keys", arguments.has_integer_keys, "Order the keys as integers")->excludes(key);
+  get->add_flag("--windows", arguments.shows_windows, "Print the open windows: key, start, end and value so far")
+      ->excludes("--store", "--from", "--to", "--integer-keys");
 }
 
 } // namespace

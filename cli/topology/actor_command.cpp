@@ -3,6 +3,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/application/actor_replay.hpp"
+#include "actors/operations/moment.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
@@ -10,6 +11,7 @@
 #include "cli/topology/actor_call_command.hpp"
 #include "cli/topology/actor_move_command.hpp"
 #include "cli/topology/actor_recovery_command.hpp"
+#include "cli/topology/close_windows_command.hpp"
 #include "cli/topology/open_calls_command.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/topology/actor_status.hpp"
@@ -88,16 +90,19 @@ std::string status_table(const json& objects) {
   return table.str();
 }
 
-/// Empty unless an instance has stored timers or uses event time.
+/// Empty unless an instance has stored timers, uses event time or waits for something.
 std::string time_table(const json& instances) {
   text_table table;
   for (auto& one : instances) {
-    if (one["timers"] == 0 && one["watermark_ms"].is_null())
+    const auto& watermark = one["watermark_ms"];
+    if (one["timers"] == 0 && watermark.is_null() && one["waits_for"] == "")
       continue;
     if (table.empty())
-      table.row({"INSTANCE", "TIMERS", "WATERMARK-MS", "LATE-RECORDS"});
-    table.row({status_cell(one["instance"]), status_cell(one["timers"]), status_cell(one["watermark_ms"]),
-               status_cell(one["late_records"])});
+      table.row({"INSTANCE", "TIMERS", "WATERMARK-MS", "LATE-RECORDS", "WATERMARK", "WAITS-FOR"});
+    table.row({status_cell(one["instance"]), status_cell(one["timers"]), status_cell(watermark),
+               status_cell(one["late_records"]),
+               watermark.is_null() || watermark == 0 ? "-" : utc_text(timestamp_ms{watermark.get<std::int64_t>()}),
+               status_cell(one["waits_for"])});
   }
   return table.empty() ? "" : '\n' + table.str();
 }
@@ -116,11 +121,14 @@ std::string open_call_table(const json& instances, std::int64_t now_ms) {
   return table.empty() ? "" : '\n' + table.str();
 }
 
-std::string slow_calls(const json& instances) {
+std::string instance_notes(const json& instances) {
   std::string text;
-  for (const auto& one : instances)
+  for (const auto& one : instances) {
+    if (one["problem"] != "")
+      text += "\nwarning: " + status_cell(one["problem"]);
     if (!one["slow_call"].is_null())
       text += "\ninstance " + status_cell(one["instance"]) + " is still handling " + status_cell(one["slow_call"]);
+  }
   return text.empty() ? text : text + '\n';
 }
 
@@ -159,7 +167,7 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
     to.out << status_table(json::array({status})) << '\n'
            << configs.str() << '\n'
            << status_table(status["instances"]) << time_table(status["instances"])
-           << open_call_table(status["instances"], wall_ms_of(admin)) << slow_calls(status["instances"])
+           << open_call_table(status["instances"], wall_ms_of(admin)) << instance_notes(status["instances"])
            << (status["standbys"].empty() ? "" : "\n") << status_table(status["standbys"]);
   if (is_unknown && !arguments.is_json)
     to.out << "\nthe number of its dead letters is unknown: " << waiting.error().detail << '\n';
@@ -203,6 +211,7 @@ void add_actor_commands(CLI::App& app, invocation& chosen) {
       request_control<actor_control::restart>);
   add_actor_call_commands(*actor, chosen);
   add_actor_recovery_commands(*actor, chosen);
+  add_close_windows_command(*actor, chosen);
   add_actor_move_commands(*actor, chosen);
   add_open_calls_commands(*actor, chosen);
 }

@@ -63,6 +63,11 @@ std::string describe_stall(const worker::record_id& next, const worker::instance
          + "; see `troupe actor describe " + status.actor + "`";
 }
 
+std::string awaited_by(const worker::instance_status& status, bool is_input_handled) {
+  const auto needs_input = status.watermark_ms >= 0 && status.timers > 0 && is_input_handled;
+  return status.waits_for.empty() && needs_input ? "a newer record" : status.waits_for;
+}
+
 } // namespace
 
 std::vector<std::string> actor_problems(const std::vector<worker::node_report>& workers,
@@ -101,6 +106,10 @@ std::vector<std::string> actor_warnings(const std::vector<worker::node_report>& 
   for (const auto& [number, one] : instances_of(actor.name, workers)) {
     const auto& status = one.status;
     sum.dropped_late_records += status.dropped_late_records;
+    if (sum.problem.empty())
+      sum.problem = status.problem;
+    if (!status.waits_for.empty() && status.waits_since_ms <= wall_ms - worker::progress_patience_ms)
+      sum.waits_for = status.waits_for;
     sum.expired_calls += status.expired_calls;
     sum.dead_letters += status.dead_letters;
     sum.rescale_backlog = std::max(sum.rescale_backlog, status.rescale_backlog);
@@ -118,6 +127,11 @@ std::vector<std::string> actor_warnings(const std::vector<worker::node_report>& 
     if (count > 0)
       warnings.push_back("actor " + actor.name + " " + what + " (" + std::to_string(count) + ")" + advice);
   };
+  if (!sum.problem.empty())
+    warnings.push_back("actor " + actor.name + ": " + sum.problem);
+  if (!sum.waits_for.empty())
+    warnings.push_back("actor " + actor.name + " has waited for " + sum.waits_for
+                       + " for over a minute; see `troupe actor describe " + actor.name + "`");
   const auto clearing = "; `troupe actor restart " + actor.name + "` clears this";
   warn(sum.dropped_late_records, "has dropped late records", ": raise `grace`, or name a `late` topic" + clearing);
   warn(sum.failing_calls, "has calls that keep failing",
@@ -167,6 +181,8 @@ nlohmann::ordered_json actor_status(const metadata::actor_definition& actor,
                     {"timers", status.timers},
                     {"late_records", status.late_records},
                     {"watermark_ms", status.watermark_ms < 0 ? json() : json(status.watermark_ms)},
+                    {"waits_for", awaited_by(status, lags && total_lag == 0)},
+                    {"problem", status.problem},
                     {"open_calls", status.open_calls},
                     {"oldest_call_ms", status.open_calls == 0 ? json() : json(status.oldest_call_ms)},
                     {"call_error", status.call_error},

@@ -1,6 +1,8 @@
 #include "runtime/worker/state_read.hpp"
 
 #include "runtime/worker/replies.hpp"
+#include "runtime/worker/sized_text.hpp"
+#include "runtime/worker/stored_time.hpp"
 
 #include <algorithm>
 
@@ -41,7 +43,43 @@ void scan_rows(state_table& table, const wire::read_actor_request& request, wire
   }
 }
 
+/// The key and value of the first entry of open_windows_store at or after `from`.
+std::optional<std::pair<std::string, std::string>> first_open_window(state_store& stores, const std::string& from) {
+  std::optional<std::pair<std::string, std::string>> first;
+  for (auto* table : stores.reserved_tables()) {
+    if (!table->name().starts_with(window_table_prefix))
+      continue;
+    auto entry_of = [&](state_row row) {
+      return std::string{row.key} + table->name().substr(window_table_prefix.size());
+    };
+    auto row = table->first_from(key_order::bytes, window_key_in(from));
+    if (row && entry_of(*row) < from)
+      row = table->first_after(key_order::bytes, row->key);
+    if (row && (!first || entry_of(*row) < first->first))
+      first.emplace(entry_of(*row), row->value);
+  }
+  return first;
+}
+
+wire::read_actor_response scan_open_windows(state_store& stores, const wire::read_actor_request& request) {
+  wire::read_actor_response response;
+  row_writer rows{response, request.limit};
+  for (auto row = first_open_window(stores, std::string{request.from ? request.from->view() : ""});
+       row && (!request.to || row->first < request.to->view()); row = first_open_window(stores, row->first + '\0')) {
+    if (rows.is_full()) {
+      response.next_key = bytes::copy_of(row->first);
+      break;
+    }
+    rows.add(row->first, row->second);
+  }
+  return response;
+}
+
 } // namespace
+
+std::string_view window_key_in(std::string_view entry) {
+  return entry.substr(0, text_size_bytes + split_sized(entry).text.size() + time_bytes);
+}
 
 wire::read_actor_response refuse_read(wire::error_code code, std::string why) {
   return {.error_code = static_cast<std::int16_t>(code), .error_message = std::move(why)};
@@ -57,7 +95,7 @@ std::string check_read(const wire::read_actor_request& request, std::int32_t ins
     return "a read returns 1 to " + std::to_string(wire::actor_read_rows_max) + " entries";
   if (request.kind == get && request.keys.size() != 1)
     return "a get needs one key";
-  if (request.store.starts_with(reserved_table_prefix))
+  if (request.store.starts_with(reserved_table_prefix) && request.store != open_windows_store)
     return "store names that start with '" + std::string{reserved_table_prefix} + "' are reserved";
   if (request.kind != locate && (request.instance >= instances || request.instance < (request.kind == get ? -1 : 0)))
     return "there is no instance " + std::to_string(request.instance) + ": the actor has " + std::to_string(instances);
@@ -73,6 +111,8 @@ wire::read_actor_response read_stores(state_store& stores, const wire::read_acto
         rows.add(id.view(), reply->text, reply->is_error);
     return response;
   }
+  if (request.store == open_windows_store)
+    return request.kind == wire::actor_read::scan ? scan_open_windows(stores, request) : response;
   auto names = stores.table_names();
   auto name = !request.store.empty() ? request.store : names.size() == 1 ? names.front() : std::string{default_store};
   const bool exists = std::ranges::count(names, name) > 0;

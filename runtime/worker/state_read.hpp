@@ -14,6 +14,11 @@ namespace troupe::worker {
 /// The store of an entity, and the one that a read without a name uses if there are several.
 constexpr std::string_view default_store = "state";
 
+/// A scan of this store returns the rows of all window tables. Each key is followed by the name of its windows.
+constexpr std::string_view open_windows_store = "__troupe.windows";
+/// Such a key without that name.
+std::string_view window_key_in(std::string_view entry);
+
 wire::read_actor_response refuse_read(wire::error_code code, std::string why);
 
 /// What is wrong with a request for an actor with this many instances; empty: nothing.

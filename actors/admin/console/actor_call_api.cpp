@@ -2,6 +2,7 @@
 #include "actors/admin/console/api.hpp"
 #include "actors/admin/console/relay.hpp"
 #include "actors/admin/recent_records.hpp"
+#include "actors/application/open_windows.hpp"
 #include "actors/remote/cluster_connection.hpp"
 
 #include <troupe/actor_calls.hpp>
@@ -87,6 +88,23 @@ result<json> get_actor_entries(api_call& call) {
   });
 }
 
+result<json> get_open_windows(api_call& call) {
+  const auto& arguments = call.arguments;
+  const auto limit = arguments.integer<std::size_t>("limit", 100);
+  auto windows = command::read_open_windows(call.admin, arguments.text("name"),
+                                            arguments.has("key") ? std::optional{arguments.text("key")} : std::nullopt,
+                                            {.limit = limit + 1, .timeout = actor_call_timeout(call)});
+  if (!windows)
+    return fail(std::move(windows));
+  json out{{"windows", json::array()}, {"has_more", windows->size() > limit}};
+  windows->resize(std::min(limit, windows->size()));
+  for (const auto& window : *windows)
+    out["windows"]
+        .emplace_back(actor_entry_json(window.key, window.value, listed_entry_max_bytes))
+        .update({{"window", window.name}, {"start", window.start_ms}, {"end", window.end_ms}});
+  return out;
+}
+
 } // namespace
 
 route_list actor_call_api() {
@@ -95,6 +113,12 @@ route_list actor_call_api() {
                             parameter::text("type")};
   return {{"actors/ask", route_kind::write, post_actor_ask, message, metadata::quota_type::producer_byte_rate, true},
           {"actors/tell", route_kind::write, post_actor_tell, message, metadata::quota_type::producer_byte_rate, true},
+          {"windows",
+           route_kind::read,
+           get_open_windows,
+           {name, parameter::text("key"), parameter::integer("limit", 1, 500)},
+           metadata::quota_type::consumer_byte_rate,
+           true},
           {"entries",
            route_kind::read,
            get_actor_entries,

@@ -92,7 +92,7 @@ interface Transaction { id: string; state: string; producer_id: number; coordina
 interface Instance {
   instance: number | null; node: string; state: string; lag: number | null; handled: number; dead_letters: number;
   store_bytes: number; version: number | null; restarts: number; last_error: string; timers: number; late_records: number; watermark_ms: number | null;
-  open_calls: number; oldest_call_ms: number | null; call_error: string;
+  open_calls: number; oldest_call_ms: number | null; call_error: string; waits_for: string; problem: string;
 }
 interface Actor {
   name: string; type: string; state: string; nodes: string[]; lag: number | null; restarts: number; last_error: string; paused: boolean;
@@ -125,6 +125,7 @@ interface SchemaById { format: string; schema: string; references: SchemaReferen
 /** What each GET route returns. */
 interface Routes {
   session: Session;
+  windows: { windows: { key: Bytes; value: Bytes; window: string; start: number; end: number }[]; has_more: boolean };
   entries: { entries: { key: Bytes; value: Bytes }[]; has_more: boolean; next_key: Bytes; stores: string[] };
   cluster: Cluster;
   problems: { problem_count: number | null; problems?: string[]; warnings?: string[]; checked_at_ms?: number };

@@ -18,7 +18,7 @@ cases = Cases("changes")
 # By their first or last word: the commands that read, send records, run nodes or write the user's own files.
 UNCHANGING = set(
     "ask bench bundle calls cert check completion consume describe doctor draw dump get help init list man moves node "
-    "offsets ok-to-stop plan produce profile search show status tell traffic up verify version".split()
+    "offsets ok-to-stop plan produce profile search show status tell traffic try up verify version".split()
 )
 # These need several nodes or a disaster, so the tests of their features run them. A "!" marks what discards data.
 ELSEWHERE = (
@@ -91,6 +91,7 @@ STEPS = [
     ("!actor reset a", None, "group offsets a"),
     ("actor resume a", ("actors/resume", {"name": "a"}), "actor describe a | paused +true"),
     ("actor skip a", None, None),
+    ("actor close-windows missing", None, None),
     ("actor rescale missing", None, None),
     ("actor rename a b", None, "actor list | ^b "),
     (

@@ -36,6 +36,7 @@ CLUSTER_CHANGES = [
     "cluster unregister 2",
 ]
 ACTOR_CHANGES = [
+    "actor close-windows calls",
     "actor skip calls --topic jobs --partition 0 --offset 1",
     "actor replay sums",
     "actor cancel calls --key k --yes",

@@ -526,6 +526,8 @@ def windows_are_charted_as_they_close(bench):
     line = "Chart.getChart(document.querySelector('[aria-label=Windows] canvas')).data.datasets[0].data.map(point => point.y).join(' ')"
     send(range(4))
     page.until(f"{line} === '1 2 3'")
+    page.until(f"{line.replace('[0]', '[3]')} === '4'")  # the open window
+    page.shows("a newer record")
     send(range(5, 10))
     page.fill(measure="sum of bytes")
     page.until(f"{line} === '10 20 30 40 NaN 60 70 10 20'")

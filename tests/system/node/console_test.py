@@ -330,6 +330,7 @@ def paths_and_other_topics_need_a_permission():
             ("actors/ask", {"key": "k"}),
             ("actors/tell", {"key": "k"}),
             ("entries", {}),
+            ("windows", {}),
             ("link", {}),
         ):
             status, body = user.request(route, {"name": "a", **arguments})

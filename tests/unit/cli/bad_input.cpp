@@ -63,6 +63,10 @@ const refusals client_refusals[] = {
     {{"actor", "skip", "x"}, "--offset", {"x"}},
     {{"actor", "get", "x"}, "--instance", {"x", "-1"}},
     {{"actor", "get", "x"}, "--limit", {"x", "0"}},
+    {{"actor", "close-windows", "x"}, "--until", {"", "end", "17"}},
+    {{"actor", "close-windows", "x"}, "--give-up", no_duration},
+    {{"try", "x"}, "--limit", {"x", "0"}},
+    {{"try", "x"}, "--input-format", {"", "xml"}},
     {{"actor", "reset", "x"}, "--to", {"never"}},
     {{"actor", "rescale", "x"}, "--partitions", {"x", "0"}},
     {{"actor", "rescale", "x"}, "--keep", {"ada", "ada=x"}},
@@ -263,7 +267,7 @@ std::vector<refusals> all_refusals() {
   };
   auto file = troupe::test::source_path("config/topologies/single.toml");
   for (const auto& command : {words{"node", "--check"}, words{"up", file}, words{"plan", file}, words{"apply", file},
-                              words{"topology", "draw", file}})
+                              words{"topology", "draw", file}, words{"try", file}})
     all.push_back({command, "--overlay", {"/nonexistent.toml"}});
   all.push_back({{"apply", file}, "--give-up", no_duration});
   all.push_back({{"topology", "draw", file}, "--format", {"png"}});
@@ -295,6 +299,8 @@ const std::vector<refusals> free_options{
     {{"config", "check"}, "--config", {}},
     {{"config", "check"}, "--overlay", {}},
     {{"actor", "skip"}, "--topic", {}},
+    {{"try"}, "--topic", {}},
+    {{"try"}, "--key-separator", {}},
     {{"actor", "rescale"}, "--move", {}},
     {{"actor", "ask"}, "--type", {}},
     {{"actor", "tell"}, "--type", {}},

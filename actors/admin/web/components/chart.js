@@ -7,7 +7,7 @@ import { card, columns, name } from "./basics.js";
 const SPAN_MIN_MS = 60000;
 
 /** @typedef {(value: Maybe<number>) => string} Format */
-/** @typedef {{label: string, data: import("../core/history.js").Point[]}} Line */
+/** @typedef {{label: string, data: import("../core/history.js").Point[], open?: import("../core/history.js").Point[]}} Line */
 
 /** With the date, unless it is today. @param {number | string} ms */
 const clock = ms => timestamp(Number(ms)).replace(/\.\d+$/, "");
@@ -61,12 +61,14 @@ function LineChart({ title, lines, format, hasWindows }) {
       pointRadius: data.map((_, at) => (hasWindows || at === data.length - 1 ? 2 : 0)),
       borderColor: themeColor(`series-${i}`), backgroundColor: `${themeColor(`series-${i}`)}22`,
     }));
+    datasets.push(...lines.flatMap(({ label, open }, i) => (open?.length
+      ? [{ ...datasets[i], label: `${label} (open)`, data: open, borderDash: [1, 4], pointRadius: open.map(() => 4) }] : [])));
     const options = chartOptions(format, datasets.flatMap(dataset => dataset.data), hasWindows);
     chart.current ??= new Chart(canvas.current, { type: "line", data: { datasets }, options });
     Object.assign(chart.current, { data: { datasets }, options }).update();
   });
-  const legend = lines.map(({ label, data }, i) => {
-    const latest = data.at(-1)?.y;
+  const legend = lines.map(({ label, data, open }, i) => {
+    const latest = (data.at(-1) ?? open?.at(-1))?.y;
     return h("span", { style: { "--series": `var(--series-${i})` } }, name(label), " ", h("b", null, format(Number.isNaN(latest) ? null : latest)));
   });
   return h(Fragment, null, h("p", { class: "legend" }, legend),

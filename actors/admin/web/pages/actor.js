@@ -35,10 +35,11 @@ function control(actor, label) {
 const topicLinks = topics => (topics.length > 0 ? topics.map(topic => link("topic", topic)) : "–");
 
 /** @param {Instance[]} instances */
-const timeCard = instances => instances.some(one => one.timers > 0 || one.watermark_ms !== null) && card("Time", table("Time", instances, [
+const timeCard = instances => instances.some(one => one.timers > 0 || one.watermark_ms !== null || one.waits_for) && card("Time", table("Time", instances, [
   { title: "Instance", width: 6, sort: "instance", cell: one => plain(one.instance) },
   numberColumn("Timers and open windows", "timers", count, 14), numberColumn("Late records", "late_records", count, 9),
-  { title: "Watermark", sort: "watermark_ms", cell: one => (one.watermark_ms ? timestamp(one.watermark_ms) : "–") },
+  { title: "Watermark", width: 14, sort: "watermark_ms", cell: one => (one.watermark_ms ? timestamp(one.watermark_ms) : "–") },
+  { title: "Waits for", cell: one => one.waits_for || "–" },
 ]));
 
 /** @param {Instance[]} instances */
@@ -57,6 +58,7 @@ export function ActorPage(props) {
   ];
   return page(props.name, actions, loaded(poll, actor => [
     problem(actor.last_error && `Last error: ${actor.last_error}`),
+    problem(actor.instances.find(one => one.problem)?.problem),
     tiles({
       "State": stateBadge(actor.state), "Handled": rate(handledRate(actor)), "Lag": count(actor.lag), "Restarts": count(actor.restarts),
       "Dead letters": count(sum(actor.instances.map(instance => instance.dead_letters))),

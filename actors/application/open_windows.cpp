@@ -1,0 +1,31 @@
+#include "actors/application/open_windows.hpp"
+
+#include "actors/admin_client/actor_admin.hpp"
+#include "runtime/worker/sized_text.hpp"
+#include "runtime/worker/state_read.hpp"
+#include "runtime/worker/window_table.hpp"
+
+namespace troupe::command {
+
+result<std::vector<open_window>> read_open_windows(admin_client& admin, const std::string& actor,
+                                                   const std::optional<std::string>& key,
+                                                   troupe::read_options options) {
+  options.store = worker::open_windows_store;
+  auto bound = [&](std::string_view start) { return key ? std::optional{worker::sized(*key, start)} : std::nullopt; };
+  auto rows = actor_calls{admin.access()}.scan(actor, bound(""), bound("\xFF"), options);
+  if (!rows)
+    return fail(std::move(rows));
+  const auto definition = find_actor(admin, actor);
+  const auto has_sketches = definition && definition->type == "aggregate"; // they follow the line with its result
+  std::vector<open_window> windows;
+  for (const auto& [entry, value] : *rows) {
+    const auto row_key = worker::window_key_in(entry);
+    const auto row = worker::parse_window({row_key, value});
+    windows.push_back({std::string{row.key}, row.start_ms, row.end_ms, entry.substr(row_key.size()),
+                       std::string{has_sketches ? row.value.substr(0, row.value.find('\n')) : row.value}});
+  }
+  std::ranges::sort(windows);
+  return windows;
+}
+
+} // namespace troupe::command

@@ -1,0 +1,132 @@
+"""troupe try, and what a real node shows of the same files: open windows, watermarks and unread lines."""
+
+import collections
+import gzip
+import json
+import pathlib
+import random
+
+import manual
+import node
+import process
+from commands import troupe
+from report import Cases, check, check_contains, check_equal, expect, main
+
+cases = Cases("try")
+NOON_MS = 1_769_860_800_000
+
+
+def actor(name, kind, inputs, outputs, options, more=""):
+    return f"[[actor]]\nname = '{name}'\ntype = '{kind}'\ninputs = {inputs}\noutputs = {outputs}\n{more}\noptions = {{ {options} }}\n"
+
+
+TOPICS = "".join(f"[[topic]]\nname = '{name}'\n" for name in ("lines", "hits", "bad", "minutes", "hours"))
+PARSE = r"parse = '^(?P<at>\d+) (?P<path>/\w*)$'"
+# The last stage comes first, so that the order of the file is not the order of closing.
+PIPELINE = (
+    actor("hourly", "aggregate", ["minutes"], ["hours"], "window = '1h', time = 'start', sum = 'count', idle = '0s'")
+    + actor("traffic", "aggregate", ["hits"], ["minutes"], "by = 'path', window = '1min', time = 'at', idle = '0s'")
+    + actor("parser", "copy", ["lines"], ["hits"], PARSE, "dead_letter_topic = 'bad'")
+    + actor("reader", "file_source", [], ["lines"], "path = 'web*'")
+)
+
+
+def topology(actors):
+    path = pathlib.Path(process.workdir("try")) / "topology.toml"
+    path.write_text(TOPICS + actors)
+    return path
+
+
+def write_logs(folder):
+    """Two unsorted logs of ten minutes, each with a bad third line. Returns them and the hits by path."""
+    draw = random.Random(1)
+    hits = [(NOON_MS + draw.randrange(600_000), draw.choice(["/", "/cart"])) for _ in range(400)]
+    lines = [f"{at} {path}\n" for at, path in hits]
+    first, second = ("".join([*part[:2], "\x1b[2Joops\n", *part[2:]]) for part in (lines[:200], lines[200:]))
+    (folder / "web1.log").write_text(first, encoding="utf-8-sig", newline="\r\n")
+    (folder / "web2.gz").write_bytes(gzip.compress(second.encode()))
+    return ["web1.log", "web2.gz"], dict(collections.Counter(path for _, path in hits))
+
+
+def records(rows, topic):
+    return sorted((row["key"], row["value"]) for row in rows if row.get("topic") == topic)
+
+
+@cases.case
+def the_page_is_right():
+    terminal = manual.Terminal(
+        manual.ROOT / "examples/use-cases", f"PATH='{pathlib.Path(node.BINARY).resolve().parent}':$PATH"
+    )
+    terminal.run(manual.commands("docs/try.md")[0])
+
+
+@cases.case
+def a_sample_passes_every_stage_and_nothing_is_written():
+    file = topology(PIPELINE + actor("sink", "file_sink", ["hits"], [], "path = 'out'"))
+    logs, hits = write_logs(file.parent)
+    done = troupe("try", file, *logs, "--json", cwd=file.parent)
+    check_equal({key: json.loads(value)["sum"]["count"] for key, value in records(done.rows, "hours")}, hits, "hours")
+    check_equal([row["at"] for row in done.rows if "error" in row], ["web1.log:3", "web2.gz:3"], "the failures")
+    check_contains(done.err, "skipping actor sink")
+    check_equal(sorted(path.name for path in file.parent.iterdir()), [file.name, *logs], "the files")
+    text = troupe("try", file, *logs, "--limit", 5, cwd=file.parent).text
+    check_contains(text, "topic hits (8)", "topic bad (2)", "stopped before web1.log:6")
+    check("\x1b" not in text, "a control character was printed")
+
+
+@cases.case
+def mistakes_are_named():
+    def refused(actors, *flags, code=1, sample=b"x"):
+        return troupe("try", topology(actors), *flags, code=code, input=sample).err
+
+    def copy(source, target):
+        return actor(f"copy-{source}", "copy", [source], [target], "")
+
+    check_contains(refused("", code=2), "no actor to try")
+    check_contains(refused(copy("lines", "bad") + copy("hits", "bad"), code=2), "--topic: hits, lines")
+    check_contains(refused(copy("lines", "hits") + copy("hits", "lines"), "--topic", "hits"), "cycle")
+    check_contains(refused(PIPELINE, "--topic", "hits"), "traffic has no dead_letter_topic", "stdin:1")
+    check_contains(refused(PIPELINE, "--input-format", "json"), "stdin:1")
+    check_contains(refused(PIPELINE, "missing.log"), "cannot open missing.log")
+    check_contains(refused(PIPELINE, sample="text".encode("utf-16")), "UTF-16")
+    check_contains(refused(PIPELINE, sample=gzip.compress(b"text\n" * 99)[:-12]), "corrupt")
+
+
+@cases.case
+def a_node_shows_open_windows_and_closes_them_with_the_same_results():
+    file = topology(PIPELINE)
+    logs, _ = write_logs(file.parent)
+    tried = troupe("try", file, *logs, "--json", cwd=file.parent).rows
+    results = [(key, json.loads(value)) for key, value in records(tried, "minutes")]
+    last = [(key, one["start"], one["count"]) for key, one in results if one["end"] == NOON_MS + 600_000]
+    (file.parent / "web3.log").symlink_to(topology(""))
+    settings = {"file_directories": file.parent, "group_initial_rebalance_delay_ms": 0}
+    with node.Node(process.workdir("node"), settings=settings) as site:
+
+        def opened(*flags):
+            rows = site.run("actor", "get", "traffic", *flags, "--json", code=None).rows
+            return [(row["key"], row["start"], json.loads(row["value"])["count"]) for row in rows]
+
+        def shows(text, *command):
+            return text in site.run(*command, code=None).text
+
+        site.run("apply", file)
+        expect(opened, last, "the open windows")
+        check_equal(opened("/cart"), last[1:], "those of a key")
+        check_equal(opened("--windows", "--limit", 1), last[:1], "the first one")
+        for text in "2026-01-31T12:09:5", "a newer record":
+            expect(lambda text=text: shows(text, "actor", "describe", "traffic"), True, text)
+        expect(lambda: shows("web3.log is a symbolic link", "status"), True, "the refused link")
+        check(shows("web3.log", "actor", "describe", "reader"), "describe lacks the refused link")
+        (file.parent / "web3.log").unlink()
+        expect(lambda: shows("web3.log", "status"), False, "the removed link")
+        site.run("actor", "close-windows", "traffic", "--until", "@2026-01-31T12:09:59Z")
+        check_equal(opened(), last, "the windows that end later")
+        site.run("actor", "close-windows", "traffic", "hourly")
+        check_equal(opened(), [], "the windows that are left")
+        for topic in "lines", "hits", "bad", "minutes", "hours":
+            check_equal(records(site.consume(topic, "--json").rows, topic), records(tried, topic), topic)
+
+
+if __name__ == "__main__":
+    main(cases)
