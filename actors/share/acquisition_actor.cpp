@@ -72,7 +72,7 @@ private:
 
   void on(fetch_reply& reply) {
     core_->was_read({reply.code, reply.log_start, reply.high_watermark, reply.last_stable, std::move(reply.batches),
-                     std::move(reply.aborted), reply.has_more},
+                     std::move(reply.aborted), reply.has_more, is_read_committed_},
                     now());
   }
 
@@ -106,7 +106,7 @@ private:
       caf::anon_send(settings_.log, list_offset_request{{}, *out.lookup, settings_.epoch, client});
     if (out.read) {
       fetch_request read{{}, out.read->from, settings_.epoch, out.read->max_bytes, true, UINT32_MAX, client};
-      read.read_committed = core_->config().reads_committed;
+      read.read_committed = is_read_committed_ = out.read->is_committed;
       caf::anon_send(settings_.log, std::move(read));
     }
     if (!out.letters.empty())
@@ -210,6 +210,7 @@ private:
   std::uint64_t requests_ = 0;
   std::int64_t idle_at_ms_ = 0;
   std::int64_t next_warning_ms_ = 0;
+  bool is_read_committed_ = false; ///< of the read in flight
   deadline_timer timer_{self_, [this] { carry_out(); },
                         [this] { return settings_.node->clock->monotonic_ns() / ns_per_ms; }};
 };

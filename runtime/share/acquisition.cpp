@@ -1,6 +1,8 @@
 #include "runtime/share/acquisition.hpp"
 
 #include "runtime/record/batch_view.hpp"
+#include "runtime/record/record_view.hpp"
+#include "runtime/record/replay_header.hpp"
 
 #include <set>
 
@@ -26,6 +28,15 @@ void add_range(std::vector<acquired_range>& ranges, const acquired_range& next) 
     ranges.push_back(next);
 }
 
+bool has_replayed_letters(const record::batch_view& batch) {
+  if (!batch.is_transactional() || batch.is_control())
+    return false;
+  record::decompression_budget budget;
+  auto records = record::batch_records::open(batch, budget);
+  const auto first = records ? records->next() : std::nullopt;
+  return first && std::ranges::count(first->headers(), record::replay_header, &record::header_view::key) > 0;
+}
+
 } // namespace
 
 std::vector<data_batch> admit_batches(delivery_window& window, offset from, const log_read& read,
@@ -40,6 +51,14 @@ std::vector<data_batch> admit_batches(delivery_window& window, offset from, cons
       auto first = std::max(from, batch->base_offset());
       if (first >= std::max(window.end(), window.limit(config)))
         return batches;
+      auto skips_aborted = config.reads_committed;
+      if (first >= window.end()) {
+        const auto is_replay = !config.reads_committed && has_replayed_letters(*batch);
+        window.set_awaits_commit(is_replay && !read.is_committed);
+        if (window.awaits_commit())
+          return batches;
+        skips_aborted |= is_replay;
+      }
       from = std::max(from, batch->next_offset());
       for (; aborted != read.aborted.end() && aborted->first_offset < from; ++aborted)
         aborting.insert(aborted->producer);
@@ -47,7 +66,7 @@ std::vector<data_batch> admit_batches(delivery_window& window, offset from, cons
         aborting.erase(batch->producer_id());
       window.extend(from);
       if (batch->is_control() || batch->record_count() == 0
-          || (batch->is_transactional() && aborting.contains(batch->producer_id())))
+          || (skips_aborted && batch->is_transactional() && aborting.contains(batch->producer_id())))
         window.skip(first, from);
       else
         batches.push_back({first, from, slice.slice(cursor.position() - batch->size(), batch->size())});

@@ -16,6 +16,7 @@ struct log_read {
   std::vector<bytes> slices = {};
   std::vector<record::aborted_transaction> aborted = {}; ///< by first offset; empty unless read_committed
   bool has_more = false;                                 ///< otherwise the partition reports when it grows
+  bool is_committed = false;                             ///< it ends at `last_stable`, and has `aborted`
 };
 
 /// A batch with records to deliver in [first, end).
@@ -26,7 +27,8 @@ struct data_batch {
 };
 
 /// Extends the window over a read that began at `from`, up to its limit. Finishes the offsets of markers, aborted
-/// transactions and compacted batches, and returns the other batches.
+/// transactions and compacted batches, and returns the other batches. Replayed dead letters are read_committed in every
+/// group, or an interrupted replay would deliver them twice.
 std::vector<data_batch> admit_batches(delivery_window& window, offset from, const log_read& read,
                                       const metadata::share_config& config);
 

@@ -13,13 +13,28 @@ std::int64_t backoff_ms(std::int16_t deliveries, const metadata::share_config& c
   return doubled_backoff(deliveries - 1, config.backoff_ms, std::max(config.backoff_max_ms, config.backoff_ms));
 }
 
+/// No run is empty, so a length of 0 marks the totals.
+failure_totals read_failures(read_cursor& from) {
+  if (auto ahead = from; ahead.remaining() == 0 || ahead.varlong() != 0)
+    return {};
+  from.varlong();
+  return {from.varlong(), from.varlong(), timestamp_ms{from.varlong()}};
+}
+
+/// Wraps around instead of overflowing, because a stored total can have any value.
+void add_to_total(std::int64_t& total, std::uint64_t count) {
+  total = static_cast<std::int64_t>(static_cast<std::uint64_t>(total) + count);
+}
+
 } // namespace
 
 // --- storage ---
 
 result<delivery_window> delivery_window::restore(const coordinator::share_state& state, const window_context& context) {
   delivery_window window{state.start};
-  for (read_cursor from{state.runs}; from.remaining() > 0;) {
+  read_cursor from{state.runs};
+  window.failures_ = read_failures(from);
+  while (from.remaining() > 0 || !from.ok()) {
     auto length = from.varlong();
     status one{record_state{from.number<std::int8_t>()}, from.number<std::int8_t>()};
     if (!from.ok() || length <= 0 || window.end_.value() > INT64_MAX - length || one.deliveries < 0
@@ -28,9 +43,14 @@ result<delivery_window> delivery_window::restore(const coordinator::share_state&
     if (one.state == record_state::available && one.deliveries > 0)
       one = {record_state::delayed, one.deliveries, {}, context.now_ms + backoff_ms(one.deliveries, context.config)};
     auto first = std::exchange(window.end_, window.end_ + length);
-    window.runs_.emplace(window.end_, run{first, std::move(one)});
+    window.tally(*window.runs_.emplace(window.end_, run{first, std::move(one)}).first, 1);
   }
   return window;
+}
+
+failure_totals failures_of(const coordinator::share_state& state) {
+  read_cursor from{state.runs};
+  return read_failures(from);
 }
 
 bool has_dead_records(const coordinator::share_state& state) {
@@ -45,18 +65,26 @@ void delivery_window::store(coordinator::share_state& into) const {
   std::vector<char> encoded;
   write_cursor to{encoded};
   into.start = start_;
-  into.finished = 0;
-  std::size_t needed = 0; // leaves out a tail of first deliveries
-  for (const auto& [end, one] : runs_) {
-    auto state = one.is.state >= record_state::acquired ? record_state::available : one.is.state;
-    auto deliveries = one.is.deliveries - (one.is.state == record_state::acquired ? 1 : 0);
-    to.varlong(end.value() - one.first.value());
+  into.finished = finished_count_;
+  if (failures_.failed > 0 || failures_.discarded > 0)
+    for (auto number : {std::int64_t{0}, failures_.failed, failures_.discarded, failures_.discarded_at.value()})
+      to.varlong(number);
+  auto stored_form = [](const status& one) {
+    return std::pair{one.state >= record_state::acquired ? record_state::available : one.state,
+                     one.deliveries - (one.state == record_state::acquired ? 1 : 0)};
+  };
+  auto needed = encoded.size(); // leaves out a tail of first deliveries
+  auto first = start_;
+  for (auto next = runs_.begin(); next != runs_.end();) {
+    const auto& [end, one] = *next++;
+    if (next != runs_.end() && stored_form(next->second.is) == stored_form(one.is))
+      continue;
+    const auto [state, deliveries] = stored_form(one.is);
+    to.varlong(end.value() - std::exchange(first, end).value());
     to.number(static_cast<std::int8_t>(state));
     to.number(static_cast<std::int8_t>(deliveries));
     if (state != record_state::available || deliveries > 0)
       needed = encoded.size();
-    if (state == record_state::finished)
-      into.finished += end.value() - one.first.value();
   }
   into.runs = std::string_view{encoded.data(), needed};
 }
@@ -64,7 +92,8 @@ void delivery_window::store(coordinator::share_state& into) const {
 // --- queries ---
 
 offset delivery_window::limit(const metadata::share_config& config) const {
-  return std::min(start_, offset{INT64_MAX - config.record_locks_max}) + config.record_locks_max;
+  const auto exempt = finished_count_ + std::min(retry_count_, retry_limit_factor * config.record_locks_max);
+  return std::min(start_ + exempt, offset{INT64_MAX - config.record_locks_max}) + config.record_locks_max;
 }
 
 std::optional<offset_run> delivery_window::next_available(offset from, const metadata::share_config& config) const {
@@ -86,6 +115,15 @@ std::optional<offset_run> delivery_window::next_dead(offset from, const window_c
 
 // --- runs ---
 
+void delivery_window::tally(const run_map::value_type& entry, std::int64_t sign) {
+  const auto& [first, one] = entry.second;
+  const auto count = sign * (entry.first.value() - first.value());
+  if (one.state == record_state::finished)
+    finished_count_ += count;
+  else if (one.state == record_state::delayed || (one.state == record_state::available && one.deliveries > 0))
+    retry_count_ += count;
+}
+
 void delivery_window::split(offset at) {
   if (auto found = runs_.upper_bound(at); found != runs_.end() && found->second.first < at) {
     runs_.emplace_hint(found, at, found->second);
@@ -97,14 +135,19 @@ template <class Change>
 void delivery_window::change(offset first, offset end, Change apply) {
   split(first);
   split(end);
-  for (auto at = runs_.upper_bound(first); at != runs_.end() && at->first <= end; ++at)
+  for (auto at = runs_.upper_bound(first); at != runs_.end() && at->first <= end; ++at) {
+    tally(*at, -1);
     apply(at->second.is, size_of(at->second.first, at->first));
+    tally(*at, 1);
+  }
   drop_finished();
 }
 
 void delivery_window::drop_finished() {
-  while (!runs_.empty() && runs_.begin()->second.is.state == record_state::finished)
+  while (!runs_.empty() && runs_.begin()->second.is.state == record_state::finished) {
+    tally(*runs_.begin(), -1);
     start_ = runs_.extract(runs_.begin()).key();
+  }
 }
 
 void delivery_window::extend(offset end) {
@@ -128,7 +171,8 @@ std::uint64_t delivery_window::skip(offset first, offset end) {
 
 void delivery_window::truncate(offset end) {
   split(end);
-  runs_.erase(runs_.upper_bound(end), runs_.end());
+  for (auto at = runs_.upper_bound(end); at != runs_.end(); at = runs_.erase(at))
+    tally(*at, -1);
   start_ = std::min(start_, end);
   end_ = std::min(end_, end);
   has_changed_ = true;
@@ -141,7 +185,17 @@ void delivery_window::finish(status& one) {
   has_changed_ = true;
 }
 
-void delivery_window::give_up(status& one, record_state why, const window_context& context) {
+void delivery_window::discard(status& one, std::uint64_t size, const window_context& context) {
+  if (context.config.counts_failures) {
+    add_to_total(failures_.discarded, size);
+    failures_.discarded_at = context.wall;
+  }
+  finish(one);
+}
+
+void delivery_window::give_up(status& one, std::uint64_t size, record_state why, const window_context& context) {
+  if (context.config.counts_failures)
+    add_to_total(failures_.failed, size);
   one = {why, one.deliveries, {}, 0, context.next_write};
   has_changed_ = true;
 }
@@ -149,7 +203,7 @@ void delivery_window::give_up(status& one, record_state why, const window_contex
 void delivery_window::retry(status& one, std::uint64_t size, const window_context& context) {
   if (one.deliveries >= context.config.delivery_limit) {
     context.counts.exhausted += size;
-    give_up(one, record_state::exhausted, context);
+    give_up(one, size, record_state::exhausted, context);
     return;
   }
   auto due_ms = context.now_ms + backoff_ms(one.deliveries, context.config);
@@ -194,7 +248,7 @@ void delivery_window::settle(status& one, std::uint64_t size, acknowledge_type t
     break;
   case acknowledge_type::reject:
     context.counts.rejected += size;
-    give_up(one, record_state::rejected, context);
+    give_up(one, size, record_state::rejected, context);
     break;
   case acknowledge_type::renew:
     one.due_ms = context.now_ms + context.config.lock_ms;
@@ -219,6 +273,13 @@ void delivery_window::release(const std::string& member, const window_context& c
   });
 }
 
+void delivery_window::undo_deliveries(const std::string& member) {
+  change(start_, end_, [&](status& one, std::uint64_t) {
+    if (one.state == record_state::acquired && one.holder == member) // this is how it is stored already
+      one = {record_state::available, static_cast<std::int16_t>(one.deliveries - 1)};
+  });
+}
+
 std::int64_t delivery_window::advance(const window_context& context) {
   auto due_ms = coordinator::no_deadline_ms;
   change(start_, end_, [&](status& one, std::uint64_t size) {
@@ -229,7 +290,7 @@ std::int64_t delivery_window::advance(const window_context& context) {
     if (one.state == record_state::delayed && one.due_ms <= context.now_ms && one.write <= context.stored)
       one = {record_state::available, one.deliveries};
     if (one.is_dead() && context.config.dead_letter_topic.empty())
-      finish(one);
+      discard(one, size, context);
     if (one.due_ms > context.now_ms)
       due_ms = std::min(due_ms, one.due_ms);
   });

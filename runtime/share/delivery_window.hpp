@@ -8,7 +8,9 @@
 //     delayed   -> available   the release is stored and the back-off is over
 //     rejected, exhausted -> finished   copied to the dead-letter topic; at once without one
 //
-// Stored form, from the start offset on: { length:varlong state:int8 deliveries:int8 }. Locks are not stored.
+// Stored form, with the runs from the start offset on. Locks are not stored.
+//
+//     [ 0:varlong failed:varlong discarded:varlong discarded_at:varlong ] { length:varlong state:int8 deliveries:int8 }
 #pragma once
 
 #include "runtime/coordinator/group_commands.hpp"
@@ -37,12 +39,23 @@ struct delivery_counts {
   std::uint64_t lost = 0; ///< deleted from the log before they were finished
 };
 
+/// This many times the lock limit may wait for a retry, without counting against that limit.
+constexpr std::int64_t retry_limit_factor = 5;
+
+/// Since the group's offsets were last reset.
+struct failure_totals {
+  std::int64_t failed = 0;                  ///< rejected, or delivered too often
+  std::int64_t discarded = 0;               ///< of those, without a dead letter
+  timestamp_ms discarded_at = no_timestamp; ///< of the latest
+};
+
 struct window_context {
   const metadata::share_config& config;
   std::int64_t now_ms;
   std::uint64_t next_write; ///< the sequence of the state write that will carry a change
   std::uint64_t stored;     ///< that of the last committed one
   delivery_counts& counts;
+  timestamp_ms wall = no_timestamp;
 };
 
 /// The offsets [first, end).
@@ -64,12 +77,16 @@ public:
 
   offset start() const { return start_; }
   offset end() const { return end_; }
-  /// No first delivery begins at or above it.
+  /// No first delivery begins at or above it. Finished offsets, and those that wait for a retry, move it forward.
   offset limit(const metadata::share_config& config) const;
   /// The first run at or after `from` that may be acquired; an empty one at end() if the window may grow.
   std::optional<offset_run> next_available(offset from, const metadata::share_config& config) const;
   /// The first stored run at or after `from` that waits for the dead-letter topic.
   std::optional<offset_run> next_dead(offset from, const window_context& context) const;
+
+  /// The next batch has replayed dead letters, so only a read_committed read may extend the window.
+  bool awaits_commit() const { return awaits_commit_; }
+  void set_awaits_commit(bool awaits) { awaits_commit_ = awaits; }
 
   /// The log has offsets up to `end`.
   void extend(offset end);
@@ -83,6 +100,8 @@ public:
   result<void> acknowledge(const std::string& member, std::span<const acknowledgement> all,
                            const window_context& context);
   void release(const std::string& member, const window_context& context);
+  /// As release(), but the deliveries do not count.
+  void undo_deliveries(const std::string& member);
   /// Ends locks and delays. Returns when the next one ends.
   std::int64_t advance(const window_context& context);
 
@@ -102,21 +121,30 @@ private:
   };
   using run_map = std::map<offset, run>; ///< by end offset
 
+  /// Adds the run to the counters, or with a `sign` of -1 removes it.
+  void tally(const run_map::value_type& entry, std::int64_t sign);
   void split(offset at);
   template <class Change>
   void change(offset first, offset end, Change apply);
   result<void> check(const std::string& member, const acknowledgement& one, const window_context& context) const;
   void settle(status& one, std::uint64_t size, acknowledge_type type, const window_context& context);
   void retry(status& one, std::uint64_t size, const window_context& context);
-  void give_up(status& one, record_state why, const window_context& context);
+  void give_up(status& one, std::uint64_t size, record_state why, const window_context& context);
+  void discard(status& one, std::uint64_t size, const window_context& context);
   void finish(status& one);
   void drop_finished();
 
   offset start_;
   offset end_;
-  run_map runs_; ///< cover [start_, end_)
+  run_map runs_;                    ///< cover [start_, end_)
+  std::int64_t finished_count_ = 0; ///< of the offsets in `runs_`
+  std::int64_t retry_count_ = 0;
+  failure_totals failures_;
+  bool awaits_commit_ = false;
   bool has_changed_ = false;
 };
+
+failure_totals failures_of(const coordinator::share_state& state);
 
 /// Whether a stored state has records that wait for the dead-letter topic.
 bool has_dead_records(const coordinator::share_state& state);

@@ -37,6 +37,7 @@ struct request {
   bool is_first = false;                              ///< the session has just added the partition
   bool closes = false;                                ///< release what the member still holds
   bool resumes = false;                               ///< load the stored state, although no member fetches
+  bool undoes_deliveries = false;                     ///< with `closes`: those deliveries do not count
 };
 
 } // namespace troupe::share

@@ -45,7 +45,9 @@ void share_partition::ask(coordinator::ticket who, request what, coordinator::mo
   auto& one = waiters_.emplace_back(waiter{who, std::move(what), issued_ + 1, now.ms, until_ms, needs_write});
   if (!one.what.acknowledgements.empty())
     acknowledge(one);
-  if (one.what.closes && window_)
+  if (one.what.closes && window_ && one.what.undoes_deliveries)
+    window_->undo_deliveries(one.what.member);
+  else if (one.what.closes && window_)
     window_->release(one.what.member, context());
   if (one.needs_write)
     require_write(one.write);
@@ -142,6 +144,8 @@ void share_partition::was_read(const log_read& read, coordinator::moment now) {
   if (read.code == errc::offset_out_of_range && read_from_ > read.high_watermark)
     window_->truncate(read.high_watermark);
   readable_end_ = config_.reads_committed ? read.last_stable : read.high_watermark;
+  if (read.is_committed && !config_.reads_committed && read.slices.empty()) // a replay's transaction is still open
+    readable_end_ = std::min(readable_end_, read_from_);
   is_watching_ = read.code == errc::none && !read.has_more;
   if (read.slices.empty() && read_from_ >= read.log_start && (read_from_ < readable_end_ || !is_watching_))
     read_.retry_ms = now.ms + retry_delay_ms;
@@ -285,7 +289,8 @@ void share_partition::plan_read(const std::optional<offset_run>& next) {
   read_.is_in_flight = true;
   read_from_ = copies ? dead->first : next->first;
   out_.read = {read_from_,
-               copies ? letters_max_bytes : static_cast<std::uint32_t>(std::min(demand_bytes, read_max_bytes))};
+               copies ? letters_max_bytes : static_cast<std::uint32_t>(std::min(demand_bytes, read_max_bytes)),
+               config_.reads_committed || (window_->awaits_commit() && read_from_ == window_->end())};
 }
 
 void share_partition::plan_write() {

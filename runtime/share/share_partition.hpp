@@ -18,6 +18,7 @@ struct partition_output {
   struct read_order {
     offset from;
     std::uint32_t max_bytes = 0;
+    bool is_committed = false;
   };
   std::optional<coordinator::share_state> update; ///< updated()
   std::optional<std::int64_t> lookup;             ///< a ListOffsets timestamp; looked_up()
@@ -70,7 +71,7 @@ private:
     std::int64_t retry_ms = 0;
   };
 
-  window_context context() { return {config_, now_.ms, issued_ + 1, stored_, out_.counts}; }
+  window_context context() { return {config_, now_.ms, issued_ + 1, stored_, out_.counts, now_.wall}; }
   void wake_at(std::int64_t ms) { out_.due_ms = std::min(out_.due_ms, ms); }
   bool is_free(const channel& one);
   void require_write(std::uint64_t write) { wanted_ = std::max(wanted_, write); }

@@ -185,6 +185,7 @@ struct share_acknowledge_request {
   std::int32_t share_session_epoch = 0;
   bool is_renew_ack = false;
   std::vector<share_request_topic> topics;
+  bool undoes_deliveries = false; ///< Troupe's: the records that closing the session releases keep their delivery count
 
   bool operator==(const share_acknowledge_request&) const = default;
 };
@@ -196,6 +197,7 @@ void describe(F& f, share_acknowledge_request& m) {
   f("share_session_epoch", m.share_session_epoch);
   f("is_renew_ack", m.is_renew_ack, since(2));
   f("topics", m.topics);
+  f("undoes_deliveries", m.undoes_deliveries, since(1).tagged(10'000));
 }
 
 struct share_acknowledged_partition {

@@ -37,6 +37,7 @@ struct describe_share_group_offsets_request {
   static constexpr std::string_view label = "describe_share_group_offsets_request";
 
   std::vector<share_offsets_query> groups;
+  bool include_failures = false; ///< Troupe's
 
   bool operator==(const describe_share_group_offsets_request&) const = default;
 };
@@ -44,6 +45,7 @@ struct describe_share_group_offsets_request {
 template <class F>
 void describe(F& f, describe_share_group_offsets_request& m) {
   f("groups", m.groups);
+  f("include_failures", m.include_failures, since(0).tagged(10'000));
 }
 
 struct share_partition_offset {
@@ -53,6 +55,10 @@ struct share_partition_offset {
   std::int64_t lag = -1;
   std::int16_t error_code = 0;
   std::optional<std::string> error_message;
+  // Troupe's, with include_failures.
+  std::int64_t failed = -1;
+  std::int64_t discarded = 0;
+  std::int64_t discarded_at_ms = -1;
 
   bool operator==(const share_partition_offset&) const = default;
 };
@@ -65,6 +71,9 @@ void describe(F& f, share_partition_offset& m) {
   f("lag", m.lag, since(1));
   f("error_code", m.error_code);
   f("error_message", m.error_message);
+  f("failed", m.failed, since(0).tagged(10'000), -1);
+  f("discarded", m.discarded, since(0).tagged(10'001));
+  f("discarded_at_ms", m.discarded_at_ms, since(0).tagged(10'002), -1);
 }
 
 struct share_topic_offsets {

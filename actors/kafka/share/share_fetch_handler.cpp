@@ -277,6 +277,8 @@ private:
         one.asked.acknowledgements.clear();
       one.partition = partition;
       one.asked.member = member_;
+      if constexpr (!is_fetch)
+        one.asked.undoes_deliveries = request.undoes_deliveries;
       one.acknowledges = !one.asked.acknowledgements.empty();
       indexes_.emplace_hint(indexes_.end(), partition, parts_.size());
       parts_.push_back(std::move(one));

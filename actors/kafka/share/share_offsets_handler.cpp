@@ -2,6 +2,7 @@
 #include "actors/kafka/handlers/heartbeat_replies.hpp"
 #include "actors/kafka/share/share_handlers.hpp"
 #include "actors/kafka/share/share_sessions.hpp"
+#include "runtime/share/delivery_window.hpp"
 #include "runtime/wire/share_group_offsets.hpp"
 
 #include <set>
@@ -16,6 +17,7 @@ public:
   void start(const operation_context& context, const wire::request_header& header,
              wire::describe_share_group_offsets_request& request) {
     wants_lag_ = header.version > 0;
+    wants_failures_ = request.include_failures && context.view.image->level() >= metadata::metadata_level::release_0_7;
     std::set<std::string> seen;
     for (auto& query : request.groups) {
       if (!seen.insert(query.group_id).second)
@@ -82,6 +84,12 @@ private:
                       const topic_partition& partition, const coordinator::share_state& state) {
     entry.start_offset = state.start.value();
     entry.leader_epoch = state.epoch.value();
+    if (wants_failures_) {
+      const auto totals = share::failures_of(state);
+      entry.failed = totals.failed;
+      entry.discarded = totals.discarded;
+      entry.discarded_at_ms = totals.discarded_at.value();
+    }
     if (!wants_lag_ || state.start == no_offset)
       return;
     lags_[++last_lookup_] = {&entry, state.finished};
@@ -93,6 +101,7 @@ private:
   std::map<std::size_t, std::pair<wire::share_partition_offset*, std::int64_t>> lags_;
   std::size_t last_lookup_ = 0;
   bool wants_lag_ = false;
+  bool wants_failures_ = false;
 };
 
 class alter_share_offsets_operation final : public group_operation<wire::alter_share_group_offsets_response> {

@@ -1,6 +1,7 @@
 #include "runtime/metadata/configs/share_config.hpp"
 
 #include "runtime/metadata/configs/group_config.hpp"
+#include "runtime/metadata/image.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -22,7 +23,8 @@ share_config share_config_of(const metadata_image& image, const std::string& gro
           .start_age_ms = parse_start_age(value(share_offset_reset_config)),
           .backoff_ms = number("share.delivery.backoff.ms"),
           .backoff_max_ms = number("share.delivery.backoff.max.ms"),
-          .dead_letter_topic = std::string{value(dead_letter_topic_config)}};
+          .dead_letter_topic = std::string{value(dead_letter_topic_config)},
+          .counts_failures = image.level() >= metadata_level::release_0_7};
 }
 
 std::optional<std::int64_t> parse_start_age(std::string_view input) {

@@ -1,5 +1,8 @@
 #include "tests/simulation/queues/queue_checker.hpp"
 
+#include "runtime/base/cursor.hpp"
+#include "runtime/share/delivery_window.hpp"
+
 namespace troupe::simulation::cluster {
 
 void queue_checker::wrong(log_position where, const std::string& why) {
@@ -32,6 +35,32 @@ void queue_checker::drained() {
   for (const auto& [where, one] : jobs_)
     if (!one.is_processed && !dead_.contains(one.value))
       return wrong(where, "is lost: it was neither accepted nor dead-lettered");
+}
+
+void queue_checker::counted(std::int64_t failed, std::int64_t discarded) {
+  if (failed > std::ssize(dead_) || discarded > 0)
+    report_.fail(outcome::correctness, "queue: " + std::to_string(failed) + " failed and " + std::to_string(discarded)
+                                           + " discarded records, but " + std::to_string(dead_.size())
+                                           + " dead letters");
+}
+
+void queue_checker::stored(const coordinator::share_state& state) {
+  constexpr auto unfinished_max = (share::retry_limit_factor + 1) * simulated_lock_limit + simulated_batch_records_max;
+  std::int64_t finished = 0;
+  std::int64_t unfinished = 0;
+  for (read_cursor from{state.runs}; from.ok() && from.remaining() > 0;)
+    if (const auto length = from.varlong(); length == 0) {
+      for (int total = 0; total < 3; ++total)
+        from.varlong();
+    } else {
+      (share::record_state{from.number<std::int8_t>()} == share::record_state::finished ? finished : unfinished) +=
+          length;
+      from.number<std::int8_t>();
+    }
+  if (finished != state.finished || unfinished > unfinished_max || std::ssize(state.runs) > 16 + 8 * unfinished)
+    report_.fail(outcome::correctness, "queue: a stored state has " + std::to_string(state.runs.size()) + " bytes for "
+                                           + std::to_string(unfinished) + " unfinished and " + std::to_string(finished)
+                                           + " finished records, and counts " + std::to_string(state.finished));
 }
 
 } // namespace troupe::simulation::cluster

@@ -1,11 +1,15 @@
 // Checks a share group's history: no record is lost, and none is delivered after its acceptance was confirmed.
+// The stored state stays small, however far the group reads past an unfinished record.
 #pragma once
 
+#include "runtime/coordinator/group_commands.hpp"
 #include "tests/simulation/transactions/transaction_checker.hpp"
 
 namespace troupe::simulation::cluster {
 
 constexpr std::int16_t simulated_delivery_limit = 3;
+constexpr std::int32_t simulated_lock_limit = 100;
+constexpr std::int32_t simulated_batch_records_max = 6;
 
 class queue_checker {
 public:
@@ -22,6 +26,9 @@ public:
   void dead_lettered(const std::string& value) { dead_.insert(value); }
   /// The group has no lag, and the dead-letter topic has been read.
   void drained();
+  /// After drained(), the totals that the group reports.
+  void counted(std::int64_t failed, std::int64_t discarded);
+  void stored(const coordinator::share_state& state);
 
   std::size_t record_count() const { return jobs_.size(); }
 

@@ -1,3 +1,4 @@
+#include "runtime/coordinator/share/share_records.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/record/builder.hpp"
@@ -17,13 +18,18 @@ namespace troupe::simulation::cluster {
 
 namespace {
 
-std::map<std::int64_t, std::string> values_by_offset(const wire::record_slices& records) {
-  std::map<std::int64_t, std::string> values;
+void visit_fetched(const wire::record_slices& records,
+                   const std::function<void(std::int64_t, const record::record_view&)>& visit) {
   record::decompression_budget budget;
   for (const auto& slice : records.slices)
     for (record::batch_cursor batches{slice.view()}; auto batch = batches.next();)
       for (auto opened = record::batch_records::open(*batch, budget); auto one = opened.value().next();)
-        values[opened->offset_of(*one).value()] = one->value.value();
+        visit(opened->offset_of(*one).value(), *one);
+}
+
+std::map<std::int64_t, std::string> values_by_offset(const wire::record_slices& records) {
+  std::map<std::int64_t, std::string> values;
+  visit_fetched(records, [&](std::int64_t at, const auto& one) { values[at] = one.value.value(); });
   return values;
 }
 
@@ -65,12 +71,14 @@ private:
 
   void configure() {
     constexpr std::int8_t group_resource = 32;
+    constexpr std::array backoffs{"0", "100", "3000"}; // the last lets the group read past the lock limit
     wire::incremental_alter_configs_request request;
     request.resources.push_back({group_resource,
                                  group_,
                                  {{std::string{metadata::dead_letter_topic_config}, 0, dead_letters()},
                                   {std::string{metadata::share_offset_reset_config}, 0, "earliest"},
-                                  {"share.delivery.backoff.ms", 0, random_.one_in(2) ? "0" : "100"}}});
+                                  {"share.delivery.backoff.max.ms", 0, "3000"},
+                                  {"share.delivery.backoff.ms", 0, backoffs.at(random_.below(backoffs.size()))}}});
     require<wire::incremental_alter_configs_response>(
         {{topic().name, 0}}, request, [](auto& r) { return r.responses.at(0).error_code; },
         [this](auto&) { after(200, [this] { await_configs(); }); });
@@ -98,7 +106,7 @@ private:
   }
 
   void produce_jobs() {
-    std::vector<std::pair<std::string, std::string>> jobs(1 + random_.below(6));
+    std::vector<std::pair<std::string, std::string>> jobs(1 + random_.below(simulated_batch_records_max));
     for (auto& [key, value] : jobs)
       key = value = world_.drawn.own("job " + std::to_string(++count_));
     auto partition = draw(topic().partitions);
@@ -225,11 +233,16 @@ public:
 private:
   void next() override {
     require<wire::describe_share_group_offsets_response>(
-        coordinator(), wire::describe_share_group_offsets_request{{{group_, {}}}},
+        coordinator(), wire::describe_share_group_offsets_request{{{group_, {}}}, true},
         [](auto& r) { return r.groups.at(0).error_code; },
         [this](auto& r) {
           run_.is_drained =
               std::ranges::all_of(r.groups[0].topics.at(0).partitions, [](auto& one) { return one.lag == 0; });
+          failed_ = discarded_ = 0;
+          for (const auto& one : r.groups[0].topics[0].partitions) {
+            failed_ += one.failed;
+            discarded_ += one.discarded;
+          }
           run_.is_drained ? find_end() : pause(500);
         });
   }
@@ -248,7 +261,8 @@ private:
   void read(std::int64_t from, std::int64_t end) {
     if (from >= end) {
       run_.checks.drained();
-      return stop();
+      run_.checks.counted(failed_, discarded_);
+      return read_states(0);
     }
     wire::fetch_request request;
     request.topics.push_back({dead_letters(), {}, {{}}});
@@ -264,6 +278,44 @@ private:
           read(values.empty() ? from : values.rbegin()->first + 1, end);
         });
   }
+
+  /// Those that compaction has left.
+  void read_states(std::int64_t from) {
+    const auto offsets = coordinator_of(metadata::offsets_topic_name, group_);
+    const auto& [name, index] = offsets;
+    wire::fetch_request request;
+    request.topics.push_back({name, {}, {{}}});
+    request.topics[0].partitions[0].partition = index;
+    request.topics[0].partitions[0].fetch_offset = from;
+    request.topics[0].partitions[0].partition_max_bytes = request.max_bytes = 1 << 20;
+    require<wire::fetch_response>(
+        {offsets, 11, fetch_by_name_max}, request,
+        [](auto& r) {
+          const auto code = r.responses.at(0).partitions.at(0).error_code;
+          return code == wire::number(wire::error_code::offset_out_of_range) ? std::int16_t{0} : code;
+        },
+        [=, this](auto& r) {
+          const auto& found = r.responses[0].partitions[0];
+          auto next = std::max(from, found.log_start_offset);
+          visit_fetched(found.records.value_or(wire::record_slices{}),
+                        [&](std::int64_t at, const record::record_view& one) {
+                          next = std::max(next, at + 1);
+                          check_state(one);
+                        });
+          next > from&& next < found.high_watermark ? read_states(next) : stop();
+        });
+  }
+
+  void check_state(const record::record_view& one) {
+    if (!one.key || !troupe::coordinator::is_share_key(read_cursor{*one.key}.number<std::int16_t>()))
+      return;
+    const auto decoded = troupe::coordinator::decode_share_record(*one.key, one.value).value();
+    if (const auto* state = std::get_if<troupe::coordinator::share_state>(&decoded.value))
+      run_.checks.stored(*state);
+  }
+
+  std::int64_t failed_ = 0;
+  std::int64_t discarded_ = 0;
 };
 
 } // namespace

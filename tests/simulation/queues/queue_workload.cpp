@@ -8,7 +8,7 @@ void plan_queue(plan& drawn) {
   for (auto& node : drawn.nodes) {
     node.group_share_delivery_count_limit = simulated_delivery_limit;
     node.group_share_record_lock_duration_ms = 1'500;
-    node.group_share_partition_max_record_locks = 100;
+    node.group_share_partition_max_record_locks = simulated_lock_limit;
     node.group_share_heartbeat_interval_ms = 1'000;
     node.group_share_session_timeout_ms = 4'000;
   }

@@ -62,14 +62,83 @@ CAF_TEST(dead letters survive a failover and are split to fit) {
   CAF_CHECK_EQUAL(letters, 3);
 }
 
-CAF_TEST(the oldest unfinished record bounds the window) {
+CAF_TEST(the lock limit counts unfinished records) {
   config.record_locks_max = 100;
-  append(300);
+  append(2'000);
   CAF_CHECK_EQUAL(fetch(), "0-99#1");
-  acknowledge(1, 99, accepted);
+  for (auto next = 100; next < 1'000; next += 99) {
+    CAF_CHECK_EQUAL(fetch(), "");
+    acknowledge(next - 99, next - 1, accepted);
+    CAF_CHECK_EQUAL(fetch(), std::to_string(next) + "-" + std::to_string(next + 98) + "#1");
+  }
+  CAF_CHECK_LESS(stored_state().runs.size(), 10u);
+  fail_over();
+  CAF_CHECK_EQUAL(fetch(), "0-0#1 991-1089#1");
+}
+
+CAF_TEST(records that wait for a retry have a bound of their own) {
+  config.record_locks_max = 100;
+  config.backoff_ms = 60'000;
+  max_records = 1;
+  append(1'000);
+  auto count = 0;
+  for (; !fetch().empty(); ++count) {
+    acknowledge(count, count, release);
+    run(1);
+  }
+  CAF_CHECK_EQUAL(count, 600);
+  CAF_CHECK_LESS(stored_state().runs.size(), 10u);
+  run(60'000);
+  CAF_CHECK_EQUAL(fetch(), "0-0#2");
+}
+
+CAF_TEST(failures are counted once and survive a failover) {
+  config.delivery_limit = 1;
+  append(6);
+  fetch();
+  config.counts_failures = false;
+  acknowledge(0, 0, reject);
+  CAF_CHECK_EQUAL(stored_state().runs, ""); // as release 0.6.0 reads it
+  config.counts_failures = true;
+  acknowledge(1, 2, release);
+  config.dead_letter_topic = "dead";
+  letters_per_batch = 0;
+  acknowledge(3, 5, reject);
+  fail_over();
+  letters_per_batch = 3;
+  fetch();
+  const auto totals = share::failures_of(stored_state());
+  CAF_CHECK(totals.failed == 5 && totals.discarded == 2 && totals.discarded_at == now.wall && letters == 3);
+}
+
+CAF_TEST(a member can close without using up deliveries) {
+  config.delivery_limit = 2;
+  append(2);
+  fetch();
+  acknowledge(0, 0, release);
+  fetch();
+  ask({.member = "a", .closes = true, .undoes_deliveries = true});
+  CAF_CHECK_EQUAL(fetch("b"), "0-0#2 1-1#1");
+}
+
+CAF_TEST(a group that reads uncommitted records still gets only committed replays) {
+  const producer_id other{6};
+  const producer_id replay{7};
+  append(1, other);
+  append(record::build_marker({other, producer_epoch{0}, false, 0}, now.wall));
+  append(2, replay, {{"troupe.replay", "g t 1"}});
+  append(1, other);
+  log.last_stable = offset{2};
+  CAF_CHECK_EQUAL(fetch(), "0-0#1");
+  acknowledge(0, 0, release);
+  CAF_CHECK_EQUAL(fetch(), "0-0#2");
   CAF_CHECK_EQUAL(fetch(), "");
-  acknowledge(0, 0, accepted);
-  CAF_CHECK_EQUAL(fetch(), "100-199#1");
+  for (auto producer : {replay, other})
+    append(record::build_marker({producer, producer_epoch{0}, false, 0}, now.wall));
+  log.aborted = {{replay, offset{2}}, {other, offset{4}}};
+  append(2, replay, {{"troupe.replay", "g t 2"}});
+  append(record::build_marker({replay, producer_epoch{0}, true, 0}, now.wall));
+  CAF_CHECK_EQUAL(fetch(), "4-4#1 7-8#1");
 }
 
 CAF_TEST(the byte limits apply to whole batches) {
@@ -105,9 +174,8 @@ CAF_TEST(deleted and compacted offsets are skipped) {
   log.log_start = offset{3};
   log.high_watermark = offset{1'000'000};
   append(1);
-  CAF_CHECK_EQUAL(fetch(), "3-3#2");
+  CAF_CHECK_EQUAL(fetch(), "3-3#2 1000000-1000000#1");
   CAF_CHECK(acknowledge(0, 0, accepted) == errc::none && acknowledge(3, 3, accepted) == errc::none);
-  CAF_CHECK_EQUAL(fetch(), "1000000-1000000#1");
   CAF_CHECK_EQUAL(lost, 2u); // neither the locked offset nor the compacted ones
 }
 

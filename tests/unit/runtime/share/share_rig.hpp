@@ -20,22 +20,26 @@ struct share_rig {
     log.slices.push_back(std::move(batch));
     core.log_grew();
   }
-  void append(int count, producer_id transaction = no_producer_id) {
+  void append(int count, producer_id transaction = no_producer_id,
+              const std::vector<record::header_view>& headers = {}) {
     record::batch_builder builder;
     builder.options().producer_id = transaction;
     builder.options().is_transactional = transaction != no_producer_id;
     for (int i = 0; i < count; ++i)
-      (void)builder.add(now.wall, "key", "value");
+      (void)builder.add(now.wall, "key", "value", headers);
     append(builder.build());
   }
 
-  void read(offset from) {
+  void read(offset from, bool is_committed) {
     auto found = log;
+    found.is_committed = is_committed;
+    if (!is_committed)
+      found.aborted.clear();
     if (from < log.log_start || from > log.high_watermark)
       found.code = errc::offset_out_of_range;
     std::erase_if(found.slices, [&](const bytes& one) {
       auto end = record::batch_view::parse(one.view())->next_offset();
-      return found.code != errc::none || end <= from || (config.reads_committed && end > log.last_stable);
+      return found.code != errc::none || end <= from || (is_committed && end > log.last_stable);
     });
     core.was_read(found, now);
   }
@@ -62,7 +66,7 @@ struct share_rig {
       if (out.update)
         store(*out.update);
       if (out.read)
-        read(out.read->from);
+        read(out.read->from, out.read->is_committed);
       if (!out.letters.empty())
         copy(out.letters);
       if (out.update || out.read || !out.letters.empty())
@@ -105,6 +109,10 @@ struct share_rig {
   errc acknowledge(std::int64_t from, std::int64_t to, acknowledge_type type, const std::string& member = "a") {
     ask({member, {{offset{from}, offset{to}, type}}});
     return replies.contains(last) ? replies[last].acknowledged.code : errc::busy;
+  }
+
+  coordinator::share_state stored_state() {
+    return std::get<coordinator::share_states_reply>(*serve(coordinator::describe_share_offsets{})).states.at(0).second;
   }
 
   /// Returns the former leader.
