@@ -62,7 +62,10 @@ public:
         },
         [this](const acquire_records& request) {
           core_->acknowledge(request.acknowledgements);
-          core_->acquire(request.max_records);
+          if (request.total_after)
+            core_->acquire_in_total(request.max_records, *request.total_after);
+          else
+            core_->acquire(request.max_records);
           step();
         },
         [this](const acknowledge_records& request) {
@@ -74,7 +77,8 @@ public:
           return await(drains_);
         },
         [this](const close_share_consumer& request) {
-          core_->close(timer_.now_ms() + std::clamp<std::int64_t>(request.timeout_ms, 1, day_ms));
+          core_->close(timer_.now_ms() + std::clamp<std::int64_t>(request.timeout_ms, 1, day_ms),
+                       request.undoes_deliveries);
           return await(closes_);
         },
     };

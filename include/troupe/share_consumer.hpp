@@ -26,6 +26,10 @@ namespace troupe::client {
 struct acquire_records {
   std::int32_t max_records = 500;
   std::vector<acknowledgement> acknowledgements{}; ///< sent with the fetch, which saves a round trip
+  /// For a worker with few places for long jobs: the id of the last record that it has received, or 0. Then
+  /// `max_records` is the total of all later records. The brokers are asked in turn, for every partition of the
+  /// assigned topics, so that no record waits for a busy member.
+  std::optional<std::uint64_t> total_after{};
 };
 
 /// Sent at once, or after the fetch that is in flight to the same broker.
@@ -41,6 +45,8 @@ struct share_consumer_drained {};
 /// Sends the remaining acknowledgements, releases all other records, leaves the group and terminates the consumer.
 struct close_share_consumer {
   std::int64_t timeout_ms = 30'000;
+  /// The released records do not use up a delivery. Apache Kafka, and Troupe before 0.7.0, ignore this.
+  bool undoes_deliveries = false;
 };
 struct share_consumer_closed {};
 

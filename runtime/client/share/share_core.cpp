@@ -5,6 +5,8 @@
 #include "runtime/client/group/heartbeat_protocol.hpp"
 #include "runtime/client/group/subscription.hpp"
 
+#include <numeric>
+
 namespace troupe::client {
 
 namespace {
@@ -14,6 +16,8 @@ constexpr int share_leave_attempts = 3;
 constexpr std::size_t share_member_id_max_bytes = 36;
 /// Kafka assigns a topic only in a later heartbeat, once it has initialized the group's state for it.
 constexpr std::int32_t unassigned_heartbeat_ms = 500;
+/// A broker that responds this late no longer holds up the fetches from the others.
+constexpr std::int64_t turn_timeout_ms = 2'000;
 
 group_options subscription_of(const share_options& options) {
   return {.group_id = options.group_id,
@@ -52,6 +56,19 @@ void share_core::on_image(metadata::image_ptr image) {
   route_partitions();
 }
 
+void share_core::acquire(std::int32_t max_records) {
+  member_.demand = max_records;
+  if (max_records > 0 && std::exchange(takes_turns_, false))
+    route_partitions();
+}
+
+void share_core::acquire_in_total(std::int32_t max_records, std::uint64_t last_received) {
+  const auto unseen = member_.last_delivery - std::min(last_received, member_.last_delivery);
+  member_.demand = std::cmp_less(unseen, max_records) ? max_records - static_cast<std::int32_t>(unseen) : 0;
+  if (!std::exchange(takes_turns_, true))
+    route_partitions();
+}
+
 void share_core::acknowledge(std::span<const acknowledgement> all) {
   for (const auto& one : all)
     if (member_.is_closing
@@ -59,13 +76,16 @@ void share_core::acknowledge(std::span<const acknowledgement> all) {
       member_.out.unacknowledged = {errc::invalid_record_state, "its lock is lost, or it was acknowledged before"};
 }
 
-void share_core::close(std::int64_t deadline_ms) {
+void share_core::close(std::int64_t deadline_ms, bool undoes_deliveries) {
+  member_.undoes_deliveries |= undoes_deliveries;
   member_.is_closing = true;
   keep_earliest(close_by_ms_, deadline_ms);
 }
 
 void share_core::on_response(std::optional<node_id> broker, const result<share_member_response>& response,
                              std::int64_t now_ms) {
+  if (broker == turn_)
+    turn_ends_ms_ = INT64_MIN;
   if (broker)
     return sessions_.at(*broker).on_response(response, now_ms);
   auto what =
@@ -96,7 +116,11 @@ error share_core::on_heartbeat(const wire::share_group_heartbeat_response& respo
 
 void share_core::route_partitions() {
   std::map<node_id, std::set<topic_partition>> by_leader;
-  for (const auto& [topic, numbers] : assigned_)
+  for (auto [topic, numbers] : assigned_) {
+    if (const auto* whole = takes_turns_ ? member_.image->find_topic(topic) : nullptr) {
+      numbers.resize(whole->partitions.size());
+      std::iota(numbers.begin(), numbers.end(), 0);
+    }
     for (auto number : numbers) {
       const topic_partition one{topic, partition_id{number}};
       if (const auto* known = member_.image->find_partition(one); known && known->leader != metadata::no_leader) {
@@ -104,6 +128,7 @@ void share_core::route_partitions() {
         sessions_.try_emplace(known->leader, member_, has_fixed_id_);
       }
     }
+  }
   for (auto& [broker, session] : sessions_) {
     session.set_partitions(std::move(by_leader[broker]));
     session.follow_leaders(broker);
@@ -135,9 +160,28 @@ void share_core::leave(std::int64_t now_ms) {
     out.unacknowledged = {errc::timed_out, "the consumer was closed before the broker responded"};
 }
 
+void share_core::fetch_in_turn(std::int64_t now_ms) {
+  auto can_fetch = [now_ms](const auto& one) { return one.second.can_fetch(now_ms); };
+  auto next = std::find_if(sessions_.upper_bound(turn_), sessions_.end(), can_fetch);
+  if (next == sessions_.end())
+    next = std::ranges::find_if(sessions_, can_fetch);
+  if (next == sessions_.end())
+    return;
+  const auto brokers = std::ranges::count_if(sessions_, [](const auto& one) { return one.second.has_partitions(); });
+  if (std::exchange(delivery_at_turn_, member_.last_delivery) != member_.last_delivery)
+    quick_turns_ = brokers - 1;
+  const auto wait_ms =
+      quick_turns_-- > 0 ? 0 : static_cast<std::int32_t>((options().fetch_max_wait_ms - 1) / brokers + 1);
+  turn_ = next->first;
+  turn_ends_ms_ = now_ms + wait_ms + turn_timeout_ms;
+  member_.out.requests.push_back({turn_, next->second.next_request(now_ms, wait_ms).value()});
+}
+
 share_effects share_core::advance(std::int64_t now_ms) {
+  if (takes_turns_ && turn_ends_ms_ <= now_ms)
+    fetch_in_turn(now_ms);
   for (auto& [broker, session] : sessions_)
-    if (auto request = session.next_request(now_ms))
+    if (auto request = takes_turns_ ? session.next_request(now_ms, std::nullopt) : session.next_request(now_ms))
       member_.out.requests.push_back({broker, std::move(*request)});
   if (member_.is_closing) {
     leave(now_ms);
@@ -157,8 +201,9 @@ bool share_core::is_drained() const {
 std::optional<std::int64_t> share_core::due_at_ms(std::int64_t now_ms) const {
   auto due = close_by_ms_;
   keep_earliest(due, heartbeats_->due_at_ms(now_ms));
-  if (heartbeat_at_ms_ > now_ms)
-    keep_earliest(due, heartbeat_at_ms_);
+  for (auto at_ms : {heartbeat_at_ms_, turn_ends_ms_})
+    if (at_ms > now_ms)
+      keep_earliest(due, at_ms);
   for (const auto& [broker, session] : sessions_)
     keep_earliest(due, session.due_at_ms(now_ms));
   return due;

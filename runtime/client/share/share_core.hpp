@@ -19,11 +19,13 @@ public:
 
   void on_image(metadata::image_ptr image);
   /// Fetches until some records are acquired; 0 cancels that.
-  void acquire(std::int32_t max_records) { member_.demand = max_records; }
+  void acquire(std::int32_t max_records);
+  /// See acquire_records::total_after.
+  void acquire_in_total(std::int32_t max_records, std::uint64_t last_received);
   void acknowledge(std::span<const acknowledgement> all);
   void on_response(std::optional<node_id> broker, const result<share_member_response>& response, std::int64_t now_ms);
   void stop(error why) { member_.stop(std::move(why)); }
-  void close(std::int64_t deadline_ms);
+  void close(std::int64_t deadline_ms, bool undoes_deliveries = false);
 
   share_effects advance(std::int64_t now_ms);
   std::optional<std::int64_t> due_at_ms(std::int64_t now_ms) const;
@@ -36,6 +38,7 @@ private:
   void send_heartbeat(wire::share_group_heartbeat_request request);
   error on_heartbeat(const wire::share_group_heartbeat_response& response, std::int64_t now_ms);
   void route_partitions();
+  void fetch_in_turn(std::int64_t now_ms);
   void leave(std::int64_t now_ms);
 
   share_member member_;
@@ -49,6 +52,12 @@ private:
   std::optional<std::int64_t> close_by_ms_;
   int leave_attempts_left_ = 0;
   bool is_leaving_ = false;
+
+  bool takes_turns_ = false;
+  node_id turn_{-1};                      ///< the broker of the latest fetch
+  std::int64_t turn_ends_ms_ = INT64_MIN; ///< unless it responds earlier
+  std::int64_t quick_turns_ = 0;          ///< fetches that do not wait, because another broker may have more records
+  std::uint64_t delivery_at_turn_ = 0;
 };
 
 } // namespace troupe::client

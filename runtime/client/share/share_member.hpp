@@ -40,6 +40,7 @@ struct share_member {
   std::uint64_t last_delivery = 0;
   bool is_closing = false;
   bool has_failed = false;
+  bool undoes_deliveries = false; ///< when it closes
 
   bool wants_records() const { return demand > 0 && !is_closing && !has_failed; }
   void stop(error why) {

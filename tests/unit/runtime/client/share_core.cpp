@@ -34,9 +34,11 @@ struct scripted_cluster {
 
   void lead(std::int32_t broker) {
     const node_id leader{broker};
+    const node_id other{3}; // leads a partition that is not assigned
     const std::vector<metadata::record> records{
         metadata::topic_record{"jobs", jobs},
-        metadata::partition_record{jobs, partition_id{0}, {leader}, {leader}, leader, {}, {}}};
+        metadata::partition_record{jobs, partition_id{0}, {leader}, {leader}, leader, {}, {}},
+        metadata::partition_record{jobs, partition_id{1}, {other}, {other}, other, {}, {}}};
     core.on_image(
         metadata::apply(metadata::metadata_image::empty(), records, metadata::metadata_version{1}).value().image);
   }
@@ -59,6 +61,19 @@ struct scripted_cluster {
   }
 
   void acknowledged() { core.on_response(node_id{1}, wire::share_acknowledge_response{}, now_ms); }
+  void acknowledged(error_code code) {
+    wire::share_acknowledge_response response;
+    response.responses.push_back({jobs, {{0, wire::number(code), {}, {}}}});
+    core.on_response(node_id{1}, response, now_ms);
+  }
+  /// Returns the record of one more fetch.
+  acquired_record fetch_offset(std::int64_t at) {
+    core.acquire(1);
+    sent();
+    fetched({three_records(0)}, {{at, at, 1}});
+    sent();
+    return last.records.at(0);
+  }
   void acknowledge(const std::vector<acknowledgement>& all) { core.acknowledge(all); }
 
   /// Each request with its epoch and its ranges: Gap, Accept, reLease, reJect or reNew.
@@ -144,6 +159,52 @@ CAF_TEST(renewals travel alone) {
   CAF_CHECK_EQUAL(sent(), "ack@1 1 N1-2;");
   acknowledged();
   CAF_CHECK_EQUAL(sent(), "ack@1 2 A0-0;");
+}
+
+CAF_TEST(a lost lock does not void the renewal of a later one) {
+  const auto lost = fetch_offset(0);
+  const auto later = fetch_offset(1);
+  now_ms = 5'000;
+  for (const std::string refused : {"ack@1 2 N0-1;", "ack@1 3 N0-0;"}) {
+    CAF_CHECK_EQUAL(sent(), refused);
+    acknowledged(error_code::invalid_record_state);
+  }
+  CAF_CHECK_EQUAL(sent(), "ack@1 4 N1-1;");
+  acknowledged(error_code::none);
+  now_ms = 15'000;
+  CAF_CHECK_EQUAL(sent(), "ack@1 5 N1-1;");
+  CAF_CHECK(lost.has_lost_lock() && !later.has_lost_lock());
+  now_ms = core.due_at_ms(now_ms).value(); // the broker does not respond
+  CAF_CHECK(sent().empty() && now_ms == 20'000 && later.has_lost_lock());
+}
+
+CAF_TEST(a lost lock does not void the acceptance of a later one) {
+  acknowledge({{fetch_offset(0).id}, {fetch_offset(1).id}});
+  for (const std::string expected : {"ack@1 2 A0-1;", "ack@1 3 A0-0;", "ack@1 4 A1-1;"}) {
+    CAF_CHECK_EQUAL(sent(), expected);
+    acknowledged(error_code::invalid_record_state);
+  }
+  CAF_CHECK_EQUAL(sent(), "");
+}
+
+CAF_TEST(a second delivery of a record ends the first) {
+  const auto first = fetch_offset(0);
+  const auto second = fetch_offset(0);
+  acknowledge({{first.id, acknowledge_type::release}});
+  CAF_CHECK(sent().empty() && first.has_lost_lock() && !second.has_lost_lock());
+}
+
+CAF_TEST(a total limit makes the brokers take turns) {
+  const auto first = fetch_offset(0);
+  core.acquire_in_total(1, 0); // the worker has not seen that record yet
+  CAF_CHECK_EQUAL(sent(), "");
+  core.acquire_in_total(1, first.id);
+  CAF_CHECK_EQUAL(sent(), "fetch@1 1;");
+  CAF_CHECK_EQUAL(sent(), "");
+  fetched({}, {});
+  CAF_CHECK_EQUAL(sent(), "fetch@3 0;");
+  now_ms = core.due_at_ms(now_ms).value(); // that broker hangs
+  CAF_CHECK_EQUAL(sent(), "fetch@1 2;");
 }
 
 CAF_TEST(a broken session is closed before the next one opens) {
