@@ -7,6 +7,7 @@
 #include "actors/worker/output_buffer.hpp"
 #include "runtime/worker/crash_mark.hpp"
 #include "runtime/worker/input_lanes.hpp"
+#include "runtime/worker/replay_progress.hpp"
 #include "runtime/worker/rescale_cuts.hpp"
 
 namespace troupe::command {
@@ -125,7 +126,7 @@ private:
         mark.renamed = origin_;
         if (end > position->second.next)
           mark.former_names[origin_] = end.value();
-        position->second.metadata = to_words(mark);
+        position->second.metadata = to_words(mark) + to_words(worker::parse_replay_progress(position->second.metadata));
       }
     }
     return {};

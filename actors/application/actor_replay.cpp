@@ -1,8 +1,8 @@
 #include "actors/application/actor_replay.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
-#include "actors/admin_client/group_commits.hpp"
 #include "actors/application/bulk_records.hpp"
+#include "actors/application/letter_sender.hpp"
 #include "actors/worker/output_buffer.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
@@ -56,13 +56,12 @@ result<std::vector<std::string>> inputs_for_timers(admin_client& admin, const me
 
 struct replay_target {
   const metadata::actor_definition& actor;
-  worker::crash_mark position; ///< it has the former names
+  const worker::crash_mark& position; ///< it has the former names
   std::int64_t now_ms = 0;
   const std::vector<std::string>& timer_inputs; ///< by instance
 };
 
-void add_replayed(const replay_target& to, const client::received_record& letter, atomic_write& write,
-                  replay_report& report) {
+letter_copy copy_for_actor(const replay_target& to, const client::received_record& letter) {
   const auto& actor = to.actor;
   std::map<std::string_view, std::string_view> last;
   auto headers = letter.headers();
@@ -71,7 +70,7 @@ void add_replayed(const replay_target& to, const client::received_record& letter
   const auto author = last["troupe.group"];
   if (author != actor.name && worker::name_hash(author) != to.position.renamed
       && !to.position.was_named(author, letter.offset.value()))
-    return;
+    return {};
   // Any producer of the dead-letter topic can write the header, so it must not lead to another topic.
   std::string topic{last["troupe.origin.topic"]};
   const auto is_row = !last.contains("troupe.origin.offset") && (topic.empty() || last.contains(call_header));
@@ -84,14 +83,10 @@ void add_replayed(const replay_target& to, const client::received_record& letter
     topic = to.timer_inputs[instance];
   if (topic == metadata::repartition_topic(author))
     topic = metadata::repartition_topic(actor.name);
-  if (std::ranges::count(actor.inputs, topic) == 0 && topic != metadata::repartition_topic(actor.name)) {
-    report.timers += topic.empty() ? 1 : 0;
-    return;
-  }
-  if (worker::ask_id_of(last[worker::ask_header], author)) {
-    ++report.asks;
-    return;
-  }
+  if (std::ranges::count(actor.inputs, topic) == 0 && topic != metadata::repartition_topic(actor.name))
+    return {.skipped_as = topic.empty() ? &replay_report::timers : nullptr};
+  if (worker::ask_id_of(last[worker::ask_header], author))
+    return {.skipped_as = &replay_report::asks};
   std::erase_if(headers, is_of_letter);
   std::map<std::string, std::string_view> of_row{{std::string{worker::replayed_row_header}, "true"}};
   for (const auto& header : letter.headers())
@@ -103,81 +98,44 @@ void add_replayed(const replay_target& to, const client::received_record& letter
       headers.push_back({name, value});
   const auto target = worker::replay_header_value(actor.name, topic, to.now_ms);
   headers.push_back({worker::replay_header, target});
-  write.records[topic].push_back(
-      worker::to_record({letter.key, letter.value, headers,
-                         strings::to_number<std::int64_t>(last["troupe.origin.timestamp"]).value_or(-1), partition}));
-  ++report.records[topic];
+  return {topic, worker::to_record({letter.key, letter.value, headers,
+                                    strings::to_number<std::int64_t>(last["troupe.origin.timestamp"]).value_or(-1),
+                                    partition})};
 }
 
-/// Also gets the metadata of the committed position in the letter's partition.
-using letter_visitor = std::function<void(const client::received_record&, const std::string&)>;
-
-/// Visits the letters after the position of `write.group`, and lets `write` commit the new position.
-result<void> read_new_letters(admin_client& admin, const std::string& topic, atomic_write& write, bool only_checks,
-                              std::int64_t records_max, const letter_visitor& visit) {
-  auto commits = (only_checks ? result<void>{} : abort_earlier_write(admin, write.transactional_id)).and_then([&] {
-    return fetch_group_commits(admin, write.group, false);
-  });
-  auto ends = commits.and_then([&](const auto&) { return admin.list_offsets(topic, admin_client::latest, true); });
-  auto starts = ends.and_then([&](const auto&) { return admin.list_offsets(topic, admin_client::earliest); });
-  if (!starts)
-    return fail(std::move(starts));
-  client::offset_map positions;
-  for (const auto& [partition, end] : *ends) {
-    const client::named_partition letters{topic, partition};
-    auto add = [&](const client::received_record& letter) { visit(letter, (*commits)[letters].metadata); };
-    const auto from = std::max({(*commits)[letters].next, (*starts)[partition], offset{0}});
-    const auto until = from + std::min(end.value() - from.value(), records_max);
-    if (auto read = read_committed_records(admin, letters, from, until, add); !read)
-      return fail(std::move(read));
-    write.expected_offsets[letters] = (*commits)[letters];
-    positions[letters] = {end};
-  }
-  write.offsets = [positions](const auto&) { return positions; };
-  return {};
-}
-
-result<replay_report> replay_letters(admin_client& admin, const metadata::actor_definition& actor, bool only_checks,
-                                     const result<std::vector<std::string>>& inputs,
+result<replay_report> replay_letters(admin_client& admin, const metadata::actor_definition& actor,
+                                     const replay_options& options, const result<std::vector<std::string>>& inputs,
                                      std::int64_t records_max = INT64_MAX) {
   if (actor.is_queue() || actor.dead_letter_topic.empty())
     return fail(errc::invalid_argument, actor.is_queue() ? "it is a queue; use `troupe group replay " + actor.name + "`"
                                                          : "it has no dead_letter_topic");
-  atomic_write write{actor.name + "-replay", {}, actor.name, {}};
-  replay_report report;
   const auto timer_inputs = inputs.value_or(std::vector<std::string>{});
-  auto add = [&, now_ms = wall_ms_of(admin)](const client::received_record& letter, const std::string& mark) {
-    add_replayed({actor, worker::parse_crash_mark(mark), now_ms, timer_inputs}, letter, write, report);
+  auto copy = [&, now_ms = wall_ms_of(admin)](const auto& letter, const auto& mark) -> result<letter_copy> {
+    auto made = copy_for_actor({actor, mark, now_ms, timer_inputs}, letter);
+    if (!inputs && made.skipped_as == &replay_report::timers) // only their letters need the permission for this lookup
+      return tl::unexpected{inputs.error()};
+    return made;
   };
-  auto done = read_new_letters(admin, actor.dead_letter_topic, write, only_checks, records_max, add);
-  if (!inputs && report.timers > 0) // only their letters need the permission for this lookup
-    return fail(inputs.error().code, inputs.error().detail);
-  if (done && !only_checks && (!write.records.empty() || report.asks + report.timers > 0))
-    done = write_atomically(admin, std::move(write));
-  return done.map([&] { return report; });
+  return send_letters(admin, {actor.dead_letter_topic, actor.name + "-replay", actor.name, copy, records_max}, options);
 }
 
 struct queue_replay {
+  admin_client& admin;
   const std::string& group;
   const admin_client::share_positions& inputs;
-  std::int64_t now_ms = 0;
-  atomic_write write{group + "-replay", {}, group + "-replay", {}};
-  replay_report report{};
-  /// Under Kafka's rules, a letter may only say where its record is.
-  std::vector<std::pair<client::named_partition, offset>> originals{};
+  std::int64_t now_ms = wall_ms_of(admin);
 
-  void add_job(const client::named_partition& to, const client::received_record& job) {
+  letter_copy copy_job(const client::named_partition& to, const client::received_record& job) const {
     auto headers = job.headers();
     std::erase_if(headers, [](const auto& one) {
       return one.key.starts_with("__dlq.errors.") || one.key == worker::replay_header;
     });
     const auto target = worker::replay_header_value(group, to.topic, now_ms);
     headers.push_back({worker::replay_header, target});
-    write.records[to.topic].push_back(worker::to_record({job.key, job.value, headers, -1, to.partition.value()}));
-    ++report.records[to.topic];
+    return {to.topic, worker::to_record({job.key, job.value, headers, -1, to.partition.value()})};
   }
 
-  void add_letter(const client::received_record& letter) {
+  result<letter_copy> operator()(const client::received_record& letter, const worker::crash_mark& /*position*/) const {
     std::map<std::string_view, std::string_view> last;
     for (const auto& header : letter.headers())
       last[header.key] = header.value.value_or("");
@@ -185,36 +143,31 @@ struct queue_replay {
         std::string{last["__dlq.errors.topic"]},
         partition_id{strings::to_number<std::int32_t>(last["__dlq.errors.partition"]).value_or(-1)}};
     if (last["__dlq.errors.group"] != group)
-      return;
+      return letter_copy{};
     if (!inputs.contains(origin.topic)
         || !inputs.at(origin.topic).contains(origin.partition)) // any producer can write the headers
-      ++report.orphans;
-    else if (letter.key || letter.value)
-      add_job(origin, letter);
-    else
-      originals.emplace_back(origin,
-                             offset{strings::to_number<std::int64_t>(last["__dlq.errors.offset"]).value_or(-1)});
+      return letter_copy{.skipped_as = &replay_report::orphans};
+    if (letter.key || letter.value)
+      return copy_job(origin, letter);
+    return copy_original(origin, offset{strings::to_number<std::int64_t>(last["__dlq.errors.offset"]).value_or(-1)});
   }
 
-  result<void> add_original(admin_client& admin, const client::named_partition& origin, offset at) {
-    ++report.orphans;
-    auto add = [&](const client::received_record& job) {
-      add_job(origin, job);
-      --report.orphans;
-    };
+  /// Under Kafka's rules, a letter may only say where its record is.
+  result<letter_copy> copy_original(const client::named_partition& origin, offset at) const {
     auto starts = admin.list_offsets(origin.topic, admin_client::earliest);
     auto ends = starts ? admin.list_offsets(origin.topic, admin_client::latest) : starts;
     if (!ends)
       return fail(std::move(ends));
-    return at < (*starts)[origin.partition] || at >= (*ends)[origin.partition]
-               ? result<void>{}
-               : read_committed_records(admin, origin, at, at + 1, add);
+    letter_copy copy{.skipped_as = &replay_report::orphans};
+    if (at < (*starts)[origin.partition] || at >= (*ends)[origin.partition])
+      return copy;
+    auto take = [&](const client::received_record& job) { copy = copy_job(origin, job); };
+    return read_committed_records(admin, origin, at, at + 1, take).map([&] { return copy; });
   }
 };
 
-} // namespace
-
-result<replay_report> replay_queue_letters(admin_client& admin, const std::string& group, bool only_checks) {
+result<replay_report> replay_jobs(admin_client& admin, const std::string& group, const replay_options& options,
+                                  std::int64_t records_max) {
   auto configs = admin.describe_configs({admin_client::resource_type::group, group});
   if (!configs)
     return fail(std::move(configs));
@@ -226,18 +179,24 @@ result<replay_report> replay_queue_letters(admin_client& admin, const std::strin
   auto inputs = admin.share_offsets(group);
   if (!inputs)
     return fail(std::move(inputs));
-  queue_replay replay{group, *inputs, wall_ms_of(admin)};
-  auto done = read_new_letters(admin, *topic->value, replay.write, only_checks, INT64_MAX,
-                               [&](const auto& letter, const auto&) { replay.add_letter(letter); });
-  for (const auto& [origin, at] : replay.originals)
-    done = done ? replay.add_original(admin, origin, at) : done;
-  if (done && !only_checks && !replay.write.records.empty())
-    done = write_atomically(admin, std::move(replay.write));
-  return done.map([&] { return replay.report; });
+  const auto name = group + "-replay";
+  return send_letters(admin, {*topic->value, name, name, queue_replay{admin, group, *inputs}, records_max}, options);
+}
+
+} // namespace
+
+result<replay_report> replay_queue_letters(admin_client& admin, const std::string& group,
+                                           const replay_options& options) {
+  return replay_jobs(admin, group, options, INT64_MAX);
+}
+
+result<bool> has_waiting_letters(admin_client& admin, const std::string& group) {
+  return replay_jobs(admin, group, {.only_checks = true, .count = 1}, counted_letters_max)
+      .map([](const replay_report& report) { return !report.records.empty(); });
 }
 
 result<std::size_t> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor) {
-  return replay_letters(admin, actor, true, std::vector<std::string>{}, counted_letters_max)
+  return replay_letters(admin, actor, {.only_checks = true}, std::vector<std::string>{}, counted_letters_max)
       .map([](const replay_report& report) {
         auto count = report.asks + report.timers;
         for (const auto& [topic, records] : report.records)
@@ -247,8 +206,12 @@ result<std::size_t> count_waiting_letters(admin_client& admin, const metadata::a
 }
 
 result<replay_report> replay_dead_letters(admin_client& admin, const std::string& name, bool only_checks) {
+  return replay_dead_letters(admin, name, replay_options{only_checks});
+}
+
+result<replay_report> replay_dead_letters(admin_client& admin, const std::string& name, const replay_options& options) {
   return find_actor(admin, name).and_then([&](const metadata::actor_definition& actor) {
-    return replay_letters(admin, actor, only_checks, inputs_for_timers(admin, actor)).map_error([&](const error& why) {
+    return replay_letters(admin, actor, options, inputs_for_timers(admin, actor)).map_error([&](const error& why) {
       return error{why.code, "cannot replay the dead letters of actor '" + name + "': " + why.detail};
     });
   });

@@ -13,7 +13,7 @@ struct replay_report {
   std::size_t asks = 0;                         ///< whose callers may have repeated them
   std::size_t orphans = 0;                      ///< letters of a queue whose record or partition is gone
   std::vector<std::string> warnings{};
-  std::size_t refused = 0; ///< letters that their topic did not accept; `warnings` names the first few
+  std::size_t refused = 0; ///< letters that their topic did not accept; `warnings` names them
 };
 
 struct replay_options {
@@ -27,11 +27,15 @@ struct replay_options {
 
 /// Each letter is sent once: the actor's group commits its position in the dead-letter topic in the same transaction.
 result<replay_report> replay_dead_letters(admin_client& admin, const std::string& name, bool only_checks = false);
+result<replay_report> replay_dead_letters(admin_client& admin, const std::string& name, const replay_options& options);
 
 /// Likewise for a share group, whose position is kept by the consumer group GROUP-replay.
-result<replay_report> replay_queue_letters(admin_client& admin, const std::string& group, bool only_checks);
+result<replay_report> replay_queue_letters(admin_client& admin, const std::string& group,
+                                           const replay_options& options);
 
 /// The letters that no replay has passed yet, among the next 1,000 records of each partition of the dead-letter topic.
 result<std::size_t> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor);
+/// Likewise, whether a share group has any.
+result<bool> has_waiting_letters(admin_client& admin, const std::string& group);
 
 } // namespace troupe::command

@@ -14,10 +14,11 @@ namespace troupe::command {
 
 namespace {
 
-constexpr std::chrono::minutes atomic_write_time_max{10};
+/// Returns whether it wants more.
+using batch_visitor = std::function<bool(const client::record_batch&)>;
 
 struct read_progress {
-  const std::function<void(const client::received_record&)>* visit = nullptr; ///< null once the caller has returned
+  const batch_visitor* visit = nullptr; ///< null once it has enough, or the caller has returned
   offset next = no_offset;
   error failure{};
 };
@@ -25,7 +26,6 @@ struct read_progress {
 struct range_settings {
   cluster_access cluster;
   client::assignment start;
-  offset end;
   std::shared_ptr<detail::guarded<read_progress>> progress;
 };
 
@@ -47,6 +47,8 @@ public:
         },
         [this](const client::partition_notice& notice) {
           settings_.progress->update([&](read_progress& now) {
+            if (now.visit == nullptr)
+              return;
             if (notice.what == client::partition_notice::kind::end_of_partition)
               now.next = notice.next;
             else if (notice.what == client::partition_notice::kind::stopped)
@@ -57,10 +59,11 @@ public:
   }
 
 private:
-  void take(const client::record_batch& records, read_progress& now) const {
-    for (const auto& record : records)
-      if (now.visit != nullptr && record.offset < settings_.end)
-        (*now.visit)(record);
+  static void take(const client::record_batch& records, read_progress& now) {
+    if (now.visit == nullptr)
+      return;
+    if (!(*now.visit)(records))
+      now.visit = nullptr;
     now.next = records.next_offset();
   }
 
@@ -155,33 +158,57 @@ result<void> begin_write(admin_client& admin, const client::transactional_produc
   return {};
 }
 
-} // namespace
-
-result<void> read_committed_records(const admin_client& admin, const client::named_partition& partition, offset from,
-                                    offset end, const std::function<void(const client::received_record&)>& visit) {
+/// Returns the offset up to which it has read.
+result<offset> visit_committed_batches(const admin_client& admin, const client::named_partition& partition, offset from,
+                                       offset end, const batch_visitor& visit) {
   if (from >= end)
-    return {};
+    return end;
   const auto progress = std::make_shared<detail::guarded<read_progress>>();
   progress->update([&](read_progress& now) { now = {&visit, from}; });
   const auto start = from > offset{0} ? client::start_point::at(from) : client::start_point::beginning();
   const auto reader = worker::spawn_state<range_reader>(
-      admin.access().system(),
-      range_settings{admin.access(), {partition.topic, partition.partition, start}, end, progress});
+      admin.access().system(), range_settings{admin.access(), {partition.topic, partition.partition, start}, progress});
   const std::shared_ptr<void> at_return{nullptr, [&](void*) {
                                           progress->update([](read_progress& now) { now.visit = nullptr; });
                                           caf::anon_send_exit(reader, caf::exit_reason::user_shutdown);
                                         }};
   const std::chrono::milliseconds patience{admin.options().timeout_ms};
   auto current = [&] { return progress->update([](const read_progress& now) { return now; }); };
-  for (auto seen = current(); seen.next < end && seen.failure == errc::none; seen = current())
+  for (auto seen = current(); seen.visit && seen.next < end && seen.failure == errc::none; seen = current())
     if (!progress->wait(admin.access(), patience,
                         [&](const read_progress& now) { return now.next != seen.next || now.failure != errc::none; }))
       progress->update([](read_progress& now) { now.failure = {errc::timed_out, "no more records arrive"}; });
   const auto last = current();
-  if (last.next >= end)
-    return {};
+  if (!last.visit || last.next >= end)
+    return std::min(last.next, end);
   return fail(last.failure.code, "cannot read " + partition.to_string() + " at offset "
                                      + std::to_string(last.next.value()) + ": " + last.failure.message());
+}
+
+} // namespace
+
+result<void> read_committed_records(const admin_client& admin, const client::named_partition& partition, offset from,
+                                    offset end, const std::function<void(const client::received_record&)>& visit) {
+  auto visit_batch = [&](const client::record_batch& batch) {
+    for (const auto& record : batch)
+      if (record.offset < end)
+        visit(record);
+    return true;
+  };
+  return visit_committed_batches(admin, partition, from, end, visit_batch).map([](offset) {});
+}
+
+result<batch_chunk> read_committed_chunk(const admin_client& admin, const client::named_partition& partition,
+                                         offset from, offset end, std::size_t max_bytes) {
+  std::vector<client::record_batch> batches;
+  std::size_t size_bytes = 0;
+  auto keep = [&](const client::record_batch& batch) {
+    size_bytes += batches.emplace_back(batch).size_bytes();
+    return size_bytes < max_bytes && batch.next_offset() < end;
+  };
+  return visit_committed_batches(admin, partition, from, end, keep).map([&](offset next) {
+    return batch_chunk{std::move(batches), next};
+  });
 }
 
 result<void> abort_earlier_write(admin_client& admin, const std::string& transactional_id) {
@@ -193,20 +220,21 @@ result<void> write_atomically(admin_client& admin, atomic_write write) {
   if (auto known = await_in_view(admin, write.new_topics); !known)
     return known;
   const auto& cluster = admin.access();
+  const auto timeout = write.timeout;
   auto options = worker::processor_producer_options();
   options.delivery_timeout_ms = std::clamp<std::int64_t>(admin.options().timeout_ms, 1'000, 600'000);
   const auto producer = client::spawn_transactional_producer(
-      cluster.system(), cluster, options,
-      {write.transactional_id, std::chrono::milliseconds{atomic_write_time_max}.count()});
+      cluster.system(), cluster, options, {write.transactional_id, std::chrono::milliseconds{timeout}.count()});
   if (!producer)
     return fail(producer.error().code, producer.error().message());
   auto ended = begin_write(admin, *producer, write).and_then([&] {
     const client::awaited<result<void>> outcome;
     const auto writer =
         worker::spawn_state<atomic_writer>(cluster.system(), writer_settings{*producer, std::move(write), outcome});
-    auto written = outcome.wait(cluster, atomic_write_time_max);
+    auto written = outcome.wait(cluster, timeout);
     caf::anon_send_exit(writer, caf::exit_reason::user_shutdown);
-    return written.value_or(fail(errc::timed_out, "the transaction has not ended within 10 minutes"));
+    return written.value_or(
+        fail(errc::timed_out, "the transaction has not ended within " + std::to_string(timeout.count()) + " min"));
   });
   // This aborts a transaction that is still open.
   (void)client::ask<client::producer_closed>(cluster, *producer, client::close_producer{admin.options().timeout_ms});

@@ -12,6 +12,15 @@ namespace troupe::command {
 result<void> read_committed_records(const admin_client& admin, const client::named_partition& partition, offset from,
                                     offset end, const std::function<void(const client::received_record&)>& visit);
 
+struct batch_chunk {
+  std::vector<client::record_batch> batches; ///< the last may have records from `next` on
+  offset next;
+};
+
+/// Likewise, but it returns the batches, and stops early once they have `max_bytes`.
+result<batch_chunk> read_committed_chunk(const admin_client& admin, const client::named_partition& partition,
+                                         offset from, offset end, std::size_t max_bytes);
+
 /// Aborts what an earlier write_atomically() with this id has left open.
 result<void> abort_earlier_write(admin_client& admin, const std::string& transactional_id);
 
@@ -29,9 +38,10 @@ struct atomic_write {
   client::offset_map expected_offsets{};
   /// Those that were just created or have grown. The producer's metadata lags behind the admin client's.
   std::vector<admin_client::topic_info> new_topics{};
+  std::chrono::minutes timeout{10};
 };
 
-/// One transaction, of at most 10 minutes.
+/// One transaction.
 result<void> write_atomically(admin_client& admin, atomic_write write);
 
 } // namespace troupe::command

@@ -1,10 +1,10 @@
 // troupe group: its subcommands, and list and delete.
-#include "actors/application/actor_replay.hpp"
 #include "actors/operations/group_offsets.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
+#include "cli/common/replay_arguments.hpp"
 #include "cli/group/group_actions.hpp"
 #include "runtime/base/text.hpp"
 
@@ -43,10 +43,10 @@ void add_reset(CLI::App& group, invocation& chosen) {
   reset->add_flag("--queue", reset.arguments->is_queue, "Create a missing group as a share group");
 }
 
-int replay_group_letters(const group_arguments& arguments, const streams& to, admin_client& client) {
-  const auto& group = arguments.groups.front();
-  auto done = replay_queue_letters(client, group, arguments.only_shows);
-  if (done && arguments.only_shows)
+int replay_group_letters(const replay_arguments& arguments, const streams& to, admin_client& client) {
+  const auto& group = arguments.name;
+  auto done = run_replay(arguments, to, client, replay_queue_letters);
+  if (done && arguments.options.only_checks)
     done = check_may_replay(client, group, group + "-replay", *done).map([&] { return *done; });
   if (!done)
     return report(to, done.error());
@@ -54,12 +54,14 @@ int replay_group_letters(const group_arguments& arguments, const streams& to, ad
     if (arguments.is_json)
       to.out << to_line({{"group", group}, {"topic", topic}, {"records", count}});
     else
-      to.out << (arguments.only_shows ? "would send " : "sent ") << counted(count, "dead letter") << " back to "
-             << topic << '\n';
+      to.out << (arguments.options.only_checks ? "would send " : "sent ") << counted(count, "dead letter")
+             << " back to " << topic << '\n';
   if (done->orphans > 0)
     return report(to,
                   "cannot send " + counted(done->orphans, "dead letter")
                       + " back: the group no longer reads the partition, or the letter only names a deleted record");
+  if (done->refused > 0)
+    return exit_failed;
   if (done->records.empty())
     report(to, "group '" + group + "' has no new dead letters to send back");
   return exit_done;
@@ -77,8 +79,9 @@ void add_group_changes(CLI::App& group, invocation& chosen) {
   auto replay = add_listing_command(group, chosen, "replay",
                                     "Send a share group's dead letters back to their topics, each of them once.",
                                     "  troupe group replay workers --dry-run\n", replay_group_letters);
-  replay->add_flag("--dry-run", replay.arguments->only_shows, "Count the letters without sending them");
-  for (const auto& added : {forget, config, offsets, replay})
+  replay->add_option("GROUP", replay.arguments->name, "The name of the group")->required();
+  replay.arguments->add_to(*replay.app);
+  for (const auto& added : {forget, config, offsets})
     added
         ->add_option_function<std::string>(
             "GROUP", [into = added.arguments](const std::string& name) { into->groups = {name}; },

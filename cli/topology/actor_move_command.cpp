@@ -1,14 +1,18 @@
 #include "cli/topology/actor_move_command.hpp"
 
+#include "actors/admin_client/actor_recovery.hpp"
+#include "actors/admin_client/group_commits.hpp"
 #include "actors/application/actor_moves.hpp"
-#include "actors/application/actor_replay.hpp"
+#include "actors/operations/moment.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
+#include "cli/common/replay_arguments.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/actor_definition.hpp"
+#include "runtime/worker/crash_mark.hpp"
 
 #include <ostream>
 
@@ -99,20 +103,44 @@ int rename_actor_state(const actor_move_arguments& arguments, const streams& to,
   return exit_done;
 }
 
-int replay_actor_letters(const actor_move_arguments& arguments, const streams& to, admin_client& admin) {
-  auto done = replay_dead_letters(admin, arguments.name, arguments.only_shows);
-  if (done && arguments.only_shows)
+/// -1 if the actor does not use event time.
+std::int64_t watermark_of_actor(admin_client& admin, const std::string& name) {
+  std::int64_t latest_ms = -1;
+  for (const auto& node : list_workers(admin).value_or(std::vector<worker::node_report>{}))
+    for (const auto& instance : node.instances)
+      if (instance.actor == name)
+        latest_ms = std::max(latest_ms, instance.watermark_ms);
+  return latest_ms;
+}
+
+void warn_of_late_letters(const replay_arguments& arguments, const streams& to, admin_client& admin) {
+  const auto watermark_ms = watermark_of_actor(admin, arguments.name);
+  auto first_only = arguments.options;
+  first_only.only_checks = true;
+  first_only.count = 1;
+  if (watermark_ms >= 0
+      && !replay_dead_letters(admin, arguments.name, first_only).value_or(replay_report{}).records.empty())
+    to.err << "warning: the watermark of actor " << arguments.name << " is at " << utc_text(timestamp_ms{watermark_ms})
+           << ". A replayed record whose window has closed is late: it goes to the `late` topic, or is dropped without "
+              "one. To count such records, run `troupe actor reset "
+           << arguments.name << "` instead\n";
+}
+
+int replay_actor_letters(const replay_arguments& arguments, const streams& to, admin_client& admin) {
+  const auto only_shows = arguments.options.only_checks;
+  warn_of_late_letters(arguments, to, admin);
+  auto done = run_replay(arguments, to, admin, replay_dead_letters);
+  if (done && only_shows)
     done = check_may_replay(admin, arguments.name, arguments.name, *done).map([&] { return *done; });
   if (!done)
     return report(to, done.error());
   for (const auto& [topic, count] : done->records)
     if (arguments.is_json)
-      to.out << to_line(
-          json{{"name", arguments.name}, {"topic", topic}, {"records", count}, {"changed", !arguments.only_shows}});
+      to.out << to_line(json{{"name", arguments.name}, {"topic", topic}, {"records", count}, {"changed", !only_shows}});
     else
-      to.out << "actor " << arguments.name << (arguments.only_shows ? ": would send " : ": sent ") << count
+      to.out << "actor " << arguments.name << (only_shows ? ": would send " : ": sent ") << count
              << (count == 1 ? " dead letter" : " dead letters") << " back to " << topic << '\n';
-  if (done->records.empty())
+  if (done->records.empty() && done->refused == 0)
     to.err << "actor " << arguments.name << " has no new dead letters to send back\n";
   if (done->asks > 0)
     to.err << "failed asks are not sent back, because their callers may have repeated them: " << done->asks << '\n';
@@ -120,7 +148,7 @@ int replay_actor_letters(const actor_move_arguments& arguments, const streams& t
     to.err << "letters of timers and windows are not sent back without metadata.version 12 and an input that is not "
               "compacted: "
            << done->timers << '\n';
-  return exit_done;
+  return done->refused > 0 ? exit_failed : exit_done;
 }
 
 } // namespace
@@ -141,9 +169,11 @@ void add_actor_move_commands(CLI::App& actor, invocation& chosen) {
       "Send an actor's dead letters back to its inputs, each of them once. Other actors skip them, but a\n"
       "Kafka client that reads those topics gets them again.",
       "  troupe actor replay accounts --dry-run\n", replay_actor_letters);
-  for (const auto& added : {rescale, rename, replay})
+  replay->add_option("ACTOR", replay.arguments->name, "The name of the actor")->required();
+  replay.arguments->add_to(*replay.app);
+  for (const auto& added : {rescale, rename})
     added->add_option("ACTOR", added.arguments->name, "The name of the actor")->required();
-  for (const auto& added : {rescale, rename, replay})
+  for (const auto& added : {rescale, rename})
     added->add_flag("--dry-run", added.arguments->only_shows, "Show what would change, and change nothing");
   rename->add_option("NEW_NAME", rename.arguments->new_name, "Its new name")->required();
   auto& arguments = *rescale.arguments;

@@ -299,7 +299,10 @@ bool group_shard::has_expired(const group& of, const stored_offset& one, moment 
 void group_shard::expire_offsets(group_map::iterator of, moment now, shard_output& out) {
   auto& [id, known] = *of;
   auto in_use = known.members.topics_in_use();
-  if (!in_use || context_of(id, now).cluster.is_actor(id))
+  // `troupe group replay` keeps its position in such a group. Without it, finished jobs would run again.
+  const auto is_replay_position =
+      id.ends_with("-replay") && known.members.protocol_type().empty() && !known.offsets.committed().empty();
+  if (!in_use || is_replay_position || context_of(id, now).cluster.is_actor(id))
     return;
   // A tombstone would land after these and undo them. Skipping their whole group would starve one that commits often.
   auto in_flight = offsets_in_flight(of, false);

@@ -7,16 +7,24 @@
 // troupe.origin.X of its letter.
 #pragma once
 
+#include "runtime/record/replay_header.hpp"
+
 #include <cstdint>
 #include <string>
 
 namespace troupe::worker {
 
-constexpr std::string_view replay_header = "troupe.replay";
+using record::replay_header;
 constexpr std::string_view replayed_row_header = "troupe.replay.row";
 
 inline std::string replay_header_value(std::string_view actor, std::string_view topic, std::int64_t wall_ms) {
   return std::string{actor}.append(" ").append(topic).append(" ").append(std::to_string(wall_ms));
+}
+
+/// Whether a record of `topic` with this header value was sent back for another group, whose name may contain spaces.
+inline bool is_replay_for_other(std::string_view value, std::string_view group, const std::string& topic) {
+  const auto target = value.substr(0, value.rfind(' '));
+  return target.ends_with(' ' + topic) && target.substr(0, target.rfind(' ')) != group;
 }
 
 } // namespace troupe::worker

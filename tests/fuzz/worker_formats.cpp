@@ -8,6 +8,7 @@
 #include "runtime/worker/homes.hpp"
 #include "runtime/worker/placement.hpp"
 #include "runtime/worker/record_origin.hpp"
+#include "runtime/worker/replay_progress.hpp"
 #include "runtime/worker/report.hpp"
 #include "runtime/worker/requests.hpp"
 #include "runtime/worker/rescale_plan.hpp"
@@ -50,6 +51,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string text{reinterpret_cast<const char*>(data), size};
   auto mark = worker::parse_crash_mark(text);
   CHECK(worker::parse_crash_mark(to_words(mark)) == mark);
+  const auto progress = worker::parse_replay_progress(text);
+  CHECK(worker::parse_replay_progress(to_words(progress)) == progress);
   const client::offset_map commit{{{}, {offset{0}, no_leader_epoch, text}}};
   CHECK(!worker::has_lost_changelog({}, commit) || worker::marked_changelog_end({}, commit) == offset{0});
   if (auto report = worker::decode_report(text))

@@ -145,6 +145,20 @@ CAF_TEST(offsets of a topic that a live group has dropped expire) {
   CAF_CHECK_EQUAL(s.committed("t"), 5);
 }
 
+CAF_TEST(the position of a replay does not expire) {
+  group_story s{short_retention};
+  for (const std::string group : {"g", "g-replay"}) {
+    commit_offsets what;
+    what.generation = -1;
+    what.offsets.push_back({{"t", 0}, offset{5}, leader_epoch{1}, "", {}});
+    s.ask(std::move(what), group);
+  }
+  s.pass(60'000);
+  CAF_CHECK_EQUAL(s.committed(), -1);
+  const auto asked = s.ask(fetch_offsets{std::vector<partition_name>{{"t", 0}}}, "g-replay");
+  CAF_CHECK_EQUAL(s.reply<fetch_offsets_reply>(asked).offsets.at(0).at.value(), 5);
+}
+
 CAF_TEST(each deletion of offsets is announced with its cause) {
   group_story s{short_retention};
   for (const auto* topic : {"a", "b", "c"})

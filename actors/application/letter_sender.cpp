@@ -1,0 +1,221 @@
+#include "actors/application/letter_sender.hpp"
+
+#include "actors/admin_client/group_commits.hpp"
+#include "actors/application/bulk_records.hpp"
+#include "actors/worker/output_writer.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/schema_client/record_filter.hpp"
+#include "runtime/security/crypto.hpp"
+#include "runtime/worker/replay_progress.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+constexpr std::size_t replay_chunk_bytes = 4 << 20;
+/// A killed replay holds back the readers of its topics for this long.
+constexpr std::chrono::minutes replay_transaction_timeout{1};
+// Together, these stay below the default of offset.metadata.max.bytes.
+constexpr std::size_t refused_letters_max = 100;
+constexpr std::size_t replay_selections_max_bytes = 2'000;
+
+struct letter_selection {
+  std::optional<std::string> key;
+  std::vector<schema_client::field_condition> conditions;
+
+  bool matches(const client::new_record& record) const {
+    auto view = [](const std::optional<bytes>& data) { return data ? std::optional{data->view()} : std::nullopt; };
+    return (!key || view(record.key) == key)
+           && schema_client::meets_all(conditions, view(record.key), view(record.value));
+  }
+};
+
+std::string selection_terms(const replay_options& options) {
+  auto terms = options.key ? ",k" + security::to_base64(*options.key) : "";
+  for (const auto& condition : options.conditions)
+    terms += ",w" + security::to_base64(condition);
+  return terms;
+}
+
+result<letter_selection> selection_of(std::string_view terms) {
+  letter_selection selection;
+  for (const auto term : strings::split(terms, ',')) {
+    if (term.empty())
+      continue;
+    const auto text = security::from_base64(term.substr(1)).value_or("");
+    if (term.front() == 'k')
+      selection.key = text;
+    else if (auto condition = schema_client::field_condition::parse(text))
+      selection.conditions.push_back(std::move(*condition));
+    else
+      return fail(std::move(condition));
+  }
+  return selection;
+}
+
+/// What the partitions of one replay share.
+struct replay_run {
+  admin_client& admin;
+  const letter_source& source;
+  const replay_options& options;
+  std::string terms = selection_terms(options);
+  replay_report report{};
+  std::size_t sent = 0;
+
+  bool is_over() const { return sent == options.count || options.is_cancelled(); }
+};
+
+class partition_replay {
+public:
+  partition_replay(replay_run& run, client::named_partition letters, client::group_offset committed, offset end)
+      : run_(run), letters_(std::move(letters)), committed_(std::move(committed)), end_(end) {}
+
+  result<void> run(offset from) {
+    progress_.sent.try_emplace(run_.terms, 0);
+    for (const auto& [terms, until] : progress_.sent) {
+      auto selection = selection_of(terms);
+      if (!selection)
+        return fail(std::move(selection));
+      selections_[terms] = std::move(*selection);
+    }
+    if (!run_.terms.empty()
+        && to_words(worker::replay_progress{progress_.sent, {}}).size() > replay_selections_max_bytes)
+      return fail(errc::invalid_argument, "too many different selections are stored for " + letters_.to_string()
+                                              + "; first send the older letters back, without --key and --where");
+    while (from < end_ && !run_.is_over()) {
+      const auto next = read_committed_chunk(run_.admin, letters_, from, end_, replay_chunk_bytes)
+                            .and_then([this](const batch_chunk& chunk) { return replay(chunk); });
+      if (!next)
+        return tl::unexpected{next.error()};
+      from = *next;
+    }
+    return {};
+  }
+
+private:
+  using pending_copy = std::pair<offset, letter_copy>;
+
+  /// One transaction. Returns where the next one begins.
+  result<offset> replay(const batch_chunk& chunk) {
+    auto next = chunk.next;
+    for (const auto& batch : chunk.batches)
+      for (auto letter = batch.begin(); letter != batch.end() && letter->offset < next; ++letter)
+        if (pending_bytes_ >= replay_chunk_bytes || run_.sent + pending_.size() == run_.options.count)
+          next = letter->offset;
+        else if (auto copy = run_.source.copy(*letter, mark_))
+          consider(letter->offset, std::move(*copy));
+        else
+          return fail(std::move(copy));
+    pending_bytes_ = 0;
+    if (!std::exchange(has_passed_letters_, false) && pending_.empty())
+      return next;
+    const auto copies = std::exchange(pending_, {});
+    return send(copies, next).map([next] { return next; });
+  }
+
+  void consider(offset at, letter_copy copy) {
+    auto has_handled = [&](const auto& earlier) {
+      return at.value() < earlier.second && (copy.topic.empty() || selections_.at(earlier.first).matches(copy.record));
+    };
+    if (copy.topic.empty() && !copy.skipped_as)
+      return;
+    if (!progress_.refused.contains(at.value()) && std::ranges::any_of(progress_.sent, has_handled)) {
+      has_passed_letters_ |= at < first_unsent_;
+    } else if (copy.topic.empty()) {
+      ++(run_.report.*copy.skipped_as);
+      has_passed_letters_ = true;
+    } else if (selections_.at(run_.terms).matches(copy.record)) {
+      pending_bytes_ += sizeof copy + client::credit_cost_bytes(copy.record);
+      pending_.emplace_back(at, std::move(copy));
+    } else {
+      first_unsent_ = std::min(first_unsent_, at);
+    }
+  }
+
+  /// A topic refuses a whole batch, so the letters at fault are found by halving.
+  result<void> send(std::span<const pending_copy> copies, offset next) {
+    auto written = run_.options.only_checks ? result<void>{} : write(copies, next);
+    if (written) {
+      for (const auto& [at, copy] : copies)
+        ++run_.report.records[copy.topic];
+      run_.sent += copies.size();
+    }
+    if (written || copies.empty() || !worker::is_fault_of_record({.what = written.error()}))
+      return written;
+    if (const auto half = copies.size() / 2; half > 0)
+      return send(copies.first(half), copies[half].first).and_then([&] { return send(copies.subspan(half), next); });
+    return note_refusal(copies.front().first, written.error()).and_then([&] { return write({}, next); });
+  }
+
+  result<void> note_refusal(offset at, const error& why) {
+    progress_.refused.insert(at.value());
+    if (progress_.refused.size() > refused_letters_max)
+      return fail(why.code, "more than " + std::to_string(refused_letters_max) + " letters of " + letters_.to_string()
+                                + " are refused; fix the cause, or select the others with --where: " + why.detail);
+    first_unsent_ = std::min(first_unsent_, at);
+    ++run_.report.refused;
+    run_.report.warnings.push_back("the dead letter at offset " + std::to_string(at.value()) + " of "
+                                   + letters_.to_string() + " is left for the next replay: " + why.detail);
+    return {};
+  }
+
+  result<void> write(std::span<const pending_copy> copies, offset next) {
+    atomic_write transaction{run_.source.transactional_id, {}, run_.source.position_group, {},
+                             {{letters_, committed_}},     {}, replay_transaction_timeout};
+    auto progress = progress_;
+    for (const auto& [at, copy] : copies) {
+      transaction.records[copy.topic].push_back(copy.record);
+      progress.refused.erase(at.value());
+    }
+    client::group_offset position{std::min(first_unsent_, next)};
+    progress.sent[run_.terms] = std::max(progress.sent[run_.terms], next.value());
+    progress.trim(position.next.value());
+    if (position.next < end_)
+      position.metadata = to_words(mark_) + to_words(progress);
+    transaction.offsets = [all = client::offset_map{{letters_, position}}](const auto&) { return all; };
+    return write_atomically(run_.admin, std::move(transaction)).map([&] {
+      committed_ = position;
+      progress_ = progress;
+    });
+  }
+
+  replay_run& run_;
+  client::named_partition letters_;
+  client::group_offset committed_;
+  offset end_;
+  worker::crash_mark mark_ = worker::parse_crash_mark(committed_.metadata);
+  worker::replay_progress progress_ = worker::parse_replay_progress(committed_.metadata);
+  std::map<std::string, letter_selection> selections_; ///< by their terms
+  std::vector<pending_copy> pending_;
+  std::size_t pending_bytes_ = 0;
+  offset first_unsent_{INT64_MAX};
+  bool has_passed_letters_ = false; ///< so the position is worth committing, even without a copy
+};
+
+} // namespace
+
+result<replay_report> send_letters(admin_client& admin, const letter_source& source, const replay_options& options) {
+  auto commits =
+      (options.only_checks ? result<void>{} : abort_earlier_write(admin, source.transactional_id)).and_then([&] {
+        return fetch_group_commits(admin, source.position_group, false);
+      });
+  auto ends =
+      commits.and_then([&](const auto&) { return admin.list_offsets(source.topic, admin_client::latest, true); });
+  auto starts = ends.and_then([&](const auto&) { return admin.list_offsets(source.topic, admin_client::earliest); });
+  if (!starts)
+    return fail(std::move(starts));
+  replay_run run{admin, source, options};
+  for (const auto& [partition, end] : *ends) {
+    const client::named_partition letters{source.topic, partition};
+    const auto from = std::max({(*commits)[letters].next, (*starts)[partition], offset{0}});
+    const auto until = from + std::min(end.value() - from.value(), source.records_max);
+    if (auto done = partition_replay{run, letters, (*commits)[letters], until}.run(from); !done)
+      return fail(done.error().code, done.error().detail
+                                         + (run.sent == 0 || options.only_checks
+                                                ? ""
+                                                : "; letters sent before that: " + std::to_string(run.sent)));
+  }
+  return std::move(run.report);
+}
+
+} // namespace troupe::command

@@ -1,0 +1,28 @@
+// Sends dead letters back in bounded transactions, each of which also commits how far the replay has come.
+#pragma once
+
+#include "actors/application/actor_replay.hpp"
+#include "runtime/worker/crash_mark.hpp"
+
+#include <troupe/record_batch.hpp>
+
+namespace troupe::command {
+
+struct letter_copy {
+  std::string topic{}; ///< empty: the letter is not sent back
+  client::new_record record{};
+  std::size_t replay_report::*skipped_as = nullptr; ///< null for a letter of another actor or group
+};
+
+struct letter_source {
+  std::string topic;
+  std::string transactional_id;
+  std::string position_group;
+  /// Also gets the mark of the committed position in the letter's partition.
+  std::function<result<letter_copy>(const client::received_record&, const worker::crash_mark&)> copy;
+  std::int64_t records_max = INT64_MAX; ///< to read in each partition
+};
+
+result<replay_report> send_letters(admin_client& admin, const letter_source& source, const replay_options& options);
+
+} // namespace troupe::command

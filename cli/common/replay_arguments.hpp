@@ -1,0 +1,24 @@
+// What `troupe group replay` and `troupe actor replay` have in common.
+#pragma once
+
+#include "actors/application/actor_replay.hpp"
+#include "cli/common/arguments.hpp"
+
+namespace troupe::command {
+
+struct replay_arguments {
+  connection_arguments connection;
+  bool is_json = false;
+  std::string name;
+  replay_options options;
+
+  /// Adds --dry-run and the options that select letters.
+  void add_to(CLI::App& replay);
+};
+
+/// Calls `replay` so that Ctrl-C ends it after the current transaction, which is an error. Prints its warnings.
+result<replay_report> run_replay(const replay_arguments& arguments, const streams& to, admin_client& admin,
+                                 result<replay_report> (*replay)(admin_client&, const std::string&,
+                                                                 const replay_options&));
+
+} // namespace troupe::command
