@@ -35,7 +35,7 @@ struct consume_arguments {
   bool shows_progress = false;
   bool is_queue = false;
   std::vector<std::string> job_command;
-  std::size_t parallel = 1;
+  job_options jobs;
   client::acknowledge_type verdict = client::acknowledge_type::accept;
   selection_arguments selecting;
 };
@@ -175,7 +175,7 @@ int run_consume(const consume_arguments& arguments, const streams& to, session& 
   auto warn = [&](const std::string& warning) { report(to, warning); };
   std::unique_ptr<job_pool> jobs;
   if (!arguments.job_command.empty())
-    jobs = std::make_unique<job_pool>(arguments.job_command, arguments.parallel, warn);
+    jobs = std::make_unique<job_pool>(arguments.job_command, arguments.jobs);
   else if (&to.out == &std::cout && ::isatty(STDOUT_FILENO) == 1)
     format->escape_controls();
   if (jobs && !jobs->status())
@@ -195,6 +195,8 @@ int run_consume(const consume_arguments& arguments, const streams& to, session& 
   if (arguments.is_queue) {
     auto wanted = [&] {
       shown.show([&] { return printer.summary(); });
+      if (jobs && interrupted->has_come())
+        jobs->schedule().enter(job_schedule::phase::stopping);
       return printer.wants_more() && !interrupted->has_come() ? arguments.count - printer.printed : 0;
     };
     auto read = read_queue(
@@ -270,10 +272,25 @@ void add_queue_options(CLI::App& consume, consume_arguments& arguments) {
                    ->each(add_word)
                    ->needs(queue)
                    ->excludes("--acknowledge");
-  consume.add_option("--parallel", arguments.parallel, "Run up to this many commands at a time [1]")
+  consume.add_option("--parallel", arguments.jobs.parallel, "Run up to this many commands at a time [1]")
       ->check(CLI::Range(1, parallel_jobs_max).description(""))
       ->needs(exec)
       ->type_name("N");
+  auto set_rate = [&arguments](double rate) {
+    if (!(rate >= 1e-5 && rate <= 1e6))
+      throw CLI::ValidationError("--rate", "must be a number from 0.00001 to 1000000");
+    arguments.jobs.rate_per_s = rate;
+  };
+  consume
+      .add_option_function<double>("--rate", set_rate, "Start at most this many commands per second, such as 20 or 0.5")
+      ->needs(exec)
+      ->type_name("N");
+  add_duration(consume, "--job-timeout", arguments.jobs.timeout_ms,
+               "Stop a command after this time, as a failure; 0 is no limit")
+      ->needs(exec);
+  add_duration(consume, "--retry-for", arguments.jobs.retry_for_ms,
+               "How long a job is retried while no other succeeds; with 0, every failure uses up a delivery")
+      ->needs(exec);
 }
 
 } // namespace

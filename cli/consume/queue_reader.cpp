@@ -1,6 +1,9 @@
 #include "cli/consume/queue_reader.hpp"
 
 #include "cli/consume/job_pool.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/metadata/configs/share_config.hpp"
+#include "runtime/worker/replayed_letter.hpp"
 
 #include <troupe/share_consumer.hpp>
 
@@ -12,6 +15,17 @@ constexpr std::int32_t queue_poll_ms = 100;
 constexpr std::int64_t queue_check_ms = 3'000;
 /// Kafka reports no start offset until a record is acknowledged, so such a partition is at its end after this silence.
 constexpr std::int64_t unstarted_patience_ms = 10'000;
+constexpr std::int64_t delivery_rules_check_ms = 10'000;
+
+delivery_rules delivery_rules_of(const std::vector<admin_client::config_entry>& configs) {
+  std::map<std::string_view, std::string> values;
+  for (const auto& one : configs)
+    values[one.name] = strings::trim(one.value.value_or(""));
+  auto number = [&](std::string_view name) { return strings::to_number<std::int64_t>(values[name]); };
+  return {true, number("share.delivery.count.limit").value_or(delivery_rules{}.delivery_limit),
+          number("share.delivery.backoff.ms").value_or(0), number("share.delivery.backoff.max.ms").value_or(0),
+          values[metadata::dead_letter_topic_config]};
+}
 
 class queue_reader {
 public:
@@ -31,9 +45,14 @@ public:
     if (!consumer)
       return fail(std::move(consumer));
     self_->monitor(consumer_ = *consumer);
+    read_rules(admin_);
     acquire({});
-    for (auto behavior = make_behavior(); consumer_;)
+    while (consumer_) {
+      auto behavior = make_behavior();
       self_->receive(behavior);
+    }
+    if (options_.jobs)
+      options_.on_warning(options_.jobs->schedule().summary());
     return status_;
   }
 
@@ -66,15 +85,44 @@ private:
     });
   }
 
+  /// A worker without DescribeConfigs on its group assumes the defaults.
+  void read_rules(admin_client& admin) {
+    if (!options_.jobs || monotonic_ms() < rules_due_ms_)
+      return;
+    const auto configs = admin.describe_configs({admin_client::resource_type::group, *reading_.group});
+    if (configs)
+      options_.jobs->schedule().set_rules(delivery_rules_of(*configs));
+    rules_due_ms_ =
+        !configs && configs.error() == errc::permission_denied ? INT64_MAX : monotonic_ms() + delivery_rules_check_ms;
+  }
+
+  bool is_for_other_group(const client::acquired_record& one) const {
+    return std::ranges::any_of(one.record->headers(), [&](const auto& header) {
+      return header.key == worker::replay_header
+             && worker::is_replay_for_other(header.value.value_or(""), *reading_.group, one.batch.topic());
+    });
+  }
+
+  void on_acquired(const std::vector<client::acquired_record>& records) {
+    last_received_ = records.back().id;
+    std::vector<client::acknowledgement> done;
+    std::vector<client::acquired_record> own;
+    for (const auto& one : records)
+      if (is_for_other_group(one))
+        done.push_back({one.id});
+      else
+        own.push_back(one);
+    const auto written = options_.on_records(own);
+    for (std::size_t i = 0; i < written && !options_.jobs; ++i)
+      done.push_back({own[i].id, options_.verdict});
+    served_at_ms_ = received_at_ms_ = monotonic_ms();
+    check_group(queue_check_ms);
+    acquire(std::move(done));
+  }
+
   caf::behavior make_behavior() {
-    return {[this](const client::records_acquired& acquired) {
-              std::vector<client::acknowledgement> done(options_.on_records(acquired.records));
-              for (std::size_t i = 0; i < done.size(); ++i)
-                done[i] = {acquired.records[i].id, options_.verdict};
-              served_at_ms_ = received_at_ms_ = monotonic_ms();
-              check_group(queue_check_ms);
-              acquire(std::move(done));
-            },
+    const auto wait_ms = std::clamp<std::int64_t>(jobs_due_ms_ - monotonic_ms(), 1, queue_poll_ms);
+    return {[this](const client::records_acquired& acquired) { on_acquired(acquired.records); },
             [this](const client::acknowledgement_failed& failed) {
               options_.on_warning("records may be delivered again: " + failed.why.message());
             },
@@ -91,34 +139,48 @@ private:
               status_ = fail(errc::shutting_down, "the consumer stopped unexpectedly");
               consumer_ = nullptr;
             },
-            caf::after(std::chrono::milliseconds{queue_poll_ms}) >>
+            caf::after(std::chrono::milliseconds{wait_ms}) >>
                 [this] {
-                  check_group(reading_.until.empty() ? std::min(reading_.give_up_ms / 4, queue_check_ms) : 0);
+                  check_group(reading_.until.empty() ? std::min(reading_.give_up_ms / 4, queue_check_ms)
+                                                     : queue_poll_ms);
                   acquire({});
                 }};
+  }
+
+  void advance_jobs(job_pool& jobs, client::acquire_records& next) {
+    if (!status_ || is_at_end_)
+      jobs.schedule().enter(job_schedule::phase::stopping);
+    else if (next.max_records == 0)
+      jobs.schedule().enter(job_schedule::phase::finishing);
+    const auto effects = jobs.advance(
+        monotonic_ms(), [self = caf::actor_cast<caf::actor>(self_)] { caf::anon_send(self, caf::ok_atom::value); });
+    std::ranges::for_each(effects.messages, std::ref(options_.on_warning));
+    std::ranges::copy(effects.verdicts, std::back_inserter(next.acknowledgements));
+    status_ = status_ ? jobs.status() : status_;
+    next.max_records = status_ ? std::min(next.max_records, effects.demand) : 0;
+    next.total_after = last_received_;
+    jobs_due_ms_ = effects.due_ms;
   }
 
   void acquire(std::vector<client::acknowledgement> done) {
     if (is_closing_)
       return;
     auto* jobs = options_.jobs;
-    if (jobs) {
-      done = jobs->advance([self = caf::actor_cast<caf::actor>(self_)] { caf::anon_send(self, caf::ok_atom::value); });
-      status_ = status_ ? jobs->status() : status_;
-    }
     auto wanted = status_ && !is_at_end_ ? options_.wanted() : 0;
     client::acquire_records next{.acknowledgements = std::move(done)};
-    if (auto room = jobs ? std::min<std::uint64_t>(wanted, jobs->free_places()) : wanted;
-        std::cmp_less(room, next.max_records))
-      next.max_records = static_cast<std::int32_t>(room);
+    if (std::cmp_less(wanted, next.max_records))
+      next.max_records = static_cast<std::int32_t>(wanted);
+    if (jobs)
+      advance_jobs(*jobs, next);
     self_->send(consumer_, std::move(next));
     if (wanted == 0 && !std::exchange(is_draining_, true))
       self_->send(consumer_, client::drain_share_consumer{});
-    if (jobs && !jobs->is_idle()) {
+    if (jobs && !jobs->schedule().is_idle()) {
       received_at_ms_ = monotonic_ms();
     } else if (is_drained_) {
       is_closing_ = true;
-      self_->send(consumer_, client::close_share_consumer{admin_.options().timeout_ms});
+      self_->send(consumer_,
+                  client::close_share_consumer{admin_.options().timeout_ms, jobs && jobs->schedule().is_stopping()});
     }
   }
 
@@ -126,12 +188,12 @@ private:
   void check_group(std::int64_t interval_ms) {
     if (is_draining_ || !status_ || monotonic_ms() - checked_at_ms_ < interval_ms)
       return;
-    auto positions =
-        admin_client{admin_.access(), {.timeout_ms = queue_check_ms, .bootstrap_wait_ms = 0}}.share_offsets(
-            *reading_.group);
+    admin_client impatient{admin_.access(), {.timeout_ms = queue_check_ms, .bootstrap_wait_ms = 0}};
+    auto positions = impatient.share_offsets(*reading_.group);
     checked_at_ms_ = monotonic_ms();
     if (positions) {
       served_at_ms_ = checked_at_ms_;
+      read_rules(impatient);
       is_at_end_ = !reading_.until.empty() && has_finished(*positions);
     } else if (checked_at_ms_ - served_at_ms_ > reading_.give_up_ms) {
       status_ = fail(errc::timed_out, "giving up: " + positions.error().detail);
@@ -158,6 +220,9 @@ private:
   std::int64_t received_at_ms_ = monotonic_ms();
   std::int64_t served_at_ms_ = received_at_ms_;
   std::int64_t checked_at_ms_ = received_at_ms_;
+  std::int64_t rules_due_ms_ = 0;
+  std::int64_t jobs_due_ms_ = INT64_MAX;
+  std::uint64_t last_received_ = 0;
   bool is_at_end_ = false;
   bool is_draining_ = false;
   bool is_drained_ = false;

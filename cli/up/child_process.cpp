@@ -1,5 +1,6 @@
 #include "cli/up/child_process.hpp"
 
+#include "cli/up/process_guard.hpp"
 #include "runtime/base/bundle.hpp"
 #include "runtime/base/check.hpp"
 
@@ -16,7 +17,6 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 namespace troupe::command {
@@ -119,7 +119,7 @@ result<child_process> start_child(const child_command& command) {
 }
 
 result<int> run_with_input(std::vector<std::string> arguments, std::vector<std::string> variables,
-                           std::string_view input) {
+                           std::string_view input, const std::stop_token& stop) {
   auto failure = [&](int code) {
     return fail(errc::io_error, "cannot run '" + arguments.front() + "': " + std::strerror(code));
   };
@@ -134,22 +134,18 @@ result<int> run_with_input(std::vector<std::string> arguments, std::vector<std::
   if (data.descriptor < 0 || exec_error.descriptor < 0
       || ::pwrite(data.descriptor, input.data(), input.size(), 0) != std::ssize(input))
     return failure(errno);
-  const auto parent = ::getpid();
-  const auto pid = ::fork();
-  if (pid == 0) {
+  const auto status = run_guarded(stop, [&](int parent) {
     prepare_child(parent, data.descriptor);
     ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
     ::execve(argument_pointers.front(), argument_pointers.data(), variable_pointers.data());
     [[maybe_unused]] auto written = ::write(exec_error.descriptor, &errno, sizeof(int));
     ::_exit(exec_failed);
-  }
-  int status = 0;
-  while (pid < 0 || ::waitpid(pid, &status, 0) < 0)
-    if (errno != EINTR)
-      return failure(errno);
+  });
+  if (!status)
+    return failure(status.error());
   if (int code = 0; ::pread(exec_error.descriptor, &code, sizeof code, 0) > 0)
     return failure(code);
-  return status;
+  return *status;
 }
 
 std::string last_line(const std::string& path, std::int64_t from) {

@@ -1,0 +1,16 @@
+// Runs a child under a guard: a process in between, which inherits the child's orphans and kills them. It does so even
+// if this process is killed, and for descendants that have left the child's process group, as `timeout` does.
+#pragma once
+
+#include "runtime/base/error.hpp"
+
+#include <functional>
+#include <stop_token>
+
+namespace troupe::command {
+
+/// Calls `execute` in the child, with its parent's pid and all signals blocked; it must not return. Returns the child's
+/// status of waitpid() once its descendants are gone, or an errno.
+tl::expected<int, int> run_guarded(const std::stop_token& stop, const std::function<void(int)>& execute);
+
+} // namespace troupe::command
