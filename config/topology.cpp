@@ -27,9 +27,13 @@ struct section {
 };
 
 constexpr section sections[] = {
-    {"actor", take_actor, metadata::actors_max}, {"schema", take_schema, 10'000},
-    {"link", take_link, metadata::links_max},    {"user", take_user, metadata::users_max},
-    {"acl", take_acl, metadata::acls_max},       {"quota", take_quota, metadata::quota_entities_max},
+    {"actor", take_actor, metadata::actors_max},
+    {"schema", take_schema, 10'000},
+    {"link", take_link, metadata::links_max},
+    {"user", take_user, metadata::users_max},
+    {"acl", take_acl, metadata::acls_max},
+    {"quota", take_quota, metadata::quota_entities_max},
+    {"group", take_group, 10'000},
 };
 
 const section* find_section(std::string_view name) {

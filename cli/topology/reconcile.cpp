@@ -5,6 +5,7 @@
 #include "actors/application/actor_moves.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "actors/operations/topic_changes.hpp"
+#include "cli/group/group_plan.hpp"
 #include "cli/link/link_plan.hpp"
 #include "cli/schema/schema_plan.hpp"
 #include "cli/security/security_plan.hpp"
@@ -163,6 +164,18 @@ void explain_discards(const admin_client& admin, topology::plan& planned) {
   }
 }
 
+/// Puts the steps after the topics and before the actors, but those that discard data last.
+void merge_before_actors(reconciliation planned, reconciliation& made) {
+  auto first_actor = std::ranges::find_if(made.steps, [](const step& one) {
+    return one.change.kind == "actor" && one.change.action != topology::change_action::remove;
+  });
+  auto removals = std::ranges::find_if(planned.steps, [](const step& one) { return one.change.discards_data; });
+  made.steps.insert(first_actor, planned.steps.begin(), removals);
+  made.steps.insert(made.steps.end(), removals, planned.steps.end());
+  config::append(made.problems, std::move(planned.problems));
+  config::append(made.warnings, std::move(planned.warnings));
+}
+
 /// After the topics, which must not wait for a registry while a cluster starts, and before the actors that use them.
 result<void> add_schema_steps(admin_client& admin, const config::topology& file, const reconcile_options& options,
                               reconciliation& made) {
@@ -175,14 +188,7 @@ result<void> add_schema_steps(admin_client& admin, const config::topology& file,
     };
     planned = reconciliation{.steps = {{{topology::change_action::create, "schema", "registry"}, repeat_error}}};
   }
-  auto first_actor = std::ranges::find_if(made.steps, [](const step& one) {
-    return one.change.kind == "actor" && one.change.action != topology::change_action::remove;
-  });
-  auto removals = std::ranges::find_if(planned->steps, [](const step& one) { return one.change.discards_data; });
-  made.steps.insert(first_actor, planned->steps.begin(), removals);
-  made.steps.insert(made.steps.end(), removals, planned->steps.end());
-  config::append(made.problems, std::move(planned->problems));
-  config::append(made.warnings, std::move(planned->warnings));
+  merge_before_actors(std::move(*planned), made);
   return {};
 }
 
@@ -224,6 +230,12 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
   for (auto& topic : file.topics)
     if (actual->topics.contains(topic.name))
       made.existing_topics.push_back(topic.name);
+  if (options.scope != topology::plan_scope::placement) {
+    auto groups = plan_groups(admin, file, *actual, options.prune);
+    if (!groups)
+      return groups;
+    merge_before_actors(std::move(*groups), made);
+  }
   return add_schema_steps(admin, file, options, made).map([&] { return std::move(made); });
 }
 

@@ -15,6 +15,7 @@ struct section_context {
 entry_places places_of(const toml::table& entry, const std::string& source);
 
 void take_actor(section_context& context, const toml::table& table);
+void take_group(section_context& context, const toml::table& table);
 void take_schema(section_context& context, const toml::table& table);
 void take_link(section_context& context, const toml::table& table);
 void take_user(section_context& context, const toml::table& table);

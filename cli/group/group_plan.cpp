@@ -1,0 +1,60 @@
+#include "cli/group/group_plan.hpp"
+
+#include "runtime/metadata/configs/share_config.hpp"
+#include "runtime/topology/node_plan.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+/// Empty if there is none.
+std::string group_problem(const config::topology& file, const std::string& name, const topology::cluster_state& actual,
+                          bool prune) {
+  const auto& configs = file.groups.at(name).configs;
+  const std::string topic_config{metadata::dead_letter_topic_config};
+  if (std::ranges::any_of(file.actors,
+                          [&](const auto& one) { return one.definition.name == name && one.definition.is_queue(); }))
+    for (const auto* key :
+         {topic_config.c_str(), "share.delivery.count.limit", "share.auto.offset.reset", "share.isolation.level"})
+      if (configs.contains(key))
+        return std::string{key} + " is set by the actor of that name; remove it here";
+  const auto topic = configs.contains(topic_config) ? configs.at(topic_config) : "";
+  if (topic.empty() || std::ranges::count(file.topics, topic, &config::topic_entry::name) > 0
+      || (!prune && actual.topics.contains(topic)))
+    return {};
+  return "declare its dead-letter topic '" + topic + "' with a [[topic]]";
+}
+
+} // namespace
+
+result<reconciliation> plan_groups(admin_client& admin, const config::topology& file,
+                                   const topology::cluster_state& actual, bool prune) {
+  reconciliation planned;
+  for (const auto& [name, group] : file.groups) {
+    if (auto problem = group_problem(file, name, actual, prune); !problem.empty())
+      planned.problems.push_back({group.where, "group '" + name + "' is invalid", std::move(problem)});
+    const admin_client::resource resource{admin_client::resource_type::group, name};
+    auto existing = admin.describe_configs(resource);
+    if (!existing)
+      return fail(std::move(existing));
+    topology::change what{topology::change_action::create, "group", name};
+    topology::config_changes changes;
+    for (const auto& [key, value] : group.configs) {
+      const auto found = std::ranges::find(*existing, key, &admin_client::config_entry::name);
+      const auto is_set = found != existing->end() && found->source == admin_client::config_source::group;
+      if (is_set)
+        what.action = topology::change_action::update;
+      if (is_set && found->value == value)
+        continue;
+      what.details.push_back(is_set ? topology::transition(key, found->value.value_or(""), value) : key + ": " + value);
+      changes.emplace_back(key, value);
+    }
+    if (!changes.empty())
+      planned.steps.push_back(make_step(std::move(what), [&admin, resource, changes](bool is_dry_run) {
+        return admin.alter_configs(resource, changes, is_dry_run).and_then(&admin_client::outcome::to_result);
+      }));
+  }
+  return planned;
+}
+
+} // namespace troupe::command
