@@ -1,6 +1,7 @@
 // The admin client's group calls.
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/routing.hpp"
+#include "actors/admin_client/share_failures.hpp"
 #include "runtime/client/consumer_protocol.hpp"
 #include "runtime/client/fetched_offsets.hpp"
 #include "runtime/client/request_topics.hpp"
@@ -240,6 +241,26 @@ result<admin_client::share_positions> admin_client::share_offsets(const std::str
   };
   const wire::describe_share_group_offsets_request request{{{group, std::nullopt}}};
   return call_group<response_type>(*this, group, request, take).map([&] { return std::move(found); });
+}
+
+result<share_failures> count_share_failures(admin_client& admin, const std::string& group) {
+  using response_type = wire::describe_share_group_offsets_response;
+  constexpr wire::api_version without_lag = 0; // which would wait for the leaders
+  share_failures sum;
+  auto take = [&](const response_type& response) -> result<void> {
+    if (auto described = only_entry_error(response.groups); !described)
+      return described;
+    for (const auto& topic : response.groups.front().topics)
+      for (const auto& one : topic.partitions) {
+        if (one.failed < 0)
+          return fail(errc::unsupported_version, "the cluster does not count failed records");
+        sum = {sum.failed + one.failed, sum.discarded + one.discarded,
+               std::max(sum.discarded_at_ms, one.discarded_at_ms)};
+      }
+    return {};
+  };
+  const wire::describe_share_group_offsets_request request{{{group, std::nullopt}}, true};
+  return call_group<response_type>(admin, group, request, take, without_lag).map([&] { return sum; });
 }
 
 result<void> admin_client::alter_share_offsets(const std::string& group, const topic_offsets& starts) {

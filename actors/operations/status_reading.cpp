@@ -2,9 +2,12 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/link_admin.hpp"
 #include "actors/admin_client/placement_admin.hpp"
+#include "actors/admin_client/share_failures.hpp"
 #include "actors/application/actor_replay.hpp"
 #include "actors/operations/cluster_view.hpp"
+#include "actors/operations/number_text.hpp"
 #include "actors/operations/tier_problems.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/topology/actor_status.hpp"
 #include "runtime/wire/describe_log_dirs.hpp"
 
@@ -97,6 +100,23 @@ void check_dead_letters(admin_client& client, cluster_status& status) {
                                 + "'; once their cause is fixed, run `troupe actor replay " + actor.name + "`");
 }
 
+void check_queues(admin_client& client, cluster_status& status) {
+  constexpr std::int64_t discard_warning_ms = 24 * 3'600'000;
+  for (const auto& group : client.list_groups().value_or(std::vector<admin_client::group_listing>{})) {
+    const auto name = printable(group.name);
+    const auto failures = group.is_share() ? count_share_failures(client, group.name) : share_failures{};
+    if (!has_report(failures, "the failed jobs of share group " + name, status))
+      continue;
+    if (failures->discarded > 0 && wall_ms_of(client) - failures->discarded_at_ms < discard_warning_ms)
+      status.warnings.push_back("share group " + name + " has discarded " + counted(failures->discarded, "failed job")
+                                + ", the latest within a day; a dead-letter topic keeps such jobs");
+    if (failures->failed > failures->discarded && has_waiting_letters(client, group.name).value_or(false))
+      status.warnings.push_back("share group " + name + " has dead letters, and "
+                                + counted(failures->failed, "failed job")
+                                + " in all; once their cause is fixed, run `troupe group replay " + name + "`");
+  }
+}
+
 void check_tiers(admin_client& client, cluster_status& status) {
   if (auto tiers = describe_tiers(client, std::nullopt); has_report(tiers, "the object store", status)) {
     status.tier_problems = tier_problems_of(*tiers);
@@ -137,8 +157,10 @@ result<cluster_status> read_cluster_status(admin_client& client, const status_op
   for (auto check : {check_tiers, check_links, check_balancer})
     if (!options.is_cancelled())
       check(impatient, status);
-  if (options.with_replicas && status.leaderless.count == 0 && status.controller >= 0)
+  if (options.with_replicas && status.leaderless.count == 0 && status.controller >= 0) {
     check_dead_letters(impatient, status);
+    check_queues(impatient, status);
+  }
   if (view->is_restricted)
     status.warnings.emplace_back("the quorum, the disks and hidden topics were not checked: that needs Describe on the "
                                  "cluster and on all topics");

@@ -1,4 +1,5 @@
 // troupe group describe
+#include "actors/admin_client/share_failures.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/offsets.hpp"
 #include "cli/common/text_table.hpp"
@@ -38,6 +39,7 @@ struct group_row {
 struct group_picture {
   admin_client::group_info group;
   std::vector<group_row> rows;
+  std::optional<share_failures> failures{};
 };
 
 /// Has every partition of the topic, with no_offset where the end is unknown.
@@ -100,6 +102,9 @@ result<group_picture> look_at(admin_client& client, const std::string& name) {
     seen.rows.push_back(std::move(row));
   seen.rows.insert(seen.rows.end(), idle.begin(), idle.end());
   add_ends(client, seen.rows);
+  if (seen.group.is_share())
+    if (const auto failures = count_share_failures(client, name))
+      seen.failures = *failures;
   return seen;
 }
 
@@ -110,7 +115,11 @@ std::string to_text(const group_picture& seen) {
   auto text = about.name + "  " + about.state + "  members " + std::to_string(about.members.size());
   if (!about.assignor.empty())
     text += "  assignor " + about.assignor;
-  text = printable(text) + "  coordinator " + std::to_string(seen.group.coordinator) + "  type " + about.type + '\n';
+  text = printable(text) + "  coordinator " + std::to_string(seen.group.coordinator) + "  type " + about.type;
+  if (seen.failures && seen.failures->failed + seen.failures->discarded > 0)
+    text +=
+        "  failed " + std::to_string(seen.failures->failed) + "  discarded " + std::to_string(seen.failures->discarded);
+  text += '\n';
   text_table table;
   table.row({"TOPIC", "PARTITION", about.is_share() ? "START" : "COMMITTED", "END", "LAG", "MEMBER", "HOST", "CLIENT"});
   for (auto& row : seen.rows) {
@@ -155,13 +164,16 @@ json member_as_json(const group_member& member) {
 json group_as_json(const group_picture& seen) {
   auto rows = seen.rows;
   std::erase_if(rows, [](auto& row) { return row.topic.empty(); });
-  return {{"group", seen.group.name},
-          {"state", seen.group.state},
-          {"protocol", seen.group.assignor},
-          {"coordinator", seen.group.coordinator},
-          {"members", json_array(seen.group.members, member_as_json)},
-          {"partitions", json_array(rows, row_as_json)},
-          {"type", seen.group.type}};
+  json line{{"group", seen.group.name},
+            {"state", seen.group.state},
+            {"protocol", seen.group.assignor},
+            {"coordinator", seen.group.coordinator},
+            {"members", json_array(seen.group.members, member_as_json)},
+            {"partitions", json_array(rows, row_as_json)},
+            {"type", seen.group.type}};
+  if (seen.failures)
+    line.update({{"failed", seen.failures->failed}, {"discarded", seen.failures->discarded}});
+  return line;
 }
 
 } // namespace

@@ -1,5 +1,6 @@
 // Consumer groups and share groups.
 #include "actors/admin/console/api.hpp"
+#include "actors/admin_client/share_failures.hpp"
 #include "actors/admin_client/start_point.hpp"
 #include "actors/operations/group_offsets.hpp"
 
@@ -90,11 +91,18 @@ json group_summary(const admin_client::group_listing& group, const group_positio
           {"lag", total.to_json()}, {"topics", std::move(topics)}};
 }
 
+void add_failures(api_call& call, const admin_client::group_listing& group, json& summary) {
+  if (group.is_share())
+    if (const auto failures = count_share_failures(call.admin, group.name))
+      summary.update({{"failed", failures->failed}, {"discarded", failures->discarded}});
+}
+
 result<json> get_group(api_call& call) {
   auto group = snapshot_of(call, call.arguments.text("name"));
   if (!group)
     return fail(std::move(group));
   auto out = group_summary(group->info, group->positions, group->info.members.size());
+  add_failures(call, group->info, out);
   out.update({{"assignor", group->info.assignor},
               {"coordinator", group->info.coordinator},
               {"members", json::array()},
@@ -187,6 +195,8 @@ result<json> group_summaries(api_call& call) {
                          : group_summary(listed, {}, nullptr));
     if (!group)
       rows.back()["error"] = group.error().detail;
+    else
+      add_failures(call, listed, rows.back());
   }
   return json{{"groups", std::move(rows)}, {"omitted", omitted}};
 }

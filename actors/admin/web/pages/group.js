@@ -76,6 +76,7 @@ export function GroupPage({ kind, query }) {
   return page(query.name, poll.data && [h(ResetAction, { group: poll.data }), deleteAction(poll.data)], loaded(poll, group => [
     tiles({
       State: stateBadge(group.state), Type: group.type, Members: count(group.member_count), Lag: count(group.lag), Trend: lagTrend(group),
+      ...(group.failed === undefined ? {} : { Failed: count(group.failed), Discarded: count(group.discarded) }),
       Assignor: name(group.assignor || "–"), Coordinator: nodeLink(group.coordinator),
     }),
     lagChart(`lag group ${group.name}`),

@@ -1,0 +1,18 @@
+// The failed records of a share group.
+#pragma once
+
+#include <troupe/admin.hpp>
+
+namespace troupe {
+
+/// Over all partitions, since their offsets were last reset.
+struct share_failures {
+  std::int64_t failed = 0;
+  std::int64_t discarded = 0;        ///< of those, without a dead letter
+  std::int64_t discarded_at_ms = -1; ///< of the latest
+};
+
+/// Error unsupported_version: the cluster does not count them.
+result<share_failures> count_share_failures(admin_client& admin, const std::string& group);
+
+} // namespace troupe
