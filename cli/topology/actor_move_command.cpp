@@ -110,6 +110,10 @@ std::int64_t watermark_of_actor(admin_client& admin, const std::string& name) {
     for (const auto& instance : node.instances)
       if (instance.actor == name)
         latest_ms = std::max(latest_ms, instance.watermark_ms);
+  if (latest_ms < 0) // it may be paused
+    for (const auto& [input, position] : fetch_group_commits(admin, name, false).value_or(client::offset_map{}))
+      if (const auto mark = worker::parse_crash_mark(position.metadata); mark.events == 1)
+        latest_ms = std::max(latest_ms, mark.seen);
   return latest_ms;
 }
 
