@@ -4,6 +4,7 @@
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/link_queries.hpp"
+#include "runtime/metadata/link_state.hpp"
 
 namespace troupe::metadata {
 
