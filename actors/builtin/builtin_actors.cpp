@@ -2,6 +2,7 @@
 
 #include "actors/builtin/aggregate_actor.hpp"
 #include "actors/builtin/copy_actor.hpp"
+#include "actors/builtin/delay_actor.hpp"
 #include "actors/builtin/file_source.hpp"
 #include "actors/builtin/http_actor.hpp"
 #include "actors/builtin/line_writer.hpp"
@@ -93,7 +94,7 @@ void read_file_sink_options(option_reader& read, const metadata::actor_definitio
   read.text("key_separator");
 }
 
-const std::array<builtin_type, 5> builtin_types{{
+const std::array<builtin_type, 6> builtin_types{{
     {"copy", topic_use::required, topic_use::required, [](auto& read, const auto&) { builtin::copy_options{read}; },
      [](const auto&) { return builtin::copy_type(); }},
     {"aggregate", topic_use::required, topic_use::optional,
@@ -103,6 +104,8 @@ const std::array<builtin_type, 5> builtin_types{{
      [](const auto&) { return builtin::aggregate_type(); }, metadata::metadata_level::release_0_6},
     {"http", topic_use::required, topic_use::optional, [](auto& read, const auto&) { builtin::http_options{read}; },
      builtin::http_type, metadata::metadata_level::release_0_6},
+    {"delay", topic_use::required, topic_use::required, [](auto& read, const auto&) { builtin::delay_options{read}; },
+     [](const auto&) { return builtin::delay_type(); }, metadata::metadata_level::release_0_7},
     {"file_source", topic_use::none, topic_use::required, read_file_source_options, file_actor<builtin::file_source>},
     {"file_sink", topic_use::required, topic_use::none, read_file_sink_options, file_actor<file_sink>},
 }};
@@ -124,7 +127,8 @@ config::mistakes check_against(const builtin_type& type, const config::actor_ent
       add(key, actor.type + (is_empty ? " requires " : " takes no ") + key);
   if (std::ranges::find_first_of(actor.inputs, actor.outputs) != actor.inputs.end())
     add("outputs", actor.type + " would read its own output forever");
-  if (actor.is_queue() && type.make(node_permissions{config::node_options{}}).traits().is_keyed())
+  auto needs_stores = [](const handler_traits& traits) { return traits.is_keyed() || traits.keeps_time; };
+  if (actor.is_queue() && needs_stores(type.make(node_permissions{config::node_options{}}).traits()))
     add("mode", actor.type + " keeps state, so it cannot be a queue");
   type.read_options(read, actor);
   read.reject_unknown();

@@ -1,0 +1,97 @@
+#include "actors/builtin/delay_actor.hpp"
+
+#include "actors/builtin/record_fields.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/record/builder.hpp"
+
+namespace troupe::builtin {
+
+namespace {
+
+constexpr std::chrono::years delay_max{100};
+
+/// Each waiting record is a stored timer, and under the same key a record batch in the store `waiting`.
+class delay_actor {
+public:
+  static constexpr bool survives_bad_records = true;
+
+  void start(context& in) {
+    option_reader read{in.options()};
+    options_.emplace(read);
+    read.reject_unknown();
+    read.require_valid();
+  }
+
+  void operator()(const message& input, context& in) const {
+    const auto due_ms = std::max<std::int64_t>(start_ms(input, in), 0) + options_->after.count();
+    // Timers of the same time fire in the order of their keys. A record that is handled twice gets the same key.
+    const auto key = std::to_string(due_ms) + ' ' + std::string{input.topic()} + '-' + std::to_string(input.partition())
+                     + ' ' + strings::zero_padded(std::to_string(input.offset()), 15);
+    const auto copy = input.forwarded();
+    record::batch_builder batch;
+    CHECK(batch.add(timestamp_ms{0}, copy.key, copy.value, copy.headers).has_value(), "it came in a batch");
+    waiting(in).put(key, batch.build().view());
+    in.schedule(key, wall_time{due_ms});
+  }
+
+  /// The record gets a new timestamp, so that the output's retention does not count its wait.
+  void expired(const timer& due, context& in) const {
+    const auto stored = waiting(in).get(due.key());
+    if (!stored) // the dead letter of its timer was replayed after a reset
+      return;
+    const auto one = record::record_cursor{std::string_view{*stored}.substr(record::position::records)}.next().value();
+    for (const auto& topic : in.outputs())
+      in.send(topic, {one.key, one.value, one.headers()});
+    waiting(in).erase(due.key());
+  }
+
+private:
+  static key_value_store<std::string, std::string>& waiting(context& in) {
+    return in.store<std::string, std::string>("waiting");
+  }
+
+  std::int64_t start_ms(const message& input, const context& in) const {
+    const auto& options = *options_;
+    const auto written_ms = input.timestamp() < 0 ? in.now() : std::min(input.timestamp(), INT64_MAX / 2);
+    if (const auto text = options.time_header.empty() ? std::nullopt : input.header(options.time_header)) {
+      const auto time_ms = options.times.parse(*text, written_ms);
+      if (!time_ms)
+        throw decode_error{"the header " + options.time_header, *text, time_ms.error().detail};
+      return *time_ms;
+    }
+    if (options.time.empty() || !input.has_value())
+      return written_ms;
+    record_fields fields{input};
+    const auto& found = fields.get(options.time.front());
+    const auto time_ms = found.is(json::kind::null) ? written_ms : options.times.parse(found.text, written_ms);
+    if (!time_ms)
+      fields.reject(options.time.front(), time_ms.error().detail);
+    return *time_ms;
+  }
+
+  std::optional<delay_options> options_;
+};
+
+} // namespace
+
+delay_options::delay_options(option_reader& read)
+    : after(read.duration("after", {}, 0)), time(read.value_fields("time")), time_header(read.text("time_header")),
+      times(read) {
+  if (read.has("time") && time.size() != 1)
+    read.reject("time", "takes one field");
+  if (after > delay_max)
+    read.reject("after", "must be at most 100 years");
+  if (read.has("time") || !time_header.empty())
+    return;
+  if (!read.has("after"))
+    read.reject("after", "is required without options.time or options.time_header");
+  for (const auto* key : {"time_format", "time_zone", "input_time_zone"})
+    if (read.has(key))
+      read.reject(key, "needs options.time or options.time_header");
+}
+
+handler_type delay_type() {
+  return handler_type::from([] { return delay_actor{}; });
+}
+
+} // namespace troupe::builtin
