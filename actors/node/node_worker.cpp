@@ -4,6 +4,7 @@
 #include "actors/node/node_wiring.hpp"
 #include "actors/registry/gateway.hpp"
 #include "actors/remote/cluster_connection.hpp"
+#include "actors/worker/call_budget.hpp"
 #include "actors/worker/registry_link.hpp"
 #include "actors/worker/rocksdb_backends.hpp"
 #include "actors/worker/state_actor.hpp"
@@ -81,6 +82,9 @@ supervision::child_options worker_child_of(caf::actor_system& system, const node
     settings.backends = worker::make_rocksdb_backends(
         options.data_directory + "/actors",
         static_cast<std::size_t>(parts.ports.pools->plan.budget_bytes / state_cache_divisor));
+  if (parts.ports.own_threads)
+    worker::set_call_budget(parts.ports.descriptors.call_attempts,
+                            static_cast<std::size_t>(parts.ports.pools->plan.budget_bytes));
   settings.board = shared.workers;
   settings.log = parts.watch.supervision;
   settings.has_own_threads = parts.ports.own_threads;

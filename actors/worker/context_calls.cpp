@@ -27,6 +27,25 @@ std::string mistake_in_call(const handler_type& type, std::string_view task, std
   return {};
 }
 
+/// A small node lowers the limits only for records that can wait.
+void require_room_for_call(worker::call_state& state, const worker::state_table& calls) {
+  const auto& progress = state.progress;
+  if (calls.size() == 0)
+    state.first_caller = progress.calls;
+  const auto is_alone = state.first_caller == progress.calls.load();
+  const auto is_large = calls.size() >= worker::open_calls_max || calls.size_bytes() >= worker::open_calls_max_bytes;
+  if (is_alone && is_large)
+    throw std::length_error{"this record alone makes too many open calls: the limit is "
+                            + std::to_string(worker::open_calls_max) + " calls or 64 MiB"};
+  const auto is_full =
+      progress.open_calls_max == SIZE_MAX // no task_runner has set it
+          ? is_large
+          : calls.size() >= progress.open_calls_max || calls.size_bytes() >= progress.open_calls_max_bytes;
+  if (is_full && !is_alone && (is_large || !progress.is_ask))
+    worker::throw_overloaded(state, "the instance has too many open calls: " + std::to_string(calls.size())
+                                        + " calls with " + std::to_string(calls.size_bytes() >> 20) + " MiB");
+}
+
 } // namespace
 
 application& application::add_defined_task(std::string name, detail::task_definition task) {
@@ -36,6 +55,8 @@ application& application::add_defined_task(std::string name, detail::task_defini
     throw std::invalid_argument{subject + "a name must be new, and consist of letters, digits, '.', '_' and '-'"};
   if (options.concurrency < 1 || options.concurrency > handler_concurrency_max)
     throw std::invalid_argument{subject + "concurrency must be 1 to 1,024"};
+  if (options.rate != 0 && !(options.rate >= 1e-6))
+    throw std::invalid_argument{subject + "rate must be 0, or at least 0.000001 attempts per second"};
   for (const auto time : {options.timeout, options.backoff, options.backoff_max})
     if (time.count() < 1 || time > worker::timer_delay_max)
       throw std::invalid_argument{subject + "timeout and backoff must be between 1 ms and 100 years"};
@@ -55,15 +76,7 @@ std::string context::call_encoded(std::string_view task, std::string_view argume
   if (argument.size() + caller.size() > worker::call_value_max_bytes)
     throw std::length_error{"a call's argument of " + std::to_string(argument.size()) + " bytes exceeds the limit of "
                             + std::to_string(worker::call_value_max_bytes)};
-  if (calls.size() == 0)
-    state_->first_caller = state_->progress.calls;
-  if (calls.size() >= worker::open_calls_max || calls.size_bytes() >= worker::open_calls_max_bytes) {
-    const auto limit =
-        "too many open calls: the limit is " + std::to_string(worker::open_calls_max) + " calls or 64 MiB";
-    if (state_->first_caller == state_->progress.calls.load()) // waiting would not help
-      throw std::length_error{"this record alone makes " + limit};
-    worker::throw_overloaded(*state_, "the instance has " + limit);
-  }
+  require_room_for_call(*state_, calls);
   auto& ids = state_->call_ids;
   auto id = options.is_ordered ? worker::ordered_call_id(ids, ids.sequence, now()) : worker::unordered_call_id(ids);
   // Results are delivered by made_ms, so that of ordered calls must not go back with the clock.

@@ -331,8 +331,8 @@ private:
     processor_.stores().take_changes([&](std::string_view key, std::optional<std::string_view> value) {
       changes.push_back(to_record({.key = key, .value = value, .partition = settings_.number}));
       const auto table = key.substr(0, key.find(state_name_separator));
-      if (table == call_table)
-        tasks_.note_change(key.substr(table.size() + 1), value);
+      if (is_table_of_calls(table))
+        tasks_.note_change(table, key.substr(table.size() + 1), value);
       else if (table == reply_table && value)
         reads_.note_reply(key.substr(table.size() + 1));
     });

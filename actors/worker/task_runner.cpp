@@ -2,6 +2,7 @@
 
 #include "actors/scheduler/blocking_pool.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/metadata/image.hpp"
 #include "runtime/worker/call_ids.hpp"
 
 #include <spdlog/spdlog.h>
@@ -23,6 +24,8 @@ namespace {
 constexpr int task_threads_max = 4'096;
 /// The wall clock may be set meanwhile.
 constexpr std::int64_t task_wait_max_ms = 60'000;
+/// About what the schedule keeps in memory for each open call, besides its argument.
+constexpr std::size_t scheduled_call_bytes = 1'000;
 
 task_end run_task(const task_start& start) {
   task_end end{start.row_key, start.current.number()};
@@ -32,7 +35,12 @@ task_end run_task(const task_start& start) {
   } catch (const call_refused& thrown) {
     end.text = thrown.what();
     end.how = task_end::kind::refused;
+  } catch (const service_error& thrown) {
+    end.text = thrown.what();
+    end.failure = thrown.kind();
+    end.delay_ms = bounded_delay(thrown.delay()).count();
   } catch (const retry_later& thrown) {
+    end.failure = service_failure::overloaded;
     end.text = thrown.what();
     end.delay_ms = bounded_delay(thrown.delay()).count();
   } catch (const std::exception& thrown) {
@@ -47,19 +55,36 @@ task_end run_task(const task_start& start) {
 
 task_runner::task_runner(caf::event_based_actor* self, const instance_settings& instance, call_state& state,
                          std::function<void()> wake)
-    : self_(self), instance_(instance), state_(state), wake_(std::move(wake)), schedule_(instance.actor->type.tasks()),
+    : self_(self), instance_(instance), state_(state), wake_(std::move(wake)), budget_(*instance.actor),
+      schedule_(instance.actor->type.tasks(),
+                [this](const std::string& task, double rate) {
+                  return budget_.reserve_start(task, rate / instance_count(), timer_.now_ms());
+                }),
       timer_(self, [this] { advance(); }) {}
+
+double task_runner::instance_count() const {
+  const auto image = instance_.image ? instance_.image() : nullptr;
+  const auto* changelog = image && !instance_.actor->is_singleton() ? image->find_topic(instance_.changelog) : nullptr;
+  return changelog != nullptr ? static_cast<double>(changelog->partitions.size()) : 1;
+}
 
 void task_runner::restore(state_store& stores) {
   auto& calls = stores.table(call_table);
+  auto& retries = stores.table(call_retry_table);
+  for (const auto& row_key : retries.sorted_keys())
+    if (calls.find(row_key) == nullptr) // release 0.6.0 has ended or moved its call
+      state_.new_outcomes.push_back({row_key});
   const auto row_keys = calls.sorted_keys();
   std::vector<std::string_view> ids;
   for (const auto& row_key : row_keys) {
     ids.push_back(split_sized(row_key).rest);
     state_.call_ids.sequence = std::max(state_.call_ids.sequence, sequence_of_call(ids.back()));
+    const auto* retry = retries.find(row_key);
     if (const auto* row = calls.find(row_key))
-      schedule_.restored(row_key, *row);
+      schedule_.restored(row_key, *row, retry != nullptr ? *retry : "");
+    stores.accept(); // lets a store on disk drop the row from memory
   }
+  schedule_.read_stores(stores);
   if (stores.has_table(result_table)) // later results must not overtake those that wait
     for (const auto& row_key : stores.table(result_table).sorted_keys())
       state_.call_ids.sequence = std::max(state_.call_ids.sequence, sequence_of_call(split_sized(row_key).rest));
@@ -67,18 +92,25 @@ void task_runner::restore(state_store& stores) {
     schedule_.give_up_crashing(row_keys[position]);
 }
 
-void task_runner::note_change(std::string_view row_key, std::optional<std::string_view> row) {
-  changes_.emplace_back(row_key, row);
+void task_runner::note_change(std::string_view table, std::string_view row_key, std::optional<std::string_view> row) {
+  if (table == call_table)
+    changes_.emplace_back(row_key, row);
+  else if (row)
+    retries_.emplace_back(row_key, *row);
 }
 
 void task_runner::committed() {
-  if (changes_.empty())
+  if (is_stopped_ || (changes_.empty() && !schedule_.has_calls()))
     return;
+  schedule_.set_time(instance_.actor->wall_ms());
   for (const auto& [row_key, row] : std::exchange(changes_, {})) {
     schedule_.committed(row_key, row);
     if (!row)
       instance_.history->crashes.forget_call(split_sized(row_key).rest);
   }
+  for (const auto& [row_key, row] : std::exchange(retries_, {}))
+    schedule_.retry_committed(row_key, row);
+  schedule_.read_stores(state_.stores);
   advance();
 }
 
@@ -115,7 +147,10 @@ void task_runner::advance() {
   if (!has_started_ || is_stopped_)
     return;
   const auto now_ms = instance_.actor->wall_ms();
-  for (auto& start : schedule_.advance(now_ms))
+  auto update_budget = [this] { return budget_.update(schedule_.has_calls(), schedule_.running()); };
+  auto starts = schedule_.advance(now_ms, update_budget());
+  limit_open_calls(update_budget().open_bytes);
+  for (auto& start : starts)
     launch(std::move(start));
   if (const auto due_ms = schedule_.due_at_ms())
     timer_.set(timer_.now_ms() + std::min(*due_ms - now_ms, task_wait_max_ms));
@@ -126,6 +161,20 @@ void task_runner::advance() {
     std::ranges::move(outcomes, std::back_inserter(state_.new_outcomes));
     wake_();
   }
+}
+
+/// Calls that a failure holds up have a limit of their own, so that they do not keep out those of other keys. Each kind
+/// gets half of the memory. The others have their arguments twice: in the store and in the schedule.
+void task_runner::limit_open_calls(std::size_t memory_bytes) {
+  const auto& actor = instance_.actor->definition;
+  const auto half_bytes = memory_bytes / 2;
+  const auto calls_max = half_bytes / scheduled_call_bytes;
+  const auto& held_up = schedule_.held_up();
+  state_.progress.open_calls_max = std::min(open_calls_max, calls_max) + std::min(held_up.calls, calls_max);
+  state_.progress.open_calls_max_bytes =
+      std::min(open_calls_max_bytes, half_bytes / 2)
+      + std::min({held_up.bytes, static_cast<std::size_t>(actor.store_limit_bytes()),
+                  actor.store == metadata::actor_store::disk ? SIZE_MAX : half_bytes});
 }
 
 void task_runner::update_status() {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/scheduler/deadline_timer.hpp"
+#include "actors/worker/call_budget.hpp"
 #include "actors/worker/instance.hpp"
 #include "runtime/worker/call_schedule.hpp"
 
@@ -14,8 +15,9 @@ public:
               std::function<void()> wake);
 
   void restore(state_store& stores);
-  /// A change of the table of calls that is about to be committed.
-  void note_change(std::string_view row_key, std::optional<std::string_view> row);
+  /// A change of a table of calls that is about to be committed.
+  void note_change(std::string_view table, std::string_view row_key, std::optional<std::string_view> row);
+  /// It reads the stores, so no step may be running.
   void committed();
   /// No task starts before the handler has, or after stop().
   void start();
@@ -30,14 +32,20 @@ private:
   void advance();
   void launch(task_start start);
   void update_status();
+  /// Of the whole actor.
+  double instance_count() const;
+  /// Tells context::call() how many calls may be open.
+  void limit_open_calls(std::size_t memory_bytes);
 
   caf::event_based_actor* self_;
   const instance_settings& instance_;
   call_state& state_; ///< valid until stop()
   std::function<void()> wake_;
+  call_budget_share budget_;
   call_schedule schedule_;
   deadline_timer timer_;
   std::vector<std::pair<std::string, std::optional<std::string>>> changes_;
+  std::vector<std::pair<std::string, std::string>> retries_;
   std::function<void()> on_drained_;
   std::string missing_task_; ///< as last shown in the status
   bool has_started_ = false;

@@ -58,22 +58,35 @@ std::string encode_call(const open_call& call) {
          + sized(call.task) + sized(call.error, call.argument);
 }
 
-open_call parse_call(std::string_view row) {
+open_call parse_call(std::string_view row, std::string_view retry_row) {
   auto number = [row](std::size_t index) {
     return std::clamp<std::int64_t>(read_time(row, index * time_bytes), 0, INT64_MAX / 4);
   };
   auto from = [row](std::size_t position) { return row.substr(std::min(position, row.size())); };
   const auto task = split_sized(from(4 * time_bytes + 1));
   const auto error = split_sized(task.rest);
-  return {number(0),
-          number(1),
-          number(2),
-          number(3),
-          !from(4 * time_bytes).starts_with('D'),
-          std::string{task.text},
-          std::string{error.text},
-          std::string{error.rest},
-          from(4 * time_bytes).starts_with('A')};
+  open_call call{number(0),
+                 number(1),
+                 number(2),
+                 number(3),
+                 !from(4 * time_bytes).starts_with('D'),
+                 std::string{task.text},
+                 std::string{error.text},
+                 std::string{error.rest},
+                 from(4 * time_bytes).starts_with('A')};
+  if (!retry_row.empty())
+    apply_retry(call, retry_row);
+  return call;
+}
+
+bool apply_retry(open_call& call, std::string_view retry_row) {
+  auto retry = parse_call(retry_row);
+  if (retry.failed_attempts <= call.failed_attempts)
+    return false;
+  call.failed_attempts = retry.failed_attempts;
+  call.next_attempt_ms = retry.next_attempt_ms;
+  call.error = std::move(retry.error);
+  return true;
 }
 
 call_outcome failed_outcome(std::string row_key, const open_call& call, call_failure reason, std::string_view detail,
@@ -86,22 +99,34 @@ call_outcome failed_outcome(std::string row_key, const open_call& call, call_fai
 // These tables do not count against store_max_bytes, and the sizes of their values were checked, so no write fails.
 bool store_outcome(state_store& stores, const call_outcome& outcome) {
   auto& calls = stores.table(call_table);
+  auto& retries = stores.table(call_retry_table);
+  if (!outcome.retry_at_ms && retries.size() > 0)
+    retries.erase(outcome.row_key);
   const auto* row = calls.find(outcome.row_key);
   if (row == nullptr)
     return true;
   auto call = parse_call(*row);
   if (outcome.retry_at_ms) {
+    if (const auto* earlier = retries.find(outcome.row_key))
+      apply_retry(call, *earlier);
+    call.argument.clear();
     ++call.failed_attempts;
     call.next_attempt_ms = *outcome.retry_at_ms;
     call.error = outcome.value;
-    (void)calls.set(outcome.row_key, encode_call(call));
+    (void)retries.set(outcome.row_key, encode_call(call));
     return true;
   }
   calls.erase(outcome.row_key);
   std::string made;
   append_time(made, call.made_ms);
+  auto value = outcome.value;
+  if (call.returns_argument && outcome.type == troupe::detail::message_name<call_failed>())
+    if (auto why = codec<call_failed>::decode(value); why.argument.empty()) {
+      why.argument = std::move(call.argument);
+      value = encoded(why);
+    }
   if (call.is_wanted)
-    (void)stores.table(result_table).set(outcome.row_key, made + sized(outcome.type, outcome.value));
+    (void)stores.table(result_table).set(outcome.row_key, made + sized(outcome.type, value));
   return call.is_wanted;
 }
 

@@ -1,6 +1,7 @@
 #include "runtime/worker/rescale_plan.hpp"
 
 #include "runtime/base/text.hpp"
+#include "runtime/worker/call_rows.hpp"
 #include "runtime/worker/homes.hpp"
 #include "runtime/worker/sized_text.hpp"
 #include "runtime/worker/state_read.hpp"
@@ -56,6 +57,8 @@ private:
       return split_sized(key).text;
     if (table.starts_with(expiry_table_prefix))
       table.remove_prefix(expiry_table_prefix.size());
+    if (table == call_retry_table)
+      return split_sized(key).text;
     if (table == default_store)
       return key;
     if (table.starts_with(reserved_table_prefix))

@@ -199,6 +199,45 @@ CAF_TEST(with too many open calls an ask is refused and a record waits) {
   CAF_CHECK_EQUAL(cluster.contents("out"), (lines{"first=called", "told=called"}));
 }
 
+CAF_TEST(the backlog of a failing key does not keep out other keys) {
+  auto fill = [](const message& input, context& in) {
+    if (input.header(call_header))
+      return in.send("out", input.key(), input.value());
+    in.call("measure", std::string(input.value<std::size_t>(), 'x'), {.is_ordered = true});
+  };
+  auto is_fixed = false;
+  auto measure = [&](const std::string& text, const attempt&) {
+    return is_fixed || !text.empty() ? text.size() : throw std::runtime_error{"500"};
+  };
+  shop cluster{{application{}.add_task("measure", measure).add("fill", fill).types().at("fill")}};
+  cluster.actor.store = metadata::actor_store::disk;
+  cluster.place();
+  cluster.write("in", {{"hot", "0"}});
+  cluster.write("in", {90, {"hot", "800000"}});
+  cluster.write("in", {{"ada", "1"}});
+  cluster.advance(10s);
+  CAF_CHECK_EQUAL(cluster.contents("out"), lines{"ada=1"});
+  is_fixed = true;
+  cluster.advance(30s);
+  CAF_CHECK(std::ranges::count(cluster.contents("out"), "hot=800000") == 90);
+}
+
+CAF_TEST(a rate is for the whole actor wherever its calls are) {
+  for (const auto keys : {1, 30}) {
+    auto attempts = 0;
+    auto count = [&](const std::string&, const attempt&) { return ++attempts; };
+    shop cluster{{application{}.add_task("echo", count, {.rate = 5}).add_entity<dialer>("d").types().at("d")}};
+    cluster.place();
+    cluster.advance(2s);
+    CAF_REQUIRE(command::rescale_actor(cluster.admin, "a", {.instances = 3}));
+    for (int key = 0; key < 120; ++key)
+      CAF_REQUIRE(cluster.client().ask("a", std::to_string(key % keys), "fine"));
+    attempts = 0;
+    cluster.advance(10s);
+    CAF_CHECK(attempts >= 49 && attempts <= 51);
+  }
+}
+
 CAF_TEST(at the limit of idempotency keys only new ones are refused) {
   shop cluster;
   cluster.place([](auto& actor) { actor.store_max_bytes = 1'024; });

@@ -1,0 +1,263 @@
+// The schedule and the stores of an adaptive task, with the defaults of `http`, against a seeded model of a service.
+#define CAF_SUITE service_model
+#include "caf/test/unit_test.hpp"
+
+#include "runtime/worker/call_ids.hpp"
+#include "runtime/worker/call_schedule.hpp"
+
+#include <deque>
+
+using namespace troupe;
+using namespace troupe::worker;
+
+namespace {
+
+constexpr std::int64_t minute_ms = 60'000;
+
+/// A record's value says what is wrong with it: "404", "409", "500" or "hang". Like gunicorn, the service also works
+/// on requests whose client has given up.
+struct model {
+  explicit model(std::uint64_t seed = 0) : random(seed) {}
+
+  std::int64_t below(std::int64_t bound) {
+    return static_cast<std::int64_t>(random.below(static_cast<std::uint64_t>(bound)));
+  }
+
+  void add(const std::string& value, std::int64_t count = 1, const std::string& key = {}) {
+    for (; count > 0; --count) {
+      const auto id = ordered_call_id(random, sequence, now_ms);
+      const open_call call{.made_ms = now_ms,
+                           .deadline_ms = now_ms + deadline_ms,
+                           .task = "t",
+                           .argument = value,
+                           .returns_argument = true};
+      CAF_REQUIRE(stores.table(call_table).set(sized(key.empty() ? id : key, id), encode_call(call)));
+    }
+  }
+
+  void respond(const task_start& to, std::optional<service_failure> failure) {
+    const task_end end{to.row_key,
+                       to.current.number(),
+                       failure ? task_end::kind::failed : task_end::kind::returned,
+                       failure ? "error" : response,
+                       failure ? retry_after_ms : 0,
+                       failure};
+    events.emplace(now_ms + 1, [this, end] { schedule.ended(end, now_ms); });
+  }
+
+  void receive(const task_start& request) {
+    ++requests;
+    if (outage || busy + std::ssize(queue) >= workers + queue_max)
+      return respond(request, outage.value_or(service_failure::overloaded));
+    if (request.argument == "404" || request.argument == "500")
+      return respond(request, request.argument == "404" ? service_failure::denied : service_failure::error);
+    if (request.argument == "409")
+      return respond(request, service_failure::conflict);
+    if (request.argument != "hang")
+      queue.emplace_back(request, now_ms + request.current.timeout().count());
+  }
+
+  void work() {
+    for (; busy < workers && !queue.empty(); ++busy, queue.pop_front())
+      events.emplace(now_ms + latency_ms / 10 + below(latency_ms * 18 / 10 + 1), [this, next = queue.front()] {
+        --busy;
+        if (now_ms < next.second)
+          respond(next.first, {});
+      });
+  }
+
+  void commit() {
+    for (const auto& outcome : schedule.take_outcomes())
+      store_outcome(stores, outcome);
+    for (auto& results = stores.table(result_table); delivers && results.size() > 0;) {
+      const auto row = *results.earliest();
+      if (const auto [type, value] = split_sized(row.value.substr(time_bytes)); type == "done")
+        ++done;
+      else
+        failures.push_back(codec<call_failed>::decode(value));
+      results.erase(std::string{row.key});
+    }
+    schedule.set_time(now_ms);
+    stores.take_changes([this](std::string_view key, std::optional<std::string_view> value) {
+      const auto table = key.substr(0, key.find('/'));
+      written_bytes += value.value_or("").size();
+      if (const std::string row_key{key.substr(table.size() + 1)}; table == call_table)
+        schedule.committed(row_key, std::optional<std::string>{value});
+      else if (table == call_retry_table && value)
+        schedule.retry_committed(row_key, *value);
+    });
+    schedule.read_stores(stores);
+  }
+
+  /// Stops early once `wanted` records are done. Returns the time that it took.
+  std::int64_t run(std::int64_t span_ms, std::int64_t wanted = INT64_MAX) {
+    const auto start_ms = now_ms;
+    for (commit(); now_ms < start_ms + span_ms && done < wanted;) {
+      while (!events.empty() && events.begin()->first <= now_ms)
+        events.extract(events.begin()).mapped()();
+      for (int round = 0; round < 2; ++round, commit())
+        for (const auto& start : schedule.advance(now_ms, limits))
+          receive(start);
+      work();
+      running_max = std::max(running_max, schedule.running());
+      if (done < wanted)
+        now_ms = std::max(now_ms + 1, std::min({start_ms + span_ms, schedule.due_at_ms().value_or(INT64_MAX),
+                                                events.empty() ? INT64_MAX : events.begin()->first}));
+    }
+    return now_ms - start_ms;
+  }
+
+  /// The share of the capacity that the next `count` records get.
+  double utilization(std::int64_t count) {
+    return static_cast<double>(count * latency_ms)
+           / static_cast<double>(workers * run(1'000 * minute_ms, done + count));
+  }
+
+  std::int64_t workers = 8;
+  std::int64_t queue_max = 2'048;
+  std::int64_t latency_ms = 50;
+  std::optional<service_failure> outage;
+  std::int64_t retry_after_ms = 0;
+  std::string response;
+  std::int64_t deadline_ms = 10'000 * minute_ms;
+  bool delivers = true;
+  call_limits limits;
+
+  std::int64_t requests = 0;
+  std::int64_t done = 0;
+  std::vector<call_failed> failures;
+  std::size_t written_bytes = 0;
+  std::size_t running_max = 0;
+
+  random_source random;
+  std::uint64_t sequence = 0;
+  std::int64_t now_ms = 0;
+  std::int64_t busy = 0;
+  std::deque<std::pair<task_start, std::int64_t>> queue;
+  std::multimap<std::int64_t, std::function<void()>> events;
+  state_store stores{1};
+  call_schedule schedule{{{"t", {{}, "", "done", {.concurrency = 128, .is_adaptive = true}}}}};
+};
+
+} // namespace
+
+CAF_TEST(a service gets most of its capacity around an outage and no good record fails) {
+  for (std::uint64_t seed = 0; seed < 36; ++seed) {
+    model service{seed};
+    service.workers = std::array{1, 3, 12, 40}[seed % 4];
+    service.latency_ms = std::array{20, 500, 5'000}[seed / 4 % 3];
+    service.queue_max = std::array{2, 20, 2'048}[seed / 12];
+    const auto count = 200 + 25 * service.workers;
+    std::size_t refusable = 0;
+    for (std::int64_t i = 0; i < 2 * count + 150; ++i) {
+      service.add("good");
+      if (service.random.one_in(50))
+        service.add("404"), ++refusable;
+      if (service.random.one_in(200))
+        service.add("500");
+    }
+    const auto before = service.utilization(count);
+    service.outage = static_cast<service_failure>(service.below(4));
+    const auto requests = service.requests;
+    const auto outage_ms = service.run(10'000 + service.below(5 * minute_ms));
+    const auto probes = service.requests - requests;
+    service.outage.reset();
+    CAF_CHECK(service.run(minute_ms, service.done + 1) <= 2'010 + 2 * service.latency_ms);
+    const auto after = service.utilization(count);
+    CAF_MESSAGE("seed " << seed << ": " << before << ", " << probes << " probes, " << after);
+    CAF_CHECK(before >= 0.8 && after >= 0.8);
+    CAF_CHECK_LESS(probes, 300 + outage_ms / 2'000);
+    service.run(30 * minute_ms);
+    CAF_CHECK_EQUAL(service.done, 2 * count + 150);
+    CAF_CHECK_EQUAL(service.failures.size(), refusable);
+  }
+}
+
+CAF_TEST(a fast service gets 2000 records per second and is not swamped when it slows down) {
+  model service;
+  service.workers = 1'000;
+  service.add("good", 8'000);
+  CAF_CHECK_LESS(service.run(minute_ms, 6'000), 3'000);
+  service.workers = 1;
+  service.latency_ms = 500;
+  CAF_CHECK_GREATER(service.utilization(1'500), 0.8);
+}
+
+CAF_TEST(a run of bad records does not hold up the good ones) {
+  for (const auto* bad : {"404", "500", "hang"}) {
+    model service;
+    const auto hangs = bad == std::string_view{"hang"};
+    service.add(bad, hangs ? 10 : 1'000);
+    service.add("good", 50);
+    CAF_CHECK_LESS(service.run(60 * minute_ms, 50), hangs ? 3 * minute_ms : 10'000);
+  }
+}
+
+CAF_TEST(no request is sent before the time that the service has named) {
+  model service;
+  service.outage = service_failure::overloaded;
+  service.retry_after_ms = minute_ms;
+  service.add("good", 1'000);
+  service.run(minute_ms * 3 / 2);
+  CAF_CHECK_EQUAL(service.requests, 4 + 1);
+}
+
+CAF_TEST(records that are always denied fail after the grace period) {
+  for (const auto count : {1, 500}) {
+    model service;
+    service.add("404", count);
+    service.run(10 * minute_ms);
+    CAF_CHECK(service.failures.empty());
+    service.run(minute_ms);
+    CAF_CHECK(std::ssize(service.failures) == count && !service.failures.at(0).may_have_happened);
+  }
+}
+
+CAF_TEST(a conflict is retried only while an earlier attempt may be running) {
+  for (const auto first : {service_failure::overloaded, service_failure::no_response}) {
+    model service;
+    service.outage = first;
+    service.add("409");
+    service.run(50);
+    service.outage.reset();
+    service.run(9 * minute_ms);
+    CAF_CHECK(service.failures.empty() == (first == service_failure::no_response));
+    service.run(2 * minute_ms);
+    CAF_CHECK(service.failures.at(0).may_have_happened);
+  }
+}
+
+CAF_TEST(an argument is written once and returned even if its call never had its turn) {
+  model service;
+  const std::string large(100'000, 'x');
+  service.outage = service_failure::error;
+  service.deadline_ms = 10 * minute_ms;
+  service.add(large, 3, "key");
+  service.run(9 * minute_ms);
+  CAF_CHECK(service.requests > 20 && service.written_bytes < 310'000 && service.schedule.held_up().calls == 3);
+  service.run(2 * minute_ms);
+  CAF_CHECK(std::ranges::count(service.failures, large, &call_failed::argument) == 3);
+  CAF_CHECK(service.stores.size_bytes() == 0 && service.schedule.held_up().bytes == 0);
+}
+
+CAF_TEST(attempts keep to the budget and wait for undelivered results) {
+  model service;
+  service.limits.attempts = 6;
+  service.response.assign(100'000, 'x');
+  service.delivers = false;
+  service.add("good", 300);
+  service.run(1'500);
+  CAF_CHECK_EQUAL(std::exchange(service.running_max, 0), 6U);
+  service.run(500);
+  CAF_CHECK_EQUAL(service.running_max, 1U);
+  service.delivers = true;
+  service.run(minute_ms);
+  CAF_CHECK(service.done == 300 && service.running_max == 6);
+}
+
+CAF_TEST(the row with more failed attempts counts after a rollback) {
+  const auto row = encode_call({.failed_attempts = 3, .error = "of 0.6.0", .argument = "a"});
+  CAF_CHECK(parse_call(row, encode_call({.failed_attempts = 2, .error = "older"})) == parse_call(row));
+  const auto merged = parse_call(row, encode_call({.failed_attempts = 4, .error = "newer"}));
+  CAF_CHECK(merged.error == "newer" && merged.argument == "a");
+}
