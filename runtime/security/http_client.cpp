@@ -7,6 +7,11 @@
 #include "runtime/net/ip_range.hpp"
 #include "runtime/security/curl_request.hpp"
 
+#include <filesystem>
+#include <mutex>
+
+#include <openssl/ssl.h>
+
 namespace troupe::security {
 
 namespace {
@@ -23,6 +28,37 @@ std::size_t append_body(char* data, std::size_t, std::size_t size, void* target)
   return body.text.append(data, size).size() > body.max_bytes ? 0 : size;
 }
 
+/// Parsing the system's CAs costs far more than a handshake, so connections share them until their file changes.
+CURLcode use_system_cas(CURL* handle, void* tls_context, void* /*unused*/) {
+  static std::mutex mutex;
+  static X509_STORE* store = nullptr;
+  static std::filesystem::file_time_type loaded_version;
+  const char* file = nullptr;
+  const char* directory = nullptr;
+  curl_easy_getinfo(handle, CURLINFO_CAINFO, &file); // these are libcurl's defaults
+  curl_easy_getinfo(handle, CURLINFO_CAPATH, &directory);
+  if (const auto& folder = running_bundle())
+    file = folder->ca_file.c_str();
+  std::error_code ignored;
+  const auto version = std::filesystem::last_write_time(file != nullptr ? file : "", ignored);
+  const std::lock_guard lock{mutex};
+  if (store == nullptr || version != loaded_version) {
+    std::unique_ptr<X509_STORE, freed_by<X509_STORE_free>> loaded{X509_STORE_new()};
+    if (!loaded
+        || (file != nullptr || directory != nullptr ? X509_STORE_load_locations(loaded.get(), file, directory)
+                                                    : X509_STORE_set_default_paths(loaded.get()))
+               != 1)
+      return CURLE_SSL_CACERT_BADFILE;
+    X509_STORE_set_flags(loaded.get(), X509_V_FLAG_TRUSTED_FIRST | X509_V_FLAG_PARTIAL_CHAIN); // as libcurl does
+    X509_STORE_free(std::exchange(store, loaded.release()));
+    loaded_version = version;
+  }
+  // Not the context's own store, which libcurl may still change.
+  return SSL_CTX_ctrl(static_cast<SSL_CTX*>(tls_context), SSL_CTRL_SET_VERIFY_CERT_STORE, 1, store) == 1
+             ? CURLE_OK
+             : CURLE_SSL_CACERT_BADFILE;
+}
+
 void set_tls_options(CURL* handle, const client_security& settings) {
   auto set_pem = [handle](CURLoption option, std::string pem) {
     curl_blob blob{pem.data(), pem.size(), CURL_BLOB_COPY};
@@ -32,8 +68,10 @@ void set_tls_options(CURL* handle, const client_security& settings) {
   set_pem(CURLOPT_CAINFO_BLOB, settings.ca_pem);
   set_pem(CURLOPT_SSLCERT_BLOB, settings.certificate_pem);
   set_pem(CURLOPT_SSLKEY_BLOB, settings.key_pem.reveal());
-  if (!settings.ca_pem.empty())
+  if (!settings.ca_pem.empty() || curl_easy_setopt(handle, CURLOPT_SSL_CTX_FUNCTION, use_system_cas) == CURLE_OK) {
+    curl_easy_setopt(handle, CURLOPT_CAINFO, nullptr);
     curl_easy_setopt(handle, CURLOPT_CAPATH, nullptr);
+  }
   curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, settings.verify_hostname ? 2L : 0L);
 }
 
@@ -76,7 +114,7 @@ void set_content(curl_request& transfer, const http_request& request) {
   auto content = request.body;
   for (const auto& [key, value] : request.form)
     content += (content.empty() ? "" : "&") + key + "=" + percent_encoded(value);
-  if (!content.empty() || request.method == "POST") {
+  if (!content.empty() || request.method == "POST" || request.method == "PUT" || request.method == "PATCH") {
     curl_easy_setopt(handle, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(content.size()));
     curl_easy_setopt(handle, CURLOPT_COPYPOSTFIELDS, content.data());
   }
@@ -217,15 +255,21 @@ result<http_response> http_fetch(const http_request& request) {
   curl_easy_setopt(handle, CURLOPT_WRITEDATA, &body);
   if (request.keeps_connection)
     curl_easy_setopt(handle, CURLOPT_SHARE, connections_of_thread());
+  if (request.decodes_response)
+    curl_easy_setopt(handle, CURLOPT_ACCEPT_ENCODING, "");
   set_tls_options(handle, request.security);
   if (request.allows_cleartext_login || is_private_url(request.url))
     if (auto set = set_credentials(handle, request.security); !set)
       return fail(std::move(set));
   set_content(transfer, request);
   auto code = curl_easy_perform(handle);
-  if (body.text.size() > body.max_bytes)
-    return fail(errc::too_large, "the response is larger than " + std::to_string(body.max_bytes) + " bytes");
-  if (code != CURLE_OK)
+  const auto is_too_large = body.text.size() > body.max_bytes;
+  const auto has_bad_body = is_too_large || code == CURLE_BAD_CONTENT_ENCODING;
+  if (has_bad_body && transfer.status() / 100 == 2)
+    return is_too_large
+               ? fail(errc::too_large, "the response is larger than " + std::to_string(body.max_bytes) + " bytes")
+               : fail(errc::malformed, "cannot decode the response: " + transfer.cause(code));
+  if (code != CURLE_OK && !has_bad_body)
     return tl::unexpected{failure_of(code, transfer.cause(code))};
   if (char* target = nullptr;
       request.redirects_max > 0 && curl_easy_getinfo(handle, CURLINFO_REDIRECT_URL, &target) == CURLE_OK && target)
