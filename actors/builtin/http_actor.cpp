@@ -2,7 +2,7 @@
 
 #include "runtime/base/strings.hpp"
 #include "runtime/schema/framing.hpp"
-#include "runtime/worker/sized_text.hpp"
+#include "runtime/worker/replayed_letter.hpp"
 
 #include <troupe/application.hpp>
 #include <troupe/schema_codec.hpp>
@@ -11,45 +11,20 @@ namespace troupe::builtin {
 
 namespace {
 
-constexpr auto post_task = "post";
-
-/// The argument of a call, with all that a dead letter needs. With the response as its value, it is also the result.
-/// It is stored as a sequence of sized() fields, each empty for null or else '=' and the text:
-///
-///     pending reply | topic | decoded value | timestamp | key | value | for each header: name | value
-struct posted_record {
-  std::string_view reply_id;
-  std::optional<std::string_view> topic;   ///< null for an ask, which makes no dead letter
-  std::optional<std::string_view> decoded; ///< the JSON of a value with a schema
-  outgoing_message record;
-
-  std::string encode() const {
-    std::string data;
-    auto add = [&](std::initializer_list<std::optional<std::string_view>> fields) {
-      for (const auto& field : fields)
-        data += worker::sized(field ? std::string{"="}.append(*field) : "");
-    };
-    add({reply_id, topic, decoded, std::to_string(record.timestamp), record.key, record.value});
-    for (const auto& header : record.headers)
-      add({header.key, header.value});
-    return data;
-  }
-
-  /// The result points into `data`.
-  static posted_record decode(std::string_view data) {
-    auto next = [&] {
-      const auto [field, rest] = worker::split_sized(data);
-      data = rest;
-      return field.empty() ? std::nullopt : std::optional{field.substr(1)};
-    };
-    posted_record posted{next().value_or(""), next(), next(), {}};
-    const auto timestamp = codec<std::int64_t>::decode(next().value_or(""));
-    posted.record = {next(), next(), {}, timestamp};
-    while (!data.empty())
-      posted.record.headers.push_back({next().value_or(""), next()});
-    return posted;
-  }
-};
+/// A number of requests per second, or one that ends in /s, /m, /h or /d.
+double read_request_rate(option_reader& read) {
+  static const std::map<std::string_view, double> unit_seconds{
+      {"s", 1}, {"m", 60}, {"min", 60}, {"h", 3'600}, {"d", 86'400}};
+  const auto written = strings::lower(read.text("rate"));
+  const auto parts = strings::split(written, '/');
+  const auto count = strings::to_number<double>(strings::trim(parts[0])).value_or(0);
+  const auto unit = unit_seconds.find(parts.size() == 1 ? "s" : strings::trim(parts[1]));
+  if (parts.size() <= 2 && unit != unit_seconds.end() && count / unit->second >= 1e-6)
+    return count / unit->second;
+  if (read.has("rate"))
+    read.reject("rate", "must be a positive number of requests per second, or have a unit, such as \"100/m\"");
+  return 0;
+}
 
 http_options valid_http_options(const metadata::actor_configs& written) {
   option_reader read{written};
@@ -61,6 +36,8 @@ http_options valid_http_options(const metadata::actor_configs& written) {
 
 class http_actor {
 public:
+  static constexpr bool keeps_keyless_records = true;
+
   explicit http_actor(node_permissions node) : node_(std::move(node)) {}
 
   void start(context& in) { options_.emplace(valid_http_options(in.options())).endpoint.check_access(node_); }
@@ -76,22 +53,41 @@ public:
     if (!input.header(call_header) || is_ask(input, in))
       call(input, in);
     else if (input.header(type_header) == detail::message_name<call_failed>())
-      report_failure(input.value<call_failed>(), in);
+      report_failure(input.value<call_failed>(), *input.header(call_header), in);
     else
       respond(posted_record::decode(input.value()), in);
   }
 
 private:
+  /// Nothing if the record is not to be posted.
+  std::optional<std::string> body_of(const message& input, const context& in) const {
+    try {
+      if (!record_fields{input}.meets(options_->where))
+        return std::nullopt;
+      return input.has_value() && options_->endpoint.sends_text() ? input.value<decoded_text>().text
+                                                                  : std::string{input.value()};
+    } catch (const schema_unavailable& thrown) {
+      // A registry that is down or misconfigured is worth waiting for. The error names this option if there is none.
+      if (!in.has_dead_letter_topic()
+          || std::string_view{thrown.what()}.find("schema_registry_listener") == std::string_view::npos)
+        throw;
+      throw decode_error{"text", input.value(), std::string{thrown.what()} + "; for binary values, set content_type"};
+    }
+  }
+
   void call(const message& input, context& in) const {
-    if (!record_fields{input}.meets(options_->where))
+    const auto body = body_of(input, in);
+    if (!body)
       return;
-    const auto body = input.has_value() ? input.value<decoded_text>().text : "";
     const auto pending = in.reply_later();
     posted_record posted{pending.id, {}, {}, input.forwarded()};
     if (!is_ask(input, in))
       posted.topic = input.topic();
-    if (body != input.value())
-      posted.decoded = body;
+    if (*body != input.value())
+      posted.decoded = *body;
+    if (!input.header(worker::replay_header) || input.header("troupe.error")) // it may be another actor's dead letter
+      std::erase_if(posted.record.headers,
+                    [](const auto& one) { return strings::equal_ignoring_case(one.key, kept_key_header); });
     auto options = options_->call;
     if (input.key().empty()) {
       posted.record.key.reset();
@@ -113,11 +109,17 @@ private:
       in.send(topic, response);
   }
 
-  static void report_failure(const call_failed& failure, context& in) {
-    const auto posted = posted_record::decode(failure.argument);
+  static void report_failure(const call_failed& failure, std::string_view call_id, context& in) {
+    auto posted = posted_record::decode(failure.argument);
     in.fail_reply(pending_reply{std::string{posted.reply_id}}, failure.error);
-    if (posted.topic)
-      in.dead_letter(posted.record, failure.error, *posted.topic);
+    if (!posted.topic)
+      return;
+    if (failure.reason == call_failure::cancelled && !in.has_dead_letter_topic())
+      return in.warn("dropping the cancelled record, because the actor has no dead_letter_topic");
+    // A refused record gets a new key, because a service may repeat its response to a key that it knows.
+    if (failure.may_have_happened && !posted.header(kept_key_header))
+      posted.record.headers.push_back({kept_key_header, call_id});
+    in.dead_letter(posted.record, failure.error, *posted.topic);
   }
 
   node_permissions node_;
@@ -128,6 +130,9 @@ private:
 
 http_options::http_options(option_reader& read) : endpoint(read), where(read.conditions("where")) {
   task.returns_argument = true;
+  task.is_adaptive = true;
+  task.rate = read_request_rate(read);
+  task.grace = read.duration("grace", task.grace);
   task.timeout = read.duration("timeout", task.timeout);
   call.deadline = read.duration("deadline", std::chrono::days{7});
   const auto concurrency = strings::to_number<int>(read.text("concurrency", "128")).value_or(0);
@@ -145,10 +150,11 @@ handler_type http_type(const node_permissions& node) {
   // The URL is not part of a call, so correcting it also helps the calls that are open.
   return type.with_tasks([node](application& tasks, const metadata::actor_configs& written) {
     const auto options = valid_http_options(written);
-    auto post = [node, endpoint = options.endpoint](const std::string& argument, const attempt& current) {
+    auto post = [node, endpoint = std::make_shared<const http_endpoint>(options.endpoint)](const std::string& argument,
+                                                                                           const attempt& current) {
       auto posted = posted_record::decode(argument);
-      const auto body = std::exchange(posted.decoded, {}).value_or(posted.record.value.value_or(""));
-      const auto response = endpoint.post(node, posted.record.key.value_or(""), body, current);
+      const auto response = endpoint->send(node, posted, current);
+      posted.decoded.reset();
       posted.record.value = response;
       return posted.encode();
     };

@@ -1,8 +1,10 @@
 #include "actors/builtin/http_endpoint.hpp"
 
 #include "actors/builtin/user_file.hpp"
+#include "runtime/base/clock.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/security/crypto.hpp"
 #include "runtime/security/http_client.hpp"
 
 #include <fcntl.h>
@@ -18,7 +20,9 @@ constexpr std::int64_t credential_file_max_bytes = 1 << 20;
 constexpr std::int64_t retry_after_max_s = 86'400;
 
 std::string read_credential(const node_permissions& node, const std::string& path) {
-  const file_location location{node.directories, path};
+  // Kubernetes mounts each file of a Secret as a symbolic link. Its target must be allowed.
+  const std::filesystem::path base = node.directories.empty() ? "" : node.directories.front();
+  const file_location location{node.directories, weakly_canonical(absolute(base / path))};
   const auto file = location.open(location.name(), O_RDONLY);
   const std::int64_t size_bytes = file ? file->status().st_size : 0;
   if (size_bytes == 0 || size_bytes > credential_file_max_bytes)
@@ -26,24 +30,109 @@ std::string read_credential(const node_permissions& node, const std::string& pat
   return std::string{strings::trim(file->read(0, size_bytes), " \t\r\n\xEF\xBB\xBF")};
 }
 
-/// Reads the files each time, so that a token can be replaced while the actor runs.
-security::http_request permitted_request(const http_endpoint& to, const node_permissions& node) {
-  if (!node.allows(to.url))
-    throw std::runtime_error{"cannot call " + printable(to.url) + ": it is outside this node's allowed_urls"};
-  security::http_request request{.url = to.url,
-                                 .response_max_bytes = http_response_max_bytes,
-                                 .method = "POST",
-                                 .header_lines = {"Content-Type: " + to.content_type},
-                                 .keeps_connection = true};
-  if (!to.ca_file.empty())
-    request.security.ca_pem = read_credential(node, to.ca_file);
-  if (!to.token_file.empty()) {
-    const auto token = read_credential(node, to.token_file);
-    if (token.empty() || printable(token) != token)
-      throw std::runtime_error{printable(to.token_file) + " must have a token on one line"};
-    request.header_lines.push_back("Authorization: Bearer " + token);
+/// A request without what comes from its record.
+struct permitted_request {
+  /// Reads the files each time, so that a secret can be replaced while the actor runs.
+  permitted_request(const http_endpoint& to, const node_permissions& node) {
+    const auto& url = request.url = to.url_file.empty() ? to.url : read_secret(node, to.url_file);
+    if (const auto problem = url_problem(to, node); !problem.empty())
+      throw std::runtime_error{"cannot call " + printable(to.url_file.empty() ? url : "the URL in " + to.url_file)
+                               + ": " + problem};
+    request.method = to.method;
+    if (!to.ca_file.empty())
+      request.security.ca_pem = read_credential(node, to.ca_file);
+    if (!to.token_file.empty()) {
+      const auto token = read_secret(node, to.token_file);
+      if (token.empty() || printable(token) != token)
+        throw std::runtime_error{printable(to.token_file) + " must have a token on one line"};
+      headers.emplace_back("Authorization", "Bearer " + token);
+    }
+    if (!to.headers_file.empty())
+      read_headers(node, to.headers_file);
+    if (!to.signing_secret_file.empty())
+      read_signing_keys(node, to.signing_secret_file);
   }
-  return request;
+
+  std::string read_secret(const node_permissions& node, const std::string& path) {
+    return secrets.emplace_back(read_credential(node, path));
+  }
+
+  std::string url_problem(const http_endpoint& to, const node_permissions& node) const {
+    if (!node.allows(request.url)) {
+      const auto valid = security::comparable_url(request.url);
+      return valid ? "it is outside this node's allowed_urls" : valid.error().detail;
+    }
+    return to.url_file.empty() || security::is_private_url(request.url) ? ""
+                                                                        : "it must use https://, or be on this machine";
+  }
+
+  void read_headers(const node_permissions& node, const std::string& path) {
+    const auto parsed = parse_header_lines(read_credential(node, path));
+    if (!parsed)
+      throw std::runtime_error{printable(path) + ": " + parsed.error().detail};
+    for (const auto& header : *parsed)
+      secrets.push_back(headers.emplace_back(header).second);
+  }
+
+  void read_signing_keys(const node_permissions& node, const std::string& path) {
+    constexpr std::string_view prefix = "whsec_";
+    const auto text = read_secret(node, path);
+    for (auto line : strings::split(text, '\n')) {
+      line = strings::trim(line);
+      const auto key = security::from_base64(line.substr(line.starts_with(prefix) ? prefix.size() : 0)).value_or("");
+      if (!key.empty() && !line.starts_with("whsk_")) // that would be a private key
+        signing_keys.push_back(key);
+      else if (!line.empty() || text.empty())
+        throw std::runtime_error{printable(path) + " must have one secret on each line: whsec_ and a key in base64"};
+    }
+  }
+
+  /// As in the Standard Webhooks specification.
+  void sign(const std::string& id) {
+    const auto time = std::to_string(system_clock{}.wall().value() / 1'000);
+    const auto content = id + '.' + time + '.' + request.body;
+    headers.emplace_back("webhook-id", id);
+    headers.emplace_back("webhook-timestamp", time);
+    headers.emplace_back("webhook-signature", strings::join(signing_keys, " ", [&](const std::string& key) {
+                           return "v1,"
+                                  + security::to_base64(security::hmac(security::scram_hash::sha_256, key, content));
+                         }));
+  }
+
+  security::http_request request{
+      .url = {}, .response_max_bytes = http_response_max_bytes, .keeps_connection = true, .decodes_response = true};
+  header_list headers;
+  std::vector<std::string> signing_keys;
+  std::vector<std::string> secrets;
+};
+
+/// The start of a text from the service or libcurl, which may repeat a secret. They may also escape it or quote only a
+/// part, such as the path of a URL, so each long word of a secret is hidden too.
+std::string quoted_without(const std::vector<std::string>& secrets, std::string_view text) {
+  static const RE2 long_word{"([[:alnum:]_-]{6,})"};
+  std::string quoted{text.substr(0, quoted_response_max_bytes)};
+  auto hide = [&](const std::string& secret) {
+    for (auto at = text.find(secret); at < quoted.size(); at = text.find(secret, at + 1))
+      std::fill_n(quoted.data() + at, std::min(secret.size(), quoted.size() - at), '*');
+  };
+  for (const auto& secret : secrets) {
+    hide(secret);
+    re2::StringPiece rest{secret};
+    for (std::string word; RE2::FindAndConsume(&rest, long_word, &word);)
+      hide(word);
+  }
+  return printable(quoted);
+}
+
+void check_url_option(option_reader& read, const std::string& url) {
+  if (const auto valid = security::comparable_url(url); !valid)
+    read.reject("url", url.empty() ? "is required, unless url_file is set" : "is invalid: " + valid.error().detail);
+  else if (url.find_first_of("{}") != url.npos)
+    read.reject("url", "takes no placeholders; the service gets the key in the header Troupe-Key");
+  else if (!security::is_private_url(url))
+    for (const auto* key : {"token_file", "headers_file"})
+      if (read.has(key) && !read.text(key).empty())
+        read.reject(key, "needs a URL with https://, or one on this machine");
 }
 
 } // namespace
@@ -63,43 +152,60 @@ bool node_permissions::allows(const std::string& url) const {
 }
 
 http_endpoint::http_endpoint(option_reader& read)
-    : url(read.required_text("url")), content_type(read.text("content_type", "application/json")),
-      token_file(read.text("token_file")), ca_file(read.text("ca_file")) {
-  if (const auto valid = security::comparable_url(url); !valid)
-    read.reject("url", "is invalid: " + valid.error().detail);
-  else if (url.find_first_of("{}") != url.npos)
-    read.reject("url", "takes no placeholders; the service gets the key in the header Troupe-Key");
-  else if (!token_file.empty() && !security::is_private_url(url))
-    read.reject("token_file", "needs a URL with https://, or one on this machine");
+    : url(read.text("url")), url_file(read.text("url_file")), method(strings::upper(read.text("method", "POST"))),
+      content_type(read.text("content_type", "application/json")), token_file(read.text("token_file")),
+      headers_file(read.text("headers_file")), signing_secret_file(read.text("signing_secret_file")),
+      ca_file(read.text("ca_file")), headers(read), statuses(read) {
+  if (url_file.empty())
+    check_url_option(read, url);
+  else if (read.has("url"))
+    read.reject("url_file", "cannot be combined with url");
+  if (method != "POST" && method != "PUT" && method != "PATCH" && method != "DELETE" && method != "GET")
+    read.reject("method", "must be POST, PUT, PATCH, DELETE or GET");
   if (content_type.find('/') == content_type.npos || printable(content_type) != content_type)
     read.reject("content_type", "must be a media type, such as text/plain");
 }
 
-void http_endpoint::check_access(const node_permissions& node) const { permitted_request(*this, node); }
+void http_endpoint::check_access(const node_permissions& node) const { (void)permitted_request{*this, node}; }
 
-std::string http_endpoint::post(const node_permissions& node, std::string_view key, std::string_view body,
+bool http_endpoint::sends_text() const {
+  const auto type = strings::lower(content_type);
+  return type.starts_with("text/") || type.find("json") != type.npos;
+}
+
+std::string http_endpoint::send(const node_permissions& node, const posted_record& posted,
                                 const attempt& current) const {
-  auto request = permitted_request(*this, node);
+  permitted_request permitted{*this, node};
+  auto& request = permitted.request;
   request.timeout_ms = current.timeout().count();
-  request.body = body;
-  request.header_lines.push_back("Idempotency-Key: " + current.id());
-  if (!key.empty())
-    request.header_lines.push_back("Troupe-Key: " + security::percent_encoded(key));
+  if (method != "GET") {
+    request.body = posted.body();
+    permitted.headers.emplace_back("Content-Type", content_type);
+  }
+  const auto id = security::percent_encoded(posted.header(kept_key_header).value_or(current.id()), "-");
+  permitted.headers.emplace_back("Idempotency-Key", id);
+  if (const auto key = posted.record.key.value_or(""); !key.empty())
+    permitted.headers.emplace_back("Troupe-Key", security::percent_encoded(key));
+  if (!permitted.signing_keys.empty())
+    permitted.sign(id);
+  request.header_lines = headers.lines(std::move(permitted.headers), posted);
+
   auto response = security::http_fetch(request);
-  if (!response && response.error() == errc::too_large)
-    throw call_refused{response.error().detail};
-  if (!response)
-    throw std::runtime_error{response.error().detail};
+  if (!response) {
+    const auto has_bad_body = response.error() == errc::too_large || response.error() == errc::malformed;
+    throw service_error{has_bad_body ? service_failure::permanent : service_failure::no_response,
+                        quoted_without(permitted.secrets, response.error().detail)};
+  }
   const auto status = response->status;
   if (status / 100 == 2)
     return std::move(response->body);
   const auto detail = status / 100 == 3 ? "redirects are not followed"
-                                        : printable(strings::trim(response->body).substr(0, quoted_response_max_bytes));
+                                        : quoted_without(permitted.secrets, strings::trim(response->body));
   const auto why =
       "the service responded with status " + std::to_string(status) + (detail.empty() ? "" : ": ") + detail;
-  if (status == 408 || status == 429 || status / 100 == 5)
-    throw retry_later{why,
-                      std::chrono::seconds{std::clamp<std::int64_t>(response->retry_after_s, 0, retry_after_max_s)}};
+  if (const auto kind = statuses.failure_of(status, posted))
+    throw service_error{*kind, why,
+                        std::chrono::seconds{std::clamp<std::int64_t>(response->retry_after_s, 0, retry_after_max_s)}};
   throw call_refused{why};
 }
 

@@ -1,6 +1,8 @@
 // The service behind an actor of the type `http`, and one request to it.
 #pragma once
 
+#include "actors/builtin/http_headers.hpp"
+#include "actors/builtin/http_statuses.hpp"
 #include "actors/builtin/record_fields.hpp"
 
 namespace troupe::builtin {
@@ -20,14 +22,21 @@ struct http_endpoint {
 
   /// Throws std::runtime_error unless the node permits the URL and can read the files.
   void check_access(const node_permissions& node) const;
-  /// Returns the body of a 2xx response. Throws call_refused if another attempt would not help.
-  std::string post(const node_permissions& node, std::string_view key, std::string_view body,
-                   const attempt& current) const;
+  /// Returns the body of a 2xx response. An exception tells whether another attempt would help, and holds no secret.
+  std::string send(const node_permissions& node, const posted_record& posted, const attempt& current) const;
+  /// Whether the content type is one that a value with a schema is decoded for.
+  bool sends_text() const;
 
   std::string url;
+  std::string url_file;
+  std::string method;
   std::string content_type;
   std::string token_file;
+  std::string headers_file;
+  std::string signing_secret_file;
   std::string ca_file;
+  http_headers headers;
+  http_statuses statuses;
 };
 
 } // namespace troupe::builtin

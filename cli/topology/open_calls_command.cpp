@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/open_calls.hpp"
+#include "actors/builtin/http_record.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/confirmation.hpp"
@@ -24,7 +25,29 @@ struct open_calls_arguments {
   call_filter filter;
 };
 
-void print_calls(const std::vector<listed_call>& calls, bool is_json, const streams& to, std::int64_t now_ms) {
+/// Nothing unless the actor has the type `http`.
+std::optional<metadata::actor_definition> find_http_actor(admin_client& admin, const std::string& name) {
+  const auto target = find_recovery_target(admin, name);
+  return target && target->actor.type == "http" ? std::optional{target->actor} : std::nullopt;
+}
+
+void add_posted_record(json& line, std::string_view argument) {
+  const auto posted = builtin::posted_record::decode(argument);
+  set_bytes(line, "topic", posted.topic);
+  set_bytes(line, "value", posted.decoded ? posted.decoded : posted.record.value);
+  line["headers"] = json::array();
+  for (const auto& header : posted.record.headers) {
+    auto& added = line["headers"].emplace_back(json::object());
+    set_bytes(added, "key", header.key);
+    set_bytes(added, "value", header.value);
+  }
+}
+
+void print_calls(const std::vector<listed_call>& calls, const open_calls_arguments& arguments, const streams& to,
+                 admin_client& admin) {
+  const auto is_json = arguments.is_json;
+  const auto shows_records = is_json && find_http_actor(admin, arguments.name);
+  const auto now_ms = wall_ms_of(admin);
   auto seconds = [](std::int64_t span_ms) { return std::to_string(std::max<std::int64_t>(span_ms, 0) / 1'000) + " s"; };
   text_table table;
   if (!is_json)
@@ -40,6 +63,8 @@ void print_calls(const std::vector<listed_call>& calls, bool is_json, const stre
                 {"failures", row.failed_attempts},
                 {"last_error", row.error}};
       set_bytes(line, "key", key);
+      if (shows_records && row.task == builtin::post_task)
+        add_posted_record(line, row.argument);
       set_bytes(line, "argument", row.argument);
       to.out << to_line(std::move(line));
     } else {
@@ -53,7 +78,7 @@ int show_open_calls(const open_calls_arguments& arguments, const streams& to, ad
   const auto calls = list_calls(admin, arguments.name, arguments.filter);
   if (!calls)
     return report(to, calls.error());
-  print_calls(*calls, arguments.is_json, to, wall_ms_of(admin));
+  print_calls(*calls, arguments, to, admin);
   return exit_done;
 }
 
@@ -64,6 +89,8 @@ int cancel_open_calls(const open_calls_arguments& arguments, const streams& to, 
   if (calls->empty())
     return report(to, "no open call of actor '" + arguments.name + "' matches; `troupe actor calls` lists them");
   auto count = [&] { return std::to_string(calls->size()) + (calls->size() == 1 ? " call" : " calls"); };
+  if (const auto actor = find_http_actor(admin, arguments.name); actor && actor->dead_letter_topic.empty())
+    report(to, "warning: the actor has no dead_letter_topic, so cancelled records are dropped");
   if (!arguments.is_dry_run) {
     if (!arguments.is_confirmed && !ask_for_yes(to, admin, "This cancels " + count() + ". Type yes to continue: "))
       return report(to, "nothing was changed: to cancel " + count() + ", confirm it on a terminal or with --yes");
@@ -73,7 +100,7 @@ int cancel_open_calls(const open_calls_arguments& arguments, const streams& to, 
     return report(to, allowed.error());
   }
   if (arguments.is_json)
-    print_calls(*calls, true, to, wall_ms_of(admin));
+    print_calls(*calls, arguments, to, admin);
   else
     to.out << "actor " << arguments.name << (arguments.is_dry_run ? ": would cancel " : ": cancelled ") << count()
            << '\n';

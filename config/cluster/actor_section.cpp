@@ -30,13 +30,25 @@ tl::expected<std::string, refusal> read_actor_value(const metadata::config_optio
               "it must be " + metadata::allowed_values(option)});
 }
 
+/// An option of the actor's type may also list whole numbers.
+std::optional<std::string> type_option_text(const toml::node& node) {
+  auto is_item = [](const toml::node& item) { return item.is_string() || item.is_integer(); };
+  const auto* items = node.as_array();
+  if (items == nullptr || !std::all_of(items->begin(), items->end(), is_item))
+    return to_config_text(node);
+  toml::array texts;
+  for (const auto& item : *items)
+    texts.push_back(to_config_text(item).value_or(""));
+  return to_config_text(texts);
+}
+
 void take_actor_key(section_context& context, const toml::key& key, const toml::node& node,
                     metadata::actor_configs& configs) {
   auto name = key.str().starts_with(metadata::actor_option_prefix) ? std::string{key.str()} : with_dots(key.str());
   auto subject = "'" + std::string{key.str()} + "'";
   auto at = place_of(node.source(), context.source);
   auto* option = metadata::find_actor_option(name);
-  auto text = to_config_text(node);
+  auto text = name.starts_with(metadata::actor_option_prefix) ? type_option_text(node) : to_config_text(node);
   if (name == "options") {
     if (!node.is_table())
       context.found.push_back({at, subject + " is not a table", "write options = { key = \"value\" }"});
@@ -71,7 +83,7 @@ option_lists option_lists_of(const toml::table& table) {
     if (node->is_array() && key.str().starts_with(metadata::actor_option_prefix)) {
       auto& items = lists[std::string{key.str().substr(metadata::actor_option_prefix.size())}];
       for (auto& item : *node->as_array())
-        items.push_back(item.value_or(std::string{}));
+        items.push_back(to_config_text(item).value_or(""));
     }
   return lists;
 }

@@ -1,21 +1,22 @@
-"""The service of microservices.toml. It needs no client library."""
+"""The service of microservices.toml, as a WSGI application. It needs no client library."""
 
 import json
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from collections.abc import Callable
+from typing import Any
+from wsgiref.simple_server import make_server
 
 CENTS = {"tea": 350, "cake": 420}
 
 
-class Pricing(BaseHTTPRequestHandler):
-    def do_POST(self) -> None:
-        try:
-            order = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-            status, body = 200, json.dumps({**order, "cents": CENTS[order["item"]] * int(order["count"])})
-        except (KeyError, TypeError, ValueError):
-            status, body = 422, "an order needs a count of tea or cake"
-        self.send_response(status)
-        self.end_headers()
-        self.wfile.write(body.encode())
+def application(request: dict[str, Any], start_response: Callable[..., object]) -> list[bytes]:
+    try:
+        order = json.loads(request["wsgi.input"].read(int(request["CONTENT_LENGTH"])))
+        status, body = "200 OK", json.dumps({**order, "cents": CENTS[order["item"]] * int(order["count"])})
+    except (KeyError, TypeError, ValueError):
+        status, body = "422 Unprocessable Content", "an order needs a count of tea or cake"
+    start_response(status, [])
+    return [body.encode()]
 
 
-ThreadingHTTPServer(("127.0.0.1", 8080), Pricing).serve_forever()
+if __name__ == "__main__":
+    make_server("127.0.0.1", 8080, application).serve_forever()

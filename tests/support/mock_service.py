@@ -6,7 +6,7 @@ import http.server
 import threading
 import time
 
-Request = collections.namedtuple("Request", "path headers body time")
+Request = collections.namedtuple("Request", "path headers body time method")
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -14,15 +14,22 @@ class Handler(http.server.BaseHTTPRequestHandler):
     wbufsize = -1
 
     def do_POST(self):
-        body = self.rfile.read(int(self.headers["Content-Length"])).decode()
-        request = Request(self.path, self.headers, body, time.monotonic())
+        body = self.rfile.read(int(self.headers["Content-Length"] or 0)).decode()
+        request = Request(self.path, self.headers, body, time.monotonic(), self.command)
         self.server.requests.append(request)
         status, headers, text = self.server.respond(request)
+        data = text if isinstance(text, bytes) else text.encode()
         self.send_response_only(status)
-        for name, value in {**headers, "Content-Length": len(text.encode())}.items():
+        for name, value in {**headers, "Content-Length": len(data)}.items():
             self.send_header(name, value)
         self.end_headers()
-        self.wfile.write(text.encode())
+        self.wfile.write(data)
+
+    def do_PUT(self):
+        self.do_POST()
+
+    def do_GET(self):
+        self.do_POST()
 
 
 class Service(http.server.ThreadingHTTPServer):

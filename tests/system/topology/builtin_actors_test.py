@@ -142,11 +142,11 @@ def each_status_is_retried_or_fails_its_record():
     with Service(respond) as service, new_node(allowed_urls=service.url) as site:
         (site.folder / "token").write_text("\ufeffsesame\r\n", encoding="utf-8")
         apply(site, actor("a", "http", f"url = '{service.url}/a', timeout = '3s', token_file = 'token'"))
-        retried, refused = ["408", "429", "500", "slow"], ["307", "404", "large"]
+        retried, refused = ["404", "408", "429", "500", "slow"], ["307", "400", "large"]
         site.produce("in", retried + refused)
         expect(lambda: sorted(values(site, "a-out")), retried, "the responses")
         expect(lambda: sorted(values(site, "failed")), refused, "the dead letters")
-        check_contains(str(rows(site, "failed")), "404: not now", "redirects are not followed", "larger than 800000")
+        check_contains(str(rows(site, "failed")), "400: not now", "redirects are not followed", "larger than 800000")
         first, second = (request.time for request in service.requests if request.body == "429")
         check(second - first > 1.9, "Retry-After was ignored")
         site.run("actor", "replay", "a")
