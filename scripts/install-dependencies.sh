@@ -11,8 +11,8 @@ set -euo pipefail
 compiler=(make g++ cmake ninja-build ccache)
 libraries=(libcaf-dev libboost-dev libboost-serialization-dev libspdlog-dev libisal-dev liblz4-dev libzstd-dev libsnappy-dev
   zlib1g-dev libssl-dev libexpected-dev libtomlplusplus-dev libcli11-dev nlohmann-json3-dev
-  libcurl4-openssl-dev libcpp-jwt-dev libre2-dev libpugixml-dev libprotobuf-dev)
-build=("${compiler[@]}" "${libraries[@]}" libjs-chart.js librocksdb-dev libprotoc-dev)
+  libcurl4-openssl-dev libcpp-jwt-dev libre2-dev libpugixml-dev libprotobuf-dev libcctz-dev libsimdjson-dev libxxhash-dev)
+build=("${compiler[@]}" "${libraries[@]}" libjs-chart.js librocksdb-dev libprotoc-dev tzdata)
 # For configuring the tests and examples.
 tests=("${build[@]}" pkg-config librdkafka-dev python3 protobuf-compiler mold)
 

@@ -31,7 +31,8 @@ std::optional<bundle> find_bundle() {
   if (loader.parent_path().filename() != "lib"
       || !std::filesystem::is_regular_file(root / "libexec" / loader.filename(), ignored))
     return std::nullopt;
-  return bundle{root / "bin" / loader.filename(), root / "lib/ossl-modules", root / "lib/locale", choose_ca_file(root)};
+  return bundle{root / "bin" / loader.filename(), root / "lib/ossl-modules", root / "lib/locale", choose_ca_file(root),
+                root / "share/zoneinfo"};
 }
 
 /// Before main(), because the environment may only change while there is one thread.

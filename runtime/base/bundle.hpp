@@ -16,6 +16,7 @@ struct bundle {
   std::string openssl_modules; ///< a directory
   std::string locales;         ///< a directory
   std::string ca_file;         ///< SSL_CERT_FILE, else the host's trusted authorities, else the folder's
+  std::string time_zones{};    ///< a directory
 };
 
 /// Empty unless this process was started from such a folder.

@@ -14,12 +14,13 @@ fail() { echo "pack: $*" >&2; exit 1; }
 
 loader=$(readelf -l "$program" 2> /dev/null | grep -oP 'interpreter: \K[^]]+') || fail "$1 is not a dynamically linked program"
 system=/usr/lib/$(c++ -print-multiarch)
-# Loaded at run time: state on disk, the ciphers of older PKCS #12 stores, the letter case of principals, TLS roots.
+# Loaded at run time: state on disk, the ciphers of older PKCS #12 stores, the letter case of principals, TLS roots, time zones.
 rocksdb=$system/librocksdb.so
 legacy=$system/ossl-modules/legacy.so
 locale=/usr/lib/locale/C.utf8/LC_CTYPE
 roots=/usr/share/ca-certificates/mozilla
-for file in "$rocksdb" "$legacy" $locale $roots; do
+zones=/usr/share/zoneinfo
+for file in "$rocksdb" "$legacy" $locale $roots $zones; do
   [ -e "$file" ] || fail "$file is missing: run scripts/install-dependencies.sh dist"
 done
 needed=$(ldd "$program" "$rocksdb" "$legacy")
@@ -36,6 +37,8 @@ install -m 644 -t "$root/lib" "${libraries[@]}"
 install -D -m 644 -t "$root/lib/ossl-modules" "$legacy"
 install -D -m 644 -t "$root/lib/locale/C.utf8" $locale
 awk 1 $roots/*.crt > "$root/share/ca-certificates.crt" # without the authorities that were added to this machine
+mkdir "$root/share/zoneinfo"
+cp -rL $zones/[A-Z]* "$root/share/zoneinfo" # a wheel cannot hold links
 
 # dpkg knows a library with or without /usr.
 mapfile -t patterns < <(realpath "${libraries[@]}" | sed -E 's|^(/usr)?|*|')
@@ -43,7 +46,7 @@ owners=$(dpkg-query -S "${patterns[@]}") || echo "pack: add the licences of thos
 mapfile -t packages < <({
   grep -v diversion <<< "$owners" | sed 's/: .*//'
   "$source/scripts/install-dependencies.sh" --list libraries # their headers are compiled in
-  printf '%s\n' libjs-chart.js libc-bin ca-certificates
+  printf '%s\n' libjs-chart.js libc-bin ca-certificates tzdata
   dpkg-query -S /usr/include/boost/version.hpp | sed 's/: .*//'
 } | sort -u)
 {
