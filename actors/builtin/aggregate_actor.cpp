@@ -1,60 +1,76 @@
 #include "actors/builtin/aggregate_actor.hpp"
 
-#include "runtime/base/strings.hpp"
 #include "runtime/worker/state_read.hpp"
+#include "runtime/worker/stored_time.hpp"
 #include "runtime/worker/window_table.hpp"
-
-#include <cmath>
-#include <ctime>
 
 namespace troupe::builtin {
 
 namespace {
 
 constexpr std::string_view only_group = "all";
-/// key_of() cannot drop a record, and only it sees the original key. So it puts what `where` excludes into this group.
-constexpr std::string_view excluded_group = "\xFF troupe.excluded";
 constexpr std::chrono::seconds default_window_wait{5};
-
-std::optional<std::int64_t> parse_time_ms(const std::string& text, const std::string& format) {
-  if (format.empty() || format == "%s") {
-    if (const auto number = strings::to_number<double>(text); number && std::abs(*number) < 1e15)
-      return static_cast<std::int64_t>(format.empty() ? *number : *number * 1000);
-    const auto time_ns = schema_client::parse_instant(text, 9);
-    return time_ns ? std::optional{*time_ns / 1'000'000} : std::nullopt;
-  }
-  std::tm parts{};
-  if (::strptime(text.c_str(), format.c_str(), &parts) != text.c_str() + text.size())
-    return std::nullopt;
-  const auto offset_s = parts.tm_gmtoff; // timegm() clears it
-  return (::timegm(&parts) - offset_s) * 1000;
-}
+/// Running totals keep their sketches apart, because `troupe actor get` prints the default store.
+constexpr std::string_view sketch_store = "sketches";
 
 class aggregate_actor {
 public:
+  static constexpr bool survives_bad_records = true;
+
   void start(context& in) {
     option_reader read{in.options()};
     const auto& options = options_.emplace(read, in.outputs());
     read.reject_unknown();
     read.require_valid();
-    // Named by their size, so that open windows of a former size close unchanged.
+    context_ = in;
+    current_.emplace(message{}, options.nulls);
+    needed_ = options.figures.fields();
+    if (!options.time.empty() && std::ranges::count(needed_, options.time.front().steps, &field_path::steps) == 0)
+      needed_.push_back(options.time.front());
+    // Named by their size and zone, so that open windows of a former shape close unchanged.
+    auto name = std::to_string(options.window.count()) + "ms" + options.times.zone().name();
+    std::ranges::replace(name, worker::state_name_separator, '.');
     if (options.window.count() > 0)
-      windows_.emplace(std::to_string(options.window.count()) + "ms", hopping{options.window, options.advance},
-                       options.closing);
+      windows_.emplace(std::move(name), options.window, options.advance, options.closing);
+    if (windows_)
+      windows_->apply_options(in);
   }
 
   /// Also checks the record, so that a dead letter has its original key and offset.
   new_key key_of(const message& input) {
     auto& record = fields_of(input);
-    if (!record.meets(options_->where))
-      return {std::string{excluded_group}};
+    if ((!input.has_value() && needs_value()) || !record.meets(options_->where))
+      return {std::string{detail::excluded_key}};
     options_->figures.check(record);
-    time_in(record);
+    if (!options_->time.empty() && time_in(record) > context_.now() + worker::event_time_ahead_max_ms)
+      record.reject(options_->time.front(), describe(record.get(options_->time.front()))
+                                                + " is more than an hour ahead of the clock; check options.time_zone");
     if (!options_->by.empty())
       return {record.key_from(options_->by)};
-    if (input.key() == excluded_group)
+    if (input.key() == detail::excluded_key)
       throw decode_error{"the key of a group", input.key(), "it is reserved"};
     return {std::string{options_->is_by_record_key && input.has_key() ? input.key() : only_group}};
+  }
+
+  /// Only the fields that are needed after key_of(), each with its whole path as its name.
+  std::optional<std::string> forwarded_value(const message& input) {
+    // A late record is passed on whole, and the retry of a request is recognized by its value.
+    if (!input.has_value() || !options_->closing.late.empty() || input.header(idempotency_header)
+        || !std::ranges::all_of(needed_, is_inside_value))
+      return std::nullopt;
+    auto& record = fields_of(input);
+    std::string text = "{";
+    try {
+      for (const auto& field : needed_)
+        if (const auto* found = record.find(field)) {
+          json::print_string(text.append(text.size() > 1 ? "," : ""), field.steps);
+          print(text += ':', *found);
+        }
+    } catch (const decode_error&) {
+      return std::nullopt; // `where` has excluded it by its key
+    }
+    text += '}';
+    return text;
   }
 
   event_time time_of(const message& input) {
@@ -68,14 +84,13 @@ public:
   void operator()(const message& input, context& in) {
     const auto is_asked = is_ask(input, in); // which is not repartitioned
     const auto group = is_asked ? key_of(input).bytes : std::string{input.key()};
-    if (group == excluded_group)
+    if (group == detail::excluded_key)
       return;
     if (group != input.key())
       throw decode_error{"an ask", input.value(), "its key is not that of its group"};
-    auto add = [&](std::string& stored) { stored = options_->figures.add(stored, fields_of(input)); };
     if (windows_)
-      return void(windows_->update(input, in, add));
-    const auto updated = in.store<std::string, std::string>(worker::default_store).update(group, add);
+      return add_to_windows(fields_of(input), in);
+    const auto updated = add_to_running_totals(fields_of(input), in);
     send_result(in, group, updated);
     if (is_asked)
       in.reply(updated);
@@ -83,29 +98,51 @@ public:
 
   void closed(const window& done, context& in) const {
     auto text = "{\"start\":" + std::to_string(done.start()) + ",\"end\":" + std::to_string(done.end()) + ',';
-    send_result(in, done.key(), text.append(done.value().substr(1)));
+    send_result(in, done.key(),
+                text.append(options_->figures.result_of(totals::state::split(done.value()).figures), 1));
   }
 
 private:
-  /// Several calls in a row get the same record. The copy pins its bytes, so their address identifies it.
   record_fields& fields_of(const message& input) {
-    if (!current_ || current_->input().value().data() != input.value().data()
-        || current_->input().key().data() != input.key().data() || !input.has_value())
-      current_.emplace(input);
+    current_->revisit(input);
     return *current_;
+  }
+
+  bool needs_value() const {
+    return !options_->time.empty() || options_->figures.needs_value()
+           || std::ranges::any_of(options_->by, is_inside_value);
+  }
+
+  void add_to_windows(record_fields& record, context& in) {
+    auto add = [&](const detail::byte_store&, const std::vector<std::string>& stored) {
+      return options_->figures.add(stored.empty() ? totals::state{} : totals::state::split(stored.front()), record);
+    };
+    const auto& zone = options_->times.zone();
+    windows_->add(record.input().key(), record.input(), in, add,
+                  zone.name().empty() ? time_zone::spans{}
+                                      : zone.windows_at(time_in(record), options_->window, options_->advance));
+  }
+
+  std::string add_to_running_totals(record_fields& record, context& in) {
+    const auto group = record.input().key();
+    auto& figures = in.store<std::string, std::string>(worker::default_store);
+    auto* sketches = options_->figures.has_sketches() ? &in.store<std::string, std::string>(sketch_store) : nullptr;
+    const auto sketches_before = sketches ? sketches->get(group).value_or("") : "";
+    const auto joined = options_->figures.add({figures.get(group).value_or(""), sketches_before}, record);
+    const auto after = totals::state::split(joined);
+    figures.put(group, after.figures);
+    if (sketches && after.sketches != sketches_before)
+      sketches->put(group, after.sketches);
+    return options_->figures.result_of(after.figures);
   }
 
   std::int64_t time_in(record_fields& record) const {
     if (options_->time.empty())
       return record.input().timestamp();
-    const auto& found = record.get(options_->time.front());
-    const auto& format = options_->time_format;
-    const auto time_ms = parse_time_ms(found.text, format).value_or(-1);
-    if (time_ms < 0)
-      record.reject(options_->time.front(), describe(found) + " is not a time since 1970 in "
-                                                + (format.empty() ? "milliseconds or RFC 3339; set options.time_format"
-                                                                  : "the format " + format));
-    return time_ms;
+    const auto time_ms = options_->times.parse(record.get(options_->time.front()).text, record.input().timestamp());
+    if (!time_ms)
+      record.reject(options_->time.front(), time_ms.error().detail);
+    return *time_ms;
   }
 
   void send_result(context& in, std::string_view group, std::string_view value) const {
@@ -115,7 +152,9 @@ private:
   }
 
   std::optional<aggregate_options> options_;
-  std::optional<windows<std::string>> windows_;
+  context context_;
+  std::vector<field_path> needed_;
+  std::optional<detail::byte_windows> windows_;
   std::optional<record_fields> current_;
 };
 
@@ -127,14 +166,15 @@ aggregate_options::aggregate_options(option_reader& read, const std::vector<std:
       advance(read.duration("advance", window)), closing{read.duration("grace", default_window_wait, 0),
                                                          read.duration("idle", default_window_wait, 0),
                                                          read.text("late")},
-      time(read.value_fields("time")), time_format(read.text("time_format")) {
-  for (const auto* key : {"advance", "grace", "idle", "late", "time"})
+      time(read.value_fields("time")), times(read), nulls(read) {
+  for (const auto* key : {"advance", "grace", "idle", "late", "time", "time_zone"})
     if (read.has(key) && !read.has("window"))
       read.reject(key, "needs options.window");
   if (read.has("time") && time.size() != 1)
     read.reject("time", "takes one field");
-  if (read.has("time_format") && (!read.has("time") || time_format.find('%') == time_format.npos))
-    read.reject("time_format", "needs options.time, and a format of strptime such as %Y-%m-%d %H:%M:%S");
+  for (const auto* key : {"time_format", "input_time_zone"})
+    if (read.has(key) && !read.has("time"))
+      read.reject(key, "needs options.time");
   if (advance > window || window > advance * worker::overlapping_windows_max)
     read.reject("advance",
                 "must fit 1 to " + std::to_string(worker::overlapping_windows_max) + " times into the window");
@@ -146,7 +186,11 @@ aggregate_options::aggregate_options(option_reader& read, const std::vector<std:
 }
 
 handler_type aggregate_type() {
-  return handler_type::from([] { return aggregate_actor{}; });
+  return handler_type::from([] { return aggregate_actor{}; })
+      .with_traits([](handler_traits& traits, const auto& options) {
+        traits.closes_in_rounds = true;
+        traits.ignores_order = options.contains("window") && !options.contains("last"); // running totals show each step
+      });
 }
 
 } // namespace troupe::builtin

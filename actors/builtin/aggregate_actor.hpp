@@ -1,6 +1,7 @@
 // The type `aggregate`, which keeps totals for each group of records, in windows or for ever.
 #pragma once
 
+#include "actors/builtin/time_parser.hpp"
 #include "actors/builtin/totals.hpp"
 
 #include <troupe/windows.hpp>
@@ -18,7 +19,8 @@ struct aggregate_options {
   std::chrono::milliseconds advance;
   window_options closing;
   std::vector<field_path> time; ///< at most one
-  std::string time_format;
+  time_parser times;
+  null_rules nulls;
 };
 
 handler_type aggregate_type();

@@ -184,6 +184,9 @@ config::mistakes prepare_builtin_actor(config::topology& file, config::actor_ent
   option_reader read{actor.options, file.actor_lists[actor.name]};
   if (auto found = check_against(*type, entry, read); !found.empty())
     return found;
+  for (const auto& [key, message] : read.warnings())
+    file.warnings.push_back(
+        {entry.places.of("options." + key), "actor '" + actor.name + "' has an option without effect", message});
   actor.options = read.stored();
   file.builtin_actors.insert(actor.name);
   if (actor.type == "http" && file.declares_nodes && actor.options.contains("url"))

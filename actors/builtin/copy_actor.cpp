@@ -1,70 +1,58 @@
 #include "actors/builtin/copy_actor.hpp"
 
 #include "runtime/schema/framing.hpp"
+#include "runtime/schema_client/legacy_text.hpp"
 
 namespace troupe::builtin {
 
 namespace {
 
-/// Newer versions of RE2 take Abseil's string_view, to which the standard one does not convert.
-bool contains_match(std::string_view text, const RE2& pattern) {
-  return RE2::PartialMatch({text.data(), text.size()}, pattern);
-}
-
-/// An object with a string for each named group, or null for a group that took no part in the match.
-json::value parse_groups(std::string_view line, const RE2& pattern) {
-  if (constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF"; line.starts_with(byte_order_mark))
-    line.remove_prefix(byte_order_mark.size());
-  line = line.substr(0, line.find_last_not_of("\r\n") + 1);
-  std::vector<re2::StringPiece> groups(static_cast<std::size_t>(pattern.NumberOfCapturingGroups()) + 1);
-  if (!pattern.Match({line.data(), line.size()}, 0, line.size(), RE2::UNANCHORED, groups.data(),
-                     static_cast<int>(groups.size())))
-    throw decode_error{"a line", line, "options.parse does not match it"};
-  auto object = schema_client::json_node(json::kind::object);
-  object.items.reserve(groups.size());
-  for (const auto& [number, name] : pattern.CapturingGroupNames()) {
-    auto member = std::ranges::find(object.items, name, &json::value::key); // alternatives may share a name
-    if (member == object.items.end())
-      member = object.items.insert(member, schema_client::json_node(json::kind::null, "null", name));
-    if (const auto group = groups[static_cast<std::size_t>(number)]; group.data() != nullptr) {
-      member->type = json::kind::string;
-      member->text.assign(group.data(), group.size());
-    }
-    if (std::string printed; !json::print_string(printed, member->text))
-      throw decode_error{"a line", line, "its group '" + name + "' is not UTF-8"};
-  }
-  object.index_members();
-  return object;
+/// Release 0.5.0 stored an empty list as the empty expression, which matches everything.
+std::unique_ptr<RE2> filter_option(option_reader& read, const std::string& key) {
+  read.ignore_empty_list(key, key == "exclude" ? std::nullopt : std::optional<std::string>{""});
+  return read.pattern(key);
 }
 
 class copy_actor {
 public:
   static constexpr bool stateless = true;
+  static constexpr bool survives_bad_records = true;
 
   void start(context& in) {
     option_reader read{in.options()};
     options_.emplace(read);
     read.require_valid();
+    record_.emplace(message{}, options_->nulls);
+    for (const auto& field : options_->fields)
+      kept_.push_back(field.steps);
+    for (const auto& field : options_->drop)
+      dropped_.push_back(field.steps);
+    rewrites_value_ = options_->lines.is_used() || !options_->nulls.spellings.empty() || !options_->numbers.empty()
+                      || !kept_.empty() || !dropped_.empty();
   }
 
-  void operator()(const message& input, context& in) const {
+  void operator()(const message& input, context& in) {
+    using schema_client::contains_match;
     const auto& steps = *options_;
     if ((steps.filter && !contains_match(input.value(), *steps.filter))
         || (steps.key_filter && !contains_match(input.key(), *steps.key_filter))
         || (steps.exclude && contains_match(input.value(), *steps.exclude)))
       return;
-    auto record = parsed(input);
+    auto& record = *record_;
+    record.reset(input);
+    // A tombstone must still delete its key in the outputs, unless that key comes from the value.
+    if (input.has_value() ? !parse(record) : std::ranges::any_of(steps.key, is_inside_value))
+      return;
     if (!record.meets(steps.where))
       return;
     auto output = input.forwarded();
     std::string key;
-    std::string value;
     if (!steps.key.empty()) {
       output.key = key = record.key_from(steps.key);
       erase_header(output, schema::key_schema_id_header);
     }
-    if (input.has_value() && (steps.parse || !steps.numbers.empty() || !steps.fields.empty() || !steps.drop.empty())) {
-      output.value = value = chosen_fields(record);
+    if (input.has_value() && rewrites_value_) {
+      output.value = chosen_fields(record);
       erase_header(output, schema::value_schema_id_header);
     }
     for (const auto& topic : in.outputs())
@@ -72,50 +60,61 @@ public:
   }
 
 private:
-  record_fields parsed(const message& input) const {
-    if (!input.has_value()) // a tombstone must still delete its key in the outputs
-      return record_fields{input};
-    auto record =
-        options_->parse ? record_fields{input, parse_groups(input.value(), *options_->parse)} : record_fields{input};
+  /// False for a line that is no record, such as the header of a table.
+  bool parse(record_fields& record) {
+    if (options_->lines.is_used()) {
+      const auto is_record = options_->lines.parse(record.input().value(), parsed_);
+      if (!is_record)
+        throw decode_error{"a line", record.input().value(), is_record.error().detail};
+      if (!*is_record)
+        return false;
+      record.swap_value(parsed_);
+    }
     for (const auto& field : options_->numbers)
       if (auto& found = record.get(field); !found.is(json::kind::null)) {
         found.text = record.number(field);
         found.type = json::kind::number;
       }
-    return record;
+    return true;
   }
 
-  std::string chosen_fields(record_fields& record) const {
+  std::string_view chosen_fields(record_fields& record) {
     using enum schema_client::field_choice;
-    for (const auto& [fields, choice] : {std::pair{&options_->fields, keep}, {&options_->drop, drop}}) {
-      std::vector<std::string_view> paths;
-      for (const auto& field : *fields)
-        paths.push_back(field.steps);
-      if (!paths.empty())
-        schema_client::choose_fields(record.document_with(fields->front()), paths, choice);
-    }
-    return to_text(record.document_with({}));
+    if (!kept_.empty())
+      schema_client::choose_fields(record.document_with(options_->fields.front()), kept_, keep);
+    if (!dropped_.empty())
+      schema_client::choose_fields(record.document_with(options_->drop.front()), dropped_, drop);
+    printed_.clear();
+    print(printed_, record.get({}));
+    return printed_;
   }
 
   std::optional<copy_options> options_;
+  std::vector<std::string_view> kept_;
+  std::vector<std::string_view> dropped_;
+  bool rewrites_value_ = false;
+  // These only keep their memory from one record to the next.
+  std::optional<record_fields> record_;
+  json::value parsed_;
+  std::string printed_;
 };
 
 } // namespace
 
 copy_options::copy_options(option_reader& read)
-    : filter(read.pattern("filter")), key_filter(read.pattern("key_filter")), exclude(read.pattern("exclude")),
-      parse(read.pattern("parse")), numbers(read.value_fields("numbers")), where(read.conditions("where")),
-      key(read.fields("key")), fields(read.value_fields("fields")), drop(read.value_fields("drop")) {
-  if (parse && parse->NamedCapturingGroups().empty())
-    read.reject("parse", "needs a named group, such as (?P<status>[0-9]+)");
+    : filter(filter_option(read, "filter")), key_filter(filter_option(read, "key_filter")),
+      exclude(filter_option(read, "exclude")), lines(read), nulls(read), numbers(read.value_fields("numbers")),
+      where(read.conditions("where")), key(read.fields("key")), fields(read.value_fields("fields")),
+      drop(read.value_fields("drop")) {
   auto check = [&](const std::string& option, const field_path& field) {
-    if (field.steps.empty() && (parse ? !field.is_on_key : option == "fields" || option == "drop"))
+    if (field.steps.empty() && (lines.is_used() ? !field.is_on_key : option == "fields" || option == "drop"))
       read.reject(option, "names the whole value; write value.value for a field that is named value");
-    else if (parse && !field.is_on_key && !parse->NamedCapturingGroups().contains(field.steps))
-      read.reject(option, "names '" + field.name + "', which is not a group of options.parse");
+    else if (!field.is_on_key)
+      lines.check_field(read, option, field);
   };
   for (const auto& condition : where)
-    check("where", condition.field);
+    for (const auto& field : condition.fields())
+      check("where", field);
   for (const auto& [option, paths] :
        {std::pair{"numbers", &numbers}, {"key", &key}, {"fields", &fields}, {"drop", &drop}}) {
     if (read.has(option) && paths->empty())

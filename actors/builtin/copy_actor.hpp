@@ -1,6 +1,7 @@
 // The type `copy`, which filters, parses, re-keys and trims records.
 #pragma once
 
+#include "actors/builtin/line_parser.hpp"
 #include "actors/builtin/record_fields.hpp"
 
 namespace troupe::builtin {
@@ -12,7 +13,8 @@ struct copy_options {
   std::unique_ptr<RE2> filter;
   std::unique_ptr<RE2> key_filter;
   std::unique_ptr<RE2> exclude;
-  std::unique_ptr<RE2> parse;
+  line_parser lines;
+  null_rules nulls;
   std::vector<field_path> numbers;
   std::vector<field_condition> where;
   std::vector<field_path> key;

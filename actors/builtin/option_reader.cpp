@@ -7,7 +7,8 @@
 namespace troupe::builtin {
 
 std::string option_reader::text(const std::string& key, const std::string& by_default) {
-  known_.push_back(key);
+  if (std::ranges::count(known_, key) == 0)
+    known_.push_back(key);
   if (lists_.contains(key) && lists_[key].size() != 1)
     reject(key, "takes one value, not a list");
   return has(key) ? options_[key] : by_default;
@@ -48,7 +49,28 @@ std::unique_ptr<RE2> option_reader::pattern(const std::string& key) {
   return has(key) ? compile(source) : nullptr;
 }
 
-std::vector<std::string> option_reader::list(const std::string& key) {
+std::unique_ptr<RE2> option_reader::ordered_pattern(const std::string& key) {
+  const auto items = lists_.contains(key) ? lists_[key] : std::vector<std::string>{};
+  if (auto any = pattern(key); !any || items.size() < 2)
+    return any;
+  // An alternation prefers the leftmost match, so all matches must begin at the start.
+  options_[key] = strings::join(items, "|", [](const std::string& item) {
+    return (item.starts_with('^') && item.find('|') == item.npos ? "(?:" : "^(?s:.*?)(?:") + item + ')';
+  });
+  return pattern(key);
+}
+
+void option_reader::ignore_empty_list(const std::string& key, const std::optional<std::string>& replacement) {
+  if (!lists_.contains(key) || !lists_[key].empty())
+    return;
+  lists_.erase(key);
+  options_.erase(key);
+  if (replacement)
+    options_[key] = *replacement;
+  warnings_.emplace_back(key, "options." + key + " is an empty list, which lets every record pass; remove it");
+}
+
+std::vector<std::string> option_reader::list(const std::string& key, bool keeps_repeats) {
   using schema::json::kind;
   if (const auto items = lists_.extract(key); items && items.mapped().size() != 1) {
     auto array = schema_client::json_node(kind::array);
@@ -62,7 +84,7 @@ std::vector<std::string> option_reader::list(const std::string& key) {
     return {written};
   std::vector<std::string> items;
   for (const auto& item : array.items)
-    if (std::ranges::count(items, item.text) == 0)
+    if (keeps_repeats || std::ranges::count(items, item.text) == 0)
       items.push_back(item.text);
   return items;
 }

@@ -31,6 +31,10 @@ public:
                                      std::int64_t least_ms = 1);
   /// Null if the option is not set. A list matches what any of its items matches.
   std::unique_ptr<RE2> pattern(const std::string& key);
+  /// Likewise, but the groups are those of the first item that matches, wherever in the text.
+  std::unique_ptr<RE2> ordered_pattern(const std::string& key);
+  /// Without repeated items, unless `keeps_repeats`.
+  std::vector<std::string> list(const std::string& key, bool keeps_repeats = false);
   std::vector<field_path> fields(const std::string& key);
   /// Refuses a field of the record's key.
   std::vector<field_path> value_fields(const std::string& key);
@@ -38,16 +42,18 @@ public:
 
   /// `why` continues "options.KEY".
   void reject(const std::string& key, const std::string& why);
+  /// If the option is an empty list, warns and replaces it by `replacement`, or removes it.
+  void ignore_empty_list(const std::string& key, const std::optional<std::string>& replacement);
   /// Rejects the options that no getter has asked for.
   void reject_unknown();
   const problem_list& problems() const { return problems_; }
+  const problem_list& warnings() const { return warnings_; }
   /// Throws std::invalid_argument with the first problem.
   void require_valid() const;
   /// The options as a definition holds them.
   const metadata::actor_configs& stored() const { return options_; }
 
 private:
-  std::vector<std::string> list(const std::string& key);
   template <class Item>
   std::vector<Item> parsed_list(const std::string& key);
 
@@ -55,6 +61,7 @@ private:
   config::option_lists lists_;
   std::vector<std::string> known_;
   problem_list problems_;
+  problem_list warnings_;
 };
 
 } // namespace troupe::builtin

@@ -8,26 +8,79 @@
 
 namespace troupe::builtin {
 
+namespace {
+
+void replace_null_spellings(json::value& node, const std::vector<std::string>& spellings) {
+  if (spellings.empty())
+    return;
+  for (auto& item : node.items)
+    replace_null_spellings(item, spellings);
+  if (node.type < json::kind::array && std::ranges::count(spellings, node.text) > 0) {
+    node.type = json::kind::null;
+    node.text = "null";
+  }
+}
+
+/// Writers differ on 200 and 200.0, which must be one key.
+std::string normalized_json(const json::value& field) {
+  auto text = to_text(field, json::spelling::sorted);
+  if (field.is(json::kind::number) && text.find('.') != text.npos && text.find_first_of("eE") == text.npos)
+    text.erase(text.find_last_not_of('.', text.find_last_not_of('0')) + 1);
+  return text;
+}
+
+} // namespace
+
+void record_fields::reset(const message& input) {
+  input_ = input;
+  is_key_decoded_ = is_value_decoded_ = false;
+}
+
+void record_fields::revisit(const message& input) {
+  // `input_` pins its bytes, so their address identifies them.
+  const auto keeps_value = is_value_decoded_ && input.has_value() && input.value().data() == input_.value().data();
+  reset(input);
+  is_value_decoded_ = keeps_value;
+}
+
+void record_fields::swap_value(json::value& value) {
+  std::swap(value_, value);
+  replace_null_spellings(value_, nulls_.spellings);
+  is_value_decoded_ = true;
+}
+
 json::value& record_fields::document_with(const field_path& field) {
+  if (field.is_on_key && !is_key_decoded_) {
+    reader_.read(input_.has_key() ? input_.key<decoded_text>().text : "null", key_);
+    is_key_decoded_ = true;
+  } else if (!field.is_on_key && !is_value_decoded_) {
+    reader_.read(input_.has_value() ? input_.value<decoded_text>().text : "null", value_);
+    replace_null_spellings(value_, nulls_.spellings);
+    is_value_decoded_ = true;
+  }
   auto& document = field.is_on_key ? key_ : value_;
-  const auto is_null = field.is_on_key ? !input_.has_key() : !input_.has_value();
-  if (!document)
-    document = schema_client::document_of(
-        is_null ? "null" : (field.is_on_key ? input_.key<decoded_text>() : input_.value<decoded_text>()).text);
-  if (!field.steps.empty() && document->is(json::kind::string)) {
-    const auto parsed = json::parse(document->text, json::input::schemaless_record);
+  if (!field.steps.empty() && document.is(json::kind::string)) {
+    const auto parsed = json::parse(document.text, json::input::schemaless_record);
     reject(field, parsed ? "it is a string" : parsed.error().detail);
   }
-  return *document;
+  return document;
+}
+
+json::value* record_fields::find(const field_path& field) {
+  const auto* found = schema_client::find_field(document_with(field), field.steps);
+  if (std::string printed; field.steps.empty() && !json::print_string(printed, found->text))
+    reject(field, "it is not UTF-8");
+  return const_cast<json::value*>(found);
 }
 
 json::value& record_fields::get(const field_path& field) {
-  const auto* found = schema_client::find_field(document_with(field), field.steps);
-  if (!found)
+  if (auto* found = find(field))
+    return *found;
+  if (std::ranges::none_of(nulls_.optional, [&](const auto& one) {
+        return one.is_on_key == field.is_on_key && one.steps == field.steps;
+      }))
     reject(field, "the field is missing");
-  if (std::string printed; field.steps.empty() && !json::print_string(printed, found->text))
-    reject(field, "it is not UTF-8");
-  return const_cast<json::value&>(*found);
+  return missing_;
 }
 
 std::string record_fields::number(const field_path& field) {
@@ -41,25 +94,24 @@ std::string record_fields::number(const field_path& field) {
   while (digits.size() > 1 && digits[0] == '0' && digits[1] >= '0' && digits[1] <= '9')
     digits.remove_prefix(1);
   if (!schema_client::is_number_text(text.append(digits)))
-    reject(field, describe(found) + " is not a number");
+    reject(field, describe(found) + " is not a number; list it in options.nulls if it stands for no value");
   return text;
 }
 
+std::string record_fields::identity(const field_path& field) {
+  const auto& found = get(field);
+  return found.is(json::kind::string) ? found.text : normalized_json(found);
+}
+
 std::string record_fields::key_from(const std::vector<field_path>& fields) {
-  auto part = [&](const field_path& field) {
-    const auto& found = get(field);
-    auto text =
-        found.is(json::kind::string) && fields.size() == 1 ? found.text : to_text(found, json::spelling::sorted);
-    // Writers differ on 200 and 200.0, which must be one key.
-    if (found.is(json::kind::number) && text.find('.') != text.npos && text.find_first_of("eE") == text.npos)
-      text.erase(text.find_last_not_of('.', text.find_last_not_of('0')) + 1);
-    return text;
-  };
-  return fields.size() == 1 ? part(fields.front()) : '[' + strings::join(fields, ",", part) + ']';
+  if (fields.size() == 1)
+    return identity(fields.front());
+  return '[' + strings::join(fields, ",", [this](const auto& field) { return normalized_json(get(field)); }) + ']';
 }
 
 bool record_fields::meets(const std::vector<field_condition>& conditions) {
-  return std::ranges::all_of(conditions, [this](const auto& one) { return one.holds_in(document_with(one.field)); });
+  auto documents = [this](const field_path& field) -> const json::value& { return document_with(field); };
+  return std::ranges::all_of(conditions, [&](const auto& one) { return one.holds(documents); });
 }
 
 void record_fields::reject(const field_path& field, const std::string& why) const {

@@ -1,6 +1,7 @@
 #include "runtime/schema_client/field_path.hpp"
 
 #include "runtime/base/strings.hpp"
+#include "runtime/schema_client/legacy_text.hpp"
 
 namespace troupe::schema_client {
 
@@ -15,6 +16,19 @@ bool take_name(std::string_view& steps, std::string_view name) {
 }
 
 std::string_view first_step(std::string_view steps) { return steps.substr(0, steps.find('.')); }
+
+bool has_field(const schema::json::value& node, std::string_view steps) {
+  if (steps.empty())
+    return true;
+  if (!node.is(schema::json::kind::array))
+    return std::ranges::any_of(node.items, [steps](const auto& member) {
+      auto rest = steps;
+      return take_name(rest, member.key) && has_field(member, rest);
+    });
+  if (const auto* element = take_step(node, steps))
+    return has_field(*element, steps);
+  return std::ranges::any_of(node.items, [steps](const auto& element) { return has_field(element, steps); });
+}
 
 } // namespace
 
@@ -37,11 +51,14 @@ const schema::json::value* take_step(const schema::json::value& node, std::strin
     const auto index = strings::to_number<std::size_t>(first_step(steps));
     return index && *index < node.items.size() && take_name(steps, first_step(steps)) ? &node.items[*index] : nullptr;
   }
-  for (std::size_t end = 1; end <= steps.size(); ++end) // a name may itself contain dots
-    if (end == steps.size() || steps[end] == '.')
-      if (const auto* member = node.find(steps.substr(0, end)); member && take_name(steps, member->key))
-        return member;
-  return nullptr;
+  const schema::json::value* chosen = nullptr;
+  for (std::size_t end = 0; end < steps.size();) {
+    end = steps.find('.', end + 1);
+    if (const auto* member = node.find(steps.substr(0, end));
+        member && (!chosen || !has_field(*chosen, steps.substr(chosen->key.size() + 1))))
+      chosen = member;
+  }
+  return chosen && take_name(steps, chosen->key) ? chosen : nullptr;
 }
 
 const schema::json::value* find_field(const schema::json::value& document, std::string_view steps) {
@@ -53,10 +70,12 @@ const schema::json::value* find_field(const schema::json::value& document, std::
 
 void choose_fields(schema::json::value& document, const std::vector<std::string_view>& paths, field_choice choice) {
   const auto is_array = document.is(schema::json::kind::array);
-  std::vector<schema::json::value> kept;
+  auto kept_end = document.items.begin();
+  std::vector<std::string_view> below;
+  std::string position;
   for (std::size_t index = 0; auto& child : document.items) {
-    const auto name = is_array ? std::to_string(index++) : child.key;
-    std::vector<std::string_view> below;
+    const auto& name = is_array ? position = std::to_string(index++) : child.key;
+    below.clear();
     for (auto steps : paths)
       if (take_name(steps, name) || (is_array && !strings::to_number<std::size_t>(first_step(steps))))
         below.push_back(steps);
@@ -65,9 +84,10 @@ void choose_fields(schema::json::value& document, const std::vector<std::string_
     if (is_parent)
       choose_fields(child, below, choice);
     if (is_parent || is_named == (choice == field_choice::keep))
-      kept.push_back(std::move(child));
+      if (auto& place = *kept_end++; &place != &child)
+        place = std::move(child);
   }
-  document.items = std::move(kept);
+  document.items.erase(kept_end, document.items.end());
   if (!is_array)
     document.index_members();
 }
@@ -78,6 +98,8 @@ schema::json::value json_node(schema::json::kind type, std::string_view text, st
 
 schema::json::value document_of(std::optional<std::string_view> text) {
   auto document = schema::json::parse(text.value_or("null"), schema::json::input::schemaless_record);
+  if (const auto converted = document ? std::nullopt : converted_to_utf8(text.value_or("")))
+    document = schema::json::parse(*converted, schema::json::input::schemaless_record);
   return document ? std::move(*document) : json_node(schema::json::kind::string, text.value_or(""));
 }
 

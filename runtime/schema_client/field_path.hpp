@@ -17,6 +17,7 @@ struct field_path {
 };
 
 /// The member or element that `steps` starts with, which it then removes from `steps`. Null if there is none.
+/// A name may itself contain dots. Of the members `log` and `log.level`, the shortest that leads to the field counts.
 const schema::json::value* take_step(const schema::json::value& node, std::string_view& steps);
 
 /// Null if the document lacks the field.
@@ -29,7 +30,7 @@ void choose_fields(schema::json::value& document, const std::vector<std::string_
 
 schema::json::value json_node(schema::json::kind type, std::string_view text = {}, std::string_view key = {});
 
-/// Text that is not JSON becomes one string.
+/// Text that is not JSON becomes one string. JSON may have bytes of Latin-1.
 schema::json::value document_of(std::optional<std::string_view> text);
 
 } // namespace troupe::schema_client

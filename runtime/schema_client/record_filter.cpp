@@ -6,13 +6,13 @@
 
 #include <algorithm>
 #include <array>
-#include <nlohmann/json.hpp>
+#include <utility>
 
 namespace troupe::schema_client {
 
 namespace {
 
-using relation = field_condition::relation;
+using relation = field_comparison::relation;
 
 /// The longer spellings come first.
 constexpr std::array<std::pair<std::string_view, relation>, 7> relation_spellings{{{"==", relation::equal},
@@ -35,7 +35,7 @@ std::partial_ordering compare_texts(std::string_view a, std::string_view b) {
 }
 
 /// Decimals and Protobuf's 64-bit integers are strings in JSON, and compare as numbers too.
-std::partial_ordering compare_field(const schema::json::value& field, const field_condition& condition) {
+std::partial_ordering compare_field(const schema::json::value& field, const field_comparison& condition) {
   using schema::json::kind;
   if (field.is(kind::array) || field.is(kind::object) || (condition.is_quoted && !field.is(kind::string)))
     return std::partial_ordering::unordered;
@@ -63,7 +63,7 @@ bool is_related(std::partial_ordering order, relation wanted) {
   }
 }
 
-bool any_field_is_related(const schema::json::value& node, std::string_view steps, const field_condition& condition) {
+bool any_field_is_related(const schema::json::value& node, std::string_view steps, const field_comparison& condition) {
   const auto is_array = node.is(schema::json::kind::array);
   if (is_array && !strings::to_number<std::size_t>(steps.substr(0, steps.find('.'))))
     return std::ranges::any_of(node.items,
@@ -76,12 +76,81 @@ bool any_field_is_related(const schema::json::value& node, std::string_view step
          && is_related(compare_field(json_node(schema::json::kind::null, "null"), condition), condition.wanted);
 }
 
+constexpr std::string_view operator_characters = "=!<>";
+constexpr std::size_t parentheses_depth_max = 32;
+
+auto refuse_condition(std::string_view text, const std::string& why) {
+  return fail(errc::invalid_argument, "'" + printable(text) + "' is not a condition: " + why);
+}
+
+/// The text between two joining words.
+struct condition_term {
+  std::string_view text;
+  bool follows_or = false;
+  std::size_t operator_at = text.find_first_of(operator_characters);
+
+  bool has_operator() const {
+    return operator_at != text.npos && operator_at > 0
+           && (text[operator_at] != '!' || text.substr(operator_at).starts_with("!="));
+  }
+  bool ends_inside_quotes() const {
+    const auto literal = strings::trim(text.substr(operator_at), "=!<> \t)");
+    return (literal.starts_with('"') || literal.starts_with('\'')) && !literal.substr(1).ends_with(literal.front());
+  }
+};
+
+std::vector<condition_term> split_condition(std::string_view text) {
+  constexpr std::string_view blanks = " \t\r\n";
+  std::vector<condition_term> terms;
+  auto add = [&](const condition_term& next) {
+    if (terms.empty() || (next.has_operator() && terms.back().has_operator() && !terms.back().ends_inside_quotes()))
+      return terms.push_back(next);
+    auto& last = terms.back(); // the word is part of its name or value
+    if (last.operator_at == text.npos && next.operator_at != text.npos)
+      last.operator_at = static_cast<std::size_t>(next.text.data() - last.text.data()) + next.operator_at;
+    last.text = {last.text.data(), next.text.data() + next.text.size()};
+  };
+  std::size_t begin = 0;
+  auto follows_or = false;
+  for (auto gap = text.find_first_of(blanks); gap != text.npos;) {
+    const auto start = std::min(text.find_first_not_of(blanks, gap), text.size());
+    const auto end = text.find_first_of(blanks, start);
+    const auto word = strings::lower(text.substr(start, end - start));
+    if (const auto is_or = word == "or" || word == "||"; (is_or || word == "and" || word == "&&") && end != text.npos) {
+      add({text.substr(begin, gap - begin), std::exchange(follows_or, is_or)});
+      begin = end;
+    }
+    gap = end;
+  }
+  add({text.substr(begin), follows_or});
+  return terms;
+}
+
+/// Removes the parentheses that open and close groups, and counts them. Those in `(ms)>3` and `call=f(x)` stay.
+std::pair<std::size_t, std::size_t> take_parentheses(std::string_view& term, std::size_t depth) {
+  auto surplus = [](std::string_view part) { return std::ranges::count(part, '(') - std::ranges::count(part, ')'); };
+  const auto at = std::min(term.find_first_of(operator_characters), term.size());
+  const auto literal = strings::trim(term.substr(at), "=!<> \t");
+  auto unclosed = surplus(term.substr(0, at));
+  auto unopened = -surplus(literal.substr(literal.find_first_of("\"'") == 0 ? literal.rfind(literal.front()) : 0));
+  std::size_t opened = 0;
+  std::size_t closed = 0;
+  for (; unclosed-- > 0 && term.starts_with('('); ++opened)
+    term = strings::trim(term.substr(1));
+  for (; unopened-- > 0 && closed < depth + opened && term.ends_with(')'); ++closed)
+    term = strings::trim(term.substr(0, term.size() - 1));
+  return {opened, closed};
+}
+
 } // namespace
 
 bool is_number_text(const std::string& text) {
-  if (!text.starts_with('0') && strings::to_number<std::uint64_t>(text)) // the usual case needs no parser
-    return true;
-  return !text.empty() && text.find_first_not_of("0123456789+-.eE") == text.npos && nlohmann::json::accept(text);
+  auto has_digit = [&](std::size_t at) { return at < text.size() && text[at] >= '0' && text[at] <= '9'; };
+  const std::size_t first = text.starts_with('-') ? 1 : 0;
+  const auto point = text.find('.');
+  return has_digit(first) && (text[first] != '0' || !has_digit(first + 1))
+         && (point == text.npos || has_digit(point + 1))
+         && (strings::to_number<std::int64_t>(text) || strings::to_number<double>(text));
 }
 
 std::partial_ordering compare_numbers(const std::string& a, const std::string& b) {
@@ -100,15 +169,13 @@ std::optional<std::int64_t> parse_instant(std::string_view text, std::size_t dig
   return parse_temporal(timestamp, text);
 }
 
-bool field_condition::holds_in(const schema::json::value& document) const {
+bool field_comparison::holds_in(const schema::json::value& document) const {
   return any_field_is_related(document, field.steps, *this) != (wanted == relation::unequal);
 }
 
-result<field_condition> field_condition::parse(std::string_view text) {
-  auto refuse = [text](const std::string& why) {
-    return fail(errc::invalid_argument, "'" + printable(text) + "' is not a condition: " + why);
-  };
-  auto at = std::min(text.find_first_of("=!<>"), text.size());
+result<field_comparison> field_comparison::parse(std::string_view text) {
+  auto refuse = [text](const std::string& why) { return refuse_condition(text, why); };
+  auto at = std::min(text.find_first_of(operator_characters), text.size());
   const auto* spelling =
       std::ranges::find_if(relation_spellings, [&](auto& one) { return text.substr(at).starts_with(one.first); });
   auto path = strings::trim(text.substr(0, at), " \t");
@@ -117,7 +184,7 @@ result<field_condition> field_condition::parse(std::string_view text) {
   auto field = field_path::parse(path);
   if (!field)
     return refuse(field.error().detail);
-  field_condition made{std::move(*field), spelling->second};
+  field_comparison made{std::move(*field), spelling->second};
   auto literal = strings::trim(text.substr(at + spelling->first.size()), " \t");
   made.is_quoted = literal.size() >= 2 && literal.front() == literal.back() && literal.find_first_of("\"'") == 0;
   if (!made.is_quoted && literal.find_first_of("=<>~") == 0)
@@ -126,16 +193,51 @@ result<field_condition> field_condition::parse(std::string_view text) {
   return made;
 }
 
+result<field_condition> field_condition::parse(std::string_view text) {
+  const auto terms = split_condition(text);
+  const field_condition empty_group{{}, std::vector<std::vector<field_condition>>(1)};
+  std::vector<field_condition> open(1, empty_group);
+  for (const auto& term : terms) {
+    auto inner = strings::trim(term.text, terms.size() > 1 ? " \t\r\n" : " \t");
+    auto [opened, closed] = take_parentheses(inner, open.size() - 1);
+    if (open.size() - 1 + opened > parentheses_depth_max)
+      return refuse_condition(text, "it has more than " + std::to_string(parentheses_depth_max) + " levels of '('");
+    if (terms.size() > 1 && strings::equal_ignoring_case(inner.substr(0, 4), "not "))
+      return refuse_condition(text, "write the opposite operator instead of 'not', such as status!=200");
+    auto comparison = field_comparison::parse(inner);
+    if (!comparison)
+      return fail(std::move(comparison));
+    if (term.follows_or)
+      open.back().alternatives.emplace_back();
+    open.insert(open.end(), opened, empty_group);
+    open.back().alternatives.back().push_back({std::move(*comparison)});
+    for (; closed > 0; --closed, open.pop_back())
+      open[open.size() - 2].alternatives.back().push_back(std::move(open.back()));
+  }
+  if (open.size() > 1)
+    return refuse_condition(text, "a ')' is missing");
+  return std::move(open.front());
+}
+
+std::vector<field_path> field_condition::fields() const {
+  if (comparison)
+    return {comparison->field};
+  std::vector<field_path> found;
+  for (const auto& all : alternatives)
+    for (const auto& one : all)
+      std::ranges::move(one.fields(), std::back_inserter(found));
+  return found;
+}
+
 bool meets_all(const std::vector<field_condition>& conditions, std::optional<std::string_view> key,
                std::optional<std::string_view> value) {
   std::optional<schema::json::value> parsed_key;
   std::optional<schema::json::value> parsed_value;
-  return std::ranges::all_of(conditions, [&](const field_condition& condition) {
-    auto& document = condition.field.is_on_key ? parsed_key : parsed_value;
-    if (!document)
-      document.emplace(document_of(condition.field.is_on_key ? key : value));
-    return condition.holds_in(*document);
-  });
+  auto document_with = [&](const field_path& field) -> const schema::json::value& {
+    auto& document = field.is_on_key ? parsed_key : parsed_value;
+    return document ? *document : document.emplace(document_of(field.is_on_key ? key : value));
+  };
+  return std::ranges::all_of(conditions, [&](const auto& condition) { return condition.holds(document_with); });
 }
 
 } // namespace troupe::schema_client

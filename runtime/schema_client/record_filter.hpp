@@ -1,8 +1,14 @@
 // Selects records by the fields of their JSON keys and values.
 //
-//   condition := path operator literal         customer.country=DE, total>=100, key.id!=7
-//   operator  := "=" | "==" | "!=" | "<" | "<=" | ">" | ">="
+// clang-format off
+//   condition  := all { "or" all }             status>=500 and (path=/pay or path=/cart)
+//   all        := term { "and" term }
+//   term       := comparison | "(" condition ")"
+//   comparison := path operator literal        customer.country=DE, total>=100, key.id!=7
+//   operator   := "=" | "==" | "!=" | "<" | "<=" | ">" | ">="
+// clang-format on
 //
+// A word joins only complete comparisons, so `genre=rock and roll` is one. `&&` and `||` are other spellings.
 // Where a path meets an array without selecting an element, any element may match. A missing field equals null.
 #pragma once
 
@@ -13,7 +19,7 @@
 
 namespace troupe::schema_client {
 
-struct field_condition {
+struct field_comparison {
   enum class relation : std::uint8_t { equal, unequal, less, at_most, greater, at_least };
 
   field_path field{};
@@ -22,10 +28,30 @@ struct field_condition {
   bool is_quoted = false; ///< it is a string, even if it looks like a number, a boolean or null
 
   /// Error: invalid_argument.
-  static result<field_condition> parse(std::string_view text);
+  static result<field_comparison> parse(std::string_view text);
 
   /// `document` is the key or the value, whichever the field is in.
   bool holds_in(const schema::json::value& document) const;
+};
+
+struct field_condition {
+  std::optional<field_comparison> comparison{};
+  /// Without a comparison, it holds if all conditions of one alternative do.
+  std::vector<std::vector<field_condition>> alternatives{};
+
+  /// Error: invalid_argument.
+  static result<field_condition> parse(std::string_view text);
+
+  /// document_with(field_path) returns the key or the value, whichever the field is in.
+  template <class Documents>
+  bool holds(const Documents& document_with) const {
+    if (comparison)
+      return comparison->holds_in(document_with(comparison->field));
+    return std::ranges::any_of(alternatives, [&](const auto& all) -> bool {
+      return std::ranges::all_of(all, [&](const field_condition& one) -> bool { return one.holds(document_with); });
+    });
+  }
+  std::vector<field_path> fields() const;
 };
 
 /// By JSON's grammar, so that a postcode such as 01234 is text.

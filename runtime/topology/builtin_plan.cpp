@@ -4,9 +4,24 @@
 
 namespace troupe::topology {
 
+namespace {
+
+/// The built-in type that came in the same release as the option, so that a node with that type knows the option.
+std::string type_released_with(const std::string& type, const std::string& option) {
+  auto is_any = [&](std::initializer_list<std::string_view> names) { return std::ranges::count(names, option) > 0; };
+  const auto is_percentile = option.starts_with('p') && option.find_first_of("123456789") == 1;
+  if (is_percentile || is_any({"format", "optional", "nulls", "distinct", "time_zone", "input_time_zone"}))
+    return "delay";
+  if (is_any({"parse", "numbers", "where", "fields", "drop", "multiline"}) || (option == "key" && type == "copy"))
+    return "aggregate";
+  return type;
+}
+
+} // namespace
+
 void note_unfit_state(const metadata::actor_definition& before, const metadata::actor_definition& after, change& what) {
   auto shaping_options = [](config_map options) {
-    for (const auto* key : {"grace", "idle", "late"})
+    for (const auto* key : {"grace", "idle", "late", "optional"})
       options.erase(key);
     return options;
   };
@@ -20,10 +35,9 @@ void note_unfit_state(const metadata::actor_definition& before, const metadata::
 
 std::optional<problem> check_older_hosts(const metadata::actor_definition& actor, const cluster_state& actual) {
   for (const auto& [id, host] : actual.workers) {
-    const auto is_older = host.types.contains(actor.type) && !host.types.contains("aggregate");
-    if (is_older && (actor.nodes.empty() || std::ranges::count(actor.nodes, host.name) > 0))
-      for (const std::string key : {"parse", "numbers", "where", "key", "fields", "drop", "multiline"})
-        if (actor.options.contains(key) && (key != "key" || actor.type == "copy"))
+    if (host.types.contains(actor.type) && (actor.nodes.empty() || std::ranges::count(actor.nodes, host.name) > 0))
+      for (const auto& [key, value] : actor.options)
+        if (!host.types.contains(type_released_with(actor.type, key)))
           return problem{"actor", actor.name, "options." + key, "node " + host.name + " would ignore options." + key,
                          "upgrade it, or choose upgraded nodes with `nodes`"};
   }

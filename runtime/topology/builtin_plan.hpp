@@ -8,7 +8,7 @@ namespace troupe::topology {
 /// Marks a change of an aggregate's options that its stored results do not fit.
 void note_unfit_state(const metadata::actor_definition& before, const metadata::actor_definition& after, change& what);
 
-/// A node of release 0.5.0 or earlier would ignore newer options, and copy a field that is to be dropped.
+/// A node of an earlier release would ignore newer options, and copy a field that is to be dropped.
 std::optional<problem> check_older_hosts(const metadata::actor_definition& actor, const cluster_state& actual);
 
 } // namespace troupe::topology

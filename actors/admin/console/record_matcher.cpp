@@ -1,6 +1,7 @@
 #include "actors/admin/console/record_matcher.hpp"
 
 #include "actors/admin/console/schema_access.hpp"
+#include "runtime/schema_client/legacy_text.hpp"
 
 #include <re2/re2.h>
 
@@ -87,7 +88,7 @@ bool record_matcher::matches(const client::received_record& record) {
   auto key = text_of(decoded_key, record.key);
   auto value = text_of(decoded_value, record.value);
   auto found_in = [&](std::string_view name, const std::optional<std::string_view>& text) {
-    return text && (field_.empty() || field_ == name) && RE2::PartialMatch({text->data(), text->size()}, *pattern_);
+    return text && (field_.empty() || field_ == name) && schema_client::contains_match(*text, *pattern_);
   };
   auto in_header = [&](const record::header_view& header) {
     return found_in("headers", header.key) || found_in("headers", header.value);

@@ -2,6 +2,7 @@
 
 #include "actors/builtin/builtin_actors.hpp"
 #include "actors/builtin/http_endpoint.hpp"
+#include "actors/builtin/json_reader.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/schema/framing.hpp"
 
@@ -65,7 +66,13 @@ CAF_TEST(a wrong option is reported with its line) {
   for (const auto& [type, options, message] : std::vector<std::array<std::string, 3>>{
            {"copy", "exlude = 'a'", "did you mean 'exclude'?"},
            {"copy", "exclude = ['(', ')']", "not a valid regular expression"},
-           {"copy", "exclude = []", "empty list"},
+           {"copy", "format = 'nginx'", "takes access, syslog"},
+           {"copy", "format = 'csv'", "needs options.columns"},
+           {"copy", "where = 'a=1 or c=1'\nformat = 'csv'\ncolumns = ['a', 'b']", "not in options.columns"},
+           {"aggregate", "p100 = 'a'", "is unknown"},
+           {"aggregate", "time_zone = 'Berlin'\nwindow = '1d'", "such as Europe/Berlin"},
+           {"aggregate", "time_zone = 'localtime'\nwindow = '1d'", "such as Europe/Berlin"},
+           {"aggregate", "time_format = '%F %q'\ntime = 't'\nwindow = '1d'", "format of strptime"},
            {"copy", "fields = []", "empty list"},
            {"copy", "parse = '(a)'", "named group"},
            {"copy", "drop = 'b'\nparse = '(?P<a>.)'", "not a group"},
@@ -128,12 +135,113 @@ CAF_TEST(copy chooses fields and keeps the rest as it is) {
   check_has(copied("key = 'none'", order), "the field is missing");
 }
 
+CAF_TEST(an empty list of expressions lets every record pass with a warning) {
+  for (const std::string option : {"filter", "key_filter", "exclude"}) {
+    CAF_CHECK_EQUAL(copied(option + " = []", "a"), "k a");
+    auto file = config::parse_topology(file_with("copy", option + " = []"), "f").value();
+    prepare_builtin_actors(file, {});
+    check_has(strings::join(file.warnings, "\n", &config::mistake::message), option + " is an empty list");
+  }
+}
+
+CAF_TEST(the first expression that matches parses the line) {
+  const std::string options = "parse = ['id=(?P<id>\\d+)', '^(?P<rest>.*)']";
+  CAF_CHECK_EQUAL(copied(options, "a id=12 id=3"), R"(k {"id":"12","rest":null})");
+  CAF_CHECK_EQUAL(copied(options, "a"), R"(k {"id":null,"rest":"a"})");
+}
+
+CAF_TEST(bytes of Latin 1 are characters) {
+  CAF_CHECK_EQUAL(copied("parse = '(?P<a>.*)'", "Ren\xE9 é \x80!"), R"(k {"a":"René é €!"})");
+  CAF_CHECK_EQUAL(copied("exclude = 'R.*secret'", "Ren\xE9 secret"), "");
+  CAF_CHECK_EQUAL(copied("filter = 'René'", "Ren\xE9"), "k Ren\xE9");
+}
+
+CAF_TEST(named formats become JSON) {
+  const std::string csv = "'csv'\ncolumns = ['a', 'b']";
+  for (const auto& [format, line, fields] : std::vector<std::array<std::string, 3>>{
+           {"'access'\ncolumns = 's'",
+            R"(::1 - ada l [31/Oct/2025:12:00:59 -0330] "GET /a b?c=1 HTTP/2.0" 304 - "-" "x \"y\\" 0.010 u="a b" z)",
+            R"("client":"::1","user":"ada l","time":"2025-10-31T12:00:59-03:30","method":"GET","path":"/a b",)"
+            R"("query":"c=1","protocol":"HTTP/2.0","status":304,"bytes":null,"referrer":null,)"
+            R"("agent":"x \\\"y\\\\","s":0.010,"u":"a b","extra2":"z")"},
+           {"'Access'\nfields = ['host', 'client', 'path', 'bytes']", R"(h:80 c - - [t] "\x16\x03 x" 400 7)",
+            R"("host":"h:80","client":"c","path":null,"bytes":7)"},
+           {"'syslog'", "Jan  1 12:00:59 h su(pam)[8]: a: b\n c",
+            R"j("time":"Jan  1 12:00:59","host":"h","program":"su(pam)","pid":"8","message":"a: b\n c")j"},
+           {"'syslog'\ndrop = 'time'", "2026-01-31T12:00:00Z h -- MARK --",
+            R"("host":"h","program":null,"pid":null,"message":"-- MARK --")"},
+           {"'syslog'", R"(<165>1 - h p - 7 [a b="\]"][c] m)",
+            R"("facility":"local4","severity":"notice","time":null,"host":"h","program":"p","pid":null,"id":"7",)"
+            R"("data":"[a b=\"\\]\"][c]","message":"m")"},
+           {"'logfmt'", R"(a=0 a=x=1  b="c \"d\"\n" e= f g="")",
+            R"("a":"x=1","b":"c \"d\"\n","e":null,"f":true,"g":"")"},
+           {csv, "\"x,\"\"y\"\"\nz\",", R"("a":"x,\"y\"\nz","b":null)"},
+           {csv + "\nseparator = ';'\nnumbers = 'b'\nnulls = 'NA'", "1,5 ; \"NA\" ;;", R"("a":"1,5","b":null)"},
+           {"'docker'", R"({"log":"{\"n\":1.0,\"time\":2}\n","stream":"s","time":"t"})",
+            R"("stream":"s","n":1.0,"time":2)"},
+           {"'cri'", "t stdout P {\"n\"", R"("stream":"stdout","time":"t","partial":true,"message":"{\"n\"")"},
+           {"'cri'", "t stdout P {\"n\"\nu stdout F :1}", R"("stream":"stdout","time":"t","n":1)"},
+           {"['cri', 'logfmt']\nparse = '(?P<n>\\d)'", "t stderr F message=a1",
+            R"("stream":"stderr","time":"t","n":"1")"}}) {
+    for (const auto& written : {line, "\xEF\xBB\xBF" + line + '\r'})
+      CAF_CHECK_EQUAL(copied("format = " + format, written), "k {" + fields + '}');
+    CAF_CHECK_EQUAL(copied("format = " + format, " "), "");
+    check_has(copied("format = " + format, "some text"), "cannot decode");
+  }
+  CAF_CHECK_EQUAL(copied("format = " + csv, "A,\"b\""), "");
+  for (const auto& [line, error] : {std::pair{"b,a", "another order"}, {"1,2,3", "3 cells"}, {"1,\"2", "not closed"}})
+    check_has(copied("format = " + csv, line), error);
+}
+
+CAF_TEST(the fast JSON reader agrees with the general one on damaged text) {
+  const std::string whole = R"({"a":-10.50e+3,"b":[true,{"a":null},[]],"c":"\u00e9\ud83d\ude00\n","d":{"e":0} })";
+  builtin::json_reader reader;
+  schema::json::value document;
+  for (std::size_t at = 0; at <= whole.size(); ++at)
+    for (const auto* other :
+         {"", "a", "0", "-", ".", ",", ":", "\"", "\\", "{", "}", "[", "]", "{}", " ", "\t", "\xE9"})
+      for (const std::size_t replaced : {0, 1, 2}) {
+        const auto text = std::string{whole}.replace(at, replaced, other);
+        reader.read(text, document);
+        CAF_REQUIRE_EQUAL(to_text(document), to_text(schema_client::document_of(text)));
+      }
+}
+
+CAF_TEST(a null counts as a record but not as a value) {
+  const std::string options = "mean = 'n'\nmin = 'n'\np50 = 'n'\ndistinct = 'n'\noptional = 'n'\nnulls = ['-', '']";
+  for (const auto* null : {R"({"n":null})", R"({"n":"-"})", R"({"n":""})", "{}"}) {
+    CAF_CHECK_EQUAL(outcome("aggregate", options, {null, R"({"n":4})", R"({"n":1})", R"({"n":4.0})", null}),
+                    R"(k {"count":5,"sum":{"n":9},"min":{"n":1},"mean":{"n":3},"p50":{"n":4},"distinct":{"n":2},)"
+                    R"("nulls":{"n":2}})");
+    CAF_CHECK_EQUAL(outcome("aggregate", options, {null}),
+                    R"(k {"count":1,"distinct":{"n":0},"sum":{"n":null},"min":{"n":null},"mean":{"n":null},)"
+                    R"("p50":{"n":null},"nulls":{"n":1}})");
+  }
+  CAF_CHECK_EQUAL(outcome("aggregate", "by = 'g'\nlast = 'n'\noptional = ['g', 'n']", {R"({"n":1})", "{}"}),
+                  R"(null {"count":2,"last":{"n":1}})");
+}
+
+CAF_TEST(a tombstone is skipped where a field is needed) {
+  for (const auto* options : {"sum = 'n'", "sum = 'value'", "last = 'n'", "by = 'n'", "time = 'n'\nwindow = '1s'"})
+    CAF_CHECK_EQUAL(outcome("aggregate", options, {std::nullopt}), "");
+  CAF_CHECK_EQUAL(copied("key = 'n'", std::nullopt), "");
+}
+
+CAF_TEST(the day on which the clocks go back has 25 hours) {
+  CAF_CHECK_EQUAL(outcome("aggregate", "window = '1d'\ntime = 't'\ntime_zone = 'Europe/Berlin'\np5 = 'n'\np999 = 'n'",
+                          {R"({"t":"2025-10-25T22:00:00Z","n":10})", R"({"t":"2025-10-26 23:59:59","n":2})",
+                           R"({"t":"2025-10-26T23:01:00Z","n":3})"}),
+                  R"(k {"start":1761429600000,"end":1761519600000,"count":2,"p5":{"n":2},"p999":{"n":10}})");
+}
+
 CAF_TEST(sums are exact) {
   for (const auto& [a, b, sum] :
        std::vector<std::array<std::string, 3>>{{"9007199254740992", "1", "9007199254740993"},
                                                {"9223372036854775807", "13", "9223372036854775820"},
                                                {"0.1", "\"0.2\"", "0.3"},
                                                {"-1.5", "1.5", "0"},
+                                               {"-0.75", "0.5", "-0.25"},
+                                               {"9000000000.5", "9000000000", "18000000000.5"},
                                                {"1e3", "-0.25", "999.75"},
                                                {"99.5", "0.5", "100"}})
     CAF_CHECK_EQUAL(outcome("aggregate", "sum = 'value'", {a, b}), R"(k {"count":2,"sum":{"value":)" + sum + "}}");
@@ -144,7 +252,7 @@ CAF_TEST(totals cover the selected records of a group) {
   CAF_CHECK_EQUAL(
       outcome("aggregate", options, {R"({"g":1,"n":10})", R"({"skip":1})", R"({"g":2,"n":5})", R"({"g":1,"n":9})"}),
       R"(1 {"count":2,"sum":{"n":19},"min":{"n":9},"max":{"n":10},"mean":{"n":9.5},"last":{"n":9}})");
-  for (const auto* value : {R"({"g":1})", R"({"n":1})", R"({"g":1,"n":null})", R"({"g":1,"n":""})", "text"})
+  for (const auto* value : {R"({"g":1})", R"({"n":1})", R"({"g":1,"n":""})", "text"})
     check_has(outcome("aggregate", options, {value}), "cannot decode");
   CAF_CHECK_EQUAL(outcome("aggregate", "by = 'value'", {"200", "\"200\"", "200.00"}), R"(200 {"count":3})");
   CAF_CHECK_EQUAL(outcome("aggregate", "by = []", {"text", std::nullopt}), R"(all {"count":2})");

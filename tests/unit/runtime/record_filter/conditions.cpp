@@ -50,6 +50,38 @@ CAF_TEST(a missing field is null) {
   CAF_CHECK(!holds("id=1", "not json"));
 }
 
+CAF_TEST(and binds more tightly than or) {
+  for (int bits = 0; bits < 8; ++bits) {
+    const bool a = bits & 1, b = bits & 2, c = bits & 4;
+    const auto value =
+        "{\"a\":" + std::to_string(a) + ",\"b\":" + std::to_string(b) + ",\"c\":" + std::to_string(c) + '}';
+    CAF_CHECK_EQUAL(holds("a=1 or b=1 and c=1", value), a || (b && c));
+    CAF_CHECK_EQUAL(holds("a = 1  AND\r\n b>0 || c!=0\n", value), (a && b) || c);
+    CAF_CHECK_EQUAL(holds("( (a=1) Or b=1 ) && (key='alice' and (c=1 or key=':('))", value), (a || b) && c);
+  }
+}
+
+CAF_TEST(a word or parenthesis that joins nothing is text) {
+  constexpr auto value = R"j({"g":"rock and roll!","q":"a=1 or b=2","f":"f(x)","(ms)":3,"this or that":1,"s":"OR"})j";
+  for (const std::string condition :
+       {"g=rock and roll!", "q='a=1 or b=2'", "f=f(x)", "(ms)=3", "this or that=1", "s = OR"}) {
+    CAF_CHECK(holds(condition, value));
+    CAF_CHECK(holds('(' + condition + ") and key=alice", value));
+    CAF_CHECK(holds(condition + " and key=alice", value));
+    CAF_CHECK(!holds(condition + " and key=bob", value));
+  }
+}
+
+CAF_TEST(an object does not hide a name with dots) {
+  for (const auto* value : {R"({"a":{"x":0},"a.b.c":1})", R"({"a":"text","a.b":{"c":1}})", R"({"a":{"b":{},"b.c":1}})",
+                            R"({"a":[{"b":{"c":1}}],"a.b":2})", R"({"a":[],"a.b":{},"a.b.c":1})"}) {
+    CAF_CHECK(holds("a.b.c=1", value));
+    CAF_CHECK(!holds("a.b.c=null", value));
+  }
+}
+
+CAF_TEST(JSON may have bytes of Latin 1) { CAF_CHECK(holds("name=René", "{\"name\":\"Ren\xE9\"}")); }
+
 CAF_TEST(the last of repeated keys counts) { CAF_CHECK(holds("a=3", R"({"a":1,"b":2,"a":3})")); }
 
 CAF_TEST(a deeply nested record matches nothing) {
@@ -57,6 +89,7 @@ CAF_TEST(a deeply nested record matches nothing) {
 }
 
 CAF_TEST(malformed conditions are refused) {
-  for (const auto* text : {"", "id", "=1", "id!1", "id=>1", "id<>1", "id=~a", "items[0].sku=A"})
+  for (const auto* text : {"", "id", "=1", "id!1", "id=>1", "id<>1", "id=~a", "items[0].sku=A", "(a=1 or b=2",
+                           "a=1 and b=>2", "a=1 and not b=2"})
     CAF_CHECK(!field_condition::parse(text).has_value());
 }

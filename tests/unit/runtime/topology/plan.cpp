@@ -87,6 +87,10 @@ CAF_TEST(an option is refused while an older node would ignore it) {
   CAF_CHECK_EQUAL(summary(), "?actor a options.drop");
   actor.nodes = {"n1"};
   CAF_CHECK(summary().starts_with("+a["));
+  actor.options["format"] = "syslog";
+  CAF_CHECK_EQUAL(summary(), "?actor a options.format");
+  actual.workers[1].types.insert("delay");
+  CAF_CHECK(summary().starts_with("+a["));
 }
 
 CAF_TEST(configs that discard records are marked) {

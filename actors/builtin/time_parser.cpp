@@ -1,0 +1,195 @@
+#include "actors/builtin/time_parser.hpp"
+
+#include "runtime/base/strings.hpp"
+#include "runtime/schema/fault.hpp"
+
+#include <cmath>
+
+namespace troupe::builtin {
+
+namespace {
+
+constexpr std::size_t time_text_max_bytes = 256;
+constexpr std::int64_t seconds_per_day = 86'400;
+/// A time without a date may be this far ahead of its record's timestamp, and one without a year a day.
+constexpr std::int64_t time_of_day_ahead_max_s = 3'600;
+
+constexpr std::array<std::pair<std::string_view, int>, 5> time_units{
+    {{"%s", 0}, {"seconds", 0}, {"milliseconds", 3}, {"microseconds", 6}, {"nanoseconds", 9}}};
+/// None of them could be read with the day and the month exchanged.
+constexpr std::array usual_time_formats{
+    "%Y-%m-%dT%T%.f %Z", "%Y-%m-%d %T%.f %Z", "%Y/%m/%d %T%.f %Z", "%d/%b/%Y:%T%.f %Z",
+    "%b %d %T%.f",       "%a %b %d %T%.f %Y", "%a %b %d %T %Z %Y", "%a, %d %b %Y %T %Z",
+    "%Y-%m-%dT%R %Z",    "%Y-%m-%d %R %Z",    "%Y-%m-%d"};
+
+/// Reads %f, %.f, %L or %Z at the start of `text`, and returns its size.
+std::optional<std::size_t> scan_extension(std::string_view directive, std::string_view text, written_time& into) {
+  auto span = [&](std::size_t from, auto belongs) {
+    return text.substr(
+        from,
+        static_cast<std::size_t>(std::find_if_not(text.begin() + from, text.end(), belongs) - text.begin()) - from);
+  };
+  if (directive == "%Z") {
+    into.zone = span(
+        0, [](unsigned char c) { return std::isalnum(c) || c == '+' || c == '-' || c == ':' || c == '/' || c == '_'; });
+    return into.zone.size();
+  }
+  const std::size_t mark = directive == "%.f" ? 1 : 0;
+  if (mark == 1 && !text.starts_with('.') && !text.starts_with(','))
+    return 0;
+  const std::string digits{span(mark, [](char c) { return c >= '0' && c <= '9'; })};
+  if (digits.empty() || (directive == "%L" && digits.size() > 3))
+    return std::nullopt;
+  into.fraction_ms = std::stoi(directive == "%L" ? digits : (digits + "00").substr(0, 3));
+  return mark + digits.size();
+}
+
+/// strptime() has no fractions and skips zone names, so those are cut out of both the text and the format. Each call
+/// starts from the beginning, because directives such as %I and %p work only together.
+std::optional<written_time> scan_time(std::string text, std::string_view format) {
+  written_time time;
+  std::string standard;
+  std::size_t scanned_size = 0;
+  const char* end = text.c_str();
+  auto scan_standard = [&] {
+    if (std::exchange(scanned_size, standard.size()) == standard.size() && !standard.empty())
+      return true;
+    time.parts = {};
+    time.parts.tm_gmtoff = time.parts.tm_year = time.parts.tm_mon = written_time::missing;
+    end = ::strptime(text.c_str(), standard.c_str(), &time.parts);
+    return end != nullptr;
+  };
+  while (!format.empty()) {
+    const auto next = format.substr(0, format.starts_with("%.f") ? 3 : format.starts_with('%') ? 2 : 1);
+    format.remove_prefix(next.size());
+    if (next != "%f" && next != "%.f" && next != "%L" && next != "%Z") {
+      standard += next;
+      continue;
+    }
+    const auto size = scan_standard() ? scan_extension(next, end, time) : std::nullopt;
+    if (!size)
+      return std::nullopt;
+    const auto at = static_cast<std::size_t>(end - text.c_str());
+    end = text.erase(at, *size).c_str() + at;
+  }
+  return scan_standard() && end == text.c_str() + text.size() ? std::optional{time} : std::nullopt;
+}
+
+/// Of Z, UTC, +01:00, GMT-0800 and the like.
+std::optional<std::int64_t> fixed_offset_s(std::string_view zone) {
+  auto text = strings::upper(zone);
+  if (text.starts_with("UTC") || text.starts_with("GMT"))
+    text.erase(0, 3);
+  std::tm parts{};
+  if (!text.empty() && ::strptime(text.c_str(), "%z", &parts) != text.c_str() + text.size())
+    return std::nullopt;
+  return parts.tm_gmtoff;
+}
+
+/// Without a year, it is the latest such date that is not in the future. Empty for a date such as February 30.
+std::optional<std::int64_t> days_since_1970(const std::tm& parts, std::int64_t reference_s) {
+  using namespace std::chrono;
+  const auto date = month(static_cast<unsigned>(std::max(parts.tm_mon, 0) + 1)) / std::max(parts.tm_mday, 1);
+  auto whole = year{parts.tm_year + 1900} / date;
+  if (parts.tm_year == written_time::missing && date.ok()) {
+    const year_month_day latest{sys_days{days{reference_s / seconds_per_day + 1}}};
+    for (whole = latest.year() / date; !whole.ok() || whole > latest;)
+      whole -= years{1};
+  }
+  return whole.ok() ? std::optional<std::int64_t>{sys_days{whole}.time_since_epoch().count()} : std::nullopt;
+}
+
+time_zone zone_option(option_reader& read, const std::string& key, const time_zone& by_default) {
+  const auto name = read.text(key);
+  const auto zone = read.has(key) ? time_zone::load(name) : by_default;
+  if (!zone)
+    read.reject(key,
+                "is not in the time zone database (tzdata); write a name such as Europe/Berlin or America/New_York");
+  return zone.value_or(by_default);
+}
+
+} // namespace
+
+time_parser::time_parser(option_reader& read)
+    : format_(read.text("time_format")), zone_(zone_option(read, "time_zone", {})),
+      input_zone_(zone_option(read, "input_time_zone", zone_)),
+      formats_(usual_time_formats.begin(), usual_time_formats.end()) {
+  for (const auto& [name, digits] : time_units)
+    if (format_ == name)
+      unit_digits_ = digits;
+  if (unit_digits_ || !read.has("time_format"))
+    return;
+  formats_ = {format_};
+  if (!RE2::FullMatch(format_,
+                      R"(([^%]*%(\.f|[fL]|[-_0^#]*\d*[EO]?[%aAbBcCdDeFgGhHIjklmMnprRsStTuUVwWxXyYzZ]))+[^%]*)"))
+    read.reject("time_format", "must be a format of strptime such as %Y-%m-%d %H:%M:%S.%f, or one of seconds, "
+                               "milliseconds, microseconds and nanoseconds");
+}
+
+result<std::int64_t> time_parser::parse(std::string_view text, std::int64_t reference_ms) const {
+  constexpr std::int64_t year_10000_s = 253'402'300'800;
+  result<std::int64_t> time_ms = -1;
+  if (const auto number = parse_number(strings::trim(text)))
+    time_ms = *number;
+  else if (const auto& written = scan(strings::trim(text)))
+    time_ms = resolve(*written, std::clamp<std::int64_t>(reference_ms / 1000, 0, year_10000_s));
+  if (time_ms && *time_ms >= 0)
+    return time_ms;
+  const auto expected = format_.empty() ? "a usual format; set options.time_format" : "the format " + format_;
+  return fail(errc::invalid_argument,
+              schema::in_quotes(text)
+                  + (time_ms ? " is not a time since 1970 in " + expected : time_ms.error().detail));
+}
+
+std::optional<std::int64_t> time_parser::parse_number(std::string_view text) const {
+  const auto number = unit_digits_ || format_.empty() ? strings::to_number<double>(text) : std::nullopt;
+  if (!number)
+    return std::nullopt;
+  // From 2001 to 2286, each unit has its own number of digits.
+  const auto usual_digits = *number >= 1e18 ? 9 : *number >= 1e15 ? 6 : *number >= 1e9 && *number < 1e10 ? 0 : 3;
+  const auto per_second = std::pow(10.0, unit_digits_.value_or(usual_digits));
+  if (!(*number >= 0 && *number / per_second < 1e12))
+    return std::nullopt;
+  if (const auto integer = strings::to_number<std::int64_t>(text); integer && per_second >= 1000)
+    return *integer / std::llround(per_second / 1000); // a double lacks the digits for nanoseconds
+  return std::llround(*number / per_second * 1e6) / 1000;
+}
+
+const std::optional<written_time>& time_parser::scan(std::string_view text) const {
+  if (text == last_text_)
+    return last_time_;
+  last_text_ = text;
+  last_time_.reset();
+  const auto is_usual = unit_digits_ || format_.empty();
+  for (auto format = formats_.begin(); format != formats_.end() && !last_time_ && text.size() <= time_text_max_bytes;
+       ++format)
+    if (last_time_ = scan_time(is_usual ? strings::upper(text) : last_text_, *format); last_time_)
+      std::iter_swap(format, formats_.begin());
+  return last_time_;
+}
+
+result<std::int64_t> time_parser::resolve(const written_time& time, std::int64_t reference_s) const {
+  const auto& parts = time.parts;
+  const auto has_date = parts.tm_year != written_time::missing || parts.tm_mon != written_time::missing;
+  const auto day = has_date ? days_since_1970(parts, reference_s) : reference_s / seconds_per_day + 1;
+  if (!day || (!has_date && parts.tm_mday != 0))
+    return fail(errc::invalid_argument, " has no valid date");
+  auto local_s = *day * seconds_per_day + parts.tm_hour * 3'600 + parts.tm_min * 60 + parts.tm_sec;
+  auto offset_s =
+      parts.tm_gmtoff != written_time::missing ? std::optional<std::int64_t>{parts.tm_gmtoff} : std::nullopt;
+  if (!offset_s && !time.zone.empty() && !strings::equal_ignoring_case(time.zone, input_zone_.name())) {
+    offset_s = fixed_offset_s(time.zone);
+    // An abbreviation alone is ambiguous: CST is used in Chicago, Havana and Shanghai.
+    if (!offset_s && !(offset_s = input_zone_.offset_named(time.zone, local_s)))
+      return fail(
+          errc::invalid_argument,
+          " has the unknown zone " + time.zone
+              + "; set options.input_time_zone to the zone that uses this name, such as America/Los_Angeles for PST");
+  }
+  auto utc_s = [&] { return offset_s ? local_s - *offset_s : input_zone_.to_utc_s(local_s, reference_s); };
+  while (!has_date && utc_s() > reference_s + time_of_day_ahead_max_s)
+    local_s -= seconds_per_day;
+  return utc_s() * 1000 + time.fraction_ms;
+}
+
+} // namespace troupe::builtin

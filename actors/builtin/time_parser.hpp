@@ -1,0 +1,45 @@
+// Reads the times in records, by the options time_format, time_zone and input_time_zone.
+#pragma once
+
+#include "actors/builtin/option_reader.hpp"
+#include "actors/builtin/time_zone.hpp"
+
+#include <ctime>
+
+namespace troupe::builtin {
+
+/// A time as its text has it, which may lack the year, the date or the zone.
+struct written_time {
+  static constexpr int missing = -1'000'000;
+
+  std::tm parts{};
+  std::int64_t fraction_ms = 0;
+  std::string zone{};
+};
+
+/// For one thread at a time.
+class time_parser {
+public:
+  explicit time_parser(option_reader& read);
+
+  /// Milliseconds since 1970. A missing year or date comes from `reference_ms`, the record's timestamp.
+  /// Error: invalid_argument, with the text and the cause as its detail.
+  result<std::int64_t> parse(std::string_view text, std::int64_t reference_ms) const;
+  const time_zone& zone() const { return zone_; }
+
+private:
+  std::optional<std::int64_t> parse_number(std::string_view text) const;
+  const std::optional<written_time>& scan(std::string_view text) const;
+  result<std::int64_t> resolve(const written_time& time, std::int64_t reference_s) const;
+
+  std::string format_;
+  std::optional<int> unit_digits_; ///< if the format is a unit: 0 for seconds, 3 for milliseconds
+  time_zone zone_;
+  time_zone input_zone_;
+  // Neighbouring records mostly have the same format, and often the same time.
+  mutable std::vector<std::string> formats_;
+  mutable std::string last_text_;
+  mutable std::optional<written_time> last_time_;
+};
+
+} // namespace troupe::builtin

@@ -1,0 +1,83 @@
+#define CAF_SUITE times
+
+#include "actors/builtin/time_parser.hpp"
+
+#include "caf/test/unit_test.hpp"
+
+using namespace troupe;
+using namespace std::chrono_literals;
+
+namespace {
+
+std::int64_t utc_ms(const std::string& text) { return schema_client::parse_instant(text + 'Z', 3).value(); }
+
+/// In UTC, or the error.
+std::string parsed(std::string_view text, const std::string& format = "", const std::string& zone = "UTC",
+                   const std::string& reference = "2026-02-01T06:00:00") {
+  metadata::actor_configs options{{"time_zone", zone}};
+  if (!format.empty())
+    options["time_format"] = format;
+  builtin::option_reader read{options};
+  const auto time_ms = builtin::time_parser{read}.parse(text, utc_ms(reference));
+  read.require_valid();
+  if (!time_ms)
+    return time_ms.error().detail;
+  return cctz::format("%F %H:%M:%E*S", std::chrono::system_clock::time_point{*time_ms * 1ms}, cctz::utc_time_zone());
+}
+
+} // namespace
+
+CAF_TEST(usual times need no format) {
+  for (const auto* text : {"1769860859.5", "1769860859500", "1769860859500999", "1769860859500999999",
+                           " 2026-01-31t12:00:59.5z\r", "2026-01-31T17:30:59.500123456+05:30",
+                           "2026-01-31 12:00:59,500", "2026-01-31 04:00:59.5-08", "2026/01/31 12:00:59.50 UTC",
+                           "31/JAN/2026:13:00:59.5 +0100", "Jan 31 12:00:59.5", "Sat Jan 31 12:00:59.500000 2026"})
+    CAF_CHECK_EQUAL(parsed(text), "2026-01-31 12:00:59.5");
+  for (const auto* text : {"1769860859", "Sat, 31 Jan 2026 12:00:59 GMT", "Sat Jan 31 12:00:59 UTC 2026"})
+    CAF_CHECK_EQUAL(parsed(text), "2026-01-31 12:00:59");
+  for (const std::string text : {"", "null", "nan", "-1", "1e99", "01/02/2026", "17/06/09 20:10:40", "2026-02-30",
+                                 "2026-01-31 01:00:00 PM", "2026-01-31 12:00:59 PST", "1969-12-31"})
+    CAF_CHECK_EQUAL(parsed(text).substr(1, text.size()), text);
+}
+
+CAF_TEST(a format may have fractions and leave parts out) {
+  for (const auto& [text, format, time] : std::vector<std::array<std::string, 3>>{
+           {"1769860859", "milliseconds", "1970-01-21 11:37:40.859"},
+           {"1.001", "%s", "1970-01-01 00:00:01.001"},
+           {"20260131120059123", "%Y%m%d%H%M%S%f", "2026-01-31 12:00:59.123"},
+           {"20260131-1:2:3:4", "%Y%m%d-%T:%L", "2026-01-31 01:02:03.004"},
+           {"1/31/26 01:00:59.25 PM", "%D %I:%M:%S.%f %p", "2026-01-31 13:00:59.25"},
+           {"2026-01-31 04:00 -0800 PST", "%F %R %z %Z", "2026-01-31 12:00:00"},
+           {"2026-03", "%Y-%m", "2026-03-01 00:00:00"},
+           {"2026 032", "%Y %j", "2026-02-01 00:00:00"},
+           {"Dec 31", "%b %d", "2025-12-31 00:00:00"},
+           {"Feb 29", "%b %d", "2024-02-29 00:00:00"},
+           {"23:59", "%R", "2026-01-31 23:59:00"}})
+    CAF_CHECK_EQUAL(parsed(text, format), time);
+}
+
+CAF_TEST(a local time is read in its zone) {
+  CAF_CHECK_EQUAL(parsed("Jan  1 08:00:00", "", "Asia/Tokyo", "2025-12-31T23:00:01"), "2025-12-31 23:00:00");
+  CAF_CHECK_EQUAL(parsed("2025-11-02 01:30:00 PDT", "", "America/Los_Angeles"), "2025-11-02 08:30:00");
+  CAF_CHECK_EQUAL(parsed("2025-11-02 01:30:00 PST", "", "America/Los_Angeles"), "2025-11-02 09:30:00");
+  for (const std::string hour : {"00", "01"})
+    CAF_CHECK_EQUAL(parsed("2025-10-26 02:30:00", "", "Europe/Berlin", "2025-10-26T" + hour + ":30:05"),
+                    "2025-10-26 " + hour + ":30:00");
+}
+
+CAF_TEST(local windows cover a year without a gap or an overlap) {
+  for (const auto* name :
+       {"Europe/Berlin", "America/Havana", "America/Sao_Paulo", "America/St_Johns", "Asia/Kathmandu", "Pacific/Apia"})
+    for (const auto size : {1h, 2h, 24h}) {
+      const auto zone = builtin::time_zone::load(name).value();
+      auto start_ms = zone.windows_at(utc_ms("2011-01-10T00:00:00"), size, size).at(0).first;
+      for (const auto last_ms = utc_ms("2012-01-10T00:00:00"); start_ms < last_ms;) {
+        const auto found = zone.windows_at(start_ms, size, size);
+        if (found.size() != 1 || found[0].first != start_ms
+            || zone.windows_at(found[0].second - 1, size, size) != found)
+          CAF_FAIL(name << " at " << start_ms << " with " << size.count() << " h");
+        start_ms = found[0].second;
+      }
+      CAF_CHECK_EQUAL(zone.windows_at(start_ms, 3 * size, size).size(), 3U);
+    }
+}
