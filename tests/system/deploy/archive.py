@@ -112,6 +112,13 @@ def every_package_has_its_licence(machine):
 
 
 @cases.case
+def time_zones_come_from_the_folder(machine):
+    topology = machine.write("/days.toml", (ROOT / "examples/use-cases/access-logs.toml").read_text())
+    machine.troupe("config", "check", topology)
+    check_contains(machine.troupe("config", "check", topology, env=["TZDIR=/tmp"], code=None).text, "tzdata")
+
+
+@cases.case
 def a_launcher_without_its_folder_says_so(machine):
     shutil.copy(machine.path(f"{FOLDER}/bin/troupe"), machine.path("/tmp"))
     check_contains(run(*machine.argv("--version", program="./troupe"), code=127).err, "Keep the unpacked folder whole")

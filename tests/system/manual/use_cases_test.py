@@ -72,6 +72,11 @@ def analytics():
 
 
 @cases.case
+def access_logs():
+    follow("access-logs")
+
+
+@cases.case
 def event_sourcing():
     follow("event-sourcing")
 
