@@ -9,12 +9,12 @@ namespace troupe {
 
 /// Versions of the protocol between nodes. A message is sent only to a peer that shares the version that added it.
 namespace peer_protocol {
-constexpr std::int16_t initial = 4;     ///< the first release
-constexpr std::int16_t features = 5;    ///< version ranges in the handshake; the command update_features
-constexpr std::int16_t release_0_3 = 6; ///< messages that 0.2.0 cannot read
-constexpr std::int16_t release_0_4 = 7; ///< messages that 0.3.0 cannot read
-constexpr std::int16_t release_0_5 = 8; ///< messages that 0.4.0 cannot read
-constexpr std::int16_t release_0_6 = 9; ///< messages that 0.5.0 cannot read
+constexpr std::int16_t initial = 4;      ///< the first release
+constexpr std::int16_t features = 5;     ///< version ranges in the handshake; the command update_features
+constexpr std::int16_t release_0_3 = 6;  ///< messages that 0.2.0 cannot read
+constexpr std::int16_t release_0_4 = 7;  ///< messages that 0.3.0 cannot read
+constexpr std::int16_t release_0_5 = 8;  ///< messages that 0.4.0 cannot read
+constexpr std::int16_t release_0_6 = 9;  ///< messages that 0.5.0 cannot read
 constexpr std::int16_t release_0_7 = 10; ///< messages that 0.6.0 cannot read
 constexpr std::int16_t latest = release_0_7;
 } // namespace peer_protocol
