@@ -1,6 +1,7 @@
 #include "actors/builtin/delay_actor.hpp"
 
 #include "actors/builtin/record_fields.hpp"
+#include "runtime/base/check.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/record/builder.hpp"
 

@@ -2,6 +2,7 @@
 
 #include "runtime/metadata/deleted_names.hpp"
 #include "runtime/metadata/image.hpp"
+#include "runtime/metadata/security_image.hpp"
 
 #include <algorithm>
 

@@ -4,6 +4,7 @@
 #include "cli/common/json.hpp"
 #include "cli/schema/registry_access.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/schema_client/legacy_text.hpp"
 
 #include <re2/re2.h>
 
@@ -31,7 +32,7 @@ public:
   }
 
   bool contains(const RE2& pattern) const {
-    if (content_ && RE2::PartialMatch({content_->data(), content_->size()}, pattern))
+    if (content_ && schema_client::contains_match(*content_, pattern))
       return true;
     return printed_
            && (is_binary_ || pattern.pattern().starts_with('^') ? RE2::PartialMatch(*printed_, pattern)
