@@ -1,6 +1,7 @@
 // Runs actors in this thread, without a cluster: each has one instance, and topics are lists in memory.
 #pragma once
 
+#include <troupe/new_record.hpp>
 #include <troupe/test_handler.hpp>
 
 #include <deque>
