@@ -5,6 +5,7 @@ import decimal
 import json
 import pathlib
 import random
+import statistics
 import time
 
 import node
@@ -55,6 +56,8 @@ def figures(events):
         "count": len(events),
         "sum": {"amount": sum(amounts), "id": sum(event["id"] for event in events)},
         "max": {"amount": max(amounts)},
+        "p50": {"items": statistics.median_low(event["items"] for event in events)},
+        "distinct": {"shop": len({event["shop"] for event in events})},
     }
 
 
@@ -74,6 +77,7 @@ def results_are_exact_through_kills_and_a_rescale():
             "user": f"u{draw.randrange(20)}",
             "shop": f"s{draw.randrange(7)}",
             "at": n * 100,
+            "items": n % 97,
             "amount": f"{draw.uniform(-50, 99):.2f}",
         }
         for n in range(600)
@@ -84,7 +88,7 @@ def results_are_exact_through_kills_and_a_rescale():
         return 503 if draw.random() < 0.1 else 200, {}, request.body
 
     with Service(respond) as service, new_node(allowed_urls=service.url) as site:
-        shared = "where = 'id>0', sum = ['amount', 'id'], max = 'amount'"
+        shared = "where = 'id>0', sum = ['amount', 'id'], max = 'amount', distinct = 'shop', p50 = 'items'"
         actors = (
             actor("totals", "aggregate", f"{shared}, last = 'id'")
             + actor(

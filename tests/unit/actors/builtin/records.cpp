@@ -282,6 +282,24 @@ CAF_TEST(an excluded record closes windows but needs no time) {
       R"(k {"start":0,"end":1000,"count":1})");
 }
 
+CAF_TEST(a bad record costs no restart and a good one is forwarded in part) {
+  auto topology =
+      file_with("aggregate", "by = 'g'\nsum = 'a.1'\ndistinct = 'a.1'\nwhere = 'g!=x'") + "[[topic]]\nname = 'failed'";
+  testing::test_cluster cluster{
+      {.topology = topology.insert(topology.find("inputs"), "dead_letter_topic = 'failed'\n")}};
+  cluster.write("in", {{"k", "text"},
+                       {"k", R"({"g":1,"a":[1,2]})"},
+                       {"k", R"({"g":"x"})"},
+                       {"k", R"({"g":1})"},
+                       {"k", R"({"g":1,"a":[3,2]})"}});
+  CAF_REQUIRE(cluster.run_until([&] { return cluster.records("out").size() == 2; }));
+  cluster.advance(1s);
+  CAF_CHECK_EQUAL(lines_of({cluster.records("out").back()}), R"(1 {"count":2,"sum":{"a.1":4},"distinct":{"a.1":1}})");
+  CAF_CHECK_EQUAL(lines_of(cluster.records("failed")), "k text\nk {\"g\":1}");
+  CAF_CHECK_EQUAL(lines_of(cluster.records("a-repartition")), "1 {\"a.1\":2}\n1 {\"a.1\":2}");
+  CAF_CHECK_EQUAL(cluster.instances("a").at(0).restarts, 0U);
+}
+
 CAF_TEST(records with a schema are summed and a sum that is added later is never partial) {
   testing::test_cluster cluster{{.topology = file_with("aggregate", "by = 'n'")}};
   cluster.call_schema_registry(
