@@ -1,5 +1,6 @@
 #include "actors/builtin/aggregate_actor.hpp"
 
+#include "runtime/worker/sketch_store.hpp"
 #include "runtime/worker/state_read.hpp"
 #include "runtime/worker/stored_time.hpp"
 #include "runtime/worker/window_table.hpp"
@@ -10,8 +11,8 @@ namespace {
 
 constexpr std::string_view only_group = "all";
 constexpr std::chrono::seconds default_window_wait{5};
-/// Running totals keep their sketches apart, because `troupe actor get` prints the default store.
-constexpr std::string_view sketch_store = "sketches";
+/// A smaller number is likely to have another unit, as a spreadsheet's dates do.
+constexpr std::int64_t plausible_time_min_ms = 1'000'000'000;
 
 class aggregate_actor {
 public:
@@ -42,9 +43,8 @@ public:
     if ((!input.has_value() && needs_value()) || !record.meets(options_->where))
       return {std::string{detail::excluded_key}};
     options_->figures.check(record);
-    if (!options_->time.empty() && time_in(record) > context_.now() + worker::event_time_ahead_max_ms)
-      record.reject(options_->time.front(), describe(record.get(options_->time.front()))
-                                                + " is more than an hour ahead of the clock; check options.time_zone");
+    if (!options_->time.empty())
+      check_time(record);
     if (!options_->by.empty())
       return {record.key_from(options_->by)};
     if (input.key() == detail::excluded_key)
@@ -126,7 +126,8 @@ private:
   std::string add_to_running_totals(record_fields& record, context& in) {
     const auto group = record.input().key();
     auto& figures = in.store<std::string, std::string>(worker::default_store);
-    auto* sketches = options_->figures.has_sketches() ? &in.store<std::string, std::string>(sketch_store) : nullptr;
+    auto* sketches =
+        options_->figures.has_sketches() ? &in.store<std::string, std::string>(worker::sketch_store) : nullptr;
     const auto sketches_before = sketches ? sketches->get(group).value_or("") : "";
     const auto joined = options_->figures.add({figures.get(group).value_or(""), sketches_before}, record);
     const auto after = totals::state::split(joined);
@@ -145,6 +146,18 @@ private:
     return *time_ms;
   }
 
+  void check_time(record_fields& record) {
+    const auto& field = options_->time.front();
+    const auto time_ms = time_in(record);
+    if (time_ms > context_.now() + worker::event_time_ahead_max_ms)
+      record.reject(field,
+                    describe(record.get(field)) + " is more than an hour ahead of the clock; check options.time_zone");
+    if (time_ms < plausible_time_min_ms && !std::exchange(has_seen_early_time_, true)
+        && !context_.option("time_format"))
+      context_.warn("the time " + describe(record.get(field))
+                    + " is in January 1970; if that is wrong, set options.time_format");
+  }
+
   void send_result(context& in, std::string_view group, std::string_view value) const {
     for (const auto& topic : in.outputs())
       if (topic != options_->closing.late)
@@ -156,6 +169,7 @@ private:
   std::vector<field_path> needed_;
   std::optional<detail::byte_windows> windows_;
   std::optional<record_fields> current_;
+  bool has_seen_early_time_ = false;
 };
 
 } // namespace

@@ -82,6 +82,11 @@ result<bool> line_parser::parse(std::string_view line, json::value& object) {
 result<bool> line_parser::read_layer(layer format, std::string_view text, json::value& object) {
   if (format != read_pattern_line && text.find_first_not_of(" \t") == text.npos)
     return false;
+  // The other lines of such a file would pass as more fields of its first one.
+  if ((format == read_access_line || format == read_logfmt_line || format == read_csv_line
+       || format == read_syslog_line)
+      && text.find('\r') != text.npos && text.find('\n') == text.npos)
+    return fail(errc::invalid_record, "it contains a lone CR; lines must end with LF or CRLF");
   object.type = json::kind::object;
   object.text.clear();
   object.items.clear();

@@ -18,9 +18,9 @@ constexpr std::array<std::pair<std::string_view, int>, 5> time_units{
     {{"%s", 0}, {"seconds", 0}, {"milliseconds", 3}, {"microseconds", 6}, {"nanoseconds", 9}}};
 /// None of them could be read with the day and the month exchanged.
 constexpr std::array usual_time_formats{
-    "%Y-%m-%dT%T%.f %Z", "%Y-%m-%d %T%.f %Z", "%Y/%m/%d %T%.f %Z", "%d/%b/%Y:%T%.f %Z",
-    "%b %d %T%.f",       "%a %b %d %T%.f %Y", "%a %b %d %T %Z %Y", "%a, %d %b %Y %T %Z",
-    "%Y-%m-%dT%R %Z",    "%Y-%m-%d %R %Z",    "%Y-%m-%d"};
+    "%Y-%m-%dT%T%.f %Z", "%Y-%m-%d %T%.f %Z", "%Y/%m/%d %T%.f %Z",  "%d/%b/%Y:%T%.f %Z", "%b %d %T%.f",
+    "%a %b %d %T%.f %Y", "%a %b %d %T %Z %Y", "%a, %d %b %Y %T %Z", "%Y-%m-%dT%R %Z",    "%Y-%m-%d %R %Z",
+    "%Y-%m-%d",          "%Y/%m/%d",          "%d %b %Y %T%.f %Z",  "%d %b %Y"};
 
 /// Reads %f, %.f, %L or %Z at the start of `text`, and returns its size.
 std::optional<std::size_t> scan_extension(std::string_view directive, std::string_view text, written_time& into) {

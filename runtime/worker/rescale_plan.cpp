@@ -4,6 +4,7 @@
 #include "runtime/worker/call_rows.hpp"
 #include "runtime/worker/homes.hpp"
 #include "runtime/worker/sized_text.hpp"
+#include "runtime/worker/sketch_store.hpp"
 #include "runtime/worker/state_read.hpp"
 #include "runtime/worker/state_version.hpp"
 #include "runtime/worker/stored_time.hpp"
@@ -59,7 +60,7 @@ private:
       table.remove_prefix(expiry_table_prefix.size());
     if (table == call_retry_table)
       return split_sized(key).text;
-    if (table == default_store)
+    if (table == default_store || table == sketch_store)
       return key;
     if (table.starts_with(reserved_table_prefix))
       return std::nullopt;

@@ -188,6 +188,7 @@ CAF_TEST(named formats become JSON) {
     CAF_CHECK_EQUAL(copied("format = " + format, " "), "");
     check_has(copied("format = " + format, "some text"), "cannot decode");
   }
+  check_has(copied("format = 'logfmt'", "a=1\ra=2"), "lone CR");
   CAF_CHECK_EQUAL(copied("format = " + csv, "A,\"b\""), "");
   for (const auto& [line, error] : {std::pair{"b,a", "another order"}, {"1,2,3", "3 cells"}, {"1,\"2", "not closed"}})
     check_has(copied("format = " + csv, line), error);
