@@ -4,6 +4,7 @@
 #include "actors/builtin/log_names.hpp"
 #include "actors/builtin/option_reader.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/schema_client/legacy_text.hpp"
 
 namespace troupe::builtin {
 
@@ -28,9 +29,7 @@ file_source_options::file_source_options(option_reader& read)
   if (!read.has("key"))
     key.reset();
   if (const std::shared_ptr<const RE2> pattern = read.pattern("multiline"))
-    starts_record = [pattern](std::string_view line) {
-      return RE2::PartialMatch({line.data(), line.size()}, *pattern);
-    };
+    starts_record = [pattern](std::string_view line) { return schema_client::contains_match(line, *pattern); };
 }
 
 file_source_options file_source_options::of(const metadata::actor_configs& written) {
