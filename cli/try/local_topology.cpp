@@ -10,7 +10,8 @@ namespace {
 /// More records than this that follow from one record are taken for a cycle.
 constexpr std::size_t caused_records_max = 10'000;
 /// How far each actor's clock advances at the end of the sample.
-constexpr std::chrono::days final_timer_span{31};
+constexpr std::chrono::days final_timer_span{366};
+constexpr std::string_view end_of_sample = "the end of the sample";
 
 local_topology::entry local_entry_of(const outgoing_message& record) {
   return {std::optional<std::string>{record.key}, std::optional<std::string>{record.value}};
@@ -58,7 +59,9 @@ void local_topology::deliver_pending() {
       if (++count > caused_records_max)
         throw std::length_error{origin_ + " has led to more than " + std::to_string(caused_records_max)
                                 + " records: check for a cycle that feeds topic " + topic};
-      const auto record = pending_.front().forwarded();
+      auto record = pending_.front().forwarded();
+      if (origin_ == end_of_sample) // the writer's clock is now ahead of the reader's
+        record.timestamp = std::min(record.timestamp, wall_ms_);
       topics_[topic].push_back(local_entry_of(record));
       for (auto& actor : actors_)
         if (reads_local_topic(actor.definition, topic))
@@ -97,7 +100,7 @@ bool local_topology::has_unfinished_writer(const running_actor& reader) const {
 }
 
 void local_topology::finish() {
-  origin_ = "the end of the sample";
+  origin_ = end_of_sample;
   for (std::size_t finished = 0; finished < actors_.size(); ++finished) {
     auto& actor = *std::ranges::min_element(actors_, {}, [&](const running_actor& one) {
       return std::pair{one.is_finished, has_unfinished_writer(one)};
