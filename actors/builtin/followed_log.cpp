@@ -38,7 +38,7 @@ std::string describe_damage(const std::string& path) {
 } // namespace
 
 followed_log::followed_log(log_listing& listing, std::string name, const log_position& position)
-    : listing_(listing), log_name_(std::move(name)), since_ns_(position.since_ns),
+    : listing_(listing), log_name_(std::move(name)), name_(listing.file_of(log_name_)), since_ns_(position.since_ns),
       predates_gzip_(position.predates_gzip) {
   for (const auto& file : position.files)
     files_.push_back({file});
