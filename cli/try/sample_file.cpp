@@ -29,6 +29,7 @@ builtin::user_file open_sample(const std::string& path) {
       throw std::runtime_error{input.path() + " has more than " + std::to_string(piped_sample_max_mib)
                                + " MiB: shorten it with head, or name a file"};
   }
+  copy.check(::lseek(copy.descriptor(), 0, SEEK_SET), "rewind"); // zlib starts at the current position
   return copy;
 }
 
