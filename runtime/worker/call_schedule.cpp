@@ -233,6 +233,7 @@ void call_schedule::retry(entry& call, const std::string& why, std::int64_t now_
   const auto& options = call.second.task->options;
   const auto backoff_ms = doubled_backoff(row.failed_attempts, options.backoff.count(), options.backoff_max.count());
   enter(call, stage::reported);
+  call.second.task->last_error = why;
   outcomes_.push_back({call.first, {}, why, now_ms + std::max(backoff_ms, delay_ms)});
 }
 
@@ -273,8 +274,9 @@ void call_schedule::describe(instance_status& status) {
                           ? ""
                           : printable("task " + failing->task + ", attempt " + std::to_string(failing->failed_attempts)
                                       + ": " + failing->error);
+  // The oldest call may not have had its turn for a long time.
   if (failing != nullptr && states_.at(failing->task).service.is_paused())
-    status.call_error += "; only probes are sent until one succeeds";
+    status.call_error = "task " + failing->task + ", sending only probes: " + states_.at(failing->task).last_error;
 }
 
 } // namespace troupe::worker

@@ -99,6 +99,7 @@ private:
     task_slots slots;
     probe_order probes;
     std::optional<std::int64_t> reserved_start_ms; ///< by the rate
+    std::string last_error;
   };
   struct tracked_call {
     task_state* task = nullptr;

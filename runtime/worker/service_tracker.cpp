@@ -47,6 +47,7 @@ bool service_tracker::failed(call_history& call, std::optional<service_failure> 
   const auto signal = has_timed_out                               ? adaptive_window::failure::timeout
                       : kind == overloaded || kind == no_response ? adaptive_window::failure::overload
                                                                   : adaptive_window::failure::error;
+  const auto is_first_failure = call.record.failed_after == 0;
   const auto is_at_fault = window_.failed(ticket, call.record, signal, now_ms, delay_ms);
   if (kind == denied) {
     const auto is_repeat = std::exchange(call.denied_since_ms, call.denied_since_ms.value_or(now_ms)).has_value();
@@ -55,8 +56,8 @@ bool service_tracker::failed(call_history& call, std::optional<service_failure> 
   }
   if (!kind || kind == no_response)
     call.unanswered_at_ms = now_ms;
-  call.denied_since_ms.reset();
-  if (window_.is_paused())
+  // A record that always fails in this way does not show that the service has changed.
+  if (std::exchange(call.denied_since_ms, {}) || is_first_failure)
     denying_since_ms_.reset();
   return true;
 }

@@ -39,7 +39,7 @@ struct model {
     const task_end end{to.row_key,
                        to.current.number(),
                        failure ? task_end::kind::failed : task_end::kind::returned,
-                       failure ? "error" : response,
+                       failure ? error_text : response,
                        failure ? retry_after_ms : 0,
                        failure};
     events.emplace(now_ms + 1, [this, end] { schedule.ended(end, now_ms); });
@@ -119,6 +119,7 @@ struct model {
   std::optional<service_failure> outage;
   std::int64_t retry_after_ms = 0;
   std::string response;
+  std::string error_text = "error";
   std::int64_t deadline_ms = 10'000 * minute_ms;
   bool delivers = true;
   call_limits limits;
@@ -200,6 +201,18 @@ CAF_TEST(no request is sent before the time that the service has named) {
   service.add("good", 1'000);
   service.run(minute_ms * 3 / 2);
   CAF_CHECK_EQUAL(service.requests, 4 + 1);
+}
+
+CAF_TEST(the status of a paused task has the latest error) {
+  model service;
+  service.outage = service_failure::error;
+  service.add("good", 100);
+  service.run(10'000);
+  service.error_text = "502";
+  service.run(2'100);
+  instance_status status;
+  service.schedule.describe(status);
+  CAF_CHECK_EQUAL(status.call_error, "task t, sending only probes: 502");
 }
 
 CAF_TEST(records that are always denied fail after the grace period) {
