@@ -43,13 +43,14 @@ inputs = ["requests"]
 outputs = ["results"]
 options = { by = "status", time = "time", window = "1h", sum = "bytes" SKETCHES }
 """
-QUERY = r"""
-SELECT r.status, epoch_ms(strptime(r.time, '%d/%b/%Y:%H:%M:%S %z')) // 3600000 * 3600000,
-       count(*), sum(try_cast(r.bytes AS BIGINT)) SKETCHES
-FROM (SELECT regexp_extract(line, '^(\S+) \S+ \S+ \[([^\]]+)\] "[^"]*" (\d+) (\S+) "[^"]*" "[^"]*" (\S+)',
-                            ['client', 'time', 'status', 'bytes', 'seconds']) AS r
-      FROM read_csv(?, columns = {line: 'VARCHAR'}, delim = '\t', quote = '', auto_detect = false))
-WHERE r.status != '' GROUP BY ALL ORDER BY 2, 1
+# DuckDB's CSV reader is several times as fast as its regular expressions.
+QUERY = """
+SELECT status::VARCHAR, epoch_ms(strptime(time || zone, '[%d/%b/%Y:%H:%M:%S%z]')) // 3600000 * 3600000,
+       count(*), sum(bytes) SKETCHES
+FROM read_csv(?, delim = ' ', quote = '"', nullstr = '-', auto_detect = false, ignore_errors = true,
+              columns = {client: 'TEXT', ident: 'TEXT', name: 'TEXT', time: 'TEXT', zone: 'TEXT', request: 'TEXT',
+                         status: 'INT', bytes: 'BIGINT', referrer: 'TEXT', agent: 'TEXT', seconds: 'DOUBLE'})
+GROUP BY ALL ORDER BY 2, 1
 """
 DUCKDB = """
 import duckdb, json, sys, time
@@ -80,7 +81,7 @@ def measure(name, options, bad_share=0, sketches=False):
     folder = pathlib.Path(process.workdir("access-logs"))
     log = folder / "waiting"
     write_log(log, options.lines, bad_share)
-    query = QUERY.replace("SKETCHES", ", quantile_disc(r.seconds::DOUBLE, 0.95), count(DISTINCT r.client)" * sketches)
+    query = QUERY.replace("SKETCHES", ", quantile_disc(seconds, 0.95), count(DISTINCT client)" * sketches)
     python = packages.environment("duckdb", ["duckdb"])
     peer_s, (*expected, _) = json.loads(run(python, "-c", DUCKDB, query, log, deadline_s=600).out)
     with node.Node(folder, settings={"file_directories": folder}) as site:
