@@ -1,6 +1,7 @@
 #include "actors/builtin/line_formats.hpp"
 
 #include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/schema_client/record_filter.hpp"
 
 #include <array>
@@ -90,7 +91,7 @@ std::string access_time(std::string_view text) {
   constexpr std::string_view months = "JanFebMarAprMayJunJulAugSepOctNovDec";
   const auto month_at =
       text.size() == 26 && text[2] == '/' && text[20] == ' ' ? months.find(text.substr(3, 3)) : months.npos;
-  if (month_at == months.npos || month_at % 3 != 0)
+  if (month_at == months.npos || month_at % 3 != 0 || character_count(text) != text.size())
     return std::string{text};
   std::string time = "yyyy-mm-ddThh:mm:ss+hh:mm";
   for (const auto& [to, size, from] :
@@ -165,6 +166,10 @@ void add_container_output(std::string_view output, json::value& object) {
 result<void> read_pattern_line(std::string_view line, line_settings& settings, json::value& object) {
   if (!add_groups(line, *settings.pattern, object))
     return bad_line("options.parse does not match it");
+  if (settings.pattern->pattern().find("\\C") != std::string::npos) // matches a single byte
+    for (const auto& member : object.items)
+      if (std::string printed; !json::print_string(printed, member.text))
+        return bad_line("its group '" + member.key + "' is not UTF-8");
   return {};
 }
 

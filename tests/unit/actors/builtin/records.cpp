@@ -156,6 +156,12 @@ CAF_TEST(bytes of Latin 1 are characters) {
   CAF_CHECK_EQUAL(copied("filter = 'René'", "Ren\xE9"), "k Ren\xE9");
 }
 
+CAF_TEST(no field ends inside a character) {
+  check_has(copied("parse = '(?P<a>\\C)'", "é"), "is not UTF-8");
+  CAF_CHECK_EQUAL(copied("format = 'access'\nfields = 'time'", R"(c - - [31/Jan/202é12:00:00 +0000] "-" 400 0)"),
+                  R"(k {"time":"31/Jan/202é12:00:00 +0000"})");
+}
+
 CAF_TEST(named formats become JSON) {
   const std::string csv = "'csv'\ncolumns = ['a', 'b']";
   for (const auto& [format, line, fields] : std::vector<std::array<std::string, 3>>{
