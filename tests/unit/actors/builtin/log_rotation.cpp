@@ -465,12 +465,13 @@ CAF_TEST(a large gzip file is resumed and a damaged one reported) {
   fs::resize_file(root / "half.gz", fs::file_size(root / "half.gz") / 2);
   while (records["whole.gz"].size() < 3'000'000)
     step();
+  CAF_CHECK(has_one_problem("half.gz"));
   follower.reset();
   run();
   std::ranges::replace(text, '\n', '|');
   CAF_CHECK(records["whole.gz"] == text);
   CAF_CHECK(records["half.gz"].size() > 1'000'000 && text.starts_with(records["half.gz"]));
-  CAF_CHECK(has_one_warning("half.gz may be missing") && has_one_problem("half.gz"));
+  CAF_CHECK(has_one_warning("half.gz may be missing"));
 }
 
 CAF_TEST(a record of several lines waits for its end) {
