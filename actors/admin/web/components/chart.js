@@ -56,13 +56,13 @@ function LineChart({ title, lines, format, hasWindows }) {
   useLayoutEffect(() => () => chart.current?.destroy(), []);
   useLayoutEffect(() => {
     if (!canvas.current) return;
-    const datasets = lines.map(({ label, data }, i) => ({
+    const closed = lines.map(({ label, data }, i) => ({
       label, data, borderWidth: 2, fill: i === 0 && !hasWindows, borderDash: i % 2 === 0 ? [] : [5, 3],
       pointRadius: data.map((_, at) => (hasWindows || at === data.length - 1 ? 2 : 0)),
       borderColor: themeColor(`series-${i}`), backgroundColor: `${themeColor(`series-${i}`)}22`,
     }));
-    datasets.push(...lines.flatMap(({ label, open }, i) => (open?.length
-      ? [{ ...datasets[i], label: `${label} (open)`, data: open, borderDash: [1, 4], pointRadius: open.map(() => 4) }] : [])));
+    const datasets = [...closed, ...lines.flatMap(({ label, open }, i) => (open?.length
+      ? [{ ...closed[i], label: `${label} (open)`, data: open, borderDash: [1, 4], pointRadius: open.map(() => 4) }] : []))];
     const options = chartOptions(format, datasets.flatMap(dataset => dataset.data), hasWindows);
     chart.current ??= new Chart(canvas.current, { type: "line", data: { datasets }, options });
     Object.assign(chart.current, { data: { datasets }, options }).update();
