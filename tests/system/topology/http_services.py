@@ -4,6 +4,7 @@ import base64
 
 import packages
 import process
+import sandbox
 from builtin_actors_test import actor, apply, new_node, values
 from report import Cases, check_equal, expect, main
 
@@ -46,4 +47,5 @@ def one_gunicorn_worker_verifies_a_burst_of_signed_requests():
 
 
 if __name__ == "__main__":
+    sandbox.enter()
     main(cases)
