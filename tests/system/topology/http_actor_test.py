@@ -26,7 +26,7 @@ def mount_secret(folder, version, **files):
 def mounted_secrets_can_change_and_are_never_shown():
     def respond(request):
         key = request.headers["X-Api-Key"]
-        return 200 if key == "new" else 401, {}, f"{key} at {request.path}"
+        return 200 if key == "new" else 401, {}, f"{key} at {request.path[1:]}"
 
     with Service(respond) as service, new_node(allowed_urls=f"{service.url}/hook") as site:
         mount_secret(site.folder, "..1", url=f"{service.url}/hook/sesame1\n", keys="\ufeffX-Api-Key: sesame2\r\n\r\n")
@@ -35,15 +35,15 @@ def mounted_secrets_can_change_and_are_never_shown():
         headers = [{"key": name, "value": "a\r\nX-Other: b"} for name in ("x-trace", "x-api-key", "x-other")]
         lines = [json.dumps({"key": "ada", "value": value, "headers": headers}) for value in "12"]
         site.produce("in", lines, "--input-format", "json")
-        await_error(site, "a", "status 401: ******* at /hook/*******")
+        await_error(site, "a", "status 401: ******* at hook/*******")
         first = site.run("actor", "calls", "a", "--json").rows[0]
         check_equal((first["value"], first["headers"][:3]), ("1", headers), "the open call")
         mount_secret(site.folder, "..2", url=f"{service.url}/sesame3", keys="X-Api-Key: new")
         await_error(site, "a", "outside this node's allowed_urls")
         check("sesame" not in f"{first} {site.run('actor', 'calls', 'a').text} {site.log_text()}", "a secret is shown")
         mount_secret(site.folder, "..3", url=f"{service.url}/hook/2", keys="X-Api-Key: new")
-        expect(lambda: values(site, "a-out"), ["new at /hook/2"] * 2, "the responses")
-        check_equal({one.path for one in service.requests}, {"/hook/sesame1", "/hook/2"}, "the paths")
+        expect(lambda: values(site, "a-out"), ["new at hook/2"] * 2, "the responses")
+        check_equal({one.path[1:] for one in service.requests}, {"hook/sesame1", "hook/2"}, "the paths")
         last = service.requests[-1]
         sent = [last.headers.get_all(name) for name in ("X-Fixed", "X-Trace", "X-Api-Key", "X-Other")]
         check_equal(sent, [["a, b"], ["a%0D%0AX-Other: b"], ["new"], None], "the headers")
