@@ -7,17 +7,13 @@ std::optional<troupe::config::node_options> latest_node_options;
 
 namespace troupe {
 
-int run_node(const config::node_options& options, const troupe::application&, const std::function<void()>&) {
+int run_node_process(const config::node_options& options, const application* types, const std::function<void()>&,
+                     std::shared_ptr<security::declared_acls>) {
   latest_node_options = options;
-  return 7;
+  return types != nullptr ? 7 : 8;
 }
 
 result<void> check_node_credentials(config::node_options) { return {}; }
 std::vector<std::string> certificate_warnings(const config::node_options&) { return {}; }
-
-int run_node_without_actors(const config::node_options& options, const std::function<void()>&) {
-  latest_node_options = options;
-  return 8;
-}
 
 } // namespace troupe
