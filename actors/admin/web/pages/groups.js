@@ -7,6 +7,8 @@ import { count, plural, rate } from "../core/format.js";
 import { sample, slope } from "../core/history.js";
 
 const TOPICS_SHOWN = 2;
+/** @type {import("../components/table.js").Column<Group>[]} */
+const FAILURE_COLUMNS = [numberColumn("Failed", "failed"), numberColumn("Discarded", "discarded")];
 
 /** @param {Group} group */
 export const groupKind = group => (group.type === "share" ? "queue" : "group");
@@ -37,7 +39,7 @@ export function GroupList({ title, query }) {
       { title: "Type", sort: "type", width: 7, cell: group => group.type },
       { title: "Topics", cell: topicsCell },
       numberColumn("Members", "member_count"), numberColumn("Total lag", "lag", count, 9),
-      ...(groups.some(group => group.failed) ? [numberColumn("Failed", "failed"), numberColumn("Discarded", "discarded")] : []),
+      ...(groups.some(group => group.failed) ? FAILURE_COLUMNS : []),
       { title: "Trend", width: 7, numeric: true, cell: lagTrend },
     ], { rowKey: group => group.name, empty: `No ${title.toLowerCase()} found.` }),
   ]));
