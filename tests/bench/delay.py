@@ -37,7 +37,7 @@ def await_caught_up(broker, deadline_s):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--records", type=int, default=1_000_000)
-    parser.add_argument("--delay", type=int, default=180, help="seconds; must outlast the loading and the restart")
+    parser.add_argument("--delay", type=int, default=300, help="seconds; must outlast the loading and the restart")
     options = parser.parse_args()
     with node.Node(process.workdir("bench-delay")) as broker:
         file = broker.folder / "delay.toml"
