@@ -18,6 +18,8 @@ constexpr std::size_t share_member_id_max_bytes = 36;
 constexpr std::int32_t unassigned_heartbeat_ms = 500;
 /// A broker that responds this late no longer holds up the fetches from the others.
 constexpr std::int64_t turn_timeout_ms = 2'000;
+/// A broker that has records keeps its turn for this long, so that acknowledgements travel with the fetches.
+constexpr std::int64_t turn_length_ms = 250;
 
 group_options subscription_of(const share_options& options) {
   return {.group_id = options.group_id,
@@ -162,17 +164,22 @@ void share_core::leave(std::int64_t now_ms) {
 
 void share_core::fetch_in_turn(std::int64_t now_ms) {
   auto can_fetch = [now_ms](const auto& one) { return one.second.can_fetch(now_ms); };
-  auto next = std::find_if(sessions_.upper_bound(turn_), sessions_.end(), can_fetch);
+  const auto had_records = delivery_at_turn_ != member_.last_delivery;
+  const auto stays = had_records && now_ms < may_stay_until_ms_;
+  auto next =
+      std::find_if(stays ? sessions_.lower_bound(turn_) : sessions_.upper_bound(turn_), sessions_.end(), can_fetch);
   if (next == sessions_.end())
     next = std::ranges::find_if(sessions_, can_fetch);
   if (next == sessions_.end())
     return;
   const auto brokers = std::ranges::count_if(sessions_, [](const auto& one) { return one.second.has_partitions(); });
-  if (std::exchange(delivery_at_turn_, member_.last_delivery) != member_.last_delivery)
-    quick_turns_ = brokers - 1;
+  delivery_at_turn_ = member_.last_delivery;
+  if (had_records)
+    quick_turns_ = stays ? brokers : brokers - 1;
   const auto wait_ms =
       quick_turns_-- > 0 ? 0 : static_cast<std::int32_t>((options().fetch_max_wait_ms - 1) / brokers + 1);
-  turn_ = next->first;
+  if (std::exchange(turn_, next->first) != next->first)
+    may_stay_until_ms_ = now_ms + turn_length_ms;
   turn_ends_ms_ = now_ms + wait_ms + turn_timeout_ms;
   member_.out.requests.push_back({turn_, next->second.next_request(now_ms, wait_ms).value()});
 }

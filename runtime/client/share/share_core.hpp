@@ -57,6 +57,7 @@ private:
   node_id turn_{-1};                      ///< the broker of the latest fetch
   std::int64_t turn_ends_ms_ = INT64_MIN; ///< unless it responds earlier
   std::int64_t quick_turns_ = 0;          ///< fetches that do not wait, because another broker may have more records
+  std::int64_t may_stay_until_ms_ = INT64_MIN;
   std::uint64_t delivery_at_turn_ = 0;
 };
 

@@ -207,6 +207,17 @@ CAF_TEST(a total limit makes the brokers take turns) {
   CAF_CHECK_EQUAL(sent(), "fetch@1 2;");
 }
 
+CAF_TEST(a broker with records keeps its turn for a short time) {
+  core.acquire_in_total(1, fetch_offset(0).id);
+  for (std::int64_t at = 1; const std::string expected : {"fetch@1 1;", "fetch@1 2;"}) {
+    CAF_CHECK_EQUAL(sent(), expected);
+    fetched({three_records(0)}, {{at, at, 1}});
+    core.acquire_in_total(1, static_cast<std::uint64_t>(++at));
+    now_ms += 200;
+  }
+  CAF_CHECK_EQUAL(sent(), "fetch@3 0;");
+}
+
 CAF_TEST(a broken session is closed before the next one opens) {
   fetched();
   acknowledge({{1}});
