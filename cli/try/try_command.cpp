@@ -14,6 +14,8 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 
+#include <spdlog/sinks/stdout_sinks.h>
+#include <spdlog/spdlog.h>
 #include <unistd.h>
 
 namespace troupe::command {
@@ -171,6 +173,9 @@ int try_topology(const try_arguments& arguments, const streams& to) try {
       report(to, "skipping actor " + actor.name + ", because the type " + actor.type + " may use files or the network");
   if (arguments.samples.empty() && ::isatty(STDIN_FILENO) != 0)
     report(to, "reading the sample from the terminal; end it with Ctrl-D");
+  // What the actors log must not mix with the records.
+  spdlog::set_default_logger(std::make_shared<spdlog::logger>("", std::make_shared<spdlog::sinks::stderr_sink_mt>()));
+  spdlog::set_pattern("troupe: %l: %v");
   local_topology actors{definitions, types, system_clock{}.wall().value()};
   for (const auto& path : arguments.samples.empty() ? std::vector<std::string>{"-"} : arguments.samples)
     write_sample(arguments, path, *target, actors, to);
