@@ -32,8 +32,9 @@ progress_stage closing_stage(const std::string& actor, const group_commits& comm
   std::int64_t latest_ms = 0;
   for (const auto& [input, position] : commits.value_or(client::offset_map{}))
     latest_ms = std::max(latest_ms, (marks[input] = parse_crash_mark(position.metadata)).seen);
+  const auto is_shared = std::ranges::any_of(marks, [](const auto& one) { return one.second.shared != 0; });
   for (const auto& [input, mark] : marks)
-    if (mark.close > 0)
+    if (mark.close > 0 || (is_shared && mark.unread != 0)) // a rescale may have given windows to a new instance
       stage.gauges.try_emplace(input);
     else if (mark.closed > 0)
       stage.gauges[input] = {mark.shared != 0 ? latest_ms : mark.seen, mark.closed};

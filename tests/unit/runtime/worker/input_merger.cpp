@@ -58,7 +58,7 @@ CAF_TEST(an input that is ahead is paused) {
   input_merger merger{{table, stream}};
   merger.add(batch_at(stream, 0, {5}));
   CAF_CHECK(merger.take_flow_changes().empty());
-  merger.add(batch_at(stream, 1, std::vector(50'000, 6)));
+  merger.add(batch_at(stream, 1, std::vector(100'000, 6)));
   CAF_CHECK(merger.take_flow_changes().at(0).is_paused);
   merger.add_end(table, offset{0});
   CAF_CHECK(drain(merger).starts_with("t. s5 s6 "));
