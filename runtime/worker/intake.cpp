@@ -88,7 +88,7 @@ std::optional<input_slice> intake::take(std::int64_t now_ms) {
   awaited_.reset();
   untimed_.reset();
   auto next = compare(nullptr);
-  if (next.second != nullptr)
+  if (next.second != nullptr && partitions_.front().settings().has_time_of)
     for_each_head([this](lane_address at, const input_lane& lane) { untimed_ = lane.is_timed(0) ? untimed_ : at; });
   is_waiting_ = next.first && !untimed_;
   if (!is_waiting_ || being_timed_)
@@ -138,6 +138,8 @@ const intake::barrier* intake::find_barrier(contest& next, std::int64_t now_ms) 
 bool intake::has_all_heads(const barrier* within, std::int64_t now_ms) {
   for (std::size_t index = 0; index < partitions_.size(); ++index) {
     const auto& one = partitions_[index];
+    if (one.settings().forwarding_lane == 0 && one.lanes().front().size() > 0)
+      continue;
     const auto known_end = merges_ && !one.is_at_end() ? offset{INT64_MAX} : one.front();
     if (one.has_heads(within != nullptr ? within->ends[index] : known_end) || overdue_.contains(index))
       continue;

@@ -313,10 +313,12 @@ bool stream_machine::run_records() {
                     .records_max = is_trying_alone_ ? 1 : verdict.records_max,
                     .end_offset = verdict.end_offset,
                     .is_forwarding = intake_ && queue_ == forwarding_.get()};
+  std::set<std::uint32_t> ordinary; // partitions
+  auto may_follow = [&](const input_slice& next) {
+    return !ordinary.insert(next.lane.partition).second || is_ordinary(next.input, 0, INT64_MAX);
+  };
   if (intake_ && (step.is_forwarding || settings().concurrency == 0) && is_ordinary(input, first, INT64_MAX))
-    step.slices = queue_->for_step(seen().now_ms, [this](const input_slice& next) {
-      return is_ordinary(next.input, next.first->offset.value(), next.next.value());
-    });
+    step.slices = queue_->for_step(seen().now_ms, may_follow);
   run(std::move(step));
   return true;
 }
