@@ -73,7 +73,8 @@ def parse(name, kind, records):
 def aggregate(name, kind, records):
     lines = (f'log|{{"status":{200 + n % 100},"bytes":{n}}}' for n in range(records))
     with running(kind, "by = 'status'\nwindow = '1s'\nsum = 'bytes'", lines) as site:
-        measure(name, site, lambda: committed(site, "in", "a-repartition"), records)
+        topics = ["in"] if kind == "aggregate" else ["in", "a-repartition"]  # one instance of it forwards nothing
+        measure(name, site, lambda: committed(site, *topics), records)
         expect(lambda: sum(json.loads(value)["count"] for value in site.values("out")), records, "the counts")
 
 
