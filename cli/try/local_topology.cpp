@@ -38,7 +38,7 @@ local_topology::local_topology(const std::vector<actor_definition>& actors, cons
   }
 }
 
-void local_topology::enqueue(const std::string& topic, client::new_record record) {
+void local_topology::append_to(const std::string& topic, client::new_record record) {
   if (record.timestamp == no_timestamp)
     record.timestamp = timestamp_ms{wall_ms_};
   const auto batch = client::make_batch(topic, partition_id{0}, offset{0}, {std::move(record)});
@@ -47,7 +47,7 @@ void local_topology::enqueue(const std::string& topic, client::new_record record
 
 void local_topology::write(const std::string& topic, client::new_record record, const std::string& origin) {
   origin_ = origin;
-  enqueue(topic, std::move(record));
+  append_to(topic, std::move(record));
   deliver_pending();
 }
 
@@ -81,7 +81,7 @@ void local_topology::call(running_actor& actor, const outgoing_message& input, c
   } catch (const std::exception& thrown) {
     add_failure(input, thrown.what());
     if (!definition.dead_letter_topic.empty())
-      enqueue(definition.dead_letter_topic, worker::to_record(input));
+      append_to(definition.dead_letter_topic, worker::to_record(input));
   }
   for (const auto& topic : actor.outputs)
     for (auto& sent : actor.handler.sent(topic)) {

@@ -45,7 +45,7 @@ private:
     bool is_finished = false;
   };
 
-  void enqueue(const std::string& topic, client::new_record record);
+  void append_to(const std::string& topic, client::new_record record);
   void deliver_pending();
   void call(running_actor& actor, const outgoing_message& input, const std::function<void()>& step);
   bool has_unfinished_writer(const running_actor& reader) const;
