@@ -2,7 +2,7 @@
 
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/poll_timer.hpp"
-#include "runtime/worker/crash_mark.hpp"
+#include "runtime/worker/commit/crash_mark.hpp"
 
 #include <troupe/blocking.hpp>
 

@@ -2,14 +2,14 @@
 
 #include "actors/scheduler/deadline_timer.hpp"
 #include "actors/supervision/supervisor.hpp"
-#include "actors/worker/actor_request.hpp"
-#include "actors/worker/output_writer.hpp"
-#include "actors/worker/state_actor.hpp"
+#include "actors/worker/commit/output_writer.hpp"
+#include "actors/worker/instance/actor_request.hpp"
+#include "actors/worker/instance/state_actor.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/wire/error_code.hpp"
-#include "runtime/worker/homes.hpp"
-#include "runtime/worker/replies.hpp"
-#include "runtime/worker/requests.hpp"
+#include "runtime/worker/asks/replies.hpp"
+#include "runtime/worker/asks/requests.hpp"
+#include "runtime/worker/placement/homes.hpp"
 
 #include <spdlog/spdlog.h>
 

@@ -4,12 +4,12 @@
 #include "actors/application/entity_handle.hpp"
 #include "actors/application/guarded.hpp"
 #include "actors/application/registry_discovery.hpp"
-#include "actors/worker/call_state.hpp"
-#include "actors/worker/state_actor.hpp"
+#include "actors/worker/handler/call_state.hpp"
+#include "actors/worker/instance/state_actor.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
-#include "runtime/worker/state_order.hpp"
-#include "runtime/worker/state_read.hpp"
+#include "runtime/worker/asks/state_read.hpp"
+#include "runtime/worker/state/state_order.hpp"
 
 #include <troupe/blocking.hpp>
 #include <troupe/handler.hpp>

@@ -3,14 +3,14 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/bulk_records.hpp"
 #include "actors/application/letter_sender.hpp"
-#include "actors/worker/output_buffer.hpp"
+#include "actors/worker/commit/output_buffer.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/metadata/metadata_version.hpp"
 #include "runtime/wire/api_versions.hpp"
-#include "runtime/worker/crash_mark.hpp"
-#include "runtime/worker/replayed_letter.hpp"
-#include "runtime/worker/replies.hpp"
+#include "runtime/worker/asks/replies.hpp"
+#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/failures/replayed_letter.hpp"
 
 #include <troupe/task.hpp>
 

@@ -3,10 +3,10 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/poll_timer.hpp"
 #include "actors/application/committed_state.hpp"
-#include "actors/worker/actor_topics.hpp"
-#include "actors/worker/output_buffer.hpp"
-#include "runtime/worker/crash_mark.hpp"
-#include "runtime/worker/rescale_cuts.hpp"
+#include "actors/worker/commit/output_buffer.hpp"
+#include "actors/worker/placement/actor_topics.hpp"
+#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/intake/rescale_cuts.hpp"
 
 namespace troupe::command {
 

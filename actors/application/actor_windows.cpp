@@ -2,7 +2,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
-#include "runtime/worker/crash_mark.hpp"
+#include "runtime/worker/commit/crash_mark.hpp"
 
 namespace troupe::command {
 

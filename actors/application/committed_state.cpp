@@ -3,8 +3,8 @@
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/poll_timer.hpp"
 #include "runtime/metadata/actor_definition.hpp"
-#include "runtime/worker/changelog_mark.hpp"
-#include "runtime/worker/crash_mark.hpp"
+#include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/commit/crash_mark.hpp"
 
 #include <troupe/blocking.hpp>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/application/bulk_records.hpp"
-#include "runtime/worker/rescale_plan.hpp"
+#include "runtime/worker/placement/rescale_plan.hpp"
 
 namespace troupe::command {
 

@@ -1,6 +1,6 @@
 #include <troupe/entity_request.hpp>
 
-#include "actors/worker/caf_turn.hpp"
+#include "actors/worker/handler/caf_turn.hpp"
 
 namespace troupe {
 

@@ -2,11 +2,11 @@
 
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/application/bulk_records.hpp"
-#include "actors/worker/output_writer.hpp"
+#include "actors/worker/commit/output_writer.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/schema_client/record_filter.hpp"
 #include "runtime/security/crypto.hpp"
-#include "runtime/worker/replay_progress.hpp"
+#include "runtime/worker/failures/replay_progress.hpp"
 
 namespace troupe::command {
 

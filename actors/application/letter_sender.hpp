@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/application/actor_replay.hpp"
-#include "runtime/worker/crash_mark.hpp"
+#include "runtime/worker/commit/crash_mark.hpp"
 
 #include <troupe/record_batch.hpp>
 

@@ -2,8 +2,8 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/committed_state.hpp"
-#include "actors/worker/output_buffer.hpp"
-#include "runtime/worker/changelog_mark.hpp"
+#include "actors/worker/commit/output_buffer.hpp"
+#include "runtime/worker/commit/changelog_mark.hpp"
 
 namespace troupe::command {
 

@@ -1,7 +1,7 @@
 // Lists and cancels an actor's durable calls. Both read its changelog, so they also work if the actor does not run.
 #pragma once
 
-#include "runtime/worker/call_rows.hpp"
+#include "runtime/worker/calls/call_rows.hpp"
 
 #include <troupe/admin.hpp>
 

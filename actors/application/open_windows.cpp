@@ -1,9 +1,9 @@
 #include "actors/application/open_windows.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
-#include "runtime/worker/sized_text.hpp"
-#include "runtime/worker/state_read.hpp"
-#include "runtime/worker/window_table.hpp"
+#include "runtime/worker/asks/state_read.hpp"
+#include "runtime/worker/state/sized_text.hpp"
+#include "runtime/worker/time/window_table.hpp"
 
 namespace troupe::command {
 

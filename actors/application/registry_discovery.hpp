@@ -1,7 +1,7 @@
 // The schema registry that a cluster's brokers name.
 #pragma once
 
-#include "actors/worker/registry_link.hpp"
+#include "actors/worker/handler/registry_link.hpp"
 
 #include <troupe/cluster_access.hpp>
 

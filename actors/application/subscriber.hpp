@@ -1,7 +1,7 @@
 // The actor behind cluster::consume(): a consumer, one handler, and a producer for what the handler sends.
 #pragma once
 
-#include "runtime/worker/status_table.hpp"
+#include "runtime/worker/placement/status_table.hpp"
 
 #include <troupe/cluster.hpp>
 #include <troupe/cluster_access.hpp>

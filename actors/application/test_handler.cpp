@@ -1,9 +1,9 @@
 #include <troupe/test_handler.hpp>
 
-#include "actors/worker/stored_calls.hpp"
+#include "actors/worker/time/stored_calls.hpp"
 #include "runtime/base/strings.hpp"
-#include "runtime/worker/call_rows.hpp"
-#include "runtime/worker/replies.hpp"
+#include "runtime/worker/asks/replies.hpp"
+#include "runtime/worker/calls/call_rows.hpp"
 
 namespace troupe::testing {
 

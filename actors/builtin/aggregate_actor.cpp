@@ -1,9 +1,9 @@
 #include "actors/builtin/aggregate_actor.hpp"
 
+#include "runtime/worker/asks/state_read.hpp"
 #include "runtime/worker/sketch_store.hpp"
-#include "runtime/worker/state_read.hpp"
-#include "runtime/worker/stored_time.hpp"
-#include "runtime/worker/window_table.hpp"
+#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/window_table.hpp"
 
 namespace troupe::builtin {
 

@@ -2,7 +2,7 @@
 
 #include "runtime/base/strings.hpp"
 #include "runtime/schema/framing.hpp"
-#include "runtime/worker/replayed_letter.hpp"
+#include "runtime/worker/failures/replayed_letter.hpp"
 
 #include <troupe/application.hpp>
 #include <troupe/schema_codec.hpp>

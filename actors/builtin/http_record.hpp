@@ -2,7 +2,7 @@
 #pragma once
 
 #include "runtime/base/strings.hpp"
-#include "runtime/worker/sized_text.hpp"
+#include "runtime/worker/state/sized_text.hpp"
 
 #include <troupe/message.hpp>
 

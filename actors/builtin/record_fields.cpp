@@ -2,7 +2,7 @@
 
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
-#include "runtime/worker/replies.hpp"
+#include "runtime/worker/asks/replies.hpp"
 
 #include <troupe/schema_codec.hpp>
 

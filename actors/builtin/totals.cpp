@@ -3,7 +3,7 @@
 #include "actors/builtin/sketches.hpp"
 #include "runtime/base/input_file.hpp"
 #include "runtime/base/strings.hpp"
-#include "runtime/worker/sized_text.hpp"
+#include "runtime/worker/state/sized_text.hpp"
 
 #include <set>
 

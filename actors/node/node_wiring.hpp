@@ -6,7 +6,7 @@
 #include "actors/node/node_parts.hpp"
 #include "actors/peer/peer_settings.hpp"
 #include "actors/supervision/supervisor.hpp"
-#include "runtime/worker/report.hpp"
+#include "runtime/worker/placement/report.hpp"
 
 namespace troupe {
 

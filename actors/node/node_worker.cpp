@@ -4,11 +4,11 @@
 #include "actors/node/node_wiring.hpp"
 #include "actors/registry/gateway.hpp"
 #include "actors/remote/cluster_connection.hpp"
-#include "actors/worker/call_budget.hpp"
-#include "actors/worker/registry_link.hpp"
-#include "actors/worker/rocksdb_backends.hpp"
-#include "actors/worker/state_actor.hpp"
-#include "actors/worker/worker.hpp"
+#include "actors/worker/calls/call_budget.hpp"
+#include "actors/worker/handler/registry_link.hpp"
+#include "actors/worker/instance/state_actor.hpp"
+#include "actors/worker/placement/worker.hpp"
+#include "actors/worker/state/rocksdb_backends.hpp"
 
 namespace troupe {
 

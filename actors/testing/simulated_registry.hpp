@@ -1,7 +1,7 @@
 // The built-in schema registry's core, in memory and without actors, so that a handler can call it in virtual time.
 #pragma once
 
-#include "actors/worker/registry_link.hpp"
+#include "actors/worker/handler/registry_link.hpp"
 #include "runtime/registry/registry.hpp"
 
 namespace troupe::testing {

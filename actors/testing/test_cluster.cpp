@@ -9,7 +9,7 @@
 #include "config/topology.hpp"
 #include "runtime/base/check.hpp"
 #include "runtime/wire/alter_configs.hpp"
-#include "runtime/worker/simulated_backends.hpp"
+#include "runtime/worker/state/simulated_backends.hpp"
 
 #include <list>
 

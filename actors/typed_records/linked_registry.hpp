@@ -1,7 +1,7 @@
 // The client of the registry that a registry_link locates.
 #pragma once
 
-#include "actors/worker/registry_link.hpp"
+#include "actors/worker/handler/registry_link.hpp"
 #include "runtime/schema_client/schema_cache.hpp"
 
 namespace troupe::typed_records {

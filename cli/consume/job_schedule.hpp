@@ -6,7 +6,7 @@
 //             -> released               the job is at fault, or its time for this delivery is over
 #pragma once
 
-#include "runtime/worker/adaptive_window.hpp"
+#include "runtime/worker/calls/adaptive_window.hpp"
 
 #include <troupe/share_types.hpp>
 

@@ -3,7 +3,7 @@
 #include "cli/consume/job_pool.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
-#include "runtime/worker/replayed_letter.hpp"
+#include "runtime/worker/failures/replayed_letter.hpp"
 
 #include <troupe/share_consumer.hpp>
 

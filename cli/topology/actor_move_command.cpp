@@ -12,7 +12,7 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/actor_definition.hpp"
-#include "runtime/worker/crash_mark.hpp"
+#include "runtime/worker/commit/crash_mark.hpp"
 
 #include <ostream>
 

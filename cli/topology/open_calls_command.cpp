@@ -8,7 +8,7 @@
 #include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/text_table.hpp"
-#include "runtime/worker/call_ids.hpp"
+#include "runtime/worker/calls/call_ids.hpp"
 
 #include <ostream>
 

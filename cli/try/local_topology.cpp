@@ -1,7 +1,7 @@
 #include "cli/try/local_topology.hpp"
 
-#include "actors/worker/output_buffer.hpp"
-#include "runtime/worker/batch_cursor.hpp"
+#include "actors/worker/commit/output_buffer.hpp"
+#include "runtime/worker/intake/batch_cursor.hpp"
 
 namespace troupe::command {
 

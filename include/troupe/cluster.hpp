@@ -12,7 +12,7 @@
 
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/security/client_security.hpp"
-#include "runtime/worker/report.hpp"
+#include "runtime/worker/placement/report.hpp"
 
 #include <troupe/actor_calls.hpp>
 #include <troupe/consumer_options.hpp>

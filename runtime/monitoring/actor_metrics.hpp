@@ -3,7 +3,7 @@
 
 #include "runtime/metadata/image.hpp"
 #include "runtime/metrics/registry.hpp"
-#include "runtime/worker/report.hpp"
+#include "runtime/worker/placement/report.hpp"
 
 namespace troupe::monitoring {
 

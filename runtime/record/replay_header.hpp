@@ -1,4 +1,4 @@
-// The header of a dead letter that was sent back to its topic. See runtime/worker/replayed_letter.hpp.
+// The header of a dead letter that was sent back to its topic. See runtime/worker/failures/replayed_letter.hpp.
 #pragma once
 
 #include <string_view>

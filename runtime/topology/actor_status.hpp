@@ -2,7 +2,7 @@
 #pragma once
 
 #include "runtime/metadata/actor_definition.hpp"
-#include "runtime/worker/report.hpp"
+#include "runtime/worker/placement/report.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

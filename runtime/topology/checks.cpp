@@ -3,7 +3,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
-#include "runtime/worker/report.hpp"
+#include "runtime/worker/placement/report.hpp"
 
 #include <algorithm>
 

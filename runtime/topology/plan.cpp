@@ -5,7 +5,7 @@
 #include "runtime/topology/builtin_plan.hpp"
 #include "runtime/topology/checks.hpp"
 #include "runtime/topology/node_plan.hpp"
-#include "runtime/worker/report.hpp"
+#include "runtime/worker/placement/report.hpp"
 
 #include <algorithm>
 

@@ -14,7 +14,7 @@
 #include "runtime/wire/describe_configs.hpp"
 #include "runtime/wire/error_code.hpp"
 #include "runtime/wire/list_config_resources.hpp"
-#include "runtime/worker/report.hpp"
+#include "runtime/worker/placement/report.hpp"
 
 #include <algorithm>
 #include <array>

@@ -4,8 +4,8 @@
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/record/partitioner.hpp"
 #include "runtime/security/acl.hpp"
-#include "runtime/worker/report.hpp"
-#include "runtime/worker/state_read.hpp"
+#include "runtime/worker/asks/state_read.hpp"
+#include "runtime/worker/placement/report.hpp"
 
 #include <mutex>
 

@@ -2,7 +2,7 @@
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/restore/restore_steps.hpp"
-#include "runtime/worker/changelog_mark.hpp"
+#include "runtime/worker/commit/changelog_mark.hpp"
 
 namespace troupe::command {
 

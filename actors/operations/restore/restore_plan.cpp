@@ -6,8 +6,8 @@
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_name.hpp"
-#include "runtime/worker/changelog_mark.hpp"
-#include "runtime/worker/input_lanes.hpp"
+#include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/intake/input_lanes.hpp"
 
 namespace troupe::command {
 

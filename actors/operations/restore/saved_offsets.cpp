@@ -1,7 +1,7 @@
 #include "actors/operations/restore/saved_offsets.hpp"
 
 #include "runtime/record/record_view.hpp"
-#include "runtime/worker/changelog_mark.hpp"
+#include "runtime/worker/commit/changelog_mark.hpp"
 
 #include <set>
 

@@ -2,7 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/application/actor_windows.hpp"
-#include "runtime/worker/homes.hpp"
+#include "runtime/worker/placement/homes.hpp"
 #include "tests/integration/worker/meter.hpp"
 #include "tests/support/check_contains.hpp"
 

@@ -3,7 +3,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/actor_moves.hpp"
-#include "runtime/worker/homes.hpp"
+#include "runtime/worker/placement/homes.hpp"
 #include "tests/integration/worker/account.hpp"
 #include "tests/integration/worker/entity_types.hpp"
 #include "tests/integration/worker/shop.hpp"

@@ -2,7 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/application/actor_moves.hpp"
-#include "runtime/worker/homes.hpp"
+#include "runtime/worker/placement/homes.hpp"
 #include "tests/integration/worker/meter.hpp"
 
 #include <troupe/blocking.hpp>

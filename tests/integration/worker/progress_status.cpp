@@ -8,7 +8,7 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/metrics/text.hpp"
 #include "runtime/monitoring/actor_metrics.hpp"
-#include "runtime/worker/homes.hpp"
+#include "runtime/worker/placement/homes.hpp"
 #include "tests/integration/worker/shop.hpp"
 #include "tests/support/check_contains.hpp"
 

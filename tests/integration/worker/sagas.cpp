@@ -4,7 +4,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/actor_moves.hpp"
 #include "actors/application/actor_replay.hpp"
-#include "runtime/worker/homes.hpp"
+#include "runtime/worker/placement/homes.hpp"
 #include "tests/integration/worker/bank.hpp"
 #include "tests/integration/worker/shop.hpp"
 #include "tests/support/captured_log.hpp"

@@ -7,7 +7,7 @@
 #include "actors/application/actor_moves.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/random.hpp"
-#include "runtime/worker/homes.hpp"
+#include "runtime/worker/placement/homes.hpp"
 #include "tests/integration/worker/topology_model.hpp"
 #include "tests/support/seeds.hpp"
 

@@ -1,6 +1,6 @@
 #include "tests/simulation/cluster/member.hpp"
 
-#include "runtime/worker/simulated_backends.hpp"
+#include "runtime/worker/state/simulated_backends.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -4,7 +4,7 @@
 #include "actors/operations/restore/actor_state.hpp"
 #include "actors/operations/restore/source_choice.hpp"
 #include "runtime/metadata/id_gaps.hpp"
-#include "runtime/worker/changelog_mark.hpp"
+#include "runtime/worker/commit/changelog_mark.hpp"
 
 #include "caf/test/unit_test.hpp"
 

@@ -1,7 +1,7 @@
 #define CAF_SUITE adaptive_window
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/adaptive_window.hpp"
+#include "runtime/worker/calls/adaptive_window.hpp"
 
 #include <array>
 

@@ -2,10 +2,10 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/base/random.hpp"
-#include "runtime/worker/changelog_copy.hpp"
-#include "runtime/worker/placement.hpp"
-#include "runtime/worker/simulated_backends.hpp"
-#include "runtime/worker/stored_time.hpp"
+#include "runtime/worker/placement/placement.hpp"
+#include "runtime/worker/state/changelog_copy.hpp"
+#include "runtime/worker/state/simulated_backends.hpp"
+#include "runtime/worker/time/stored_time.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;

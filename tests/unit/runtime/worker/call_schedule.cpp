@@ -1,8 +1,8 @@
 #define CAF_SUITE call_schedule
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/call_ids.hpp"
-#include "runtime/worker/call_schedule.hpp"
+#include "runtime/worker/calls/call_ids.hpp"
+#include "runtime/worker/calls/call_schedule.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;

@@ -1,8 +1,8 @@
 #define CAF_SUITE crash_tracker
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/changelog_mark.hpp"
-#include "runtime/worker/crash_tracker.hpp"
+#include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/failures/crash_tracker.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;

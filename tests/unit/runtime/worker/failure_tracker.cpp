@@ -1,7 +1,7 @@
 #define CAF_SUITE failure_tracker
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/failure_tracker.hpp"
+#include "runtime/worker/failures/failure_tracker.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;

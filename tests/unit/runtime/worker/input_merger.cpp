@@ -1,7 +1,7 @@
 #define CAF_SUITE input_merger
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/input_merger.hpp"
+#include "runtime/worker/intake/input_merger.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;

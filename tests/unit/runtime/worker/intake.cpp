@@ -2,9 +2,9 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/base/random.hpp"
-#include "runtime/worker/crash_mark.hpp"
-#include "runtime/worker/homes.hpp"
-#include "runtime/worker/intake.hpp"
+#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/intake/intake.hpp"
+#include "runtime/worker/placement/homes.hpp"
 #include "tests/support/seeds.hpp"
 
 using namespace troupe;

@@ -1,7 +1,7 @@
 #define CAF_SUITE placement
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/placement.hpp"
+#include "runtime/worker/placement/placement.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 #define CAF_SUITE report
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/report.hpp"
+#include "runtime/worker/placement/report.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;

@@ -1,10 +1,10 @@
 #define CAF_SUITE rescale_plan
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/rescale_plan.hpp"
+#include "runtime/worker/placement/rescale_plan.hpp"
 
-#include "runtime/worker/homes.hpp"
-#include "runtime/worker/sized_text.hpp"
+#include "runtime/worker/placement/homes.hpp"
+#include "runtime/worker/state/sized_text.hpp"
 #include "tests/support/check_contains.hpp"
 
 using namespace troupe;

@@ -2,8 +2,8 @@
 #define CAF_SUITE service_model
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/call_ids.hpp"
-#include "runtime/worker/call_schedule.hpp"
+#include "runtime/worker/calls/call_ids.hpp"
+#include "runtime/worker/calls/call_schedule.hpp"
 
 #include <deque>
 

@@ -2,8 +2,8 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/base/random.hpp"
-#include "runtime/worker/changelog_mark.hpp"
-#include "runtime/worker/state_store.hpp"
+#include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/state/state_store.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;

@@ -1,8 +1,8 @@
 // Inputs and settings for the tests of the step machine.
 #pragma once
 
-#include "runtime/worker/queue_machine.hpp"
-#include "runtime/worker/stream_machine.hpp"
+#include "runtime/worker/instance/queue_machine.hpp"
+#include "runtime/worker/instance/stream_machine.hpp"
 
 namespace troupe::test {
 

@@ -2,7 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/base/random.hpp"
-#include "runtime/worker/stored_time.hpp"
+#include "runtime/worker/time/stored_time.hpp"
 
 #include <algorithm>
 

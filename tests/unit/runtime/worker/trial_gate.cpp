@@ -1,7 +1,7 @@
 #define CAF_SUITE trial_gate
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/trial_gate.hpp"
+#include "runtime/worker/failures/trial_gate.hpp"
 
 #include <array>
 

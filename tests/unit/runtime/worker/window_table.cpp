@@ -2,8 +2,8 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/base/random.hpp"
-#include "runtime/worker/stored_time.hpp"
-#include "runtime/worker/window_table.hpp"
+#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/window_table.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 #define CAF_SUITE work_list
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/work_list.hpp"
+#include "runtime/worker/instance/work_list.hpp"
 
 using namespace troupe;
 using client::acknowledge_type;

@@ -1,0 +1,44 @@
+// Gives up what a key has received, and recognizes it when a replay or a reset brings it again.
+#pragma once
+
+#include "actors/worker/handler/call_state.hpp"
+
+namespace troupe::worker {
+
+/// These run on the handler's thread. Without a dead-letter topic they only log a warning, and return false.
+bool give_up(call_state& state, const message& input, const failed_record& failure);
+bool give_up(call_state& state, const due_row& due, const failed_record& failure);
+
+/// The result of a call, as its key gets it. It refers to the row.
+outgoing_message result_record(const due_row& due);
+
+enum class arrival : std::uint8_t {
+  record,
+  ask,             ///< to any actor
+  reply_to,        ///< the ask of a Kafka client
+  failed_ask,      ///< its caller was told before a reset that it had no effect
+  replayed_record, ///< see replayed_letter.hpp
+  replayed_row,    ///< likewise, for a stored timer, window or result
+  surplus_replay,  ///< this actor has had the original
+};
+
+/// Thread-safe.
+arrival arrival_of(const call_state& state, const message& input);
+
+/// Whether the entity of a replayed letter was deleted after that letter was written.
+bool is_for_deleted_entity(call_state& state, const message& input);
+
+/// Counts the records that became dead letters without a failure of the handler.
+class undecodable_log {
+public:
+  void add(const message& input, const std::string& error);
+  /// Sets the warning of the step that ends, unless the last one is recent.
+  void report(call_state& state);
+
+private:
+  std::uint64_t count_ = 0;
+  std::string latest_;
+  std::int64_t quiet_until_ms_ = INT64_MIN;
+};
+
+} // namespace troupe::worker

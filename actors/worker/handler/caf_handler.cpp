@@ -1,0 +1,227 @@
+#include "actors/worker/handler/caf_handler.hpp"
+
+#include "actors/scheduler/actor_callback.hpp"
+#include "actors/scheduler/direct_request.hpp"
+#include "actors/scheduler/shared_element.hpp"
+#include "actors/worker/handler/registry_link.hpp"
+
+namespace troupe::worker {
+
+/// In the context of a caf::error, after its text.
+struct thrown_exception {
+  std::exception_ptr what;
+  bool ends_actor = false;
+};
+
+} // namespace troupe::worker
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::thrown_exception)
+
+namespace troupe {
+
+void pass_exceptions(caf::scheduled_actor* self) {
+  self->set_exception_handler([](caf::scheduled_actor*, std::exception_ptr& thrown) {
+    std::string text = "the handler threw an exception that is not a std::exception";
+    try {
+      std::rethrow_exception(thrown);
+    } catch (const std::exception& known) {
+      text = known.what();
+    } catch (...) {
+      thrown = std::make_exception_ptr(std::runtime_error{text});
+    }
+    return caf::make_error(caf::sec::runtime_error, text, worker::thrown_exception{thrown, true});
+  });
+}
+
+caf::error retry_error(const std::string& why, std::chrono::milliseconds delay) {
+  return caf::make_error(caf::sec::runtime_error, why,
+                         worker::thrown_exception{std::make_exception_ptr(retry_later{why, delay})});
+}
+
+caf::actor detail::wake_handler(caf::actor lazy) {
+  if (auto* scheduled = dynamic_cast<caf::scheduled_actor*>(caf::actor_cast<caf::abstract_actor*>(lazy))) {
+    pass_exceptions(scheduled);
+    caf::anon_send(lazy, caf::sys_atom_v, caf::get_atom_v, "info"); // CAF answers it without the behavior
+  }
+  return lazy;
+}
+
+} // namespace troupe
+
+namespace troupe::worker {
+
+namespace {
+
+constexpr std::size_t waiting_turns_max = 100'000;
+
+template <class... Types>
+void reply_with_any(const caf::message& response, context& in) {
+  ((response.match_elements<Types>() ? in.reply(response.get_as<Types>(0)) : void()), ...);
+}
+
+} // namespace
+
+caf_handler::caf_handler(host owner, call_state& state, std::function<caf::actor(caf::actor_system&)> spawn)
+    : host_(std::move(owner)), state_(state), spawn_(std::move(spawn)) {
+  host_.self->set_down_handler([this](const caf::down_msg& down) { on_down(down); });
+}
+
+caf_handler::~caf_handler() {
+  if (turn_)
+    turn_->fail(caf::sec::request_receiver_down);
+  host_.self->set_down_handler([](const caf::down_msg&) {});
+  host_.self->set_default_handler(caf::drop);
+  caf::anon_send_exit(actor_, caf::exit_reason::user_shutdown);
+  state_.progress.has_turn = false;
+}
+
+void caf_handler::spawn() {
+  actor_ = spawn_(host_.self->system());
+  if (!actor_)
+    throw std::logic_error{"the handler's factory returned a null actor"};
+  host_.self->monitor(actor_);
+  actor_->attach_functor([kept = contexts_] {});
+}
+
+void caf_handler::start(context& in) {
+  spawn();
+  is_starting_ = state_.settings.has_stores && state_.settings.definition.inputs.empty();
+  if (!is_starting_)
+    return;
+  accept_turns();
+  ask(caf::make_message(started{caf::actor{host_.self}}), in);
+}
+
+void caf_handler::accept_turns() {
+  host_.self->set_default_handler([this](caf::scheduled_actor* self, caf::message_view& sent) {
+    if (turns_.size() == waiting_turns_max)
+      idle_error_ = std::to_string(waiting_turns_max) + " turns are waiting: use request() and await each response";
+    else
+      turns_.push_back({sent.move_content_to_message(), self->current_message_id().is_request()
+                                                            ? self->make_response_promise()
+                                                            : caf::response_promise{}});
+    if (!state_.progress.has_turn.exchange(true))
+      host_.self->send(host_.processor, turn_wanted{});
+    return caf::result<caf::message>{caf::delegated<caf::message>{}};
+  });
+}
+
+bool caf_handler::take_turn(context& in) {
+  if (turns_.empty())
+    return false;
+  expected_ = "the message that it has sent to `turns`";
+  ask(turns_.front().content, in);
+  turn_done_ = std::move(turns_.front().done);
+  turns_.pop_front();
+  state_.progress.has_turn = !turns_.empty();
+  return true;
+}
+
+void caf_handler::expired(const timer& due, context& in) {
+  expected_ = "const troupe::timer&";
+  ask(caf::make_message(due), in);
+}
+
+void caf_handler::closed(const window& done, context& in) {
+  expected_ = "const troupe::window&";
+  ask(caf::make_message(done), in);
+}
+
+void caf_handler::ask(const caf::message& arguments, context& in) {
+  if (!actor_) // it has ended by throwing retry_later
+    spawn();
+  is_awaited_ = true;
+  refusals_before_ = schema_refusals();
+  pending_ = std::make_shared<bool>();
+  auto respond = [this, pending = std::weak_ptr{pending_}](const caf::error& outcome) {
+    if (!pending.expired())
+      on_response(outcome);
+  };
+  const actor_callback resume{host_.self, caf::behavior{[respond] { respond({}); }, respond}};
+  auto on_end = [resume, &progress = state_.progress](caf::message response) {
+    progress.is_between_turns = true;
+    resume.call(std::move(response));
+  };
+  turn_ = std::make_shared<caf_turn>(std::move(on_end), is_starting_);
+  auto& own = (*contexts_)[is_starting_ ? 0 : 1 + calls_++ % (contexts_->size() - 1)] = context{in, turn_};
+  turn_->set_argument(own);
+  state_.progress.is_between_turns = false;
+  request_directly(host_.self, actor_, with_shared_element(arguments, std::shared_ptr<context>{contexts_, &own}),
+                   [open = turn_](caf::message response) { open->respond(std::move(response)); });
+}
+
+void caf_handler::on_response(caf::error outcome) {
+  pending_ = nullptr;
+  is_awaited_ = false;
+  outcome_ = std::move(outcome);
+  const auto resume = host_.resume; // which may destroy this handler
+  resume();
+}
+
+void caf_handler::on_down(const caf::down_msg& down) {
+  if (down.source != actor_)
+    return;
+  const std::string exited = "the handler actor exited";
+  if (is_awaited_) {
+    const auto why = down.reason ? down.reason : caf::make_error(caf::sec::runtime_error, exited);
+    turn_->fail(why);
+    return on_response(why);
+  }
+  idle_error_ = down.reason ? host_.self->system().render(down.reason) : exited;
+  // There may be no further record to reveal it.
+  if (state_.settings.has_stores && (state_.settings.definition.inputs.empty() || state_.progress.has_late_use)) {
+    state_.progress.has_turn = true;
+    host_.self->send(host_.processor, turn_wanted{});
+  }
+}
+
+/// The current record is not to blame.
+void caf_handler::check_late_use() const {
+  if (state_.progress.has_late_use.exchange(false))
+    throw_instance_fault<std::logic_error>(state_.stores, std::string{late_use_error});
+}
+
+void caf_handler::check_alive() const {
+  check_late_use();
+  if (idle_error_)
+    throw std::runtime_error{*idle_error_};
+}
+
+/// A response that is not empty arrives as the context of unexpected_response.
+void caf_handler::finish_call(context& in) {
+  check_late_use();
+  const auto outcome = std::exchange(outcome_, {});
+  const auto expected = std::exchange(expected_, {});
+  if (std::exchange(is_starting_, false) && outcome == caf::sec::unexpected_message)
+    return;
+  if (outcome == caf::sec::unexpected_message && !expected.empty())
+    troupe::detail::reject_use(in,
+                               "the CAF actor has no handler for (" + std::string{expected} + ", troupe::context&)");
+  if (outcome && outcome != caf::sec::unexpected_response)
+    throw_failure(outcome);
+  if (outcome && troupe::detail::awaits_reply(in))
+    reply_with_any<std::string, std::int32_t, std::int64_t, std::uint32_t, std::uint64_t, double, bool>(
+        outcome.context(), in);
+  if (turn_done_.pending())
+    turn_done_.deliver(caf::unit);
+}
+
+void caf_handler::throw_failure(const caf::error& outcome) {
+  if (const auto& details = outcome.context(); details.match_elements<std::string, thrown_exception>()) {
+    const auto& thrown = details.get_as<thrown_exception>(1);
+    if (thrown.ends_actor)
+      caf::anon_send_exit(std::exchange(actor_, {}), caf::exit_reason::user_shutdown);
+    std::rethrow_exception(thrown.what);
+  }
+  const auto text = host_.self->system().render(outcome);
+  if (schema_refusals() != refusals_before_)
+    state_.stores.note_fault({text});
+  throw std::runtime_error{text};
+}
+
+std::uint64_t caf_handler::schema_refusals() const {
+  const auto& link = state_.settings.schemas.link;
+  return link ? link->refusals.load() : 0;
+}
+
+} // namespace troupe::worker

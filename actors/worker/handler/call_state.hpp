@@ -1,0 +1,215 @@
+// What lies behind a troupe::context. The handler's thread owns it during a step and the processor between steps; only
+// `progress` is shared. After a timeout it is left to the thread that did not return.
+#pragma once
+
+#include "actors/worker/commit/output_buffer.hpp"
+#include "actors/worker/placement/actor_directory.hpp"
+#include "runtime/base/clock.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/base/random.hpp"
+#include "runtime/metadata/actor_definition.hpp"
+#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/failures/failure_tracker.hpp"
+#include "runtime/worker/intake/batch_cursor.hpp"
+#include "runtime/worker/intake/shared_table.hpp"
+#include "runtime/worker/time/stored_time.hpp"
+
+#include <troupe/context.hpp>
+
+#include <algorithm>
+#include <atomic>
+#include <set>
+
+namespace troupe {
+struct cluster_access;
+class handler_type;
+} // namespace troupe
+
+namespace troupe::worker {
+
+constexpr std::size_t call_output_max_bytes = 64 * limits::mib;
+constexpr std::size_t timers_max = 100'000;
+constexpr std::chrono::milliseconds timer_delay_max = std::chrono::years{100};
+
+inline std::chrono::milliseconds bounded_delay(std::chrono::milliseconds delay) {
+  return std::clamp(delay, {}, timer_delay_max);
+}
+
+/// Fails the current call for a limit or a mistake in the definition, which never makes its record a dead letter.
+template <class Exception>
+[[noreturn]] void throw_instance_fault(state_store& stores, const std::string& why, bool is_store_full = false) {
+  stores.note_fault({why, {}, is_store_full});
+  throw Exception{why};
+}
+
+/// Throws std::length_error if a change of the stores has met a limit. An entry that is too large is the fault of
+/// its record, so that one key cannot block the others.
+template <class T>
+void require_stored(state_store& stores, const result<T>& stored) {
+  if (!stored && stored.error() == errc::too_large)
+    throw std::length_error{stored.error().detail};
+  if (!stored)
+    throw_instance_fault<std::length_error>(stores, stored.error().detail, stored.error() == errc::no_space);
+}
+
+class timer_queue {
+public:
+  /// A period of 0 makes it fire once.
+  context::timer_id add(std::int64_t due_ms, std::int64_t period_ms, context::timer_action action);
+  void cancel(context::timer_id id);
+  std::size_t size() const noexcept { return timers_.size(); }
+  std::optional<std::int64_t> next_due_ms() const;
+  std::optional<std::int64_t> last_due_ms() const;
+  /// Removes or reschedules the earliest timer that is due; null if there is none. Missed periods are skipped.
+  std::shared_ptr<context::timer_action> pop(std::int64_t now_ms);
+
+private:
+  struct timer {
+    std::int64_t due_ms;
+    std::int64_t period_ms;
+    std::shared_ptr<context::timer_action> action;
+  };
+
+  std::map<context::timer_id, timer> timers_;
+  std::set<std::pair<std::int64_t, context::timer_id>> schedule_;
+  context::timer_id last_id_ = 0;
+};
+
+/// What the ids of durable calls are made from: see runtime/worker/calls/call_ids.hpp.
+struct call_id_source : random_source {
+  using random_source::random_source;
+  using random_source::operator=;
+
+  std::uint64_t sequence = 0; ///< of the latest ordered call
+};
+
+using input_marks = std::map<client::named_partition, crash_mark>;
+
+struct call_settings {
+  metadata::actor_definition definition;
+  std::int32_t instance = 0;
+  const clock_port* clock = nullptr; ///< null: the system clock
+  bool has_stores = false;
+  bool commits_manually = false;
+  std::shared_ptr<const actor_directory> actors{}; ///< null outside a node
+  shared_tables tables{};
+  bool repartitions = false; ///< through the last of definition.inputs
+  troupe::detail::schema_access schemas{};
+  bool forwards = false; ///< the records of foreign keys, through the same topic
+  bool is_entity = false;
+  std::int32_t homes = 0; ///< the instances among which the keys are divided; 0: keys have no home
+  std::int64_t idempotency_ms = 0;
+  std::shared_ptr<const cluster_access> cluster{}; ///< null in a consumer
+  std::shared_ptr<const input_marks> marks{};      ///< as committed before the instance has started; null in a consumer
+  bool merges_forwarded = false;                   ///< the intake merges the records of all instances by time
+
+  bool has_repartition_topic() const noexcept { return repartitions || forwards; }
+};
+
+struct call_progress {
+  std::atomic<std::uint64_t> calls{0};
+  std::atomic<std::int64_t> record_offset{0};
+  std::atomic<std::uint64_t> timer{0};              ///< the due_row::id() of the current call, or 0
+  std::atomic<bool> is_ask{false};                  ///< the caller waits for a reply to the current record
+  std::atomic<std::size_t> slice{0};                ///< as handler_step::slice
+  std::atomic<bool> should_yield{false};            ///< ends the step after the current call
+  std::atomic<int> thread{0};                       ///< the kernel's id of the handler's own thread
+  std::atomic<std::int64_t> shared_watermark_ms{0}; ///< set by the instance
+  std::atomic<bool> are_others_idle{false};         ///< unused; kept for programs of 0.5.0
+  std::atomic<bool> has_turn{false};                ///< a source that is a CAF actor wants to be called
+  std::atomic<bool> is_between_turns{false};        ///< the handler is a CAF actor, and none of its calls is open
+  mutable std::atomic<bool> has_late_use{false};    ///< it has used a context or a store after its call
+  // A record that makes a durable call waits while this much is open. The task_runner sets both.
+  std::atomic<std::size_t> open_calls_max{SIZE_MAX};
+  std::atomic<std::size_t> open_calls_max_bytes{SIZE_MAX};
+};
+
+class call_state {
+public:
+  explicit call_state(call_settings given)
+      : settings(std::move(given)), stores(static_cast<std::size_t>(settings.definition.store_limit_bytes())) {}
+
+  const clock_port& clock() const;
+  std::int64_t monotonic_ms() const { return clock().monotonic_ns() / ns_per_ms; }
+  std::int64_t wall_ms() const { return clock().wall().value(); }
+
+  /// One of these ends each call.
+  void accept();
+  void roll_back();
+
+  /// "orders-3 offset 17"
+  std::string record_name() const;
+  /// For the log and the status. Only the first one of an instance's run counts.
+  void warn_once(std::string text);
+  /// Whether the watermark is behind progress.shared_watermark_ms, and has to follow it.
+  bool trails_shared_watermark();
+
+  struct typed_store {
+    std::string name;
+    const std::type_info* type;
+    std::shared_ptr<void> object;
+  };
+
+  const call_settings settings;
+  call_progress progress;
+  state_store stores;
+  stored_time times{stores};
+  std::vector<typed_store> typed_stores;
+  timer_queue timers;
+  output_buffer outputs;
+  client::offset_map tentative_commits;
+  client::offset_map manual_commits;
+  std::optional<client::acknowledge_type> verdict; ///< set while a queue worker handles a record
+  bool wants_stop = false;
+  bool is_migrating = false;
+  // Set while a record is handled.
+  const message* record = nullptr;
+  bool has_come_back = false; ///< it is of the repartition topic
+  std::optional<std::int64_t> record_time_ms;
+  std::optional<std::string_view> key; ///< also of a timer or window
+  std::string idempotent_key;          ///< in the table of requests; empty: none
+  std::string deferred;                ///< likewise, after reply_later()
+  std::int64_t awaited_until_ms = 0;
+  std::string reply;
+  bool has_replied = false;
+  bool has_new_replies = false;   ///< since the last step
+  std::uint64_t late_records = 0; ///< of accepted calls
+  std::uint64_t tentative_late_records = 0;
+  bool shares_watermark = false;  ///< the event times of all instances move it
+  std::int64_t input_time_ms = 0; ///< unused; kept for programs of 0.6.0
+  std::int64_t reset_at_ms = 0;
+  std::string warning; ///< since the last step
+  bool has_warned = false;
+  bool has_told = false;
+  // Which members the handler has.
+  bool takes_timers = false;
+  bool takes_windows = false;
+  std::shared_ptr<const handler_type> type; ///< null in a test_handler, where no task runs
+
+  // What the current call refers to, because that of a CAF actor outlasts the function that begins it.
+  message held_record;
+  due_row held_row;
+  bool deletes_entity = false;
+  std::shared_ptr<void> caller; ///< behind actor_calls
+
+  call_id_source call_ids{0};
+  /// The value of progress.calls when a handler last found no open durable call.
+  std::optional<std::uint64_t> first_caller;
+  std::vector<call_outcome> new_outcomes; ///< belongs to the instance, also during a step
+  std::vector<call_outcome> outcomes;     ///< to store in this step
+  /// Stored timers fire only if they were due by then. The progress_tracker moves it on.
+  std::int64_t timers_cleared_ms = INT64_MAX;
+  std::function<std::int64_t()> clear_timers; ///< unused; kept for programs of 0.5.0
+
+  std::optional<std::string> problem; ///< as reported since the last step
+  std::int64_t reached_ms = 0;        ///< by context::report_progress(); 0: the handler reports none
+  std::int64_t tentative_reached_ms = 0;
+  std::map<std::string, std::int64_t> window_floors; ///< what window_table::apply_grace() has returned, by name
+  bool has_rounds = false; ///< a progress_tracker moves the watermark to the times that were held back
+  bool has_record_events = false;
+
+private:
+  void end_call();
+};
+
+} // namespace troupe::worker

@@ -1,0 +1,508 @@
+#include "actors/worker/handler/handler_host.hpp"
+
+#include "actors/scheduler/actor_status.hpp"
+#include "actors/scheduler/blocking_pool.hpp"
+#include "actors/worker/handler/caf_handler.hpp"
+#include "actors/worker/handler/step_records.hpp"
+#include "actors/worker/instance/state_actor.hpp"
+#include "actors/worker/intake/repartition.hpp"
+#include "actors/worker/time/stored_calls.hpp"
+#include "runtime/base/text.hpp"
+#include "runtime/worker/state/state_version.hpp"
+
+#include <troupe/blocking.hpp>
+
+#include <spdlog/spdlog.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
+namespace troupe::worker {
+
+namespace {
+
+/// A step ends once it has produced this much, so that back-pressure applies.
+constexpr std::size_t step_output_bytes = 512 * limits::kib;
+constexpr int step_timers_max = 1'000;
+/// A process gives this many handlers a thread of their own, whether they ask for it or not. The others share the pool.
+constexpr int own_threads_max = 32;
+
+std::atomic<int> handlers_with_own_thread{0};
+
+void announce_crash(const caf::actor& processor, handler_crashed crash) {
+  auto where = crash.input ? "at " + crash.input->to_string() + " offset " + std::to_string(crash.record_offset)
+                           : "outside a record";
+  const auto& calls = crash.of->settings;
+  auto signal = crash.report->signal;
+  caf::anon_send(processor, std::move(crash));
+  spdlog::error("actor {}: instance {} crashed the process with signal {} {}", calls.definition.name, calls.instance,
+                signal, where);
+}
+
+class handler_host {
+public:
+  static constexpr const char* name = "actor_handler";
+
+  handler_host(caf::event_based_actor* self, handler_host_settings settings)
+      : self_(self), settings_(std::move(settings)), state_(*settings_.state), context_(settings_.state) {}
+  ~handler_host() {
+    if (auto guard = guard_thread(); handler_)
+      destroy_handler();
+    handlers_with_own_thread -= is_detached_;
+  }
+
+  caf::behavior start() {
+    if (is_detached_)
+      ::prctl(PR_SET_NAME, name);
+    return {[this](handler_step& step) {
+      step_ = std::move(step);
+      state_.progress.is_ask = false;
+      resume();
+    }};
+  }
+
+private:
+  std::optional<crash_guard> guard_thread() {
+    if (!settings_.has_own_thread)
+      return std::nullopt;
+    return std::optional<crash_guard>{std::in_place, [this](const crash_report& report) { on_crash(report); }};
+  }
+
+  void resume() {
+    auto guard = guard_thread();
+    state_.progress.thread = guard ? ::gettid() : 0;
+    try {
+      run_or_refuse();
+    } catch (const retry_later& thrown) {
+      on_retry(thrown);
+    } catch (const decode_error& thrown) {
+      on_undecodable(thrown);
+    } catch (const std::exception& thrown) {
+      on_failure({.error = thrown.what()});
+    } catch (...) {
+      on_failure({.error = "the handler threw an exception that is not a std::exception"});
+    }
+    state_.progress.thread = 0;
+    if (awaits_actor())
+      return;
+    stored_.end_step();
+    undecodable_.report(state_);
+    self_->send(settings_.processor, std::exchange(step_, {}));
+  }
+
+  /// On another thread, while this one waits in its signal handler.
+  void on_crash(const crash_report& report) {
+    handler_crashed crash{.of = &state_, .report = report, .timer = state_.progress.timer};
+    if (step_.cursor && !step_.cursor->is_at_end() && !step_.failure && state_.progress.timer == 0) {
+      crash.input = step_.cursor->input();
+      crash.record_offset = step_.cursor->position().next.value();
+    }
+    announce_crash(settings_.processor, std::move(crash));
+  }
+
+  prepare_pool::callee as_callee() const {
+    return {
+        handler_,
+        [processor = settings_.processor, state = settings_.state](const message& input, const crash_report& report) {
+          const client::named_partition from{std::string{input.topic()}, partition_id{input.partition()}};
+          announce_crash(processor, {state.get(), from, input.offset(), report, true});
+        },
+        [state = settings_.state](const message& input) { return as_handled(*state, input); },
+        [state = settings_.state](const message& input) { return request_row_of(state->settings, input); }};
+  }
+
+  void run_or_refuse() {
+    try {
+      run_step();
+    } catch (const request_refused& thrown) {
+      state_.roll_back();
+      state_.warn_once(std::string{"an ask was refused: "} + thrown.what());
+      fail_ask(step_.cursor->current(), thrown.what());
+      record_handled();
+    }
+  }
+
+  void run_step() {
+    using enum handler_step::kind;
+    if (const auto end = std::exchange(on_response_, nullptr)) {
+      actor_->finish_call(context_);
+      (this->*end)();
+      if (step_.what == start || should_yield())
+        return;
+    }
+    if (actor_ != nullptr && step_.what != stop)
+      actor_->check_alive();
+    switch (step_.what) {
+    case start:
+      return call([this] { create_handler(); });
+    case assignment:
+      return tell_assignment();
+    case records:
+      return handle_records();
+    case times:
+      return read_times(state_, step_, *handler_);
+    case timers:
+      return fire_timers();
+    case flush:
+      return call([this] { handler_->flush(context_); });
+    case stop:
+      tell_assignment();
+      return destroy_handler();
+    }
+  }
+
+  void count_call() {
+    auto& calls = state_.progress.calls;
+    calls.store(calls.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed); // one writer, so no lock prefix
+  }
+
+  template <class F>
+  void call(const F& user_code) {
+    stored_.expire();
+    user_code();
+    end_call(&handler_host::accept_call);
+  }
+
+  bool awaits_actor() const { return actor_ != nullptr && actor_->is_awaited(); }
+
+  /// False if the call goes on in a CAF actor. The step then resumes with its response.
+  bool end_call(void (handler_host::*end)()) {
+    if (awaits_actor())
+      on_response_ = end;
+    else
+      (this->*end)();
+    return on_response_ == nullptr;
+  }
+
+  void accept_call() {
+    if (state_.progress.timer != 0 && !stored_.end_row())
+      return count_call();
+    step_.dropped_late_records += state_.times.call.dropped_late_records;
+    state_.accept();
+    count_call();
+  }
+
+  bool should_yield() const {
+    return state_.wants_stop || state_.stores.needs_commit() || state_.outputs.size_bytes() >= step_output_bytes
+           || step_.given_up_timer != 0 || state_.progress.should_yield.load(std::memory_order_relaxed);
+  }
+
+  void create_handler() {
+    handler_ = settings_.type.create();
+    if (const auto* spawning = dynamic_cast<troupe::detail::spawning_handler*>(handler_.get())) {
+      const auto adapter = std::make_shared<caf_handler>(
+          caf_handler::host{self_, settings_.processor, [this] { resume(); }}, state_, spawning->spawn);
+      actor_ = adapter.get();
+      handler_ = adapter;
+    }
+    step_.has_flush = handler_->has_flush();
+    stored_.adopt(*handler_);
+    migrate();
+    handler_->start(context_);
+    if (settings_.prepared)
+      settings_.prepared->attach(as_callee());
+  }
+
+  /// A call of its own, so that a start() that fails does not repeat it.
+  void migrate() {
+    const auto version = settings_.type.traits().version;
+    if (version == 1 || !state_.settings.has_stores)
+      return;
+    const auto from = state_version(state_.stores, version).value(); // the instance has checked it
+    if (from == version)
+      return;
+    const auto has_state = state_.stores.size_bytes() > 0;
+    migration_ = "from version " + std::to_string(from) + " to " + std::to_string(version);
+    if (auto stored = set_state_version(state_.stores, version); !stored)
+      throw std::length_error{stored.error().detail};
+    state_.is_migrating = true;
+    if (has_state)
+      handler_->migrate(from, context_);
+    accept_call();
+    if (auto done = std::exchange(migration_, {}); has_state)
+      spdlog::info("actor {}: instance {}: migrated the state {}", context_.name(), context_.instance(), done);
+  }
+
+  void destroy_handler() {
+    if (settings_.prepared) {
+      count_call(); // the wait is not part of the call that has failed
+      settings_.prepared->detach(handler_.get(),
+                                 std::chrono::milliseconds{state_.settings.definition.handler_timeout_ms / 2});
+    }
+    if (!awaits_actor())
+      state_.timers = {}; // they may refer to the handler
+    actor_ = nullptr;
+    handler_.reset();
+  }
+
+  /// Only what a key receives can wait. Elsewhere the handler is replaced, which backs off too.
+  void on_retry(const retry_later& thrown) {
+    if (state_.progress.timer != 0)
+      return stored_.postpone(thrown, step_);
+    if (!step_.cursor)
+      return on_failure({.error = thrown.what(), .is_instance_fault = true});
+    step_.retry = {thrown.what(), thrown.delay().count()};
+    state_.roll_back();
+  }
+
+  /// A message waits for a program that knows its type, if another node has one or has stored it as a result.
+  void on_undecodable(const decode_error& thrown) {
+    const auto& calls = state_.settings;
+    const auto type = state_.record != nullptr ? current_record().header(type_header) : std::nullopt;
+    step_.needs_newer_node =
+        type && !settings_.type.traits().takes(*type) && calls.actors
+        && (!step_.cursor
+            || calls.actors->is_known_elsewhere(calls.definition.type, *type, client::monotonic_ms(self_->system())));
+    if (step_.needs_newer_node)
+      on_retry(
+          retry_later{"this node's program does not know the message type '" + printable(type.value_or("")) + "'"});
+    else
+      on_failure({.error = thrown.what(), .is_undecodable = true});
+  }
+
+  const message& current_record() { return step_.cursor ? step_.cursor->current() : state_.held_record; }
+
+  void on_failure(handler_failure failure) {
+    failure.timer = state_.progress.timer;
+    if (step_.cursor && !step_.cursor->is_at_end() && (actor_ == nullptr || !actor_->has_ended_idle())
+        && failure.timer == 0) {
+      failure.is_ask = is_or_was_ask(state_, as_input(state_.settings, current_record()));
+      failure.input = step_.cursor->input();
+      failure.record_offset = step_.cursor->position().next.value();
+    }
+    // A handler that got past unreadable state, and then cannot decode its record, has a bad record.
+    if (const auto& fault = state_.stores.fault();
+        fault && (!failure.is_undecodable || failure.error == fault->error)) {
+      failure.error = fault->context + fault->error;
+      failure.is_instance_fault = true;
+      failure.is_undecodable = false;
+      if (fault->is_store_full)
+        failure.full_at_bytes = 0;
+    }
+    if (!migration_.empty())
+      failure.error = "cannot migrate the state " + migration_ + ": " + failure.error;
+    step_.failure = std::move(failure);
+    destroy_handler();
+    state_.roll_back();
+    if (step_.failure->full_at_bytes)
+      step_.failure->full_at_bytes = state_.stores.size_bytes();
+  }
+
+  void tell_assignment() {
+    for (const auto& one : told_)
+      if (!step_.partitions.contains(one))
+        call([&] { handler_->revoked(one.topic, one.partition.value()); });
+    for (const auto& one : step_.partitions)
+      if (!told_.contains(one))
+        call([&] {
+          if (auto first = handler_->assigned(one.topic, one.partition.value()))
+            step_.starts[one] = offset{*first};
+        });
+    told_ = step_.partitions;
+  }
+
+  void fire_timers() {
+    // A failure of a type with flush() discards all that is uncommitted, which must not run a task again.
+    if (stored_.store_outcomes() && handler_->has_flush()) {
+      step_.needs_commit = true;
+      return;
+    }
+    auto now_ms = state_.monotonic_ms();
+    for (int fired = 0; fired == 0 || (fired < step_timers_max && !should_yield()); ++fired) {
+      auto action = state_.timers.pop(now_ms);
+      if (action)
+        call([&] { (*action)(context_); });
+      const auto has_called = stored_.fire_next(step_) || (actor_ != nullptr && actor_->take_turn(context_));
+      if (has_called ? !end_call(&handler_host::accept_call) : !action)
+        return;
+    }
+  }
+
+  void handle_records() {
+    step_.cursor->use_schemas(state_.settings.schemas);
+    while ((step_.handled == 0 || !should_yield()) && find_record(state_, step_)) {
+      const auto& input = step_.cursor->current();
+      if (step_.handled == step_.records_max || input.offset() >= step_.end_offset)
+        return;
+      state_.progress.record_offset.store(input.offset(), std::memory_order_relaxed);
+      arrival_ = arrival_of(state_, input);
+      if (auto dead = step_.dead_letters.find(input.offset()); dead != step_.dead_letters.end())
+        return send_dead_letter(input, dead->second);
+      if (arrival_ == arrival::failed_ask)
+        stored_.fail_record(input, "an ask at this offset has failed before");
+      if (arrival_ == arrival::failed_ask || arrival_ == arrival::surplus_replay)
+        record_handled();
+      else if (!route_or_give_up(input))
+        return;
+    }
+  }
+
+  /// A record that leaves the handler intact costs neither a restart nor a commit.
+  bool route_or_give_up(const message& input) {
+    try {
+      return route(input);
+    } catch (const decode_error& thrown) {
+      const auto& actor = state_.settings.definition;
+      const auto& traits = settings_.type.traits();
+      const auto type = input.header(type_header);
+      const auto is_intact =
+          traits.survives_bad_records || dynamic_cast<const troupe::detail::undecodable_message*>(&thrown) != nullptr;
+      if (!is_intact || actor.dead_letter_topic.empty() || actor.is_queue() || actor_ != nullptr || settings_.prepared
+          || state_.progress.timer != 0 || state_.stores.fault() || arrival_ == arrival::ask
+          || (type && !traits.takes(*type)))
+        throw;
+      state_.roll_back();
+      const failed_record failure{1, handler_failure{thrown.what()}.to_string()};
+      undecodable_.add(input, failure.error);
+      send_dead_letter(input, failure);
+      ++step_.undecodable;
+      return true;
+    }
+  }
+
+  /// Handles the record, or a timer that comes before it. False if the step must end or wait.
+  bool take(const message& input) {
+    if ((arrival_ == arrival::replayed_record || arrival_ == arrival::replayed_row)
+        && is_for_deleted_entity(state_, input)) {
+      context_.warn("dropping a replayed dead letter of the deleted entity '" + std::string{input.key()} + "'");
+      return end_call(&handler_host::record_handled);
+    }
+    if (arrival_ == arrival::replayed_row) {
+      note_origin(state_, step_);
+      stored_.fire_replayed(input);
+      return end_call(&handler_host::record_handled);
+    }
+    const auto time_ms = stored_.observe(input, arrival_);
+    if (stored_.fire_next(step_) || stored_.fire_before(input, time_ms, step_))
+      return end_call(&handler_host::accept_call) && !should_yield();
+    if (actor_ != nullptr)
+      state_.held_record = input;
+    note_origin(state_, step_);
+    const auto kind = stored_.begin_record(actor_ != nullptr ? state_.held_record : input, time_ms);
+    if (kind == request_kind::conflicting) {
+      send_dead_letter(step_.cursor->current(), {1, conflict_error(input)});
+      return false;
+    }
+    if (kind == request_kind::fresh && !await_prepared())
+      return false;
+    if (kind == request_kind::fresh)
+      handle(input);
+    return end_call(&handler_host::record_handled);
+  }
+
+  /// False if the step yields instead, so that a slow prepare() holds up no commit, read or timer.
+  bool await_prepared() {
+    auto is_known = [this](const std::string& row) { return state_.stores.table(request_table).find(row) != nullptr; };
+    const auto* yields = step_.records_max == UINT64_MAX ? &state_.progress.should_yield : nullptr;
+    step_.awaits_prepare = settings_.prepared && !settings_.prepared->await(current_record(), is_known, yields);
+    if (step_.awaits_prepare) {
+      state_.roll_back();
+      state_.progress.is_ask = ask_id(state_, current_record()).has_value(); // for a timeout
+    }
+    return !step_.awaits_prepare;
+  }
+
+  /// As take(), unless the record belongs to another instance.
+  bool route(const message& input) {
+    const auto& settings = state_.settings;
+    const auto is_astray = input.has_key() && is_foreign(settings, input.key());
+    if (!settings.has_repartition_topic()) {
+      if (is_astray)
+        state_.warn_once("a producer has put a key into another partition than Kafka's Java client would, so asks and "
+                         "reads miss its state: run `troupe actor rescale "
+                         + context_.name() + "`");
+      return take(input);
+    }
+    state_.has_come_back = is_repartitioned(settings, input);
+    const auto needs_key = arrival_ != arrival::replayed_row && must_repartition(settings, input)
+                           && !stays_without_key(settings_.type.traits(), input);
+    const auto due_ms = state_.has_come_back ? forwarded_timer(settings, input) : std::nullopt;
+    if (settings.forwards && state_.has_come_back && !due_ms
+        && !is_forwarded(input)) // it would be deleted once handled
+      troupe::detail::reject_use(context_, "topic '" + std::string{input.topic()}
+                                               + "' has a record that the actor did not "
+                                                 "write: that name is reserved for it");
+    if (needs_key || is_astray || (state_.has_come_back && !due_ms))
+      share_watermark(state_);
+    if (!needs_key && !is_astray && !due_ms)
+      return state_.has_come_back ? take(as_input(settings, input)) : take(input);
+    note_origin(state_, step_);
+    if (due_ms) {
+      stored_.expire();
+      stored_.call_expired({input.key()}, *due_ms);
+    } else {
+      state_.progress.is_ask.store(arrival_ == arrival::ask && ask_id(state_, input), std::memory_order_relaxed);
+      new_key_ = needs_key ? handler_->key_of(input) : std::string{input.key()};
+      const auto is_excluded = needs_key && new_key_ == troupe::detail::excluded_key;
+      if (needs_key && !is_excluded && settings_.type.traits().ignores_order && !is_foreign(settings, new_key_))
+        return take(batch_cursor::with_key(input, new_key_));
+      stored_.observe_forwarded(input, arrival_);
+      if (is_excluded)
+        return end_call(&handler_host::record_handled);
+      repartition(state_, input,
+                  {new_key_, needs_key ? handler_->forwarded_value(input) : std::nullopt, !step_.is_forwarding});
+    }
+    record_handled();
+    ++step_.repartitioned;
+    return true;
+  }
+
+  void handle(const message& input) {
+    if (settings_.type.traits().concurrency == 0)
+      return handler_->handle(input, context_);
+    auto prepared = settings_.prepared ? settings_.prepared->take(step_.cursor->current()) : handler_->prepare(input);
+    handler_->handle_prepared(input, prepared.get(), context_);
+  }
+
+  void record_handled() {
+    if (stored_.defers_deletion())
+      return count_call();
+    stored_.end_record(arrival_);
+    step_.has_passed_ask |= (arrival_ == arrival::ask || arrival_ == arrival::failed_ask) && !step_.failed_ask;
+    step_.cursor->advance();
+    accept_call();
+    ++step_.handled;
+  }
+
+  /// Does nothing for any other record. The step must end with it.
+  void fail_ask(const message& input, std::string_view why) {
+    stored_.fail_record(input, why);
+    if (is_or_was_ask(state_, input))
+      step_.failed_ask = input.offset();
+  }
+
+  void send_dead_letter(const message& input, const failed_record& failure) {
+    fail_ask(input, failure.error);
+    const auto is_kept = give_up(state_, input, failure);
+    record_handled();
+    step_.dead_lettered += is_kept ? 1U : 0U;
+  }
+
+  caf::event_based_actor* self_;
+  handler_host_settings settings_;
+  call_state& state_;
+  context context_;
+  stored_calls stored_{state_, context_, [this] { return next_record_time_ms(state_, step_, *handler_); }};
+  undecodable_log undecodable_;
+  std::string new_key_; ///< of the record at the cursor
+  std::shared_ptr<troupe::detail::any_handler> handler_;
+  handler_step step_;
+  arrival arrival_ = arrival::record; ///< of the record at the cursor
+  client::partition_set told_;
+  caf_handler* actor_ = nullptr; ///< `handler_`, if that is a CAF actor
+  void (handler_host::*on_response_)() = nullptr;
+  std::string migration_; ///< while one runs
+  const bool is_detached_ = has_own_thread(self_);
+};
+
+} // namespace
+
+caf::actor spawn_handler_host(caf::actor_system& system, handler_host_settings settings) {
+  if (!settings.has_own_thread)
+    return spawn_state<handler_host>(system, std::move(settings));
+  if (!settings.type.traits().needs_own_thread && handlers_with_own_thread >= own_threads_max)
+    return spawn_state_to_block<handler_host>(system, true, std::move(settings));
+  ++handlers_with_own_thread;
+  return spawn_state<handler_host, caf::detached>(system, std::move(settings));
+}
+
+} // namespace troupe::worker

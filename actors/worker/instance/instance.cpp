@@ -1,0 +1,494 @@
+#include "actors/worker/instance/instance.hpp"
+
+#include "actors/supervision/tree.hpp"
+#include "actors/worker/asks/instance_reads.hpp"
+#include "actors/worker/calls/task_runner.hpp"
+#include "actors/worker/handler/caf_handler.hpp"
+#include "actors/worker/instance/instance_setup.hpp"
+#include "actors/worker/instance/state_actor.hpp"
+#include "actors/worker/intake/repartition.hpp"
+#include "actors/worker/intake/rescale_gate.hpp"
+#include "actors/worker/time/progress_tracker.hpp"
+#include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/commit/instance_offsets.hpp"
+#include "runtime/worker/placement/homes.hpp"
+#include "runtime/worker/state/state_version.hpp"
+
+#include <troupe/transactional_producer.hpp>
+
+#include <spdlog/spdlog.h>
+
+namespace troupe::worker {
+
+namespace {
+
+constexpr std::int64_t transaction_margin_ms = 15'000;
+constexpr std::int64_t transaction_timeout_max_ms = 900'000; // the default of transaction.max.timeout.ms
+constexpr std::int64_t abort_timeout_ms = 2'000;
+constexpr std::chrono::seconds restore_stall_time{30};
+constexpr std::chrono::milliseconds commit_retry_time{20};
+/// An idle instance notes this often that its local state is complete.
+constexpr std::chrono::minutes local_state_interval{1};
+
+class actor_instance final : processor_owner {
+public:
+  static constexpr const char* name = "actor_instance";
+
+  actor_instance(caf::event_based_actor* self, instance_settings settings)
+      : self_(self), settings_(std::move(settings)),
+        actor_(*settings_.actor), changelog_{metadata::changelog_topic(actor_.definition.name),
+                                             partition_id{settings_.number}},
+        children_(self, name), writer_(self),
+        processor_(self, children_, writer_, *this,
+                   instance_processor_settings(settings_, progress_, marks_, intake_)) {}
+
+  caf::behavior start() {
+    children_.log_to(actor_.log);
+    self_->set_down_handler([this](const caf::down_msg& down) { children_.on_down(down); });
+    self_->set_exit_handler([this](const caf::exit_msg& exit) {
+      if (std::ranges::find(readers_, exit.source) == readers_.end()) // a consumer that ends sends one to its handler
+        self_->quit(exit.reason);
+    });
+    settings_.history->status->set_state(instance_state::starting);
+    fence();
+    return {
+        [this](client::handed_batch& batch) { on_batch(batch); },
+        [this](const client::partition_notice& notice) { on_notice(notice); },
+        [this](const client::delivery_report& report) { on_report(report); },
+        [this](handler_step& step) { on_step(step); },
+        [this](const task_end& end) { tasks_.ended(end); },
+        [this](turn_wanted) { processor_.advance(); },
+        [this](const handler_crashed& crash) { processor_.on_crash(crash); },
+        [this](const identity_changed& change) { settings_.identity = change.identity; },
+        [this](state_read& asked) { on_read(std::move(asked.read)); },
+        [this](const survey_ptr& survey) { progress_.add(*survey); },
+        [this](drain_calls) { drain(caf::actor_cast<caf::actor>(self_->current_sender())); },
+        [this](freeze_input) { freeze(); },
+        [this](finish_work) { finish(); },
+    };
+  }
+
+private:
+  template <class Response, class Handle, class Request, class Then>
+  void ask(const Handle& to, Request request, Then then) {
+    // A client that terminates is handled by its supervisor.
+    self_->request(to, caf::infinite, std::move(request))
+        .then([then](Response& response) { then(response); }, [](const caf::error&) {});
+  }
+
+  /// Terminates the instance if `what` is an error.
+  bool failed(std::string_view action, const error& what) {
+    if (what != errc::none)
+      quit("cannot " + std::string{action} + ": " + what.message());
+    return what != errc::none;
+  }
+
+  // --- starting ---
+
+  void fence() {
+    if (!actor_.has_changelog() && !actor_.is_exactly_once())
+      return fetch_commit();
+    const auto& definition = actor_.definition;
+    auto timeout_ms = transaction_margin_ms;
+    if (actor_.is_exactly_once() || actor_.forwards) // the transaction is open while the handler runs
+      timeout_ms += definition.handler_timeout_ms + definition.commit_interval_ms;
+    auto producer = client::spawn_transactional_producer(
+        self_->system(), *actor_.cluster, processor_producer_options(),
+        {definition.name + "-" + std::to_string(settings_.number), std::min(timeout_ms, transaction_timeout_max_ms)});
+    if (!producer)
+      return quit(producer.error().message());
+    transactions_ = *producer;
+    auto abort = [](const caf::actor& to) { caf::anon_send(to, client::close_producer{abort_timeout_ms}); };
+    transactions_id_ = children_.add(supervision::tree::actor_client, {.stop = abort}, supervision::untyped(*producer));
+    ask<client::transaction_result>(transactions_, client::init_transactions{}, [this](const auto& outcome) {
+      if (!failed("initialize transactions", outcome.what))
+        fetch_commit();
+    });
+  }
+
+  void fetch_commit() {
+    ask<client::committed_fetched>(settings_.member, client::fetch_committed{settings_.partitions},
+                                   [this](auto& found) {
+                                     if (!failed("fetch the committed offsets", found.what))
+                                       on_commit_fetched(std::move(found.offsets));
+                                   });
+  }
+
+  void on_commit_fetched(client::offset_map found) {
+    has_commit_ = !found.empty();
+    offsets_.load(std::move(found), settings_.partitions);
+    auto commit = offsets_.positions();
+    for (const auto& input : intake_ ? settings_.partitions : client::partition_set{})
+      intake_->partition(input).resume(commit.at(input));
+    rescale_.load(commit);
+    auto is_first = !std::exchange(settings_.history->has_loaded_crashes, true); // else this process has survived
+    for (const auto& [input, position] : commit) {
+      const auto mark = parse_crash_mark(position.metadata);
+      processor_.note_reset(mark.reset);
+      if (mark.answered > position.next.value() || !mark.former_names.empty()) // else no record ahead needs it
+        marks_->emplace(input, mark);
+      if (is_first)
+        processor_.crashes().load(input, position);
+    }
+    if (!actor_.has_changelog())
+      return start_processing();
+    if (has_lost_changelog(settings_.changelog, commit))
+      return fail_without_state();
+    if (!has_commit_ && actor_.definition.inputs.empty() && !actor_.type.is_stateless()
+        && !settings_.deleted_changelog.is_zero()) {
+      // Its commit was deleted with the changelog. The new one makes the loss outlive this process.
+      commit.begin()->second.metadata = changelog_mark(settings_.deleted_changelog, offset{1});
+      return ask<client::offsets_committed>(settings_.member, client::commit_offsets{commit},
+                                            [this](const auto& outcome) {
+                                              if (!failed("commit", outcome.what))
+                                                fail_without_state();
+                                            });
+    }
+    changelog_end_ = marked_changelog_end(settings_.changelog, commit);
+    settings_.history->status->set_state(instance_state::restoring);
+    auto from = restorer_.open(settings_.standby.get());
+    if (!from)
+      return fail_in_state(from.error());
+    restore_reader_ = read({*from});
+    watch_restore();
+  }
+
+  std::string reset_hint() const {
+    return "`troupe actor reset " + actor_.definition.name + "` starts again with empty stores";
+  }
+
+  void show_state_lost(bool is_lost) {
+    settings_.history->status->update([is_lost](instance_status& status) { status.is_state_lost = is_lost; });
+  }
+
+  void fail_without_state() {
+    auto why = "the state is lost: topic '" + changelog_.topic + "' was deleted; " + reset_hint();
+    show_state_lost(true);
+    settings_.history->failure_code = errc::not_found;
+    settings_.history->note_failure(why, std::nullopt);
+    quit(why);
+  }
+
+  supervision::child_id read(std::vector<client::assignment> assignments) {
+    const auto is_merged =
+        actor_.definition.inputs.size() > (actor_.forwards ? 2U : 1U) || (intake_ && actor_.is_singleton());
+    auto consumer = spawn_reader(self_, *actor_.cluster, std::move(assignments), is_merged);
+    if (!consumer) {
+      quit(consumer.error().message());
+      return 0;
+    }
+    readers_.push_back(consumer->address());
+    processor_.read_from(*consumer); // that of the inputs is the last
+    return children_.add(supervision::tree::actor_client, {}, supervision::untyped(*consumer));
+  }
+
+  void watch_restore() {
+    supervision::run_after(self_, restore_stall_time, [this, before = restorer_.next()] {
+      if (restore_reader_ == 0)
+        return;
+      if (restorer_.next() != before)
+        return watch_restore();
+      show_state_lost(has_seen_changelog_end_);
+      quit("cannot restore the stores: " + changelog_.to_string() + " is readable up to offset "
+           + std::to_string(before.value()) + ", and the last commit needs " + std::to_string(changelog_end_.value())
+           + (has_seen_changelog_end_ ? "; if its records are lost, " + reset_hint() : ""));
+    });
+  }
+
+  void on_restored() {
+    children_.remove(std::exchange(restore_reader_, 0));
+    copy_ = restorer_.take();
+    copy_->hand_over(processor_.stores());
+    changelog_end_ = std::max(changelog_end_, copy_->next()); // a reset of the offsets removes the mark
+    show_state_lost(false);
+    if (auto version = state_version(processor_.stores(), actor_.version()); !version) {
+      settings_.history->failure_code = version.error().code;
+      settings_.history->note_failure(version.error().detail, std::nullopt);
+      return quit(version.error().detail);
+    }
+    if (auto homes = stored_homes(processor_.stores());
+        homes && settings_.homes > 0 && (*homes != settings_.homes || (*homes > 1 && !actor_.has_repartition_topic())))
+      return quit("its keys are divided among " + std::to_string(*homes) + " instances, which its topics do not show; "
+                  + "if that lasts, run `troupe actor rescale " + actor_.definition.name + "`");
+    if (!actor_.definition.inputs.empty()
+        && (is_state_ahead_ || (!has_commit_ && processor_.stores().size_bytes() > 0))) {
+      auto text = std::string{has_commit_ ? "its state is newer than its committed offsets"
+                                          : "it has state but no committed offsets"}
+                  + ", so inputs that it has handled may count twice; " + reset_hint();
+      spdlog::warn("actor {}: instance {}: {}", actor_.definition.name, settings_.number, text);
+      settings_.history->status->update([&](instance_status& status) { status.last_error = text; });
+    }
+    if (actor_.definition.store == metadata::actor_store::disk)
+      keep_local_state_current();
+    restore_calls();
+    start_processing();
+  }
+
+  void restore_calls() {
+    const auto& seed = actor_.cluster->seed;
+    const auto run = (static_cast<std::uint64_t>(actor_.wall_ms()) << 20) + self_->id();
+    processor_.state().call_ids = random_source{seed ? *seed ^ random_source{run}.next() : system_seed()};
+    tasks_.restore(processor_.stores());
+  }
+
+  void on_step(handler_step& step) {
+    if (!check_local_state())
+      return;
+    if (step.needs_newer_node && settings_.step_aside)
+      settings_.step_aside("only other nodes know the type of a message");
+    offsets_.note_step(step);
+    processor_.on_step(step);
+    tasks_.start();
+  }
+
+  void keep_local_state_current() {
+    supervision::run_after(self_, local_state_interval, [this] {
+      must_persist_ = true;
+      processor_.request_read();
+      keep_local_state_current();
+    });
+  }
+
+  void fail_in_state(const error& why) {
+    if (why == errc::no_space && actor_.definition.store == metadata::actor_store::disk && settings_.step_aside)
+      settings_.step_aside(why.detail);
+    quit(why.detail);
+  }
+
+  /// Terminates the instance if its backend has failed, because a read may then have missed an entry.
+  bool check_local_state() {
+    auto problem = copy_ ? copy_->failure() : std::nullopt;
+    if (problem)
+      fail_in_state(*problem);
+    return !problem;
+  }
+
+  void on_batch(client::handed_batch& batch) {
+    if (!is_changelog(batch.records.topic()))
+      return is_frozen_ ? void() : processor_.on_batch(batch);
+    if (restore_reader_ == 0)
+      return;
+    if (auto applied = restorer_.on_batch(batch.records); !applied)
+      return fail_in_state(applied.error());
+    is_state_ahead_ |= actor_.is_exactly_once() && changelog_end_ > offset{0}
+                       && batch.records.next_offset() > changelog_end_
+                       && std::any_of(batch.records.begin(), batch.records.end(),
+                                      [this](const auto& one) { return one.offset >= changelog_end_; });
+    self_->send(batch.from, client::batch_done{batch.id});
+  }
+
+  void on_notice(const client::partition_notice& notice) {
+    using enum client::partition_notice::kind;
+    if (!is_changelog(notice.topic)) {
+      on_input_notice(notice);
+    } else if (auto taken = restorer_.on_notice(notice); !taken) {
+      quit(taken.error().detail);
+    } else if (restore_reader_ != 0 && notice.what == end_of_partition) {
+      has_seen_changelog_end_ = true;
+      if (notice.next >= changelog_end_)
+        on_restored();
+    }
+  }
+
+  bool is_changelog(const std::string& topic) const { return actor_.has_changelog() && topic == changelog_.topic; }
+
+  void on_input_notice(const client::partition_notice& notice) {
+    using enum client::partition_notice::kind;
+    if (is_frozen_)
+      return;
+    const client::named_partition input{notice.topic, notice.partition};
+    if ((notice.what == truncated || notice.what == reset) && notice.next < notice.from)
+      offsets_.note_truncation(input, notice.next);
+    if (auto taken = processor_.on_notice(notice, offsets_.is_unread(input)); !taken)
+      quit(taken.error().detail);
+  }
+
+  void start_processing() {
+    progress_.start(offsets_.positions(), processor_.state());
+    processor_.hold_for_commit(transactions_);
+    if (actor_.forwards) // once, whatever the guarantee
+      processor_.divert(actor_.definition.inputs.back(), transactions_);
+    if (actor_.is_exactly_once())
+      processor_.start(transactions_);
+    else if (auto outputs = client::spawn_producer(self_->system(), *actor_.cluster, processor_producer_options()))
+      processor_.start(children_.adopt(supervision::tree::actor_client, *outputs));
+    else
+      return quit(outputs.error().message());
+    if (actor_.definition.inputs.empty())
+      return;
+    processor_.assign(settings_.partitions);
+    std::vector<client::assignment> inputs;
+    for (const auto& [input, position] : offsets_.positions())
+      inputs.push_back({input.topic, input.partition, client::start_point::at(position.next, position.last_epoch)});
+    read(std::move(inputs));
+  }
+
+  // --- committing ---
+
+  void commit(const client::offset_map& offsets) override {
+    offsets_.move_to(offsets, progress_.marks(processor_.state()), intake_.get());
+    std::vector<client::new_record> changes;
+    processor_.stores().take_changes([&](std::string_view key, std::optional<std::string_view> value) {
+      changes.push_back(to_record({.key = key, .value = value, .partition = settings_.number}));
+      const auto table = key.substr(0, key.find(state_name_separator));
+      if (is_table_of_calls(table))
+        tasks_.note_change(table, key.substr(table.size() + 1), value);
+      else if (table == reply_table && value)
+        reads_.note_reply(key.substr(table.size() + 1));
+    });
+    awaits_changelog_ = !changes.empty();
+    if (!awaits_changelog_)
+      return commit_offsets();
+    writer_.write(transactions_, changelog_.topic, std::move(changes), [this](const auto& delivery, const auto&) {
+      changelog_end_ = std::max(changelog_end_, delivery.base_offset + delivery.count);
+    });
+  }
+
+  void on_report(const client::delivery_report& report) {
+    if (auto written = processor_.on_report(report); !written)
+      quit(written.error().detail);
+    else if (writer_.is_idle() && std::exchange(awaits_changelog_, false))
+      commit_offsets();
+    else
+      processor_.advance();
+  }
+
+  client::offset_map marked_offsets() {
+    auto all = offsets_.positions();
+    for (auto& [input, position] : all) {
+      auto mark = offsets_.mark(input, processor_.crashes());
+      mark.cuts = rescale_.cuts_of(input);
+      if (is_changelog(input.topic)) {
+        position.next = changelog_end_;
+        mark.unread = 0;
+      }
+      // A singleton's other partitions may get instances of their own, which start with an empty changelog partition.
+      auto end = input.partition == changelog_.partition ? changelog_end_ : offset{0};
+      position.metadata = (actor_.has_changelog() ? changelog_mark(settings_.changelog, end) : "") + to_words(mark);
+    }
+    return all;
+  }
+
+  /// No commit is in flight, so the offsets are the committed ones.
+  void commit_crash(const handler_crashed& crash) override {
+    ask<client::offsets_committed>(settings_.member, client::commit_offsets{marked_offsets()},
+                                   [report = crash.report](const auto&) {});
+  }
+
+  void commit_offsets() {
+    if (!transactions_)
+      return ask<client::offsets_committed>(settings_.member, client::commit_offsets{marked_offsets()},
+                                            [this](const auto& outcome) {
+                                              if (!failed("commit", outcome.what))
+                                                processor_.committed();
+                                            });
+    client::commit_transaction request{
+        .offsets = marked_offsets(), .group = settings_.identity, .keep_open_on_rebalance = true};
+    ask<client::transaction_result>(transactions_, std::move(request), [this](const auto& outcome) {
+      if (outcome.what == errc::illegal_generation || outcome.what == errc::rebalance_in_progress)
+        supervision::run_after(self_, commit_retry_time,
+                               [this] { commit_offsets(); }); // until the transaction times out
+      else if (!failed("commit", outcome.what))
+        on_committed();
+    });
+  }
+
+  void on_committed() {
+    if (actor_.has_repartition_topic())
+      purger_.committed(actor_.definition.inputs.back(), offsets_.positions());
+    must_persist_ = true;
+    serve_reads();
+    tasks_.committed();
+    processor_.committed();
+  }
+
+  // --- reads ---
+
+  void on_read(std::shared_ptr<pending_read> read) {
+    if (!actor_.has_changelog())
+      return read->answer(refuse_read(wire::error_code::invalid_request,
+                                      "its type is stateless, so it has no stores and keeps no replies"));
+    reads_.add(std::move(read));
+    processor_.request_read();
+  }
+
+  void serve_reads() override {
+    if (copy_ && std::exchange(must_persist_, false))
+      copy_->committed(processor_.stores(), changelog_end_, actor_.wall_ms());
+    reads_.serve(processor_.stores());
+    check_local_state();
+  }
+
+  // --- ending ---
+
+  void drain(const caf::actor& parent) {
+    tasks_.drain([this, parent] { self_->send(parent, calls_drained{settings_.number}); });
+  }
+
+  void freeze() {
+    is_frozen_ = true;
+    progress_.freeze();
+  }
+
+  void finish() {
+    tasks_.finish();
+    processor_.finish();
+  }
+
+  void on_processor_ended() override { quit(settings_.history->status->get().last_error); }
+
+  /// The parent learns from the status whether this is a failure, and whose.
+  void quit(const std::string& why) {
+    settings_.history->exit_reason = why;
+    tasks_.stop();
+    processor_.abandon();
+    children_.remove(transactions_id_); // an open transaction would hold up read_committed consumers
+    self_->quit(caf::make_error(caf::sec::runtime_error, why));
+  }
+
+  caf::event_based_actor* self_;
+  instance_settings settings_;
+  const placed_settings& actor_;
+  client::named_partition changelog_;
+  supervision::supervisor children_;
+  output_writer writer_;
+  std::shared_ptr<input_marks> marks_ = std::make_shared<input_marks>(); ///< constant once the handler runs
+  std::shared_ptr<intake> intake_ = make_intake(settings_);
+  progress_tracker progress_{self_,
+                             settings_,
+                             intake_.get(),
+                             {[this]() -> const client::offset_map& { return processor_.positions(); },
+                              [this] { processor_.advance(); }, [this] { processor_.publish(); }}};
+  processor processor_;
+  instance_reads reads_{self_, *actor_.cluster, settings_.identity};
+  task_runner tasks_{self_, settings_, processor_.state(), [this] { processor_.advance(); }};
+  rescale_gate rescale_{self_, settings_, intake_.get(), [this](std::optional<std::int32_t> stage) {
+                          progress_.enter_rescale_stage(stage);
+                          processor_.publish();
+                          processor_.advance();
+                        }};
+  repartition_purger purger_{self_, *actor_.cluster};
+  client::transactional_producer_actor transactions_;
+  supervision::child_id transactions_id_ = 0;
+  restorer restorer_{settings_.actor, settings_.number, settings_.changelog};
+  supervision::child_id restore_reader_ = 0;
+  std::unique_ptr<changelog_copy> copy_; ///< once the stores are restored
+  std::vector<caf::actor_addr> readers_;
+  instance_offsets offsets_{metadata::repartition_topic(actor_.definition.name)};
+  offset changelog_end_{0};
+  bool has_commit_ = false;
+  bool has_seen_changelog_end_ = false;
+  bool is_state_ahead_ = false; ///< the changelog has committed records beyond the mark, as after a loss of offsets
+  bool awaits_changelog_ = false;
+  bool must_persist_ = false;
+  bool is_frozen_ = false;
+};
+
+} // namespace
+
+caf::actor spawn_instance(caf::actor_system& system, instance_settings settings) {
+  const auto may_block = settings.actor->blocks_on_disk();
+  return spawn_state_to_block<actor_instance>(system, may_block, std::move(settings));
+}
+
+} // namespace troupe::worker

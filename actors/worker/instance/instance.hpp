@@ -1,0 +1,62 @@
+// One instance of an [[actor]].
+//
+//     fence the previous owner -> fetch the commit -> restore the stores -> process and commit, until finish_work
+//
+// Store changes and input offsets always commit in one transaction, so that an old owner cannot overwrite newer state.
+// With exactly-once the outputs join that transaction; otherwise they are written before it. Every commit carries the
+// group's generation. After any error the instance terminates, and its replacement starts from the last commit.
+#pragma once
+
+#include "actors/worker/handler/handler_slot.hpp"
+#include "actors/worker/placement/placed_settings.hpp"
+#include "actors/worker/state/restorer.hpp"
+
+#include <troupe/group_member.hpp>
+
+namespace troupe::metadata {
+class metadata_image;
+}
+
+namespace troupe::worker {
+
+struct instance_settings {
+  std::shared_ptr<const placed_settings> actor;
+  std::int32_t number = 0;
+  client::partition_set partitions;
+  topic_id changelog;
+  client::group_control member;
+  client::group_identity identity;
+  std::shared_ptr<instance_history> history;
+  topic_id deleted_changelog{};        ///< one that this node saw before the current one; zero: none
+  std::shared_ptr<restorer> standby{}; ///< what this node has restored as a standby
+  shared_tables tables{};
+  std::int32_t homes = 0;                                                   ///< as in call_settings
+  std::function<std::shared_ptr<const metadata::metadata_image>()> image{}; ///< the current one
+  std::function<void(const std::string& why)> step_aside{};                 ///< lets other nodes take over
+  caf::actor_addr parent{};
+};
+
+handler_settings handler_settings_of(const instance_settings& instance);
+
+/// To an instance that has kept its partitions through a rebalance.
+struct identity_changed {
+  client::group_identity identity;
+};
+
+/// To an instance, before finish_work: it starts no further attempt of a call, and keeps handling its input.
+struct drain_calls {};
+/// The reply, once the outcomes of its running attempts are committed.
+struct calls_drained {
+  std::int32_t instance = 0;
+};
+/// To a draining instance that may no longer see all records of its keys or tables: its input and its time stop.
+struct freeze_input {};
+
+caf::actor spawn_instance(caf::actor_system& system, instance_settings settings);
+
+} // namespace troupe::worker
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::identity_changed)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::drain_calls)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::calls_drained)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::freeze_input)

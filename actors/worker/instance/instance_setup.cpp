@@ -1,0 +1,79 @@
+#include "actors/worker/instance/instance_setup.hpp"
+
+#include "actors/worker/handler/registry_link.hpp"
+#include "actors/worker/placement/actor_topics.hpp"
+#include "actors/worker/time/surveys.hpp"
+
+namespace troupe::worker {
+
+namespace {
+
+/// `inputs` counts the instance's partitions, without that of the repartition topic.
+peer_wait peer_wait_of(const instance_settings& instance, std::size_t inputs) {
+  const auto& actor = *instance.actor;
+  if (!actor.has_lanes())
+    return peer_wait::never;
+  if (actor.repartitions())
+    return actor.type.traits().ignores_order || (instance.homes == 1 && inputs == 1) ? peer_wait::asks
+                                                                                     : peer_wait::always;
+  for (const auto image = instance.image(); const auto& topic : actor.definition.inputs)
+    if (partition_count(*image, topic) != instance.homes)
+      return peer_wait::always;
+  return inputs > 1 ? peer_wait::from_start : peer_wait::while_forwarding;
+}
+
+} // namespace
+
+handler_settings handler_settings_of(const instance_settings& instance) {
+  const auto& actor = *instance.actor;
+  call_settings calls{actor.definition, instance.number, actor.cluster->clock, actor.has_changelog()};
+  calls.actors = actor.actors;
+  calls.schemas = schemas_for_handler(actor.schemas, actor.definition.handler_timeout_ms);
+  calls.tables = instance.tables;
+  calls.cluster = actor.cluster;
+  calls.repartitions = actor.repartitions();
+  calls.forwards = actor.forwards;
+  calls.is_entity = actor.type.traits().is_entity;
+  calls.homes = instance.homes;
+  calls.merges_forwarded = actor.has_lanes() && !actor.type.traits().ignores_order;
+  calls.idempotency_ms = bounded_delay(actor.type.traits().idempotency_retention).count();
+  return {actor.type, std::move(calls), instance.history, actor.has_own_threads, actor.trials};
+}
+
+std::shared_ptr<intake> make_intake(const instance_settings& instance) {
+  const auto& actor = *instance.actor;
+  const auto& topics = actor.definition.inputs;
+  const auto& traits = actor.type.traits();
+  intake_settings settings;
+  for (std::size_t rank = 0; rank < topics.size(); ++rank)
+    for (const auto& input : instance.partitions)
+      if (input.topic == topics[rank])
+        settings.partitions.push_back(
+            {.input = input,
+             .rank = static_cast<std::uint8_t>(rank),
+             .is_repartition = actor.has_repartition_topic() && rank + 1 == topics.size(),
+             .forwarding_lane = actor.has_lanes() ? forwarding_lane_of(actor, instance.homes) : 0,
+             .has_time_of = traits.has_time_of && !traits.ignores_order,
+             .partitions = instance.partitions.size()});
+  const auto inputs =
+      static_cast<std::size_t>(std::ranges::count(settings.partitions, false, &lane_settings::is_repartition));
+  settings.merges = !actor.has_lanes() && (inputs > 1 || actor.repartitions());
+  settings.needs_rounds =
+      instance.image && (!instance.tables.empty() || (actor.has_changelog() && inputs > 1 && !actor.repartitions()));
+  settings.peers = peer_wait_of(instance, inputs);
+  const auto is_needed = actor.has_repartition_topic() || settings.needs_rounds || (topics.size() > 1 && inputs > 1);
+  return is_needed && !settings.partitions.empty() ? std::make_shared<intake>(settings) : nullptr;
+}
+
+processor_settings instance_processor_settings(const instance_settings& instance, progress_tracker& progress,
+                                               std::shared_ptr<const input_marks> marks,
+                                               std::shared_ptr<intake> lanes) {
+  processor_settings settings{.handler = handler_settings_of(instance),
+                              .stream = {.is_job = !instance.actor->node, .lanes = std::move(lanes)}};
+  settings.handler.calls.marks = std::move(marks);
+  if (instance.image && (instance.actor->has_changelog() || !instance.tables.empty()))
+    settings.handler.progress = &progress;
+  return settings;
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,15 @@
+// Derives the settings of an instance's processor and handler from those of the instance.
+#pragma once
+
+#include "actors/worker/instance/instance.hpp"
+#include "actors/worker/instance/processor.hpp"
+
+namespace troupe::worker {
+
+/// Null if batches are handled as they arrive.
+std::shared_ptr<intake> make_intake(const instance_settings& instance);
+
+processor_settings instance_processor_settings(const instance_settings& instance, progress_tracker& progress,
+                                               std::shared_ptr<const input_marks> marks, std::shared_ptr<intake> lanes);
+
+} // namespace troupe::worker

@@ -1,0 +1,14 @@
+// The configs that an actor needs before its instances can start.
+#pragma once
+
+#include "actors/worker/placement/placed_settings.hpp"
+#include "runtime/metadata/image.hpp"
+
+namespace troupe::worker {
+
+/// Checks that the changelog is compacted, or sets the configs of a queue's share group. Calls `done` in `self`,
+/// possibly at once. After a transient error, call it again.
+void require_configs(caf::event_based_actor* self, const placed_settings& actor, const metadata::metadata_image& image,
+                     const std::function<void(const error&)>& done);
+
+} // namespace troupe::worker

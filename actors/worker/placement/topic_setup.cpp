@@ -1,0 +1,131 @@
+#include "actors/worker/placement/topic_setup.hpp"
+
+#include "actors/worker/placement/required_configs.hpp"
+#include "runtime/client/broker_errors.hpp"
+#include "runtime/wire/error_code.hpp"
+
+#include <spdlog/spdlog.h>
+
+namespace troupe::worker {
+
+namespace {
+
+constexpr std::chrono::milliseconds changelog_retry_time{500};
+constexpr std::chrono::milliseconds configs_retry_time{50};
+/// A repartition topic that was created this often and is still not in the metadata is hidden by the ACLs.
+constexpr int forwarding_attempts_max = 20;
+/// An obstacle that lasts this long is logged; it ends a client's job that has not started yet.
+constexpr std::chrono::seconds obstacle_patience{10};
+
+} // namespace
+
+void topic_setup::follow(metadata::image_ptr image) {
+  image_ = std::move(image);
+  check();
+}
+
+void topic_setup::check() {
+  adopt_repartition_topic();
+  auto missing = missing_changelog(actor_, *image_);
+  must_rescale_ = actor_.is_keyed() && !missing && missing.error() == errc::invalid_partitions;
+  if (has_topics_ && !missing && missing.error() == errc::unknown_topic_or_partition)
+    spdlog::warn("actor {}: a topic that it uses is gone: {}", actor_.definition.name, missing.error().detail);
+  if (configured_for_ && !configured_for_->is_zero() && *configured_for_ != changelog_id())
+    deleted_changelog_ = *configured_for_;
+  has_topics_ = missing && !*missing && configured_for_ == changelog_id();
+  has_shared_settings_ |= has_topics_;
+  if (has_topics_ && !owner_.is_finishing())
+    tables_.follow(*image_);
+  if (!missing || has_topics_)
+    show_obstacle(missing ? tables_.obstacle() : missing.error());
+  else if (!*missing)
+    check_configs();
+  else
+    create_topic(**missing);
+  owner_.checked();
+}
+
+void topic_setup::adopt_repartition_topic() {
+  const auto topic = metadata::repartition_topic(actor_.definition.name);
+  if (!actor_.is_keyed() || actor_.is_singleton() || actor_.has_repartition_topic()
+      || partition_count(*image_, topic) == 0 || names_repartition_topic(actor_.definition))
+    return;
+  if (has_shared_settings_)
+    return owner_.fail({errc::busy, "it restarts to read topic '" + topic + "'"});
+  actor_.forwards = true;
+  actor_.definition.inputs.push_back(topic);
+  is_creating_ = false;
+}
+
+/// An entity whose principal may not have a repartition topic runs without one.
+void topic_setup::create_topic(changelog_shape shape) {
+  if (std::exchange(is_creating_, true))
+    return;
+  const auto is_optional = forwarding_attempts_ < forwarding_attempts_max && should_start_forwarding(actor_, shape);
+  shape.is_repartition |= is_optional;
+  create_changelog(self_, actor_, shape, [this, is_optional](const std::string& why) {
+    if (is_optional && why.find(wire::name(wire::error_code::topic_authorization_failed)) != std::string::npos)
+      forwarding_attempts_ = forwarding_attempts_max;
+    else if (!has_topics_ && !is_configuring_)
+      show_obstacle({errc::invalid_config, why});
+    forwarding_attempts_ += is_optional && why.empty() ? 1 : 0;
+    supervision::run_after(self_, changelog_retry_time, [this] {
+      is_creating_ = false;
+      check();
+    });
+  });
+}
+
+std::int32_t topic_setup::homes() const {
+  return actor_.is_keyed() ? partition_count(*image_, metadata::changelog_topic(actor_.definition.name)) : 0;
+}
+
+bool topic_setup::can_start() const { return has_topics_ && tables_.obstacle() == errc::none; }
+
+void topic_setup::check_configs() {
+  if (std::exchange(is_configuring_, true))
+    return;
+  require_configs(self_, actor_, *image_, [this, changelog = changelog_id()](const error& what) {
+    auto again = [this] {
+      is_configuring_ = false;
+      check();
+    };
+    if (what == errc::none) {
+      configured_for_ = changelog;
+      return again();
+    }
+    auto is_transient = client::is_transient(what.code);
+    if (!is_transient && !actor_.node)
+      return owner_.fail(what);
+    show_obstacle(what);
+    supervision::run_after(self_, is_transient ? configs_retry_time : changelog_retry_time, again);
+  });
+}
+
+void topic_setup::show_obstacle(const error& what) {
+  if (what.detail == (obstacle_ ? obstacle_->get().last_error : ""))
+    return;
+  obstacle_ = nullptr;
+  if (what.detail.empty())
+    return;
+  obstacle_ = actor_.statuses->add({.actor = actor_.definition.name,
+                                    .last_error = what.detail,
+                                    .needs_operator = what == errc::unknown_topic_or_partition
+                                                      || what == errc::invalid_partitions || what == errc::no_space});
+  supervision::run_after(self_, obstacle_patience, [this, what, shown = std::weak_ptr{obstacle_}] {
+    if (shown.expired() || (has_topics_ && what == errc::busy)) // a large table takes its time
+      return;
+    if (actor_.node || owner_.has_joined())
+      spdlog::warn("actor {}: waiting to start: {}", actor_.definition.name, what.detail);
+    else
+      owner_.fail(what);
+  });
+}
+
+topic_id topic_setup::changelog_id() const {
+  const auto* topic =
+      actor_.has_changelog() ? image_->find_topic(metadata::changelog_topic(actor_.definition.name)) : nullptr;
+  return topic ? topic->id : topic_id{};
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,61 @@
+// Creates and checks the topics of an actor, and reports what keeps its instances from starting. Part of a placed
+// actor's state.
+#pragma once
+
+#include "actors/worker/intake/table_loaders.hpp"
+#include "actors/worker/placement/actor_topics.hpp"
+
+namespace troupe::worker {
+
+class topic_setup {
+public:
+  struct owner {
+    std::function<void()> checked; ///< after each check, including the retries
+    std::function<void(const error&)> fail;
+    std::function<bool()> has_joined;
+    std::function<bool()> is_finishing;
+  };
+
+  /// Until the topics are complete for the first time, it may add the repartition topic to `actor`.
+  topic_setup(caf::event_based_actor* self, placed_settings& actor, table_loaders& tables, owner callbacks)
+      : self_(self), actor_(actor), tables_(tables), owner_(std::move(callbacks)) {}
+
+  /// Checks the topics against new metadata.
+  void follow(metadata::image_ptr image);
+  void check();
+
+  /// Whether all topics exist with the partitions and the configuration that the actor needs.
+  bool are_complete() const { return has_topics_; }
+  /// Whether the tables are loaded as well.
+  bool can_start() const;
+  bool needs_rescale() const { return must_rescale_; }
+  /// As in call_settings.
+  std::int32_t homes() const;
+  /// Zero if there is no changelog.
+  topic_id changelog_id() const;
+  /// The last changelog that this node has seen disappear, or zero.
+  topic_id deleted_changelog() const { return deleted_changelog_; }
+
+private:
+  void adopt_repartition_topic();
+  void create_topic(changelog_shape shape);
+  void check_configs();
+  void show_obstacle(const error& what);
+
+  caf::event_based_actor* self_;
+  placed_settings& actor_;
+  table_loaders& tables_;
+  owner owner_;
+  metadata::image_ptr image_ = metadata::metadata_image::empty();
+  status_entry obstacle_;
+  std::optional<topic_id> configured_for_; ///< the changelog with which require_configs() has succeeded
+  topic_id deleted_changelog_;
+  int forwarding_attempts_ = 0;
+  bool has_topics_ = false;
+  bool has_shared_settings_ = false; ///< other threads may read `actor_`
+  bool must_rescale_ = false;
+  bool is_configuring_ = false;
+  bool is_creating_ = false;
+};
+
+} // namespace troupe::worker

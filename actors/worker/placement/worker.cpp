@@ -1,0 +1,374 @@
+#include "actors/worker/placement/worker.hpp"
+
+#include "actors/supervision/supervisor.hpp"
+#include "actors/supervision/tree.hpp"
+#include "actors/worker/asks/read_router.hpp"
+#include "actors/worker/instance/state_actor.hpp"
+#include "actors/worker/placement/member_evictor.hpp"
+#include "actors/worker/placement/ownership.hpp"
+#include "actors/worker/placement/placed_actor.hpp"
+#include "actors/worker/placement/type_resolver.hpp"
+#include "runtime/metadata/image.hpp"
+#include "runtime/metadata/topic_name.hpp"
+#include "runtime/worker/time/actor_graph.hpp"
+
+#include <troupe/blocking.hpp>
+
+#include <spdlog/spdlog.h>
+
+namespace troupe::worker {
+
+namespace {
+
+constexpr std::chrono::milliseconds report_interval{250};
+constexpr std::chrono::minutes state_sweep_interval{5};
+
+class node_worker {
+public:
+  static constexpr const char* name = "worker";
+
+  node_worker(caf::event_based_actor* self, worker_settings settings)
+      : self_(self), settings_(std::move(settings)),
+        children_(self, name), report_{settings_.node.value(), settings_.name} {
+    for (const auto& [type, code] : settings_.types.types()) {
+      report_.types.push_back(type);
+      if (code.traits().is_keyed())
+        report_.keyed_types.push_back(type);
+      for (const auto message : code.traits().message_types)
+        report_.messages[type].emplace_back(message);
+      report_.has_tasks |= !code.tasks().empty();
+    }
+    report_.own_types = settings_.own_types;
+  }
+
+  caf::behavior start() {
+    children_.log_to(settings_.log);
+    self_->set_down_handler([this](const caf::down_msg& down) { children_.on_down(down); });
+    types_.emplace(self_, settings_, [this] {
+      read_definitions();
+      reconcile();
+    });
+    settings_.board->clear();
+    settings_.board->set(report_);
+    if (settings_.gate)
+      self_->send(settings_.gate, peer_subscription{peer_service::worker, caf::actor_cast<peer_client>(self_)});
+    sweep_later();
+    self_->send(settings_.cache, metadata_subscription{caf::actor_cast<metadata_subscriber>(self_)});
+    return {
+        [this](const metadata_update& update) { on_metadata(update); },
+        [this](const peer_status& status) { on_peer_status(status); },
+        [this](const peer_received& received) { on_peer_message(received); },
+        [this](state_read& asked) {
+          const auto is_paused = paused_.contains(asked.read->request.actor);
+          reads_.route(std::move(asked.read), is_paused);
+        },
+        [this](finish_work) {
+          is_finishing_ = true;
+          children_.stop(std::chrono::milliseconds{settings_.stop_timeout_ms}, [this] { self_->quit(); });
+        },
+    };
+  }
+
+private:
+  struct hosted_actor {
+    metadata::actor_definition definition;
+    bool awaits_upgrade = false;
+    bool may_commit_lanes = false;
+    supervision::child_id id = 0;
+    caf::actor running{};
+    status_entry status{}; ///< while it is paused or waits for its restart
+  };
+
+  // --- actors ---
+
+  void on_metadata(const metadata_update& update) {
+    image_ = update.image;
+    types_->on_metadata(image_);
+    const auto& delta = *update.delta;
+    if (delta.everything || delta.actors || delta.cluster) {
+      read_definitions();
+      reconcile();
+    }
+    const auto* offsets = image_->find_topic(metadata::offsets_topic_name);
+    if (offsets && (delta.everything || std::ranges::count(delta.topics, offsets->id, &metadata::topic_change::id) > 0))
+      evict_disconnected();
+  }
+
+  void read_definitions() {
+    wanted_.clear();
+    paused_.clear();
+    actor_directory::inputs_by_actor inputs;
+    const auto graph = std::make_shared<actor_graph>();
+    for (const auto& [actor, configs] : image_->actors()) {
+      auto definition = metadata::parse_actor(actor, configs);
+      if (!definition) {
+        spdlog::error("actor {}: cannot run here: {}", actor, definition.error().message());
+        continue;
+      }
+      if (!definition->inputs.empty())
+        inputs[actor] = definition->inputs.front();
+      graph->add(
+          {actor, definition->inputs, definition->outputs, definition->is_queue(), may_use_event_time(*definition)});
+      if (definition->paused)
+        paused_.insert(actor);
+      if (types_->resolves_here(*definition))
+        wanted_.emplace(actor, std::move(*definition));
+    }
+    directory_->set(std::move(inputs));
+    directory_->set_graph(graph);
+  }
+
+  /// A type does not show whether it has a join, and only other nodes may have the type.
+  bool may_use_event_time(const metadata::actor_definition& actor) const {
+    const auto& types = settings_.types.types();
+    const auto type = types.find(actor.type);
+    return type == types.end() || type->second.traits().keeps_time || type->second.traits().has_time_of
+           || (!type->second.is_stateless() && actor.inputs.size() > 1);
+  }
+
+  bool may_commit_lanes() const { return image_->level() >= metadata::metadata_level::release_0_7; }
+
+  caf::actor running_actor(const std::string& actor) const {
+    auto found = hosted_.find(actor);
+    return found == hosted_.end() ? caf::actor{} : found->second.running;
+  }
+
+  /// A node of release 0.2.0 would ignore the version of the state.
+  bool awaits_upgrade(const metadata::actor_definition& actor) const {
+    return !actor.is_queue() && settings_.types.types().at(actor.type).traits().version > 1
+           && image_->level() < metadata::metadata_level::release_0_3;
+  }
+
+  bool is_current(const hosted_actor& one) const {
+    auto found = wanted_.find(one.definition.name);
+    return found != wanted_.end() && found->second == one.definition
+           && one.awaits_upgrade == awaits_upgrade(one.definition) && one.may_commit_lanes == may_commit_lanes();
+  }
+
+  /// An actor whose definition has changed finishes before its successor starts.
+  void reconcile() {
+    if (is_finishing_)
+      return;
+    std::erase_if(hosted_, [this](const auto& entry) {
+      const auto& one = entry.second;
+      if (is_current(one))
+        return false;
+      if (one.running)
+        ask_to_finish(one.running);
+      else
+        children_.remove(one.id);
+      return !one.running;
+    });
+    for (const auto& [actor, definition] : wanted_)
+      if (!hosted_.contains(actor))
+        host(hosted_[actor] = {definition, awaits_upgrade(definition), may_commit_lanes()});
+    if (!std::exchange(is_reporting_, true))
+      report();
+  }
+
+  void host(hosted_actor& one) {
+    const auto& actor = one.definition.name;
+    if (one.definition.paused) {
+      one.status = statuses_->add({actor, no_instance, instance_state::paused});
+      return;
+    }
+    if (one.awaits_upgrade) {
+      one.status = statuses_->add(
+          {.actor = actor,
+           .last_error =
+               "a type with a version needs metadata.version 9: upgrade all nodes, then run `troupe cluster upgrade`",
+           .needs_operator = true});
+      return;
+    }
+    if (auto mismatch = types_->mismatch(one.definition); !mismatch.empty()) {
+      one.status = statuses_->add({.actor = actor, .last_error = std::move(mismatch), .needs_operator = true});
+      return;
+    }
+    auto spawn = [this, &one]() -> result<caf::actor> {
+      const auto& definition = one.definition;
+      one.status = nullptr;
+      if (!registry_links_.contains(definition.principal))
+        registry_links_[definition.principal] = settings_.schemas(definition.principal);
+      one.running = spawn_placed_actor({definition,
+                                        settings_.types.types().at(definition.type),
+                                        settings_.connect(definition.principal),
+                                        statuses_,
+                                        settings_.has_own_threads,
+                                        settings_.node,
+                                        settings_.log,
+                                        settings_.session_timeout_ms,
+                                        settings_.stop_timeout_ms * 2 / 3,
+                                        false,
+                                        {},
+                                        trials_,
+                                        directory_,
+                                        standby_statuses_,
+                                        settings_.backends,
+                                        registry_links_[definition.principal],
+                                        image_->level() >= metadata::metadata_level::release_0_4,
+                                        false,
+                                        one.may_commit_lanes});
+      return one.running;
+    };
+    auto on_end = [this, &one](const std::string& why) {
+      one.running = nullptr;
+      one.status =
+          statuses_->add({.actor = one.definition.name, .state = instance_state::restarting, .last_error = why});
+      reconcile();
+    };
+    one.id = children_.add(supervision::tree::placed_actor, {actor, spawn, on_end, ask_to_finish});
+  }
+
+  /// Removes the local state that was unused at two sweeps in a row, unless its instance is paused or has failed.
+  void sweep_later() {
+    supervision::run_after(self_, state_sweep_interval, [this] {
+      const auto before = std::exchange(unused_states_, {});
+      for (const auto& name : settings_.backends->list_closed())
+        if (!is_waiting_for_operator(name))
+          unused_states_.insert(name);
+      for (const auto& name : unused_states_)
+        if (before.contains(name))
+          remove_state(name);
+      sweep_later();
+    });
+  }
+
+  bool is_waiting_for_operator(const instance_name& name) const {
+    auto found = wanted_.find(name.actor);
+    if (found == wanted_.end() || found->second.store != metadata::actor_store::disk)
+      return false;
+    return found->second.paused || std::ranges::any_of(report_.instances, [&](const auto& one) {
+             return one.actor == name.actor && (one.instance == name.instance || one.instance == no_instance);
+           });
+  }
+
+  void remove_state(const instance_name& name) {
+    spdlog::info("actor {}: instance {}: removing the unused local copy of its state", name.actor, name.instance);
+    auto remove = [backends = settings_.backends, name] { backends->remove(name); };
+    if (settings_.has_own_threads)
+      run_blocking(self_->system(), remove);
+    else
+      remove();
+  }
+
+  void evict_disconnected() {
+    if (!settings_.is_broker || !settings_.gate || image_->actors().empty())
+      return;
+    if (!evictor_)
+      evictor_.emplace(self_, settings_.node, connected_, settings_.connect(std::nullopt));
+    std::vector<std::string> groups;
+    for (const auto& [actor, configs] : image_->actors())
+      if (auto definition = metadata::parse_actor(actor, configs))
+        groups.push_back(ownership_group(*definition));
+    evictor_->check(std::move(groups));
+  }
+
+  // --- reports: a message that is not a read is a report, or empty to ask for one ---
+
+  void report() {
+    node_report now{report_.node, report_.name, report_.types, statuses_->list()};
+    now.trial = trials_->update({report_.node, claims_, nodes_down()}, client::monotonic_ms(self_->system()));
+    now.keyed_types = report_.keyed_types;
+    now.own_types = report_.own_types;
+    now.messages = report_.messages;
+    now.has_tasks = report_.has_tasks;
+    now.crashed = trials_->crashed();
+    now.standbys = standby_statuses_->list();
+    if (now != report_) {
+      report_ = std::move(now);
+      settings_.board->set(report_);
+      auto text = bytes::copy_of(encode_report(report_));
+      for (auto node : connected_.nodes())
+        send_to(node, text);
+    }
+    is_reporting_ = !hosted_.empty() || !report_.instances.empty();
+    if (is_reporting_)
+      supervision::run_after(self_, report_interval, [this] { report(); });
+  }
+
+  /// The nodes that must return before this one may risk a crash: the other brokers, and a voter's other voters.
+  std::vector<std::int32_t> nodes_down() const {
+    std::vector<std::int32_t> down;
+    auto check = [&](node_id node, bool is_fenced) {
+      if (node != settings_.node && (is_fenced || !connected_.contains(node)))
+        down.push_back(node.value());
+    };
+    if (settings_.is_broker)
+      image_->for_each_broker([&](const metadata::broker& one) { check(one.node, one.fenced); });
+    if (std::ranges::count(settings_.voters, settings_.node) > 0)
+      for (auto voter : settings_.voters)
+        check(voter, false);
+    return down;
+  }
+
+  void send_to(node_id node, bytes text) {
+    self_->send(settings_.gate, peer_send{node, peer_service::worker, std::move(text), {}});
+  }
+
+  void on_peer_status(const peer_status& status) {
+    reads_.on(status);
+    types_->on_peer_status(status);
+    auto is_lost = connected_.update(status);
+    if (connected_.contains(status.node)) {
+      send_to(status.node, bytes::copy_of(encode_report(report_)));
+      send_to(status.node, {}); // its first report may have arrived before this worker started
+    } else if (is_lost) {
+      settings_.board->erase(status.node.value());
+      claims_.erase(status.node.value());
+      directory_->note_lost(status.node.value(), client::monotonic_ms(self_->system()));
+      evict_disconnected();
+    }
+  }
+
+  void on_peer_message(const peer_received& received) {
+    if (received.head.empty())
+      return send_to(received.from, bytes::copy_of(encode_report(report_)));
+    if (is_read_message(received.head.view()))
+      return reads_.on(received);
+    auto theirs = decode_report(received.head.view());
+    if (!theirs)
+      spdlog::warn("worker: node {} sent a malformed message: {}", received.from.value(), theirs.error().detail);
+    else if (theirs->node == received.from.value() && connected_.contains(received.from))
+      take_report(std::move(*theirs));
+  }
+
+  void take_report(node_report theirs) {
+    types_->on_report(theirs);
+    claims_[theirs.node] = theirs.trial;
+    trials_->remember(theirs.crashed);
+    directory_->set_messages(theirs.node, theirs.messages);
+    settings_.board->set(std::move(theirs));
+  }
+
+  caf::event_based_actor* self_;
+  worker_settings settings_;
+  /// By principal. They keep their cached schemas through restarts of the actors.
+  std::map<std::string, std::shared_ptr<troupe::detail::registry_link>> registry_links_;
+  supervision::supervisor children_;
+  node_report report_;
+  std::shared_ptr<status_table> statuses_ = std::make_shared<status_table>();
+  std::shared_ptr<status_table> standby_statuses_ = std::make_shared<status_table>();
+  std::set<instance_name> unused_states_; ///< at the last sweep
+  metadata::image_ptr image_ = metadata::metadata_image::empty();
+  std::map<std::string, metadata::actor_definition> wanted_;
+  std::map<std::string, hosted_actor> hosted_;
+  connected_peers connected_{peer_protocol::features};
+  std::shared_ptr<trial_gate> trials_ = std::make_shared<trial_gate>(settings_.gate != nullptr);
+  std::map<std::int32_t, trial_claim> claims_; ///< of the connected nodes
+  std::set<std::string> paused_;               ///< including the actors that cannot run here
+  std::optional<type_resolver> types_;
+  std::optional<member_evictor> evictor_;
+  std::shared_ptr<actor_directory> directory_ = std::make_shared<actor_directory>();
+  read_router reads_{self_, settings_.node, settings_.gate, settings_.board,
+                     [this](const std::string& actor) { return running_actor(actor); }};
+  bool is_reporting_ = false;
+  bool is_finishing_ = false;
+};
+
+} // namespace
+
+caf::actor spawn_worker(caf::actor_system& system, worker_settings settings) {
+  return spawn_state<node_worker>(system, std::move(settings));
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,35 @@
+// The offsets that an instance commits, and what their metadata remembers of its inputs. Pure.
+#pragma once
+
+#include "runtime/worker/failures/crash_tracker.hpp"
+#include "runtime/worker/instance/handler_step.hpp"
+
+namespace troupe::worker {
+
+class instance_offsets {
+public:
+  explicit instance_offsets(std::string repartition_topic) : repartition_topic_(std::move(repartition_topic)) {}
+
+  /// A partition without a commit gets a placeholder.
+  void load(client::offset_map committed, const client::partition_set& partitions);
+  const client::offset_map& positions() const noexcept { return positions_; }
+  /// Whether its offset is a placeholder.
+  bool is_unread(const client::named_partition& input) const { return marks_.at(input).unread != 0; }
+
+  /// Notes which asks have failed. That becomes part of the marks with the next move_to().
+  void note_step(const handler_step& step);
+  /// The partition was truncated, so other records may get the offsets from `next` on.
+  void note_truncation(const client::named_partition& input, offset next);
+  /// These offsets are about to be committed. `time` has the words about the progress of time, and `lanes` may be null.
+  void move_to(const client::offset_map& handled, const crash_mark& time, intake* lanes);
+  crash_mark mark(const client::named_partition& input, const crash_tracker& crashes) const;
+
+private:
+  const std::string repartition_topic_;
+  client::offset_map positions_;
+  std::map<client::named_partition, crash_mark> marks_;
+  std::map<client::named_partition, std::int64_t> open_runs_; ///< no ask has succeeded from this offset on
+  std::map<std::pair<client::named_partition, std::int64_t>, std::int64_t> uncommitted_runs_;
+};
+
+} // namespace troupe::worker

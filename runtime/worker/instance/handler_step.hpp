@@ -1,0 +1,83 @@
+// One turn of a handler: the calls that the step machine asks for, and what came of them.
+#pragma once
+
+#include "runtime/worker/failures/failure_tracker.hpp"
+#include "runtime/worker/intake/batch_cursor.hpp"
+
+namespace troupe::worker {
+
+using start_offsets = std::map<client::named_partition, offset>;
+
+constexpr std::int64_t retry_delay_max_ms = 3'600'000;
+
+/// The outputs of a stored timer, window or result have its id in place of an offset, below no_offset.
+inline offset origin_of_timer(std::uint64_t id) { return offset{no_offset.value() - static_cast<std::int64_t>(id)}; }
+inline std::uint64_t timer_of_origin(offset origin) {
+  return origin < no_offset ? static_cast<std::uint64_t>(no_offset.value() - origin.value()) : 0;
+}
+
+/// The records of a step that merges lanes, in their order.
+using step_slices = std::shared_ptr<const std::vector<input_slice>>;
+/// The outputs of such a step have the origin `offset * step_slices_max + the index of the slice`.
+constexpr std::int64_t step_slices_max = 1'024;
+
+/// The handler has thrown retry_later.
+struct retry_request {
+  std::string why;
+  std::int64_t delay_ms = 0;
+};
+
+struct handler_step {
+  enum class kind : std::uint8_t { start, assignment, records, timers, flush, stop, times };
+
+  kind what = kind::start;
+  client::partition_set partitions{};   ///< assignment: all that are owned now
+  std::optional<batch_cursor> cursor{}; ///< records: returns at the first one that is not handled
+  failed_records dead_letters{};        ///< without a dead-letter topic they are dropped
+  std::uint64_t records_max = UINT64_MAX;
+  std::int64_t end_offset = INT64_MAX;               ///< of the first record to leave
+  std::optional<client::acknowledge_type> verdict{}; ///< of a queue's record; the handler may change it
+  failed_timers dead_timers{};
+  bool is_input_idle = false; ///< timers: the watermark may follow the clock
+
+  // Results.
+  std::optional<handler_failure> failure{}; ///< the call was rolled back and the handler destroyed
+  std::optional<retry_request> retry{};     ///< the call for the record at the cursor was rolled back
+  bool has_flush = false;
+  std::uint64_t handled = 0;
+  std::uint64_t dead_lettered = 0;
+  std::uint64_t repartitioned = 0; ///< of `handled`; they come again
+  std::uint64_t timers_fired = 0;  ///< stored timers and windows, also in a step of records
+  std::uint64_t timers_dead_lettered = 0;
+  start_offsets starts{};              ///< returned by assigned()
+  client::offset_map manual_commits{}; ///< by context::commit()
+  bool has_outputs = false;
+  bool has_store_changes = false; ///< since the last commit
+  bool wants_stop = false;
+  bool needs_commit = false; ///< the changes take too much memory
+  bool has_replies = false;
+  std::size_t store_bytes = 0;
+  std::uint64_t stored_timers = 0;
+  std::uint64_t late_records = 0;
+  std::optional<std::int64_t> watermark_ms{};
+  std::optional<std::int64_t> last_timer_ms{}; ///< start: by then, each timer that it has set is due
+  std::string warning{};                       ///< for the log and the status
+  bool awaits_prepare = false;                 ///< it has yielded while prepare() runs for the record at the cursor
+  bool needs_newer_node = false;               ///< only another node's program knows the type of the message
+  std::uint64_t dropped_late_records = 0;
+  std::uint64_t given_up_timer = 0; ///< one of `dead_timers`, which ends the step
+  std::uint64_t waiting_timer = 0;  ///< the one that has waited longest for a retry
+  std::int64_t waiting_since_ms = -1;
+  std::uint64_t waiting_keys = 0;
+  std::string postponed{};                  ///< why one has just begun to wait
+  std::optional<std::int64_t> failed_ask{}; ///< its offset; it ends the step
+  bool has_passed_ask = false;              ///< any other ask was handled
+
+  step_slices slices{};                 ///< null: the cursor has all its records
+  std::size_t slice = 0;                ///< the index of that of the cursor
+  bool is_forwarding = false;           ///< the records are of forwarding lanes
+  std::vector<std::int64_t> times_ms{}; ///< the result of `times`: time_of() for the first records, or -1
+  std::uint64_t undecodable = 0;        ///< those of `dead_lettered` that have not replaced the handler
+};
+
+} // namespace troupe::worker

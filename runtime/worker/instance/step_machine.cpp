@@ -1,0 +1,278 @@
+#include "runtime/worker/instance/step_machine.hpp"
+
+#include <algorithm>
+
+namespace troupe::worker {
+
+namespace {
+
+constexpr std::int64_t trial_poll_ms = 100;
+/// Steps run on for this long while a caller waits, or a stream of reads and asks would leave them no time.
+constexpr std::int64_t read_patience_ms = 10;
+
+} // namespace
+
+// --- decisions ---
+
+std::vector<step_effect> step_machine::advance(const step_surroundings& seen) {
+  seen_ = seen;
+  for (must_decide_again_ = true; effects_.empty() && std::exchange(must_decide_again_, false);)
+    decide();
+  if (phase_ != phase::ended)
+    wake_at(commit_at_ms_);
+  return std::exchange(effects_, {});
+}
+
+void step_machine::decide() {
+  if (phase_ == phase::created || phase_ == phase::ended)
+    return;
+  if (commit_at_ms_ && seen_.now_ms >= *commit_at_ms_) {
+    commit_at_ms_.reset();
+    request_commit();
+    interrupt();
+  }
+  if (is_committing_)
+    return;
+  if (checkpoint_since_ms_ && !has_uncommitted())
+    last_commit_ms_ = seen_.now_ms - std::exchange(checkpoint_since_ms_, {}).value_or(0);
+  if (crash_) {
+    on_crash(*crash_);
+    abandon();
+    return emit(effect::record_crash{});
+  }
+  if (rejection_ && !is_busy_ && seen_.is_writer_idle)
+    return fail_handler(*std::exchange(rejection_, {}), failure_cause::output, true);
+  review();
+  if (is_busy_ || rejection_ || before_step())
+    return;
+  // Callers share a commit, so the records that have already arrived go first.
+  const auto has_callers = has_readers_ || has_replies_;
+  const auto goes_on = has_callers && phase_ == phase::running && !is_commit_due_ && has_uncommitted() && has_records();
+  if (goes_on)
+    commit_by(seen_.now_ms + caller_patience_ms());
+  if ((is_commit_due_ || needs_commit() || (has_callers && !goes_on) || phase_ == phase::finishing) && checkpoint())
+    return;
+  if (!goes_on && std::exchange(has_readers_, false))
+    return emit(effect::serve_reads{});
+  if (phase_ == phase::finishing)
+    return has_started_ ? run({handler_step::kind::stop}) : stop();
+  if (!is_on_trial())
+    leave_trial();
+  if (seen_.has_handler)
+    run_next();
+}
+
+void step_machine::run_next() {
+  if (has_started_ ? run_assignment() : run_start())
+    return;
+  if (seen_.is_writer_backed_up || (!timers_had_turn_ && run_timers()))
+    return;
+  if (is_backing_off())
+    wake_at(retry_at_ms_);
+  if (is_backing_off() || seen_.holds_records ? run_other_records() : run_records() || on_idle())
+    return;
+  if (!run_timers() && seen_.has_idle_timer && is_caught_up())
+    run({.what = handler_step::kind::timers, .is_input_idle = true});
+}
+
+bool step_machine::run_timers() {
+  if (seen_.has_due_timer)
+    run({handler_step::kind::timers});
+  return seen_.has_due_timer;
+}
+
+void step_machine::wake_at(std::optional<std::int64_t> at_ms) {
+  if (at_ms && (!deadline_ms_ || *at_ms < *deadline_ms_))
+    deadline_ms_ = at_ms;
+}
+
+// --- steps ---
+
+void step_machine::run(handler_step step) {
+  last_step_ = step.what;
+  if (step.what != handler_step::kind::flush)
+    timers_had_turn_ = step.what == handler_step::kind::timers;
+  step.dead_timers = history_.failures.dead_timers();
+  step.dead_timers.merge(history_.crashes.dead_timers());
+  is_busy_ = true;
+  schedule_commit();
+  emit(effect::run_step{std::move(step)});
+}
+
+void step_machine::interrupt() {
+  if (is_busy_)
+    emit(effect::interrupt_step{});
+}
+
+void step_machine::returned(handler_step step, std::int64_t now_ms) {
+  using enum handler_step::kind;
+  seen_.now_ms = now_ms;
+  is_busy_ = false;
+  if (phase_ == phase::ended)
+    return;
+  if (step.what == stop)
+    return step_machine::stop();
+  auto source = take_result(step);
+  if (!source)
+    return fail_handler(*step.failure, failure_cause::call, true);
+  if (step.what == start) {
+    has_started_ = true;
+    has_flush_ = step.has_flush;
+    history_.status->set_state(instance_state::running);
+  }
+  has_replies_ |= step.has_replies;
+  needs_flush_ = has_flush_ && step.what != flush;
+  if (step.has_outputs)
+    emit(effect::write_outputs{std::move(*source)});
+  if (step.handled > 0 && step.is_forwarding == is_retrying_forward_)
+    retries_ = 0;
+  if (step.retry)
+    back_off(step);
+  else if (step.failure)
+    fail_handler(*step.failure, failure_cause::call, false);
+  else if (step.wants_stop)
+    on_stop_request();
+}
+
+void step_machine::back_off(const handler_step& step) {
+  is_retrying_forward_ = step.is_forwarding;
+  retry_at_ms_ =
+      seen_.now_ms
+      + std::max(history_.failures.backoff_ms(++retries_), std::min(step.retry->delay_ms, retry_delay_max_ms));
+  const handler_failure why{"retrying later: " + step.retry->why, step.cursor->input(),
+                            step.cursor->position().next.value()};
+  history_.status->update([&](instance_status& status) { status.last_error = why.to_string(); });
+}
+
+// --- commits ---
+
+void step_machine::schedule_commit() {
+  if (!is_commit_due_ && !commit_at_ms_ && settings_.commit_interval_ms > 0)
+    commit_at_ms_ = seen_.now_ms + settings_.commit_interval_ms;
+}
+
+bool step_machine::checkpoint() {
+  if (!has_uncommitted()) {
+    is_commit_due_ = has_replies_ = false;
+    return false;
+  }
+  if (needs_flush_) {
+    run({handler_step::kind::flush});
+    return true;
+  }
+  checkpoint_since_ms_ = checkpoint_since_ms_.value_or(seen_.now_ms);
+  if (seen_.has_held_outputs) {
+    emit(effect::release_outputs{});
+  } else if (seen_.is_writer_idle) {
+    is_committing_ = true;
+    commit();
+  }
+  return true;
+}
+
+/// The slower the commits are, the more of a backlog each one takes.
+std::int64_t step_machine::caller_patience_ms() const { return std::max(read_patience_ms, last_commit_ms_); }
+
+void step_machine::request_read(std::int64_t now_ms) {
+  has_readers_ = true;
+  if (is_busy_)
+    commit_by(now_ms + caller_patience_ms());
+}
+
+void step_machine::commit_by(std::int64_t at_ms) { commit_at_ms_ = std::min(commit_at_ms_.value_or(INT64_MAX), at_ms); }
+
+void step_machine::committed() {
+  is_committing_ = is_commit_due_ = has_replies_ = false;
+  must_decide_again_ = true;
+  on_committed();
+}
+
+// --- failures ---
+
+void step_machine::lost(const handler_failure& failure, std::int64_t now_ms) {
+  seen_.now_ms = now_ms;
+  if (phase_ != phase::ended)
+    fail_handler(failure, failure_cause::handler_lost, is_busy_ || (has_flush_ && has_uncommitted()));
+}
+
+void step_machine::reject_output(handler_failure failure) {
+  if (!rejection_)
+    rejection_ = std::move(failure);
+}
+
+void step_machine::fail_handler(const handler_failure& failure, failure_cause cause, bool lost_work) {
+  auto why = failure.to_string();
+  auto delay_ms = history_.failures.failed(failure, seen_.now_ms);
+  std::erase_if(history_.stuck_calls, [](const auto& call) { return call.expired(); });
+  if (history_.stuck_calls.size() >= stuck_calls_max) {
+    delay_ms.reset();
+    why += "; " + std::to_string(stuck_calls_max) + " calls still hold their threads: restart the process";
+  }
+  history_.note_failure(why, delay_ms);
+  auto can_continue = !lost_work || can_repeat();
+  emit(effect::drop_handler{std::move(why), delay_ms && can_continue, lost_work});
+  if (!delay_ms)
+    enter(phase::finishing);
+  on_failure(failure, cause, lost_work);
+  has_started_ = is_busy_ = needs_flush_ = false;
+  if (can_continue)
+    return;
+  abandon();
+  emit(effect::end{});
+}
+
+bool step_machine::enter_trial(const std::string& why, bool is_certain) {
+  if (is_in_trial_)
+    return true;
+  if (!ticket_)
+    ticket_ = settings_.trials->queue(is_certain, seen_.now_ms);
+  auto entered = settings_.trials->enter(*ticket_, seen_.now_ms);
+  is_in_trial_ = entered.has_value();
+  if (auto text = why + "; " + (entered ? "trying again" : entered.error().detail); text != trial_status_) {
+    trial_status_ = text;
+    emit(effect::warn{"actor " + settings_.actor + ": instance " + std::to_string(settings_.instance) + ": " + text});
+    history_.status->update([&](instance_status& status) {
+      status.last_error = text;
+      status.needs_operator = !entered && entered.error() != errc::busy;
+    });
+  }
+  if (!is_in_trial_)
+    wake_at(seen_.now_ms + trial_poll_ms);
+  return is_in_trial_;
+}
+
+void step_machine::leave_trial(bool even_waiting) {
+  if (!ticket_ || (!std::exchange(is_in_trial_, false) && !even_waiting))
+    return;
+  ticket_ = nullptr;
+  trial_status_.clear();
+  history_.status->update([](instance_status& status) { status.needs_operator = false; });
+}
+
+// --- the end ---
+
+void step_machine::enter(phase next) {
+  must_decide_again_ |= next > phase_;
+  phase_ = std::max(phase_, next);
+}
+
+void step_machine::finish(bool drain) {
+  if (phase_ == phase::created)
+    return stop();
+  enter(drain ? phase::draining : phase::finishing);
+  interrupt();
+}
+
+void step_machine::abandon() {
+  phase_ = phase::ended;
+  interrupt();
+  on_abandoned();
+}
+
+void step_machine::stop() {
+  abandon();
+  on_stopped();
+  emit(effect::end{});
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,541 @@
+#include "runtime/worker/instance/stream_machine.hpp"
+
+#include "runtime/worker/intake/slice_queue.hpp"
+
+#include <algorithm>
+
+namespace troupe::worker {
+
+namespace {
+
+/// Other instances may wait for what this one has read, so it commits this soon whatever its commit interval is.
+constexpr std::int64_t forwarding_commit_ms = 100;
+
+} // namespace
+
+stream_machine::stream_machine(step_settings common, stream_settings stream)
+    : step_machine(std::move(common)), stream_(std::move(stream)), crashes_(history().crashes) {
+  intake_ = stream_.lanes || stream_.merged_inputs.empty() ? stream_.lanes
+                                                           : std::make_shared<intake>(merging(stream_.merged_inputs));
+  if (intake_) {
+    handling_ = std::make_shared<slice_queue>(*intake_, false);
+    forwarding_ = std::make_shared<slice_queue>(*intake_, true);
+    queue_ = forwarding_.get();
+  }
+  crashes_.cancel_try();
+}
+
+// --- input ---
+
+void stream_machine::assign(client::partition_set partitions, bool is_confirmed) {
+  partitions_ = std::move(partitions);
+  must_confirm_ = is_confirmed;
+  if (current_phase() == phase::ended)
+    return on_abandoned();
+  inputs_.retain(partitions_);
+  interrupt();
+}
+
+void stream_machine::add_batch(client::record_batch records, std::uint64_t id) {
+  at_end_.erase({records.topic(), records.partition()});
+  if (intake_ && current_phase() == phase::running) { // released at once, or one input could use up the credit of all
+    intake_->add(records);
+    has_new_input_ = true;
+    regulate_inputs();
+    return emit(effect::release_batch{id});
+  }
+  inputs_.add(batch_cursor{std::move(records)}, id, current_phase() != phase::running);
+  if (current_phase() == phase::ended)
+    on_abandoned();
+}
+
+result<void> stream_machine::add_notice(const client::partition_notice& notice, bool is_unread) {
+  using enum client::partition_notice::kind;
+  const client::named_partition input{notice.topic, notice.partition};
+  if (notice.what == stopped)
+    return fail(notice.why.code, "cannot read " + input.to_string() + " at offset "
+                                     + std::to_string(notice.from.value()) + ": " + notice.why.message());
+  if (notice.what == truncated
+      || (notice.what == reset && (notice.from > offset{0} || (!is_unread && notice.next > offset{0}))))
+    note_gap(notice);
+  if (intake_ && (notice.what == truncated || notice.what == reset) && notice.next < notice.from)
+    intake_->truncate(input, notice.next);
+  if (notice.what != end_of_partition || current_phase() != phase::running)
+    return {};
+  at_end_.insert(input);
+  has_new_input_ = true;
+  if (intake_)
+    intake_->add_end(input, notice.next);
+  else
+    inputs_.add_end(input, notice.next);
+  return {};
+}
+
+void stream_machine::note_gap(const client::partition_notice& notice) {
+  auto from = std::to_string(notice.from.value());
+  auto text = client::named_partition{notice.topic, notice.partition}.to_string() + " no longer has offset " + from
+              + ": "
+              + (notice.next > notice.from
+                     ? "offsets " + from + " to " + std::to_string(notice.next.value() - 1) + " were deleted unread"
+                     : "the partition was truncated or created again")
+              + "; continuing at " + std::to_string(notice.next.value());
+  emit(effect::warn{settings().actor + ": " + text});
+  history().status->update([&](instance_status& status) {
+    ++status.input_gaps;
+    status.last_error = text;
+  });
+}
+
+void stream_machine::confirm_pause(const client::named_partition& input) { intake_->partition(input).confirm_pause(); }
+
+void stream_machine::regulate_inputs() {
+  for (auto& change : intake_->regulate(seen().now_ms))
+    emit(std::move(change));
+  if (const auto due_ms = intake_->due_at_ms(); due_ms > seen().now_ms)
+    wake_at(due_ms);
+  for (const auto& input : intake_->take_overdue())
+    emit(effect::warn{settings().actor + ": " + input.to_string() + " has delivered nothing for "
+                      + std::to_string(merge_patience_ms)
+                      + " ms: continuing with the other inputs, out of timestamp order"});
+}
+
+/// Only between steps and commits.
+void stream_machine::follow_intake() {
+  for (const auto& one : intake_->partitions()) {
+    if (one.has_read() && inputs_.note_position(one.settings().input, one.position())) {
+      has_uncommitted_ = true;
+      schedule_commit();
+    }
+    if (one.has_caught_up_once())
+      crashes_.reached_end(one.settings().input);
+  }
+}
+
+bool stream_machine::can_run(const slice_queue& queue) const {
+  return !(queue.is_backing_off && is_backing_off()) && !(seen().holds_records && &queue == handling_.get());
+}
+
+const batch_cursor* stream_machine::find_in_intake() {
+  const auto now_ms = seen().now_ms;
+  const auto has_own = handling_->first(now_ms) != nullptr;
+  if (!is_trying_alone_ && !(can_run(*queue_) && queue_->first(now_ms) != nullptr))
+    queue_ = has_own && can_run(*handling_) ? handling_.get() : forwarding_.get();
+  const auto* cursor = can_run(*queue_) ? queue_->first(now_ms) : nullptr;
+  regulate_inputs();
+  return cursor;
+}
+
+bool stream_machine::is_caught_up() {
+  return (intake_ ? intake_->is_empty() : !inputs_.current()) && std::ranges::includes(at_end_, partitions_);
+}
+
+const batch_cursor* stream_machine::find_records() {
+  if (intake_)
+    return find_in_intake();
+  for (; inputs_.current(); inputs_.leave_current()) {
+    const auto& one = *inputs_.current();
+    if (one.is_revoked)
+      continue;
+    if (!one.cursor.is_at_end())
+      break;
+    note_position(one.cursor);
+    if (one.is_end)
+      crashes_.reached_end(one.cursor.input());
+  }
+  if (!stream_.keeps_batches || !has_uncommitted_)
+    release_handled();
+  return inputs_.current() ? &inputs_.current()->cursor : nullptr;
+}
+
+void stream_machine::note_position(const batch_cursor& cursor) {
+  if (!inputs_.note_position(cursor))
+    return;
+  has_uncommitted_ = true;
+  schedule_commit();
+}
+
+void stream_machine::release_handled() {
+  for (auto id : inputs_.release_handled())
+    emit(effect::release_batch{id});
+}
+
+// --- steps ---
+
+failed_records stream_machine::dead_letters(const client::named_partition& input) const {
+  auto all = crashes_.dead_letters(input);
+  all.merge(history().failures.dead_letters(input));
+  return all;
+}
+
+/// Not for a batch whose records need care: those are prepared one by one, at their turn.
+bool stream_machine::announce(const batch_cursor& cursor) {
+  const auto verdict = crashes_.judge(cursor.input(), cursor.position().next.value());
+  if (verdict.records_max != UINT64_MAX || verdict.end_offset < cursor.end_offset())
+    return false;
+  emit(effect::prepare{cursor, cursor.end_offset(), dead_letters(cursor.input())});
+  return true;
+}
+
+/// A running step has moved past the first cursor, so that one is not announced.
+void stream_machine::review() {
+  if (intake_)
+    regulate_inputs();
+  auto window = prepare_window_factor * settings().concurrency;
+  if (window == 0 || !has_started() || told_partitions_ != partitions_ || current_phase() == phase::finishing)
+    return;
+  for (; intake_ && (handling_->has_prepared_first() || is_handler_idle()); handling_->leave_unprepared())
+    if (const auto cursor = handling_->unprepared(seen().now_ms, window); !cursor || !announce(*cursor))
+      return;
+  for (; const auto* one = inputs_.unprepared(); inputs_.leave_unprepared())
+    if ((one == inputs_.current() && !is_handler_idle())
+        || (!one->is_revoked && !one->cursor.is_at_end() && !announce(one->cursor)))
+      return;
+}
+
+/// The others learn from a commit how far this instance has forwarded, even if it has found nothing to forward.
+void stream_machine::publish_forwarding() {
+  if (!has_new_input_ || intake_->partitions().front().settings().forwarding_lane == 0 || intake_->is_empty())
+    return;
+  auto delay_ms = settings().commit_interval_ms;
+  if (handling_->first(seen().now_ms) == nullptr && intake_->is_waiting() && intake_->is_round_shared())
+    delay_ms = intake_->is_urgent() && forwarding_->first(seen().now_ms) == nullptr
+                   ? 0
+                   : std::min(delay_ms, forwarding_commit_ms);
+  publish_by(seen().now_ms + delay_ms);
+}
+
+bool stream_machine::before_step() {
+  if (intake_ && started_ms_) {
+    follow_intake();
+    publish_forwarding();
+  }
+  if (publish_at_ms_ && seen().now_ms >= *publish_at_ms_) {
+    has_uncommitted_ = true;
+    request_commit();
+  } else {
+    wake_at(publish_at_ms_);
+  }
+  if (current_phase() == phase::finishing)
+    crashes_.end_probation();
+  return commit_crash_marks();
+}
+
+/// A consumer commits in the background, so it has no probation.
+bool stream_machine::run_start() {
+  using verdict_kind = crash_verdict::kind;
+  if (!stream_.keeps_batches) {
+    auto verdict = crashes_.judge_start();
+    if (verdict.what == verdict_kind::refuse) {
+      refuse(verdict.why, timer_id(crashes_.crashed_timer()));
+      return true;
+    }
+    if (verdict.what != verdict_kind::run && !enter_trial(verdict.why, verdict.what == verdict_kind::certain_trial))
+      return true;
+    crashes_.begin_probation(partitions_);
+    if (commit_crash_marks())
+      return true;
+  }
+  run({handler_step::kind::start});
+  return true;
+}
+
+bool stream_machine::run_assignment() {
+  if (told_partitions_ != partitions_) {
+    run({handler_step::kind::assignment, partitions_});
+    return true;
+  }
+  if (must_confirm_)
+    emit(effect::confirm_assignment{std::exchange(starts_, {})});
+  return std::exchange(must_confirm_, false);
+}
+
+/// Records that are given up, or have crashed a process, are left out: time_of() may be the cause.
+bool stream_machine::run_times() {
+  if (is_trying_alone_ || !can_run(*handling_) || handling_->first(seen().now_ms) != nullptr)
+    return false;
+  auto slices = intake_->take_untimed();
+  if (slices.empty())
+    return false;
+  handler_step step{.what = handler_step::kind::times,
+                    .cursor = batch_cursor{slices.front()},
+                    .dead_letters = dead_letters(slices.front().input)};
+  step.dead_letters.try_emplace(crashes_.mark(slices.front().input, offset{0}).suspect);
+  step.slices = std::make_shared<const std::vector<input_slice>>(std::move(slices));
+  run(std::move(step));
+  return true;
+}
+
+bool stream_machine::is_ordinary(const client::named_partition& input, std::int64_t first, std::int64_t end) const {
+  const auto verdict = crashes_.judge(input, first);
+  return verdict.records_max == UINT64_MAX && verdict.end_offset >= end && dead_letters(input).empty()
+         && !history().failures.next_without_room(input, first);
+}
+
+bool stream_machine::run_records() {
+  using verdict_kind = crash_verdict::kind;
+  if (intake_ && run_times())
+    return true;
+  const auto* cursor = find_records();
+  if (!cursor)
+    return false;
+  const auto& input = cursor->input();
+  auto first = cursor->position().next.value();
+  auto verdict = crashes_.judge(input, first);
+  if (verdict.what == verdict_kind::refuse) {
+    refuse(verdict.why, record_id{input.topic, input.partition.value(), first});
+    return true;
+  }
+  auto dead = dead_letters(input);
+  auto full = history().failures.next_without_room(input, first);
+  auto was_full = full && full->first == first && !dead.contains(first);
+  auto is_alone = verdict.is_alone && !stream_.keeps_batches;
+  if (!is_trying_alone_) {
+    if ((was_full || is_alone) && checkpoint()) // so that another failure loses nothing
+      return true;
+    if (was_full && !may_have_room(full->second))
+      return false;
+    if (verdict.what == verdict_kind::run && !crashes_.is_on_trial())
+      leave_trial(true);
+    if (verdict.what != verdict_kind::run
+        && !enter_record_trial(verdict, {input.topic, input.partition.value(), first}))
+      return false;
+    if (is_trying_alone_ = is_alone; is_alone) {
+      crashes_.try_alone(input, first);
+      prefer_records();
+      return commit_crash_marks();
+    }
+  }
+  if (full = history().failures.next_without_room(input, first + 1); full)
+    verdict.end_offset = std::min(verdict.end_offset, full->first);
+  handler_step step{.what = handler_step::kind::records,
+                    .cursor = *cursor,
+                    .dead_letters = std::move(dead),
+                    .records_max = is_trying_alone_ ? 1 : verdict.records_max,
+                    .end_offset = verdict.end_offset,
+                    .is_forwarding = intake_ && queue_ == forwarding_.get()};
+  std::set<std::uint32_t> ordinary; // partitions
+  auto may_follow = [&](const input_slice& next) {
+    return !ordinary.insert(next.lane.partition).second || is_ordinary(next.input, 0, INT64_MAX);
+  };
+  if (intake_ && (step.is_forwarding || settings().concurrency == 0) && is_ordinary(input, first, INT64_MAX))
+    step.slices = queue_->for_step(seen().now_ms, may_follow);
+  run(std::move(step));
+  return true;
+}
+
+/// A failure replaces the handler and its timers, so retrying sooner would keep an expiry timer from ever running.
+bool stream_machine::may_have_room(std::size_t full_at_bytes) const {
+  return seen().store_bytes < full_at_bytes || !seen().next_timer_ms || seen().next_timer_ms > first_timers_ms_;
+}
+
+bool stream_machine::on_idle() {
+  if (stream_.keeps_batches ? checkpoint() : commit_crash_marks())
+    return true;
+  if (current_phase() == phase::draining)
+    finish(false);
+  return current_phase() == phase::finishing;
+}
+
+std::optional<output_source> stream_machine::take_result(handler_step& step) {
+  using enum handler_step::kind;
+  if (step.what == start && !started_ms_)
+    started_ms_ = seen().now_ms;
+  if (step.what == records) {
+    crashes_.survived(step.handled);
+    is_trying_alone_ = false;
+  }
+  // Else the next failure could repeat a dead letter.
+  if (step.records_max != UINT64_MAX || step.dead_lettered > step.undecodable || step.given_up_timer != 0
+      || step.needs_commit)
+    request_commit();
+  if (step.given_up_timer != 0) {
+    history().failures.dead_timers_written();
+    crashes_.gave_up(step.given_up_timer);
+  }
+  if (step.failure && has_flush()
+      && (has_uncommitted_ || step.handled > 0 || step.timers_fired > 0 || step.what == timers))
+    return std::nullopt; // its buffered work is gone
+  if (step.what == start) {
+    told_partitions_.clear();
+    first_timers_ms_ = step.last_timer_ms;
+  } else if (step.what == assignment) {
+    told_partitions_ = std::move(step.partitions);
+    starts_ = std::move(step.starts);
+  } else if (step.cursor && intake_) {
+    take_progress(step);
+  } else if (step.what == records && !inputs_.current()->is_revoked && step.handled > 0) {
+    inputs_.current()->cursor = *step.cursor;
+    note_position(*step.cursor);
+  }
+  if (step.retry)
+    show_blocked(record_id{step.cursor->input().topic, step.cursor->input().partition.value(),
+                           step.cursor->position().next.value()});
+  has_uncommitted_ |= step.has_outputs || step.has_store_changes || !step.manual_commits.empty();
+  for (auto& [input, position] : step.manual_commits)
+    manual_commits_[input] = std::move(position);
+  show_result(step);
+  return output_source{step.cursor ? std::optional{step.cursor->input()} : std::nullopt, 0, step.slices};
+}
+
+/// Handling and forwarding take turns. One that fails replaces the handler, so the other first does all that it can.
+void stream_machine::take_progress(const handler_step& step) {
+  auto* own = (step.is_forwarding ? forwarding_ : handling_).get();
+  auto* other = (step.is_forwarding ? handling_ : forwarding_).get();
+  own->is_backing_off = step.retry.has_value();
+  own->is_failing = step.failure.has_value();
+  if (step.what == handler_step::kind::times)
+    return intake_->add_times(step.times_ms);
+  own->note_result(step);
+  queue_ = other->is_failing && !own->is_failing ? own : other;
+  has_uncommitted_ |= step.handled > 0;
+  has_new_input_ |= step.is_forwarding && step.handled > 0;
+  schedule_commit();
+  follow_intake();
+}
+
+void stream_machine::show_result(const handler_step& step) {
+  if (!step.warning.empty())
+    emit(effect::warn{"actor " + settings().actor + ": instance " + std::to_string(settings().instance) + ": "
+                      + step.warning});
+  history().status->update([&](instance_status& status) {
+    if (!step.warning.empty())
+      status.last_error = step.warning;
+    if (!step.postponed.empty())
+      status.last_error = handler_failure{step.postponed}.to_string();
+    if (step.what != handler_step::kind::start && step.what != handler_step::kind::assignment
+        && (!status.blocked_at || status.blocked_at->topic.empty()))
+      status.blocked_at = timer_id(step.waiting_timer);
+    status.handled += step.handled - step.dead_lettered - step.repartitioned;
+    status.dead_letters += step.dead_lettered + step.timers_dead_lettered;
+    status.timers = step.stored_timers;
+    status.late_records += step.late_records;
+    status.dropped_late_records += step.dropped_late_records;
+    status.waiting_keys = step.waiting_keys;
+    status.waiting_since_ms = step.waiting_since_ms;
+    status.watermark_ms = step.watermark_ms.value_or(-1);
+    status.store_bytes = step.store_bytes;
+  });
+}
+
+/// Any other failure is left to the owner. So a consumer that has nowhere to put the input ends with the error.
+void stream_machine::output_failed(const output_failure& failure) {
+  auto has_origin = failure.origin > no_offset;
+  if (!failure.is_fault_of_record || (stream_.keeps_batches && !(has_origin && settings().has_dead_letter_topic)))
+    return;
+  handler_failure cause{.error = failure.error,
+                        .input = has_origin ? failure.source.input : std::nullopt,
+                        .record_offset = failure.origin.value(),
+                        .timer = timer_of_origin(failure.origin)};
+  if (has_origin && failure.source.slices) {
+    cause.input = failure.source.slices->at(static_cast<std::size_t>(cause.record_offset % step_slices_max)).input;
+    cause.record_offset /= step_slices_max;
+  }
+  reject_output(std::move(cause));
+}
+
+// --- commits ---
+
+void stream_machine::commit() {
+  has_new_input_ = false;
+  publish_at_ms_.reset();
+  emit(effect::commit{stream_.commits_manually ? std::exchange(manual_commits_, {}) : inputs_.positions()});
+}
+
+void stream_machine::on_committed() {
+  const auto& positions = inputs_.positions();
+  has_uncommitted_ = false;
+  history().failures.committed(positions);
+  if (!stream_.commits_manually)
+    crashes_.committed(positions);
+  history().status->update([&](instance_status& status) {
+    if (const auto& at = status.blocked_at)
+      if (auto now = positions.find({at->topic, partition_id{at->partition}});
+          now != positions.end() && now->second.next.value() > at->offset)
+        status.blocked_at.reset();
+  });
+  inputs_.committed();
+  release_handled();
+}
+
+bool stream_machine::commit_crash_marks() {
+  auto is_urgent = crashes_.take_change();
+  if (started_ms_ && !stream_.keeps_batches) {
+    crashes_.running_for(seen().now_ms - *started_ms_);
+    if (crashes_.take_change()) {
+      is_urgent |= !needs_flush(); // clearing a mark is no reason to call flush() early
+      has_uncommitted_ = true;
+      schedule_commit();
+    }
+    if (auto next_ms = crashes_.next_review_ms())
+      wake_at(*started_ms_ + *next_ms);
+  }
+  if (!is_urgent)
+    return false;
+  has_uncommitted_ = true;
+  request_commit();
+  return checkpoint();
+}
+
+// --- crashes, failures and the end ---
+
+void stream_machine::on_crash(const handler_crash& crash) {
+  if (!crash.input)
+    crashes_.crashed_in(crash.timer);
+  crashes_.crashed(crash.input, crash.record_offset, crash.signal);
+}
+
+std::optional<record_id> stream_machine::timer_id(std::uint64_t timer) const {
+  return timer != 0 ? std::optional{record_id{"", settings().instance, static_cast<std::int64_t>(timer)}}
+                    : std::nullopt;
+}
+
+void stream_machine::show_blocked(const std::optional<record_id>& record) {
+  history().status->update([&](instance_status& status) { status.blocked_at = record; });
+}
+
+bool stream_machine::enter_record_trial(const crash_verdict& verdict, const record_id& record) {
+  show_blocked(record);
+  return enter_trial(record.to_string() + ": " + verdict.why, verdict.what == crash_verdict::kind::certain_trial);
+}
+
+void stream_machine::refuse(const std::string& why, const std::optional<record_id>& record) {
+  auto text = why;
+  if (record)
+    text = record->to_string() + ": " + why + "; fix the handler, set dead_letter_topic, or run `troupe actor skip "
+           + settings().actor + "`";
+  history().note_failure(text, std::nullopt);
+  show_blocked(record);
+  if (stream_.is_job)
+    crashes_.forgive();
+  finish(false);
+}
+
+void stream_machine::on_failure(const handler_failure& failure, failure_cause, bool lost_work) {
+  if (std::exchange(is_trying_alone_, false))
+    crashes_.cancel_try();
+  if (failure.input)
+    show_blocked(record_id{failure.input->topic, failure.input->partition.value(), failure.record_offset});
+  else if (failure.timer != 0)
+    show_blocked(timer_id(failure.timer));
+  if (!lost_work)
+    return;
+  if (current_phase() == phase::finishing && stream_.keeps_batches) // there will be no retry
+    history().status->set_state(instance_state::failed);
+  inputs_.rewind();
+  manual_commits_.clear();
+  has_uncommitted_ = false;
+}
+
+void stream_machine::on_abandoned() {
+  inputs_.leave_all();
+  release_handled();
+  if (std::exchange(must_confirm_, false))
+    emit(effect::confirm_assignment{});
+}
+
+void stream_machine::on_stopped() {
+  if (history().status->get().state != instance_state::failed)
+    history().status->set_state(instance_state::stopped);
+}
+
+} // namespace troupe::worker

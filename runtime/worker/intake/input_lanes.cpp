@@ -1,0 +1,335 @@
+#include "runtime/worker/intake/input_lanes.hpp"
+
+#include "runtime/worker/asks/replies.hpp"
+#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/placement/homes.hpp"
+
+namespace troupe::worker {
+
+namespace {
+
+constexpr std::size_t lane_min_bytes = 128 << 10;
+constexpr std::size_t lane_max_bytes = 4 << 20;
+constexpr std::size_t all_lanes_bytes = 16 << 20;
+/// While its own lane is behind, an instance reads ahead for at most this long, with pauses of the same length.
+constexpr std::int64_t look_ahead_ms = 500;
+
+bool is_in_input_lane(std::int64_t id, partition_id partition, const client::received_record& record) {
+  auto is_forwarded = true;
+  if (const auto homes = static_cast<std::int32_t>(id / 4); id % 4 < 2)
+    is_forwarded = homes > 1 && record.key && home_of(*record.key, homes) != partition.value();
+  else if (record.raw.header_count > 0)
+    for (const auto& [name, value] : record.headers())
+      if (name == ask_header && value && value->size() > ask_id_bytes)
+        is_forwarded = name_hash(value->substr(ask_id_bytes + 1)) != id / 4;
+  return is_forwarded == (id % 2 == 1);
+}
+
+input_lane::item lane_item_of(const lane_settings& settings, const client::received_record& record) {
+  input_lane::item item{record.offset.value(),
+                        record.timestamp.value(),
+                        {0, settings.rank, settings.input.partition.value(), record.offset.value()}};
+  if (settings.is_repartition && settings.forwarding_lane != 0)
+    item.origin = origin_of(record.raw).value_or(record_origin{});
+  if (record.raw.header_count > (item.origin.partition >= 0 && settings.is_repartition ? 2 : 0))
+    for (const auto& header : record.headers()) {
+      item.is_ask |= header.key == ask_header || header.key == reply_to_header;
+      item.is_awaited |= item.is_ask || header.key == awaited_header;
+    }
+  return item;
+}
+
+input_slice slice_from(const client::record_batch& batch, client::record_batch::iterator& head, std::int64_t first) {
+  while (head->offset.value() < first)
+    ++head;
+  return {{batch.topic(), batch.partition()}, batch, head};
+}
+
+} // namespace
+
+std::int64_t lane_of_all_but_asks(std::string_view actor) { return 4 * name_hash(actor) + 3; }
+
+bool is_handled_ahead(const lane_offsets& lanes, const client::received_record& forwarded) {
+  const auto found = lanes.find(origin_of(forwarded.raw).value_or(record_origin{}).lane);
+  return found != lanes.end() && forwarded.offset.value() < found->second;
+}
+
+std::string with_lanes_up_to(const std::string& metadata, offset end) {
+  auto mark = parse_crash_mark(metadata);
+  if (std::ranges::all_of(mark.lanes, [end](const auto& lane) { return lane.second <= end.value(); }))
+    return metadata;
+  for (auto& [id, next] : mark.lanes)
+    next = std::min(next, end.value());
+  return metadata.substr(0, metadata.find(' ')) + to_words(mark);
+}
+
+// --- one lane ---
+
+void input_lane::add(const client::record_batch& batch, const client::record_batch::iterator& at, const item& next,
+                     bool is_timed) {
+  if (!next.is_adjacent && (size() == 0 || items_.back().offset < read.value())) { // its first one of this batch
+    pieces_.push_back({batch, at});
+    pinned_bytes_ += batch.size_bytes();
+  }
+  ++pieces_.back().items;
+  items_.push_back(next);
+  if (is_timed)
+    add_time(next.time_ms);
+}
+
+/// Neither an ask's clock nor one wrong time holds up the records behind it until the other lanes have passed them.
+void input_lane::add_time(std::int64_t time_ms) {
+  if (timed_ == items_.size())
+    return;
+  auto at = items_.begin() + static_cast<std::ptrdiff_t>(timed_);
+  auto earlier = timed_++ - taken_;
+  at->time_ms = at->origin.lane == unordered_lane ? -1 : time_ms;
+  if (at->time_ms < 0 || at->is_ask)
+    return;
+  for (; earlier > 0 && (--at)->is_ask; --earlier)
+    at->time_ms = std::min(at->time_ms, time_ms);
+  if (earlier == 0)
+    return;
+  if (at->time_ms > time_ms && at->time_ms - time_ms > event_time_leap_ms && time_ms >= second_last_ms_)
+    at->time_ms = time_ms;
+  second_last_ms_ = at->time_ms;
+}
+
+std::vector<input_slice> input_lane::untimed() const {
+  std::vector<input_slice> slices;
+  auto end = taken_;
+  for (auto one : pieces_) {
+    auto index = std::max(end, timed_);
+    for (end += one.items; index < end; ++index) {
+      if (slices.empty() || !items_[index].is_adjacent)
+        slices.push_back(slice_from(one.batch, one.head, items_[index].offset));
+      slices.back().next = offset{items_[index].offset + 1};
+    }
+  }
+  return slices;
+}
+
+input_slice input_lane::take(std::size_t count) {
+  auto& first = pieces_.front();
+  auto slice = slice_from(first.batch, first.head, items_[taken_].offset);
+  taken_ += count;
+  timed_ = std::max(timed_, taken_);
+  slice.next = offset{items_[taken_ - 1].offset + 1};
+  if (first.items -= count; first.items == 0) {
+    pinned_bytes_ -= first.batch.size_bytes();
+    pieces_.pop_front();
+  }
+  return slice;
+}
+
+/// Offsets start again after a truncation.
+void input_lane::handled(offset next) {
+  for (std::int64_t last = -1; taken_ > 0 && items_.front().offset < next.value() && items_.front().offset > last;
+       --taken_, --timed_) {
+    last = items_.front().offset;
+    items_.pop_front();
+  }
+}
+
+void input_lane::drop() {
+  if (size() > 0)
+    read = offset{items_[taken_].offset};
+  items_.resize(timed_ = taken_);
+  pieces_.clear();
+  pinned_bytes_ = 0;
+}
+
+// --- reading ---
+
+input_lanes::input_lanes(lane_settings settings) : settings_(std::move(settings)) {
+  lanes_.emplace_back(has_forwarding_lane() ? settings_.forwarding_lane - 1 : unordered_lane, front_);
+  if (has_forwarding_lane())
+    lanes_.emplace_back(settings_.forwarding_lane, front_);
+}
+
+void input_lanes::resume(const client::group_offset& committed) {
+  committed_lanes_ = parse_crash_mark(committed.metadata).lanes;
+  batch_end_ = {committed.next, committed.last_epoch};
+  front_ = reader_ = committed.next;
+  for (auto& lane : lanes_)
+    lane.read = front_;
+}
+
+void input_lanes::set_limit(offset limit, bool is_first_stage) {
+  limit_ = limit;
+  if (!has_forwarding_lane() || position().next < front_)
+    return;
+  lanes_.back().id = settings_.forwarding_lane;
+  for (const auto& [id, next] : committed_lanes_)
+    if (is_first_stage && id % 2 == 1 && next == limit.value())
+      lanes_.back().id = id;
+  lanes_.front().id = lanes_.back().id - 1;
+}
+
+bool input_lanes::is_handled(const client::received_record& record) const {
+  if (settings_.is_repartition)
+    return is_handled_ahead(committed_lanes_, record);
+  return std::ranges::any_of(committed_lanes_, [&](const auto& lane) {
+    return record.offset.value() < lane.second && is_in_input_lane(lane.first, settings_.input.partition, record);
+  });
+}
+
+input_lane& input_lanes::lane_of(const client::received_record& record, const record_origin& origin) {
+  if (settings_.forwarding_lane == 0)
+    return lanes_.front();
+  if (!settings_.is_repartition)
+    return is_in_input_lane(lanes_.back().id, settings_.input.partition, record) ? lanes_.back() : lanes_.front();
+  if (const auto found = std::ranges::find(lanes_, origin.lane, &input_lane::id); found != lanes_.end())
+    return *found;
+  lanes_.emplace_back(origin.lane, front_).is_receiving = reader_ <= front_;
+  return lanes_.back();
+}
+
+void input_lanes::add(const client::record_batch& batch) {
+  for (auto& lane : lanes_) // a few batches arrive after a pause
+    lane.is_receiving = lane.read >= reader_
+                        && (!is_full(lane) || reader_state_ == reader_state::paused || is_forwarding(lane)
+                            || settings_.forwarding_lane == 0);
+  const input_lane* previous = nullptr;
+  for (auto at = batch.begin(), end = batch.end(); at != end && at->offset < limit_; ++at) {
+    auto item = lane_item_of(settings_, *at);
+    auto& lane = lane_of(*at, item.origin);
+    item.is_adjacent = std::exchange(previous, nullptr) == &lane;
+    if (!lane.is_receiving || at->offset < lane.read || (!committed_lanes_.empty() && is_handled(*at)))
+      continue;
+    lane.add(batch, at, item, !settings_.has_time_of && !is_forwarding(lane));
+    previous = &lane;
+  }
+  is_at_end_ &= batch.next_offset() <= front_;
+  batch_end_ = {batch.next_offset(), batch.last_epoch()};
+  move_reader(batch.next_offset());
+}
+
+void input_lanes::add_end(offset next) {
+  for (auto& lane : lanes_)
+    lane.is_receiving = lane.read >= reader_;
+  move_reader(next);
+  first_end_ = first_end_.value_or(front_);
+  is_at_end_ = next <= front_;
+  is_looking_ahead_ = false;
+}
+
+void input_lanes::move_reader(offset next) {
+  for (auto& lane : lanes_)
+    if (lane.is_receiving)
+      lane.read = std::max(lane.read, std::min(next, limit_));
+  if (reader_ <= front_)
+    front_ = std::max(front_, std::min(next, limit_));
+  if (front_ >= limit_)
+    first_end_ = first_end_.value_or(front_);
+  reader_ = next;
+  has_read_ = true;
+}
+
+void input_lanes::truncate(offset next) {
+  for (auto& lane : lanes_) {
+    lane.drop();
+    lane.read = std::min(lane.read, next);
+  }
+  for (auto& [id, handled] : committed_lanes_)
+    handled = std::min(handled, next.value());
+  front_ = std::min(front_, next);
+  reader_ = next;
+}
+
+// --- progress ---
+
+bool input_lanes::has_heads(offset end) const {
+  end = std::min(end, limit_);
+  if (settings_.is_repartition && settings_.forwarding_lane != 0 && front_ < end) // it may have further lanes
+    return false;
+  return std::ranges::all_of(
+      lanes_, [&](const auto& lane) { return lane.size() > 0 || lane.read >= end || is_forwarding(lane); });
+}
+
+client::group_offset input_lanes::position() const {
+  auto next = front_;
+  for (const auto& lane : lanes_)
+    next = std::min(next, lane.position());
+  return next == batch_end_.next ? batch_end_ : client::group_offset{next};
+}
+
+lane_offsets input_lanes::lanes_ahead_of(offset next) const {
+  auto ahead = committed_lanes_;
+  for (const auto& lane : lanes_)
+    if (settings_.forwarding_lane != 0)
+      ahead[lane.id] = std::max(ahead[lane.id], lane.position().value());
+  std::erase_if(ahead, [next](const auto& lane) { return lane.second <= next.value(); });
+  return ahead;
+}
+
+// --- flow control ---
+
+bool input_lanes::is_full(const input_lane& lane, std::size_t factor) const {
+  return lane.size() > 1
+         && factor * lane.size_bytes() >= std::clamp(all_lanes_bytes / std::max(lanes_.size(), settings_.partitions),
+                                                     lane_min_bytes, lane_max_bytes);
+}
+
+bool input_lanes::can_extend_front() const {
+  return front_ < limit_ && (!is_full(lanes_.back()) || (settings_.is_repartition && settings_.forwarding_lane != 0));
+}
+
+std::optional<offset> input_lanes::next_to_read(std::int64_t now_ms, bool is_awaited) {
+  is_looking_ahead_ &= now_ms < look_ahead_until_ms_ && can_extend_front();
+  if (is_looking_ahead_)
+    return front_;
+  if (const auto& lane = lanes_[refilled_]; lane.read < front_ && lane.read == reader_ && !is_full(lane))
+    return lane.read;
+  auto is_congested = false;
+  std::optional<offset> first;
+  for (std::size_t index = 0; index < lanes_.size(); ++index) {
+    const auto& lane = lanes_[index];
+    is_congested |= lane.read < front_ || is_full(lane);
+    if (lane.read < first.value_or(front_) && !is_full(lane, 2)) {
+      first = lane.read;
+      refilled_ = index;
+    }
+  }
+  if (first || !can_extend_front())
+    return first;
+  if (!is_congested || is_awaited)
+    return front_;
+  if (!has_forwarding_lane() || now_ms < look_ahead_until_ms_ + look_ahead_ms)
+    return std::nullopt;
+  if (reader_ != front_ || !is_at_end_) { // otherwise no end would arrive to stop it
+    is_looking_ahead_ = true;
+    look_ahead_until_ms_ = now_ms + look_ahead_ms;
+  }
+  return front_;
+}
+
+/// The batches in flight must arrive before a seek, because a batch does not say whether it follows the previous one.
+std::optional<input_merger::flow_change> input_lanes::regulate(std::int64_t now_ms, bool is_awaited) {
+  using enum reader_state;
+  if (!has_read_ || reader_state_ == draining)
+    return std::nullopt;
+  const auto next = next_to_read(now_ms, is_awaited);
+  if (next ? next == reader_ && reader_state_ == reading : reader_state_ != reading)
+    return std::nullopt;
+  input_merger::flow_change change{settings_.input, true};
+  if (!next) {
+    reader_state_ = paused;
+  } else if (next != reader_ && reader_state_ != drained) {
+    reader_state_ = draining;
+    change.needs_confirmation = true;
+  } else {
+    reader_state_ = reading;
+    change.is_paused = false;
+    change.next = std::exchange(reader_, *next) != *next ? next : std::nullopt;
+  }
+  return change;
+}
+
+std::optional<std::int64_t> input_lanes::due_at_ms() const {
+  const auto is_resting = reader_state_ == reader_state::paused || reader_state_ == reader_state::drained;
+  return is_resting && has_forwarding_lane() && can_extend_front() ? std::optional{look_ahead_until_ms_ + look_ahead_ms}
+                                                                   : std::nullopt;
+}
+
+} // namespace troupe::worker

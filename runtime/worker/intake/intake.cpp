@@ -1,0 +1,280 @@
+#include "runtime/worker/intake/intake.hpp"
+
+#include <tuple>
+
+namespace troupe::worker {
+
+namespace {
+
+constexpr std::int64_t forwarding_memory_ms = 600'000;
+constexpr std::size_t barriers_max = 16;
+/// For this long, a record still lets those go first that have entered later and have an earlier time.
+constexpr std::int64_t overtaking_max_ms = 1'000;
+
+bool goes_before(const input_lane::item& a, const input_lane::item& b) {
+  if (a.origin.input == b.origin.input && a.origin.partition == b.origin.partition)
+    return a.origin.offset < b.origin.offset;
+  return std::tie(a.time_ms, a.origin.input, a.origin.partition)
+         < std::tie(b.time_ms, b.origin.input, b.origin.partition);
+}
+
+} // namespace
+
+intake_settings merging(const std::vector<client::named_partition>& inputs) {
+  intake_settings settings;
+  for (std::uint8_t rank = 0; const auto& input : inputs) {
+    if (!settings.partitions.empty() && settings.partitions.back().input.topic != input.topic)
+      ++rank;
+    settings.partitions.push_back({.input = input, .rank = rank, .partitions = inputs.size()});
+  }
+  return settings;
+}
+
+intake::intake(const intake_settings& settings)
+    : merges_(settings.merges), needs_rounds_(settings.needs_rounds), peers_(settings.peers) {
+  for (const auto& one : settings.partitions) {
+    index_of_[one.input] = partitions_.size();
+    partitions_.emplace_back(one);
+  }
+  forget_rounds();
+}
+
+template <class Visit>
+void intake::for_each_head(const Visit& visit) const {
+  for (std::uint32_t number = 0; number < partitions_.size(); ++number)
+    for (lane_address at{number, 0}; const auto& lane : partitions_[number].lanes()) {
+      if (lane.size() > 0 && !partitions_[number].is_forwarding(lane))
+        visit(at, lane);
+      ++at.lane;
+    }
+}
+
+// --- input ---
+
+input_lanes& intake::note_delivery(const client::named_partition& input) {
+  const auto index = index_of_.at(input);
+  silent_since_ms_.erase(index);
+  overdue_.erase(index);
+  return partitions_[index];
+}
+
+void intake::add(const client::record_batch& records) {
+  auto& to = note_delivery({records.topic(), records.partition()});
+  to.add(records);
+  if (const auto& last = to.lanes().back();
+      (to.settings().is_repartition && to.lanes().size() > 1) || (to.is_forwarding(last) && last.size() > 0))
+    is_forwarding_ = has_forwarded_ = true;
+}
+
+void intake::add_end(const client::named_partition& input, offset next) { note_delivery(input).add_end(next); }
+
+void intake::truncate(const client::named_partition& input, offset next) {
+  note_delivery(input).truncate(next);
+  being_timed_.reset();
+  forget_rounds();
+}
+
+bool intake::is_empty() const {
+  return std::ranges::all_of(partitions_, [](const auto& one) { return one.position().next == one.front(); });
+}
+
+// --- the next records ---
+
+std::optional<input_slice> intake::take(std::int64_t now_ms) {
+  if (std::exchange(has_forwarded_, false))
+    forwarded_ms_ = now_ms;
+  if (is_forwarding_ && now_ms - forwarded_ms_ >= forwarding_memory_ms && is_empty())
+    is_forwarding_ = false;
+  awaited_.reset();
+  untimed_.reset();
+  auto next = compare(nullptr);
+  if (next.second != nullptr && partitions_.front().settings().has_time_of)
+    for_each_head([this](lane_address at, const input_lane& lane) { untimed_ = lane.is_timed(0) ? untimed_ : at; });
+  is_waiting_ = next.first && !untimed_;
+  if (!is_waiting_ || being_timed_)
+    return std::nullopt;
+  const auto* within = needs_round(*next.first) ? find_barrier(next, now_ms) : nullptr;
+  if ((within == nullptr && needs_round(*next.first)) || !has_all_heads(within, now_ms))
+    return std::nullopt;
+  is_waiting_ = false;
+  if (peers_ == peer_wait::from_start)
+    peers_ = peer_wait::while_forwarding;
+  return cut(next, within);
+}
+
+intake::contest intake::compare(const barrier* within) const {
+  contest found;
+  const input_lane::item* first = nullptr;
+  for_each_head([&](lane_address at, const input_lane& lane) {
+    const auto& head = lane[0];
+    if (within != nullptr && head.offset >= within->ends[at.partition].value())
+      return;
+    if (first == nullptr || goes_before(head, *first))
+      found = {at, std::exchange(first, &head)};
+    else if (found.second == nullptr || goes_before(head, *found.second))
+      found.second = &head;
+  });
+  return found;
+}
+
+/// A busy lane with older times always has a record that awaits its round, which must not starve the other lanes.
+const intake::barrier* intake::find_barrier(contest& next, std::int64_t now_ms) {
+  for (const auto& one : barriers_)
+    if (is_covered(one.round, *next.first, lane_at(*next.first)[0]))
+      return &one;
+  for (const auto& one : barriers_)
+    if (const auto earlier = compare(&one); earlier.first) {
+      const auto& head = lane_at(*earlier.first)[0];
+      if (is_covered(one.round, *earlier.first, head)
+          && (head.is_awaited || now_ms - one.added_ms >= overtaking_max_ms)) {
+        next = earlier;
+        return &one;
+      }
+    }
+  return nullptr;
+}
+
+/// A reader that is at its end before that of a barrier waits for an open transaction, which has a timeout of its own.
+bool intake::has_all_heads(const barrier* within, std::int64_t now_ms) {
+  for (std::size_t index = 0; index < partitions_.size(); ++index) {
+    const auto& one = partitions_[index];
+    if (one.settings().forwarding_lane == 0 && one.lanes().front().size() > 0)
+      continue;
+    const auto known_end = merges_ && !one.is_at_end() ? offset{INT64_MAX} : one.front();
+    if (one.has_heads(within != nullptr ? within->ends[index] : known_end) || overdue_.contains(index))
+      continue;
+    if (one.is_at_end() || now_ms < silent_since_ms_.try_emplace(index, now_ms).first->second + merge_patience_ms) {
+      awaited_ = index;
+    } else {
+      overdue_.insert(index);
+      newly_overdue_.push_back(one.settings().input);
+    }
+  }
+  return !awaited_;
+}
+
+input_slice intake::cut(const contest& next, const barrier* within) {
+  auto& lane = lane_at(*next.first);
+  const auto end = within != nullptr ? within->round.covers[next.first->partition].value() : INT64_MAX;
+  std::size_t count = 1;
+  for (; count < lane.size(); ++count)
+    if (const auto& item = lane[count];
+        !item.is_adjacent || item.offset >= end
+        || (next.second != nullptr && !(lane.is_timed(count) && goes_before(item, *next.second))))
+      break;
+  auto slice = lane.take(count);
+  slice.lane = *next.first;
+  return slice;
+}
+
+std::optional<input_slice> intake::take_forwarded() {
+  for (auto left = partitions_.size(); left > 0; --left) {
+    forwarding_turn_ = (forwarding_turn_ + 1) % partitions_.size();
+    if (const auto& one = partitions_[forwarding_turn_];
+        one.is_forwarding(one.lanes().back()) && one.lanes().back().size() > 0)
+      return cut({lane_address{static_cast<std::uint32_t>(forwarding_turn_), 1}}, nullptr);
+  }
+  return std::nullopt;
+}
+
+std::vector<input_slice> intake::take_untimed() {
+  auto slices = untimed_ ? lane_at(*untimed_).untimed() : std::vector<input_slice>{};
+  being_timed_ = slices.empty() ? std::nullopt : untimed_;
+  return slices;
+}
+
+void intake::add_times(const std::vector<std::int64_t>& times_ms) {
+  if (const auto lane = std::exchange(being_timed_, {}))
+    for (const auto time_ms : times_ms)
+      lane_at(*lane).add_time(time_ms);
+}
+
+// --- rounds ---
+
+void intake::await_peers(peer_wait when) {
+  if (peers_ >= peer_wait::while_forwarding)
+    peers_ = std::max(peers_, when);
+}
+
+bool intake::awaits_peers() const {
+  return peers_ > peer_wait::while_forwarding || (peers_ == peer_wait::while_forwarding && is_forwarding_);
+}
+
+bool intake::awaits_peers(lane_address lane) const {
+  return awaits_peers() || (peers_ == peer_wait::asks && !partitions_[lane.partition].settings().is_repartition);
+}
+
+bool intake::is_covered(const intake_round& round, lane_address lane, const input_lane::item& item) const {
+  return item.offset < round.covers[lane.partition].value() && (round.awaits_peers || !awaits_peers(lane));
+}
+
+bool intake::is_round_shared() const {
+  auto is_shared = false;
+  for_each_head([&](lane_address at, const input_lane&) { is_shared |= awaits_peers(at); });
+  return is_shared;
+}
+
+bool intake::wants_round() const {
+  auto is_wanted = false;
+  for_each_head([&](lane_address at, const input_lane& lane) {
+    is_wanted |= needs_round(at) && !is_covered(last_round_, at, lane[lane.size() - 1]);
+  });
+  return is_wanted;
+}
+
+/// The ends of the last barrier cover a whole backlog, so it needs no further round.
+intake_round intake::begin_round() {
+  last_round_.awaits_peers = is_round_shared();
+  for (std::size_t index = 0; index < partitions_.size(); ++index)
+    last_round_.covers[index] = std::max({last_round_.covers[index], partitions_[index].front(),
+                                          barriers_.empty() ? offset{0} : barriers_.back().ends[index]});
+  return last_round_;
+}
+
+void intake::add_barrier(intake_round round, const partition_offsets& ends, std::int64_t now_ms) {
+  std::erase_if(barriers_, [this](const barrier& one) {
+    auto is_used = false;
+    for_each_head([&](lane_address at, const input_lane& lane) { is_used |= is_covered(one.round, at, lane[0]); });
+    return !is_used;
+  });
+  if (barriers_.size() == barriers_max)
+    barriers_.pop_back();
+  auto& added = barriers_.emplace_back(barrier{std::move(round), {}, now_ms});
+  for (const auto& one : partitions_)
+    added.ends.push_back(ends.contains(one.settings().input) ? ends.at(one.settings().input) : offset{0});
+}
+
+void intake::forget_rounds() {
+  barriers_.clear();
+  last_round_ = {std::vector<offset>(partitions_.size(), offset{0})};
+}
+
+// --- waiting ---
+
+bool intake::is_urgent() const {
+  auto is_awaited = false;
+  for_each_head([&](lane_address, const input_lane& lane) {
+    is_awaited |= lane[0].is_awaited || lane[lane.size() - 1].is_awaited;
+  });
+  return is_awaited;
+}
+
+/// A round may wait for what this instance has yet to forward, and a barrier for the end of the repartition partition.
+std::vector<input_merger::flow_change> intake::regulate(std::int64_t now_ms) {
+  std::vector<input_merger::flow_change> changes;
+  for (auto& one : partitions_)
+    if (auto change =
+            one.regulate(now_ms, is_waiting_ && (!awaited_ || (awaited() == &one && one.settings().is_repartition))))
+      changes.push_back(std::move(*change));
+  return changes;
+}
+
+std::optional<std::int64_t> intake::due_at_ms() const {
+  auto due_ms =
+      awaited_ && silent_since_ms_.contains(*awaited_) ? silent_since_ms_.at(*awaited_) + merge_patience_ms : INT64_MAX;
+  for (const auto& one : partitions_)
+    due_ms = std::min(due_ms, one.due_at_ms().value_or(INT64_MAX));
+  return due_ms < INT64_MAX ? std::optional{due_ms} : std::nullopt;
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,51 @@
+#include "runtime/worker/intake/rescale_cuts.hpp"
+
+#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/intake/input_lanes.hpp"
+#include "runtime/worker/placement/homes.hpp"
+
+namespace troupe::worker {
+
+void add_stage(client::offset_map& commits, std::int32_t stage, const partition_offsets& cuts,
+               std::int32_t former_homes) {
+  std::set<std::int32_t> stages;
+  for (const auto& [input, position] : commits) {
+    for (const auto& earlier : parse_crash_mark(position.metadata).cuts)
+      stages.insert(earlier.first);
+    if (cuts.contains(input) && position.next < cuts.at(input))
+      stages.insert(stage);
+  }
+  for (auto& [input, position] : commits) {
+    auto mark = parse_crash_mark(position.metadata);
+    // A rescale that is repeated keeps the cuts of its input, because it can no longer tell the earlier records.
+    if (stages.contains(stage) && cuts.contains(input) && (stage == forwarded_stage || !mark.cuts.contains(stage)))
+      mark.cuts[stage] = cuts.at(input).value();
+    if (const auto read = mark.lanes.find(lane_of_foreign_keys(former_homes));
+        stage == forwarded_stage && stages.contains(stage) && read != mark.lanes.end())
+      mark.cuts.try_emplace(stage, read->second);
+    for (const auto pending : stages)
+      mark.cuts.try_emplace(pending, position.next.value());
+    position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);
+  }
+}
+
+std::int64_t backlog_of_stage(const client::offset_map& commits, std::int32_t stage, const partition_offsets& ends) {
+  std::int64_t backlog = 0;
+  for (const auto& [input, position] : commits)
+    if (const auto end = ends.find(input); end != ends.end()) { // a truncated partition may end before its cut
+      const auto cut = std::min(parse_crash_mark(position.metadata).cuts[stage], end->second.value());
+      backlog += std::max<std::int64_t>(cut - position.next.value(), 0);
+    }
+  return backlog;
+}
+
+void cut_finder::add(offset at, std::string_view key) {
+  if (home_of(key, former_count_) == partition_)
+    return;
+  if (home_of(key, count_) != partition_)
+    has_other_partitioner_ = true;
+  else if (!first_moved_)
+    first_moved_ = at;
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,66 @@
+#include "runtime/worker/intake/shared_table.hpp"
+
+#include "runtime/worker/state/state_store.hpp"
+
+#include <mutex>
+
+namespace troupe::worker {
+
+result<std::optional<std::string>> shared_table::get(std::string_view key) const {
+  const std::shared_lock lock{mutex_};
+  return is_complete_.map([&] {
+    auto found = rows_.find(key);
+    return found == rows_.end() ? std::nullopt : std::optional{found->second};
+  });
+}
+
+std::size_t shared_table::size() const {
+  const std::shared_lock lock{mutex_};
+  return rows_.size();
+}
+
+std::size_t shared_table::size_bytes() const {
+  const std::shared_lock lock{mutex_};
+  return size_bytes_;
+}
+
+result<void> shared_table::apply(const client::record_batch& records) {
+  const std::lock_guard lock{mutex_};
+  if (!is_complete_)
+    return is_complete_;
+  for (const auto& record : records) {
+    if (!record.key)
+      continue;
+    const auto overhead_bytes = record.key->size() + state_entry_overhead_bytes;
+    auto found = rows_.find(*record.key);
+    size_bytes_ -= found == rows_.end() ? 0 : overhead_bytes + found->second.size();
+    size_bytes_ += record.value ? overhead_bytes + record.value->size() : 0;
+    if (record.value && found == rows_.end())
+      rows_.emplace(*record.key, *record.value);
+    else if (record.value)
+      found->second = std::string{*record.value};
+    else if (found != rows_.end())
+      rows_.erase(found);
+  }
+  positions_[records.partition()] = records.next_offset();
+  if (size_bytes_ > max_bytes_) {
+    is_complete_ = fail(errc::no_space, "table '" + topic_ + "' exceeds table_max_bytes (" + std::to_string(max_bytes_)
+                                            + "): raise that, or join by key with the topic as an input");
+    rows_ = {};
+    size_bytes_ = 0;
+  }
+  return is_complete_;
+}
+
+void shared_table::note_end(partition_id partition, offset next) {
+  const std::lock_guard lock{mutex_};
+  positions_[partition] = next;
+}
+
+std::optional<offset> shared_table::next(partition_id partition) const {
+  const std::shared_lock lock{mutex_};
+  auto found = positions_.find(partition);
+  return found == positions_.end() ? std::nullopt : std::optional{found->second};
+}
+
+} // namespace troupe::worker
