@@ -21,7 +21,7 @@ packages_of() {
     libraries) echo "${libraries[@]}" ;;
     build) echo "${build[@]}" ;;
     demo) echo "${build[@]}" python3 kcat ;;
-    test) echo "${tests[@]}" kcat logrotate patch openssl zsh ;;
+    test) echo "${tests[@]}" kcat logrotate patch openssl python3-venv zsh ;;
     mutants) echo "$(packages_of test)" rsync ;;
     deb) echo "${tests[@]}" dpkg-dev binutils lintian systemd procps util-linux ;;
     dist) echo "${build[@]}" ca-certificates python3 ;;

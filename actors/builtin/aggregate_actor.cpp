@@ -1,7 +1,7 @@
 #include "actors/builtin/aggregate_actor.hpp"
 
 #include "runtime/worker/asks/state_read.hpp"
-#include "runtime/worker/sketch_store.hpp"
+#include "runtime/worker/state/sketch_store.hpp"
 #include "runtime/worker/time/stored_time.hpp"
 #include "runtime/worker/time/window_table.hpp"
 

@@ -6,7 +6,7 @@ from cpp_scan import code_only
 
 SCHEDULER = "actors/scheduler/"
 # These modules exist for tests, and drive CAF's deterministic scheduler.
-SIMULATION = ("actors/simulated/", "actors/testing/", "runtime/simulated/", "include/troupe/test_")
+SIMULATION = ("actors/simulated/", "actors/testing/", "runtime/simulated/", "include/troupe/test_", "actors/application/test_handler.cpp")
 
 INTERNALS = re.compile(
     r"<caf/(?:detail|intrusive|policy|scheduler)/(?!test_coordinator)\w+|\bcaf::(?:detail|intrusive|policy)::(?!test_actor_clock)\w+"
@@ -18,6 +18,7 @@ SCHEDULING = re.compile(r"\bcaf::resumable\b|\bcaf::scheduler::(?!test_coordinat
 # Also a test of `run_until` that is not followed by a call of it.
 UNDER_TEST = re.compile(
     r"\btest_coordinator\b|\btest_actor_clock\b|\bdetaches_utility_actors\b|\b(?:is_)?(?:under_test|in_test|testing|test_mode)\b"
+    r"(?!::test_handler)"  # `troupe try` runs its handlers in one
     r"|\b(?:get_or|get_if)\b[^;]*scheduler\.policy|^[ \t]*#[ \t]*(?:if|elif)\w*[^\n]*(?:TEST|FUZZ|SIMULAT)"
     r"|\bgetenv\s*\(\s*\"\w*(?:TEST|SIMULAT)|(?:->|\.)run_until\b(?!\s*\(|[^;]*run_until\s*\()",
     re.M,
