@@ -119,7 +119,8 @@ def add_metrics(text: str, found: dict[str, Metric]) -> None:
 
 def metrics_in_sources() -> set[str]:
     sources = [path for folder in ("actors", "runtime") for path in (node.ROOT / folder).rglob("*.[ch]pp")]
-    return {name for path in sources for name in re.findall(r'"(troupe_\w*[a-z])"', path.read_text())}
+    names = {name for path in sources for name in re.findall(r'"(troupe_\w*[a-z])"', path.read_text())}
+    return names - {"troupe_own_type"}  # an option of actors
 
 
 def section_of(name: str) -> str:
