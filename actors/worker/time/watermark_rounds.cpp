@@ -54,7 +54,7 @@ void watermark_rounds::update(call_state& state, const progress_times& reached, 
   const auto watermark_ms = times.watermark();
   has_watermark_ = watermark_ms.has_value();
   latest_ms_ = times.input.latest_ms;
-  const auto idle_ms = has_upstream_ ? times.idle_due_ms() : std::nullopt;
+  const auto idle_ms = has_upstream_ ? times.idle_due_ms().value_or(INT64_MAX) : INT64_MAX;
   wants_round_ = std::max(latest_ms_, shared_ms_) > std::max(watermark_ms.value_or(INT64_MAX), reached.event_ms)
                  || times.input.leap_ms != 0 || (committed_.close > 0 && !closing_ms_)
                  || (idle_ms > reached.settled_ms && idle_ms <= state.wall_ms());
