@@ -1,13 +1,11 @@
 #include "actors/application/actor_replay.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
-#include "actors/application/bulk_records.hpp"
+#include "actors/application/committed_state.hpp"
 #include "actors/application/letter_sender.hpp"
 #include "actors/worker/commit/output_buffer.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
-#include "runtime/metadata/metadata_version.hpp"
-#include "runtime/wire/api_versions.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/commit/crash_mark.hpp"
 #include "runtime/worker/failures/replayed_letter.hpp"
@@ -26,19 +24,6 @@ bool is_of_letter(const message_header& header) {
          || header.key == "troupe.error" || header.key == worker::ask_header || header.key == worker::replay_header;
 }
 
-/// An earlier release would take the copy of a timer or a window for a record.
-result<bool> can_replay_timers(admin_client& admin) {
-  return admin
-      .call_broker<wire::api_versions_response>(admin_client::any_broker,
-                                                wire::api_versions_request{"troupe-replay", "1"})
-      .map([](const wire::api_versions_response& versions) {
-        return std::ranges::any_of(versions.finalized_features, [](const auto& feature) {
-          return feature.name == metadata::metadata_version_feature
-                 && metadata::metadata_level{feature.max_version_level} >= metadata::metadata_level::release_0_6;
-        });
-      });
-}
-
 /// For each instance, an input that takes its timers and windows. In a compacted one, they would replace a record.
 result<std::vector<std::string>> inputs_for_timers(admin_client& admin, const metadata::actor_definition& actor) {
   std::vector<std::string> inputs;
@@ -51,7 +36,10 @@ result<std::vector<std::string>> inputs_for_timers(admin_client& admin, const me
                             [](const auto& one) { return one.name == "cleanup.policy" && one.value == "delete"; }))
       inputs.resize(std::max(inputs.size(), topic->partitions.size()), input);
   }
-  return can_replay_timers(admin).map([&](bool can) { return can ? inputs : std::vector<std::string>{}; });
+  // An earlier release would take the copy of a timer or a window for a record.
+  return has_metadata_level(admin, metadata::metadata_level::release_0_6).map([&](bool can) {
+    return can ? inputs : std::vector<std::string>{};
+  });
 }
 
 struct replay_target {

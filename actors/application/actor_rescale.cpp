@@ -50,6 +50,25 @@ result<void> require_current_nodes(admin_client& admin, const metadata::actor_de
   return {};
 }
 
+bool has_forwarded_stage(const client::offset_map& commits) {
+  return std::ranges::any_of(commits, [](const auto& one) {
+    return worker::parse_crash_mark(one.second.metadata).cuts.contains(worker::forwarded_stage);
+  });
+}
+
+/// Part of the backlog already waits at its keys' former homes. In stage `-former_homes`, the rest goes there too, so
+/// that one instance merges all records of a key before it sends them to their new home.
+void add_merging_stage(client::offset_map& commits, std::int32_t former_homes) {
+  for (auto& [input, position] : commits) {
+    auto mark = worker::parse_crash_mark(position.metadata);
+    auto cut = mark.cuts[worker::forwarded_stage];
+    if (const auto next = mark.cuts.upper_bound(worker::forwarded_stage); next != mark.cuts.end())
+      cut = std::max(cut, next->second);
+    mark.cuts[-former_homes] = cut;
+    position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);
+  }
+}
+
 class actor_rescale {
 public:
   actor_rescale(admin_client& admin, std::string name, worker::rescale_choices choices,
@@ -105,6 +124,10 @@ private:
       growing_ = inputs_;
     if (!target->is_placed)
       return {};
+    auto has_lanes = has_metadata_level(admin_, metadata::metadata_level::release_0_7);
+    if (!has_lanes)
+      return fail(std::move(has_lanes));
+    has_lanes_ = *has_lanes;
     return require_current_nodes(admin_, actor).and_then([this] { return check_other_readers(); });
   }
 
@@ -178,6 +201,8 @@ private:
         });
         !cut)
       return cut;
+    if (has_lanes_ && has_forwarded_stage(*commits) && !has_forwarded_stage(state_.commits))
+      add_merging_stage(*commits, choices_.former_instances);
     atomic_write write{move_transaction(name_),
                        {},
                        name_,
@@ -266,6 +291,7 @@ private:
   committed_state state_;
   std::vector<worker::changelog_write> writes_;
   rescale_report report_;
+  bool has_lanes_ = false; ///< whether its instances merge forwarded records by time
   bool has_begun_ = false;
 };
 

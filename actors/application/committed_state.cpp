@@ -3,6 +3,7 @@
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/poll_timer.hpp"
 #include "runtime/metadata/actor_definition.hpp"
+#include "runtime/wire/api_versions.hpp"
 #include "runtime/worker/commit/changelog_mark.hpp"
 #include "runtime/worker/commit/crash_mark.hpp"
 
@@ -53,6 +54,17 @@ result<void> ensure_topic(admin_client& admin, const admin_client::new_topic& to
   if (auto created = admin.create_topic(topic); !created && created.error() != errc::topic_already_exists)
     return fail(created.error().code, "cannot create topic '" + topic.name + "': " + created.error().detail);
   return admin.await_topic(topic.name).map([](const auto&) {});
+}
+
+result<bool> has_metadata_level(admin_client& admin, metadata::metadata_level level) {
+  return admin
+      .call_broker<wire::api_versions_response>(admin_client::any_broker, wire::api_versions_request{"troupe", "1"})
+      .map([level](const wire::api_versions_response& versions) {
+        return std::ranges::any_of(versions.finalized_features, [level](const auto& feature) {
+          return feature.name == metadata::metadata_version_feature
+                 && metadata::metadata_level{feature.max_version_level} >= level;
+        });
+      });
 }
 
 result<void> await_condition(admin_client& admin, const std::string& what, const std::function<result<bool>()>& holds) {

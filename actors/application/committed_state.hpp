@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/application/bulk_records.hpp"
+#include "runtime/metadata/metadata_version.hpp"
 #include "runtime/worker/placement/rescale_plan.hpp"
 
 namespace troupe::command {
@@ -11,6 +12,8 @@ using optional_topic = std::optional<admin_client::topic_info>;
 result<optional_topic> topic_if_any(admin_client& admin, const std::string& name);
 std::int32_t partitions_of(const optional_topic& topic);
 result<void> ensure_topic(admin_client& admin, const admin_client::new_topic& topic);
+/// Whether the cluster's `metadata.version` is at least `level`.
+result<bool> has_metadata_level(admin_client& admin, metadata::metadata_level level);
 /// Polls until `holds` is true.
 result<void> await_condition(admin_client& admin, const std::string& what, const std::function<result<bool>()>& holds);
 /// The ends of a topic's partitions once no transaction is open in it.

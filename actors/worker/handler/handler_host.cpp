@@ -404,7 +404,10 @@ private:
   /// As take(), unless the record belongs to another instance.
   bool route(const message& input) {
     const auto& settings = state_.settings;
-    const auto is_astray = input.has_key() && is_foreign(settings, input.key());
+    stored_.note_read(input);
+    // After a rescale, even a key of this instance may have to pass through its former home.
+    const auto is_in_transit = settings.forwards && step_.is_forwarding;
+    const auto is_astray = input.has_key() && (is_in_transit || is_foreign(settings, input.key()));
     if (!settings.has_repartition_topic()) {
       if (is_astray)
         state_.warn_once("a producer has put a key into another partition than Kafka's Java client would, so asks and "

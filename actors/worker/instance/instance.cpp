@@ -125,7 +125,8 @@ private:
     for (const auto& [input, position] : commit) {
       const auto mark = parse_crash_mark(position.metadata);
       processor_.note_reset(mark.reset);
-      if (mark.answered > position.next.value() || !mark.former_names.empty()) // else no record ahead needs it
+      // The handler gets only the marks that a record ahead needs.
+      if (mark.answered > position.next.value() || !mark.former_names.empty() || former_homes_of(mark.cuts))
         marks_->emplace(input, mark);
       if (is_first)
         processor_.crashes().load(input, position);

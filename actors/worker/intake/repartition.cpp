@@ -4,6 +4,7 @@
 #include "actors/worker/asks/request_calls.hpp"
 #include "actors/worker/failures/dead_letters.hpp"
 #include "actors/worker/instance/actor_request.hpp"
+#include "actors/worker/intake/rescale_gate.hpp"
 #include "runtime/wire/delete_records.hpp"
 #include "runtime/wire/error_code.hpp"
 #include "runtime/wire/metadata.hpp"
@@ -22,13 +23,25 @@ constexpr std::string_view forwarded_timer_header = "troupe.timer";
 constexpr std::int32_t purge_timeout_ms = 5'000;
 constexpr std::chrono::seconds purge_interval{30};
 
-void send_home(call_state& state, outgoing_message record) {
-  if (state.settings.homes > 0)
-    record.partition = home_of(record.key.value_or(""), state.settings.homes);
+void send_home(call_state& state, outgoing_message record, std::int32_t homes) {
+  if (homes > 0)
+    record.partition = home_of(record.key.value_or(""), homes);
   state.outputs.add(state.settings.definition.inputs.back(), to_record(record));
 }
 
-/// A record that is forwarded again keeps its origin, if it has one.
+/// The number of instances among which the record's key finds the one that merges it. A rescale may have added others.
+std::int32_t merging_homes(const call_settings& settings, const message& input) {
+  if (settings.merges_forwarded && settings.marks)
+    for (const auto& [from, mark] : *settings.marks)
+      if (const auto former = former_homes_of(mark.cuts); former && from.topic == input.topic()
+                                                          && from.partition.value() == input.partition()
+                                                          && input.offset() < mark.cuts.begin()->second)
+        return *former;
+  return settings.homes;
+}
+
+/// A record that is forwarded again keeps its origin, if it has one. The lanes of merged records count down, to stay
+/// apart from those of the inputs.
 std::optional<record_origin> origin_for(const call_settings& settings, const message& input, bool is_merged) {
   const auto& topics = settings.definition.inputs;
   const auto rank = std::ranges::find(topics, input.topic()) - topics.begin();
@@ -37,7 +50,8 @@ std::optional<record_origin> origin_for(const call_settings& settings, const mes
                     ? origin_of(batch_cursor::record_of(input))
                     : record_origin{lane, static_cast<std::uint8_t>(rank), input.partition(), input.offset()};
   if (origin && (is_merged || !settings.merges_forwarded))
-    origin->lane = settings.merges_forwarded ? settings.instance % origin_lanes_max : unordered_lane;
+    origin->lane =
+        settings.merges_forwarded ? origin_lanes_max - 1 - settings.instance % origin_lanes_max : unordered_lane;
   return origin;
 }
 
@@ -104,7 +118,7 @@ void repartition(call_state& state, const message& input, const forwarding& how)
   const auto position = origin ? encode_origin(*origin) : "";
   if (origin)
     moved.headers.push_back({origin_header, position});
-  send_home(state, std::move(moved));
+  send_home(state, std::move(moved), how.is_merged ? state.settings.homes : merging_homes(state.settings, input));
   state.has_new_replies |= is_awaited(state, input);
 }
 
@@ -128,7 +142,7 @@ std::optional<message> as_handled(const call_state& state, const message& input)
 }
 
 void forward_timer(call_state& state, std::string_view key, std::int64_t due_ms) {
-  send_home(state, {.key = key, .headers = {{forwarded_timer_header, std::to_string(due_ms)}}});
+  send_home(state, {.key = key, .headers = {{forwarded_timer_header, std::to_string(due_ms)}}}, state.settings.homes);
 }
 
 std::optional<std::int64_t> forwarded_timer(const call_settings& settings, const message& input) {

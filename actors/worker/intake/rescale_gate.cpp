@@ -2,6 +2,7 @@
 
 #include "actors/supervision/supervisor.hpp"
 #include "actors/worker/time/input_progress.hpp"
+#include "actors/worker/time/surveys.hpp"
 #include "runtime/worker/commit/crash_mark.hpp"
 #include "runtime/worker/intake/intake.hpp"
 
@@ -12,6 +13,11 @@ namespace {
 constexpr std::chrono::milliseconds cut_poll_interval{250};
 
 } // namespace
+
+std::optional<std::int32_t> former_homes_of(const rescale_gate::cuts_by_stage& cuts) {
+  const auto stage = cuts.empty() ? forwarded_stage : cuts.begin()->first;
+  return stage < forwarded_stage && stage != INT32_MIN ? std::optional{-stage} : std::nullopt;
+}
 
 void rescale_gate::load(const client::offset_map& commits) {
   if (!instance_.actor->has_repartition_topic())
@@ -33,10 +39,17 @@ rescale_gate::cuts_by_stage rescale_gate::cuts_of(const client::named_partition&
 
 void rescale_gate::begin_stage() {
   const auto stage = stages_.empty() ? std::nullopt : std::optional{stages_.begin()->first};
-  for (const auto& input : instance_.partitions)
-    if (const auto cuts = cuts_of(input); input.topic != instance_.actor->definition.inputs.back())
-      lanes_->partition(input).set_limit(offset{cuts.empty() ? INT64_MAX : cuts.begin()->second},
-                                         stage == forwarded_stage);
+  for (const auto& input : instance_.partitions) {
+    if (input.topic == instance_.actor->definition.inputs.back())
+      continue;
+    const auto cuts = cuts_of(input);
+    auto& divided = lanes_->partition(input);
+    divided.set_limit(offset{cuts.empty() ? INT64_MAX : cuts.begin()->second}, stage == forwarded_stage);
+    if (const auto homes = former_homes_of(cuts); homes && instance_.actor->has_lanes()) {
+      divided.lanes().back().id = forwarding_lane_of(*instance_.actor, *homes);
+      divided.lanes().front().id = divided.lanes().back().id - 1;
+    }
+  }
   forwarded_ends_.reset();
   poll_later();
   on_stage_(stage);

@@ -36,4 +36,7 @@ private:
   bool has_failed_ = false;
 };
 
+/// If these cuts begin with a negative stage, the input up to its cut is still divided among so many former homes.
+std::optional<std::int32_t> former_homes_of(const rescale_gate::cuts_by_stage& cuts);
+
 } // namespace troupe::worker

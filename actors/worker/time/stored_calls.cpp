@@ -5,6 +5,7 @@
 #include "runtime/worker/calls/call_rows.hpp"
 #include "runtime/worker/intake/record_origin.hpp"
 #include "runtime/worker/placement/homes.hpp"
+#include "runtime/worker/time/actor_graph.hpp"
 #include "runtime/worker/time/waiting_rows.hpp"
 #include "runtime/worker/time/window_table.hpp"
 
@@ -25,6 +26,17 @@ std::string first_input_of(const metadata::actor_definition& actor) {
   return actor.inputs.empty() ? "" : actor.inputs.front();
 }
 
+std::size_t partition_hash_of(const message& input) {
+  return std::hash<std::string_view>{}(input.topic()) + static_cast<std::size_t>(input.partition());
+}
+
+bool has_upstream_source(const call_settings& settings) {
+  const auto graph = settings.actors ? settings.actors->graph() : nullptr;
+  return graph && std::ranges::any_of(graph->upstream_of(settings.definition.name), [](const auto* one) {
+           return one->inputs.empty();
+         });
+}
+
 } // namespace
 
 void stored_calls::adopt(troupe::detail::any_handler& handler) {
@@ -43,6 +55,29 @@ void stored_calls::expire() {
     return;
   state_.times.expire(state_.clock().expiry_wall().value());
   state_.stores.accept();
+}
+
+void stored_calls::note_read(const message& input) {
+  if (const auto has_upstream = state_.times.settled_ms != INT64_MAX; !has_upstream)
+    return;
+  auto& last = last_records_[partition_hash_of(input)];
+  if (const auto key_hash = std::hash<std::string_view>{}(input.key()); last.offset != input.offset())
+    last = {input.offset(), key_hash, key_hash == last.key_hash ? 0 : last.key_changes + 1};
+}
+
+/// Only a record of the same sequence refutes a leap. That is usually its partition. But a source sends its files in
+/// turn, each under its own key, so where a source's keys come in runs, each key is a sequence.
+std::size_t stored_calls::sequence_of(const message& input, std::int64_t time_ms) const {
+  const auto partition = partition_hash_of(input);
+  const auto last = last_records_.find(partition);
+  if (last == last_records_.end() || state_.has_come_back)
+    return partition;
+  const auto& clock = state_.times.input;
+  const auto file = partition + last->second.key_hash;
+  if (clock.leap_partition == file)
+    return file;
+  const auto is_new_leap = clock.is_leap(time_ms) && time_ms >= clock.leap_ms;
+  return is_new_leap && last->second.key_changes < 2 && has_upstream_source(state_.settings) ? file : partition;
 }
 
 std::int64_t stored_calls::observe(const message& input, arrival kind) {
@@ -103,7 +138,7 @@ bool stored_calls::move_clock(const message& input, std::int64_t time_ms, std::o
   if (clock.leap_ms == 0 && !clock.is_leap(time_ms))
     clock.advance(time_ms);
   else
-    clock.note(time_ms, std::hash<std::string_view>{}(input.topic()) + static_cast<std::size_t>(input.partition()));
+    clock.note(time_ms, sequence_of(input, time_ms));
   return true;
 }
 

@@ -19,6 +19,8 @@ public:
   void adopt(troupe::detail::any_handler& handler);
   /// Before each call, so that none sees an expired entry.
   void expire();
+  /// Before a record is observed, with the key that it has in its topic.
+  void note_read(const message& input);
   /// Returns the record's time. If it is an event, the watermark moves there, and what is then due comes before it.
   std::int64_t observe(const message& input, arrival kind);
   /// Calls the handler for the next timer, window or result that is due, or writes its dead letter. False if there is
@@ -52,6 +54,13 @@ public:
   void fail_record(const message& input, std::string_view error) { fail_request(state_, input, error); }
 
 private:
+  /// The latest record of a partition that another actor writes.
+  struct last_record {
+    std::int64_t offset = -1;
+    std::size_t key_hash = 0;
+    std::int64_t key_changes = 0; ///< in a row, up to this record
+  };
+
   void call_handler(const due_row& due);
   void call_closed(state_table& from, const window::parts& parts);
   void call_with_result(const message& outcome);
@@ -61,13 +70,15 @@ private:
   void note_event(const message& input, std::int64_t time_ms, bool is_ask);
   /// False if the time is taken for a mistake.
   bool move_clock(const message& input, std::int64_t time_ms, std::optional<std::int64_t> watermark_ms);
+  std::size_t sequence_of(const message& input, std::int64_t time_ms) const;
   void relieve_stores(std::int64_t time_ms);
 
   call_state& state_;
   context& context_;
   std::function<std::int64_t()> next_time_ms_;
   std::optional<std::pair<std::string, key_deadlines>> before_deletion_;
-  std::optional<std::int64_t> event_ms_; ///< of the current record, if it has counted for the watermark
+  std::optional<std::int64_t> event_ms_;            ///< of the current record, if it has counted for the watermark
+  std::map<std::size_t, last_record> last_records_; ///< by the hash of the partition
   troupe::detail::any_handler* handler_ = nullptr;
   bool has_event_ = false;
 };

@@ -1,6 +1,7 @@
 #include "actors/worker/time/surveys.hpp"
 
 #include "actors/supervision/supervisor.hpp"
+#include "actors/worker/intake/rescale_gate.hpp"
 #include "actors/worker/placement/actor_topics.hpp"
 #include "runtime/worker/commit/crash_mark.hpp"
 #include "runtime/worker/time/actor_graph.hpp"
@@ -68,13 +69,14 @@ private:
   void add_instances(const client::partition_set& inputs, const group_commits& commits) {
     found_.lacks_commits = !commits;
     const auto repartition = metadata::repartition_topic(actor_.definition.name);
-    const auto lane = forwarding_lane_of(actor_, partition_count(*image_, repartition));
+    const auto homes = partition_count(*image_, repartition);
     std::map<partition_id, std::int64_t> activity; // an input that awaits its turn is not blocked
     for (const auto& input : inputs) {
       auto& cuts = found_.cuts[input];
       if (!commits || !commits->contains(input) || input.topic == repartition)
         continue;
       auto mark = parse_crash_mark(commits->at(input).metadata);
+      const auto lane = forwarding_lane_of(actor_, former_homes_of(mark.cuts).value_or(homes));
       activity[input.partition] +=
           found_.ends.gauges[input].done.emplace(std::max(commits->at(input).next.value(), mark.lanes[lane]));
       found_.event_ms = std::max({found_.event_ms, mark.seen, mark.time});

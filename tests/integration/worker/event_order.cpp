@@ -1,6 +1,7 @@
 #define CAF_SUITE event_order
 #include "caf/test/unit_test.hpp"
 
+#include "actors/application/actor_moves.hpp"
 #include "actors/application/actor_windows.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "tests/integration/worker/meter.hpp"
@@ -21,6 +22,8 @@ struct per_minute {
   void start(context& in) const {
     if (in.option("is_source"))
       in.report_progress(0);
+    if (in.option("is_at_end"))
+      in.every(100ms, [](context& polled) { polled.report_progress(polled.now()); });
   }
   void operator()(const message& input, context& in) const {
     minutes.update(input, in, [](int& count) { ++count; });
@@ -55,6 +58,38 @@ struct counter : shop {
   producer writer{client()};
 };
 
+/// Counts all keys together, behind a source. The test writes in that source's place.
+struct log_counter : counter {
+  explicit log_counter(int partitions) : counter(true, partitions) {
+    define({.name = "source",
+            .type = "tested",
+            .outputs = {"in"},
+            .options = {{"is_source", "true"}, {"is_at_end", "true"}}});
+    actor.options["by"] = "site";
+    place();
+    CAF_REQUIRE(reaches(instance_state::running, static_cast<std::size_t>(partitions)));
+  }
+
+  void append(const std::string& file, const std::vector<std::int64_t>& seconds) {
+    for (const auto second : seconds)
+      writer.send("in",
+                  {.key = file, .value = R"({"site":"a"})", .timestamp = noon_ms + second * 1'000, .partition = 0});
+    CAF_REQUIRE(writer.flush());
+  }
+};
+
+/// Cannot forward the records of partition 0 while `is_blocked`.
+struct half_forwarded {
+  static inline bool is_blocked = false;
+
+  static new_key key_of(const message& input) {
+    if (is_blocked && input.partition() == 0)
+      throw retry_later{"blocked"};
+    return {std::string{input.key()}};
+  }
+  void operator()(const message& input, context& in) const { in.send("out", input.key(), input.value()); }
+};
+
 /// Says where each record was.
 struct locator {
   static constexpr bool survives_bad_records = true;
@@ -86,6 +121,53 @@ CAF_TEST(one wrong time costs only its own record) {
       cluster.put({86'400});
       CAF_CHECK_EQUAL(cluster.counts_after(3s), "4 1 ");
     }
+}
+
+CAF_TEST(the last line of a sparse log counts although older lines of another file follow) {
+  for (const auto partitions : {1, 2, 3})
+    for (const auto* file : {"first", "one line"}) {
+      log_counter cluster{partitions};
+      cluster.append("first", {0, 1});
+      cluster.append(file, {86'400});
+      cluster.append("second", {2, 70});
+      CAF_CHECK_EQUAL(cluster.counts_after(5s), "3 1 ");
+    }
+}
+
+CAF_TEST(one wrong time from a source costs only its own record) {
+  const std::vector<std::int64_t> seconds{0, 1, month_s, 2, 3};
+  for (const std::string keys : {"aaaaa", "aaaba", "aabbb", "abcde"}) {
+    log_counter cluster{2};
+    for (std::size_t line = 0; line < seconds.size(); ++line)
+      cluster.append(keys.substr(line, 1), {seconds[line]});
+    CAF_CHECK_EQUAL(cluster.counts_after(5s), "");
+    cluster.append("a", {4, 70});
+    CAF_CHECK_EQUAL(cluster.counts_after(3s), "5 ");
+  }
+}
+
+CAF_TEST(a rescale keeps the order of a backlog that is partly forwarded) {
+  shop cluster{{.handler = half_forwarded{}, .partitions = 2}};
+  half_forwarded::is_blocked = true;
+  producer writer{cluster.client()};
+  for (int turn = 0; turn < 4; ++turn)
+    for (int key = 0; key < 12; ++key)
+      writer.send("in",
+                  {.key = encoded(key), .value = encoded(turn), .timestamp = noon_ms + turn, .partition = turn % 2});
+  CAF_REQUIRE(writer.flush());
+  cluster.place();
+  CAF_REQUIRE(cluster.commits(24));
+  CAF_REQUIRE(command::rescale_actor(cluster.admin, "a", {3}));
+  for (int key = 0; key < 12; ++key)
+    cluster.write("in", {{encoded(key), "4"}});
+  cluster.advance(2s);
+  half_forwarded::is_blocked = false;
+  cluster.advance(15s);
+  std::map<int, std::string> turns;
+  for (const auto& one : cluster.records("out"))
+    turns[one.key<int>()] += one.value();
+  for (int key = 0; key < 12; ++key)
+    CAF_CHECK_EQUAL(turns[key], "01234");
 }
 
 CAF_TEST(a changed grace period applies to open windows and opens no closed one) {

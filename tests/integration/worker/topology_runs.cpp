@@ -183,7 +183,6 @@ private:
 
   void write(const event& one) {
     const auto form = drawn_.form;
-    ++written_;
     if (form == shape::files)
       return file_reader::files.at(static_cast<std::size_t>(one.side)).push_back(one);
     if (one.verb == "price")
@@ -237,23 +236,10 @@ private:
     require(client::ask<client::producer_flushed>(access, transaction_, client::flush_producer{}));
   }
 
-  /// Within the manual's limits: no upstream actor writes ordered keys, and an actor whose keys are in several
-  /// partitions is paused before its backlog builds up.
+  /// The manual promises no order while a producer is running, which an upstream actor is.
   void rescale() {
     if (drawn_.form == shape::chain)
       return;
-    if (drawn_.form > shape::chain || (drawn_.form == shape::one_input && drawn_.type != "rekeyed"))
-      return add_instance();
-    release();
-    auto is_record = [](const message& one) { return one.value().find("is number") != std::string_view::npos; };
-    cluster_.run_until(
-        [&] { return cluster_.advance(1s), std::ranges::count_if(cluster_.records("out"), is_record) >= written_; });
-    pause();
-    cluster_.advance(1s);
-    rescales_on_release_ = true;
-  }
-
-  void add_instance() {
     const auto inputs = drawn_.actors().back().inputs;
     const auto count = std::max(partitions_[inputs.front()], partitions_[inputs.back()]) + 1;
     note("rescale to " + encoded(count));
@@ -271,8 +257,6 @@ private:
 
   void release() {
     wait_up_to(2'000);
-    if (std::exchange(rescales_on_release_, false))
-      add_instance();
     note("release");
     if (transaction_)
       require(client::ask<client::producer_closed>(cluster_.client().access(), std::exchange(transaction_, {}),
@@ -326,8 +310,6 @@ private:
   client::transactional_producer_actor transaction_;
   std::vector<std::string> names_;
   std::size_t earlier_results_ = 0;
-  std::ptrdiff_t written_ = 0;
-  bool rescales_on_release_ = false;
 };
 
 } // namespace
