@@ -6,7 +6,13 @@ from cpp_scan import code_only
 
 SCHEDULER = "actors/scheduler/"
 # These modules exist for tests, and drive CAF's deterministic scheduler.
-SIMULATION = ("actors/simulated/", "actors/testing/", "runtime/simulated/", "include/troupe/test_", "actors/application/test_handler.cpp")
+SIMULATION = (
+    "actors/simulated/",
+    "actors/testing/",
+    "runtime/simulated/",
+    "include/troupe/test_",
+    "actors/application/test_handler.cpp",
+)
 
 INTERNALS = re.compile(
     r"<caf/(?:detail|intrusive|policy|scheduler)/(?!test_coordinator)\w+|\bcaf::(?:detail|intrusive|policy)::(?!test_actor_clock)\w+"
