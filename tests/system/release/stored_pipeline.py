@@ -49,7 +49,7 @@ def pipeline_node(folder, is_recording):
             "allowed_urls": url,
             "file_directories": folder / "logs",
         }
-        env = {"no_proxy": "*"} | (fifty_years_ahead() if is_recording else {})
+        env = {"no_proxy": "*", "NO_FAKE_STAT": "1"} | (fifty_years_ahead() if is_recording else {})
         with node.Node(folder, settings=released.SETTINGS | settings, env=env) as broker:
             yield broker, keys
 
