@@ -68,7 +68,7 @@ CAF_TEST(a record without a valid time fails) {
 CAF_TEST(options that have no effect are refused) {
   for (const auto& options : std::vector<metadata::actor_configs>{{}, {{"after", "1s"}, {"time_format", "%Y"}}}) {
     builtin::option_reader read{options};
-    builtin::delay_options{read};
+    const builtin::delay_options parsed{read};
     CAF_CHECK(!read.problems().empty());
   }
 }
