@@ -38,10 +38,11 @@ void queue_checker::drained() {
 }
 
 void queue_checker::counted(std::int64_t failed, std::int64_t discarded) {
-  if (failed > std::ssize(dead_) || discarded > 0)
+  // A producer that retries can store one value at two offsets, and both can fail.
+  const auto letters = std::ranges::count_if(jobs_, [&](const auto& job) { return dead_.contains(job.second.value); });
+  if (failed > letters || discarded > 0)
     report_.fail(outcome::correctness, "queue: " + std::to_string(failed) + " failed and " + std::to_string(discarded)
-                                           + " discarded records, but " + std::to_string(dead_.size())
-                                           + " dead letters");
+                                           + " discarded records, but " + std::to_string(letters) + " dead letters");
 }
 
 void queue_checker::stored(const coordinator::share_state& state) {
