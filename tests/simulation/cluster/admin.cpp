@@ -16,6 +16,7 @@ using wire::error_code;
 namespace {
 
 constexpr std::int32_t timeout_ms = 5'000;
+constexpr std::int64_t slow_node_backoff_ms = 2'000;
 constexpr std::uint64_t voter_out_max_ms = 12'000;
 
 } // namespace
@@ -39,7 +40,7 @@ void admin::act() {
   if (waits_for_answers())
     return;
   auto node = any_node();
-  if (node < 0)
+  if (node < 0 || (node == slow_node_ && world_.clock.ms() < slow_until_ms_))
     return;
   auto& by = *link_to(node);
   if (auto* topic = unsettled(); topic && topic->state == topic_state::leaving)
@@ -76,7 +77,7 @@ void admin::create(topic_facts& topic, wire_client& by) {
   by.send(request);
 }
 
-void admin::on_created(const wire::create_topics_response& said) {
+void admin::on_created(int node, const wire::create_topics_response& said) {
   auto* topic = unsettled();
   if (said.topics.size() != 1 || !topic || said.topics[0].name != topic->name)
     return;
@@ -85,6 +86,9 @@ void admin::on_created(const wire::create_topics_response& said) {
   if (code == error_code::none || code == error_code::topic_already_exists) {
     topic->state = topic_state::live;
     topic->id = said.topics[0].topic_id;
+  } else if (code == error_code::request_timed_out) {
+    slow_node_ = node;
+    slow_until_ms_ = world_.clock.ms() + slow_node_backoff_ms;
   } else if (!wire::is_retriable(code) && (world_.drawn.standalone || code != error_code::invalid_replication_factor)) {
     wrong("topics: " + topic->name + " cannot be made: " + wire::name(code));
   }
@@ -231,7 +235,7 @@ void admin::add_the_voter(wire_client& by) {
 void admin::on_answer(int node, const answer& from) {
   if (from.key == wire::api_key::create_topics) {
     if (auto said = link_to(node)->open<wire::create_topics_response>(from))
-      on_created(*said);
+      on_created(node, *said);
   } else if (from.key == wire::api_key::delete_topics) {
     if (auto said = link_to(node)->open<wire::delete_topics_response>(from))
       on_removed(*said);

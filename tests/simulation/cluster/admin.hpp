@@ -24,7 +24,7 @@ private:
 
   topic_facts* unsettled() const;
   void create(topic_facts& topic, wire_client& by);
-  void on_created(const wire::create_topics_response& said);
+  void on_created(int node, const wire::create_topics_response& said);
   void change_topics(wire_client& by);
   void remove(const topic_facts& topic, wire_client& by);
   void on_removed(const wire::delete_topics_response& said);
@@ -42,6 +42,8 @@ private:
 
   std::optional<std::int32_t> voter_out_; ///< was removed, or perhaps
   std::int64_t voter_back_at_ms_ = 0;
+  int slow_node_ = -1; ///< a creation timed out there, so the retry goes to another node
+  std::int64_t slow_until_ms_ = 0;
 };
 
 } // namespace troupe::simulation::cluster
