@@ -405,27 +405,8 @@ private:
   bool route(const message& input) {
     const auto& settings = state_.settings;
     stored_.note_read(input);
-    // After a rescale, even a key of this instance may have to pass through its former home.
-    const auto is_in_transit = settings.forwards && step_.is_forwarding;
-    const auto is_astray = input.has_key() && (is_in_transit || is_foreign(settings, input.key()));
-    if (!settings.has_repartition_topic()) {
-      if (is_astray)
-        state_.warn_once("a producer has put a key into another partition than Kafka's Java client would, so asks and "
-                         "reads miss its state: run `troupe actor rescale "
-                         + context_.name() + "`");
-      return take(input);
-    }
-    state_.has_come_back = is_repartitioned(settings, input);
-    const auto needs_key = arrival_ != arrival::replayed_row && must_repartition(settings, input)
-                           && !stays_without_key(settings_.type.traits(), input);
-    const auto due_ms = state_.has_come_back ? forwarded_timer(settings, input) : std::nullopt;
-    if (settings.forwards && state_.has_come_back && !due_ms
-        && !is_forwarded(input)) // it would be deleted once handled
-      troupe::detail::reject_use(context_, "topic '" + std::string{input.topic()}
-                                               + "' has a record that the actor did not "
-                                                 "write: that name is reserved for it");
-    if (needs_key || is_astray || (state_.has_come_back && !due_ms))
-      share_watermark(state_);
+    const auto may_need_key = arrival_ != arrival::replayed_row && !stays_without_key(settings_.type.traits(), input);
+    const auto [needs_key, is_astray, due_ms] = route_of(state_, context_, input, {may_need_key, step_.is_forwarding});
     if (!needs_key && !is_astray && !due_ms)
       return state_.has_come_back ? take(as_input(settings, input)) : take(input);
     note_origin(state_, step_);

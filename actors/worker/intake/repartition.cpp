@@ -55,6 +55,16 @@ std::optional<record_origin> origin_for(const call_settings& settings, const mes
   return origin;
 }
 
+void share_watermark(call_state& state) {
+  if (state.settings.homes < 2 || state.shares_watermark)
+    return;
+  require_stored(state.stores, note_forwarding(state.stores, state.settings.homes));
+  state.stores.accept();
+  state.shares_watermark = true;
+  if (!state.settings.merges_forwarded)
+    state.times.set_progress(state.times.handled_ms(), true);
+}
+
 void purge_repartitioned(caf::scheduled_actor* self, const cluster_access& cluster, const std::string& topic,
                          const client::offset_map& committed) {
   auto warn = [topic](const result<wire::delete_records_response>& response) {
@@ -105,6 +115,30 @@ bool stays_without_key(const handler_traits& traits, const message& input) {
   return traits.keeps_keyless_records && !input.has_key() && !input.header(call_header);
 }
 
+record_route route_of(call_state& state, const context& in, const message& input, route_query query) {
+  const auto& settings = state.settings;
+  // After a rescale, even a key of this instance may have to pass through its former home.
+  const auto is_in_transit = settings.forwards && query.is_in_forwarding_lane;
+  const auto is_astray = input.has_key() && (is_in_transit || is_foreign(settings, input.key()));
+  if (!settings.has_repartition_topic()) {
+    if (is_astray)
+      state.warn_once("a producer has put a key into another partition than Kafka's Java client would, so asks and "
+                      "reads miss its state: run `troupe actor rescale "
+                      + in.name() + "`");
+    return {};
+  }
+  state.has_come_back = is_repartitioned(settings, input);
+  const record_route route{query.may_need_key && must_repartition(settings, input), is_astray,
+                           state.has_come_back ? forwarded_timer(settings, input) : std::nullopt};
+  const auto is_received = state.has_come_back && !route.due_ms;
+  if (settings.forwards && is_received && !is_forwarded(input)) // it would be deleted once handled
+    troupe::detail::reject_use(in, "topic '" + std::string{input.topic()}
+                                       + "' has a record that the actor did not write: that name is reserved for it");
+  if (route.needs_key || is_astray || is_received)
+    share_watermark(state);
+  return route;
+}
+
 void repartition(call_state& state, const message& input, const forwarding& how) {
   auto moved = whole_copy(as_input(state.settings, input));
   moved.key = how.key;
@@ -149,16 +183,6 @@ std::optional<std::int64_t> forwarded_timer(const call_settings& settings, const
   if (!settings.is_entity || !is_repartitioned(settings, input) || is_forwarded(input))
     return std::nullopt;
   return strings::to_number<std::int64_t>(input.header(forwarded_timer_header).value_or(""));
-}
-
-void share_watermark(call_state& state) {
-  if (state.settings.homes < 2 || state.shares_watermark)
-    return;
-  require_stored(state.stores, note_forwarding(state.stores, state.settings.homes));
-  state.stores.accept();
-  state.shares_watermark = true;
-  if (!state.settings.merges_forwarded)
-    state.times.set_progress(state.times.handled_ms(), true);
 }
 
 void repartition_purger::committed(const std::string& topic, const client::offset_map& offsets) {

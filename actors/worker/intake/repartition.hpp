@@ -21,6 +21,22 @@ bool is_foreign(const call_settings& settings, std::string_view key);
 /// Whether key_of() is not for this record, so that it is handled where it is.
 bool stays_without_key(const handler_traits& traits, const message& input);
 
+struct route_query {
+  bool may_need_key = true;
+  bool is_in_forwarding_lane = false;
+};
+
+/// If nothing is set, this instance's handler gets the record.
+struct record_route {
+  bool needs_key = false;
+  bool is_astray = false;               ///< it goes to another instance
+  std::optional<std::int64_t> due_ms{}; ///< as forwarded_timer()
+};
+
+/// Only between calls, because the state notes that the instance exchanges records. Throws for a record of the
+/// repartition topic that the actor has not written.
+record_route route_of(call_state& state, const context& in, const message& input, route_query query);
+
 struct forwarding {
   std::string_view key;
   std::optional<std::string> value{}; ///< replaces the record's
@@ -38,9 +54,6 @@ std::optional<message> as_handled(const call_state& state, const message& input)
 void forward_timer(call_state& state, std::string_view key, std::int64_t due_ms);
 /// When it was due, if the record is such a timer.
 std::optional<std::int64_t> forwarded_timer(const call_settings& settings, const message& input);
-
-/// Notes in the state that this instance exchanges records with others. Only between calls.
-void share_watermark(call_state& state);
 
 /// Deletes the handled records of the repartition topic from time to time. A failure is only logged.
 class repartition_purger {

@@ -1,27 +1,18 @@
 #include "runtime/worker/instance/stream_machine.hpp"
 
+#include "runtime/worker/instance/stream_status.hpp"
 #include "runtime/worker/intake/slice_queue.hpp"
 
 #include <algorithm>
 
 namespace troupe::worker {
 
-namespace {
-
-/// Other instances may wait for what this one has read, so it commits this soon whatever its commit interval is.
-constexpr std::int64_t forwarding_commit_ms = 100;
-
-} // namespace
-
 stream_machine::stream_machine(step_settings common, stream_settings stream)
     : step_machine(std::move(common)), stream_(std::move(stream)), crashes_(history().crashes) {
   intake_ = stream_.lanes || stream_.merged_inputs.empty() ? stream_.lanes
                                                            : std::make_shared<intake>(merging(stream_.merged_inputs));
-  if (intake_) {
-    handling_ = std::make_shared<slice_queue>(*intake_, false);
-    forwarding_ = std::make_shared<slice_queue>(*intake_, true);
-    queue_ = forwarding_.get();
-  }
+  if (intake_)
+    turns_ = std::make_shared<slice_turns>(*intake_);
   crashes_.cancel_try();
 }
 
@@ -72,13 +63,7 @@ result<void> stream_machine::add_notice(const client::partition_notice& notice, 
 }
 
 void stream_machine::note_gap(const client::partition_notice& notice) {
-  auto from = std::to_string(notice.from.value());
-  auto text = client::named_partition{notice.topic, notice.partition}.to_string() + " no longer has offset " + from
-              + ": "
-              + (notice.next > notice.from
-                     ? "offsets " + from + " to " + std::to_string(notice.next.value() - 1) + " were deleted unread"
-                     : "the partition was truncated or created again")
-              + "; continuing at " + std::to_string(notice.next.value());
+  const auto text = describe_input_gap(notice);
   emit(effect::warn{settings().actor + ": " + text});
   history().status->update([&](instance_status& status) {
     ++status.input_gaps;
@@ -111,27 +96,16 @@ void stream_machine::follow_intake() {
   }
 }
 
-bool stream_machine::can_run(const slice_queue& queue) const {
-  return !(queue.is_backing_off && is_backing_off()) && !(seen().holds_records && &queue == handling_.get());
-}
-
-const batch_cursor* stream_machine::find_in_intake() {
-  const auto now_ms = seen().now_ms;
-  const auto has_own = handling_->first(now_ms) != nullptr;
-  if (!is_trying_alone_ && !(can_run(*queue_) && queue_->first(now_ms) != nullptr))
-    queue_ = has_own && can_run(*handling_) ? handling_.get() : forwarding_.get();
-  const auto* cursor = can_run(*queue_) ? queue_->first(now_ms) : nullptr;
-  regulate_inputs();
-  return cursor;
-}
-
 bool stream_machine::is_caught_up() {
   return (intake_ ? intake_->is_empty() : !inputs_.current()) && std::ranges::includes(at_end_, partitions_);
 }
 
 const batch_cursor* stream_machine::find_records() {
-  if (intake_)
-    return find_in_intake();
+  if (intake_) {
+    const auto* cursor = turns_->choose({is_backing_off(), seen().holds_records, is_trying_alone_}, seen().now_ms);
+    regulate_inputs();
+    return cursor;
+  }
   for (; inputs_.current(); inputs_.leave_current()) {
     const auto& one = *inputs_.current();
     if (one.is_revoked)
@@ -183,8 +157,9 @@ void stream_machine::review() {
   auto window = prepare_window_factor * settings().concurrency;
   if (window == 0 || !has_started() || told_partitions_ != partitions_ || current_phase() == phase::finishing)
     return;
-  for (; intake_ && (handling_->has_prepared_first() || is_handler_idle()); handling_->leave_unprepared())
-    if (const auto cursor = handling_->unprepared(seen().now_ms, window); !cursor || !announce(*cursor))
+  for (; intake_ && (turns_->handling().has_prepared_first() || is_handler_idle());
+       turns_->handling().leave_unprepared())
+    if (const auto cursor = turns_->handling().unprepared(seen().now_ms, window); !cursor || !announce(*cursor))
       return;
   for (; const auto* one = inputs_.unprepared(); inputs_.leave_unprepared())
     if ((one == inputs_.current() && !is_handler_idle())
@@ -192,22 +167,12 @@ void stream_machine::review() {
       return;
 }
 
-/// The others learn from a commit how far this instance has forwarded, even if it has found nothing to forward.
-void stream_machine::publish_forwarding() {
-  if (!has_new_input_ || intake_->partitions().front().settings().forwarding_lane == 0 || intake_->is_empty())
-    return;
-  auto delay_ms = settings().commit_interval_ms;
-  if (handling_->first(seen().now_ms) == nullptr && intake_->is_waiting() && intake_->is_round_shared())
-    delay_ms = intake_->is_urgent() && forwarding_->first(seen().now_ms) == nullptr
-                   ? 0
-                   : std::min(delay_ms, forwarding_commit_ms);
-  publish_by(seen().now_ms + delay_ms);
-}
-
 bool stream_machine::before_step() {
   if (intake_ && started_ms_) {
     follow_intake();
-    publish_forwarding();
+    if (has_new_input_)
+      if (const auto due_ms = turns_->commit_due_ms(seen().now_ms, settings().commit_interval_ms))
+        publish_by(*due_ms);
   }
   if (publish_at_ms_ && seen().now_ms >= *publish_at_ms_) {
     has_uncommitted_ = true;
@@ -226,7 +191,7 @@ bool stream_machine::run_start() {
   if (!stream_.keeps_batches) {
     auto verdict = crashes_.judge_start();
     if (verdict.what == verdict_kind::refuse) {
-      refuse(verdict.why, timer_id(crashes_.crashed_timer()));
+      refuse(verdict.why, timer_id(settings().instance, crashes_.crashed_timer()));
       return true;
     }
     if (verdict.what != verdict_kind::run && !enter_trial(verdict.why, verdict.what == verdict_kind::certain_trial))
@@ -251,7 +216,8 @@ bool stream_machine::run_assignment() {
 
 /// Records that are given up, or have crashed a process, are left out: time_of() may be the cause.
 bool stream_machine::run_times() {
-  if (is_trying_alone_ || !can_run(*handling_) || handling_->first(seen().now_ms) != nullptr)
+  if (is_trying_alone_ || !turns_->can_handle({is_backing_off(), seen().holds_records})
+      || turns_->handling().first(seen().now_ms) != nullptr)
     return false;
   auto slices = intake_->take_untimed();
   if (slices.empty())
@@ -312,13 +278,13 @@ bool stream_machine::run_records() {
                     .dead_letters = std::move(dead),
                     .records_max = is_trying_alone_ ? 1 : verdict.records_max,
                     .end_offset = verdict.end_offset,
-                    .is_forwarding = intake_ && queue_ == forwarding_.get()};
+                    .is_forwarding = intake_ && turns_->is_forwarding()};
   std::set<std::uint32_t> ordinary; // partitions
   auto may_follow = [&](const input_slice& next) {
     return !ordinary.insert(next.lane.partition).second || is_ordinary(next.input, 0, INT64_MAX);
   };
   if (intake_ && (step.is_forwarding || settings().concurrency == 0) && is_ordinary(input, first, INT64_MAX))
-    step.slices = queue_->for_step(seen().now_ms, may_follow);
+    step.slices = turns_->current().for_step(seen().now_ms, may_follow);
   run(std::move(step));
   return true;
 }
@@ -377,16 +343,10 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
   return output_source{step.cursor ? std::optional{step.cursor->input()} : std::nullopt, 0, step.slices};
 }
 
-/// Handling and forwarding take turns. One that fails replaces the handler, so the other first does all that it can.
 void stream_machine::take_progress(const handler_step& step) {
-  auto* own = (step.is_forwarding ? forwarding_ : handling_).get();
-  auto* other = (step.is_forwarding ? handling_ : forwarding_).get();
-  own->is_backing_off = step.retry.has_value();
-  own->is_failing = step.failure.has_value();
+  turns_->note_result(step);
   if (step.what == handler_step::kind::times)
-    return intake_->add_times(step.times_ms);
-  own->note_result(step);
-  queue_ = other->is_failing && !own->is_failing ? own : other;
+    return;
   has_uncommitted_ |= step.handled > 0;
   has_new_input_ |= step.is_forwarding && step.handled > 0;
   schedule_commit();
@@ -397,24 +357,7 @@ void stream_machine::show_result(const handler_step& step) {
   if (!step.warning.empty())
     emit(effect::warn{"actor " + settings().actor + ": instance " + std::to_string(settings().instance) + ": "
                       + step.warning});
-  history().status->update([&](instance_status& status) {
-    if (!step.warning.empty())
-      status.last_error = step.warning;
-    if (!step.postponed.empty())
-      status.last_error = handler_failure{step.postponed}.to_string();
-    if (step.what != handler_step::kind::start && step.what != handler_step::kind::assignment
-        && (!status.blocked_at || status.blocked_at->topic.empty()))
-      status.blocked_at = timer_id(step.waiting_timer);
-    status.handled += step.handled - step.dead_lettered - step.repartitioned;
-    status.dead_letters += step.dead_lettered + step.timers_dead_lettered;
-    status.timers = step.stored_timers;
-    status.late_records += step.late_records;
-    status.dropped_late_records += step.dropped_late_records;
-    status.waiting_keys = step.waiting_keys;
-    status.waiting_since_ms = step.waiting_since_ms;
-    status.watermark_ms = step.watermark_ms.value_or(-1);
-    status.store_bytes = step.store_bytes;
-  });
+  history().status->update([&](instance_status& status) { show_step(status, settings().instance, step); });
 }
 
 /// Any other failure is left to the owner. So a consumer that has nowhere to put the input ends with the error.
@@ -447,12 +390,7 @@ void stream_machine::on_committed() {
   history().failures.committed(positions);
   if (!stream_.commits_manually)
     crashes_.committed(positions);
-  history().status->update([&](instance_status& status) {
-    if (const auto& at = status.blocked_at)
-      if (auto now = positions.find({at->topic, partition_id{at->partition}});
-          now != positions.end() && now->second.next.value() > at->offset)
-        status.blocked_at.reset();
-  });
+  history().status->update([&](instance_status& status) { show_commit(status, positions); });
   inputs_.committed();
   release_handled();
 }
@@ -484,11 +422,6 @@ void stream_machine::on_crash(const handler_crash& crash) {
   crashes_.crashed(crash.input, crash.record_offset, crash.signal);
 }
 
-std::optional<record_id> stream_machine::timer_id(std::uint64_t timer) const {
-  return timer != 0 ? std::optional{record_id{"", settings().instance, static_cast<std::int64_t>(timer)}}
-                    : std::nullopt;
-}
-
 void stream_machine::show_blocked(const std::optional<record_id>& record) {
   history().status->update([&](instance_status& status) { status.blocked_at = record; });
 }
@@ -516,7 +449,7 @@ void stream_machine::on_failure(const handler_failure& failure, failure_cause, b
   if (failure.input)
     show_blocked(record_id{failure.input->topic, failure.input->partition.value(), failure.record_offset});
   else if (failure.timer != 0)
-    show_blocked(timer_id(failure.timer));
+    show_blocked(timer_id(settings().instance, failure.timer));
   if (!lost_work)
     return;
   if (current_phase() == phase::finishing && stream_.keeps_batches) // there will be no retry

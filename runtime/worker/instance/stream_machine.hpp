@@ -8,7 +8,7 @@
 
 namespace troupe::worker {
 
-class slice_queue;
+class slice_turns;
 
 struct stream_settings {
   /// For a handler without stores and transactions: batches are kept until a commit covers them, so the machine can go
@@ -64,9 +64,6 @@ private:
   void note_gap(const client::partition_notice& notice);
   void regulate_inputs();
   void follow_intake();
-  void publish_forwarding();
-  const batch_cursor* find_in_intake();
-  bool can_run(const slice_queue& queue) const;
   bool run_times();
   /// Whether records need neither a verdict of their own nor a dead letter.
   bool is_ordinary(const client::named_partition& input, std::int64_t first, std::int64_t end) const;
@@ -82,8 +79,6 @@ private:
   bool commit_crash_marks();
   bool enter_record_trial(const crash_verdict& verdict, const record_id& record);
   void refuse(const std::string& why, const std::optional<record_id>& record);
-  /// Nothing for 0.
-  std::optional<record_id> timer_id(std::uint64_t timer) const;
   void show_result(const handler_step& step);
   void show_blocked(const std::optional<record_id>& record);
 
@@ -92,10 +87,8 @@ private:
   input_queue inputs_;
   // With an intake, `inputs_` has only the positions.
   std::shared_ptr<intake> intake_;
-  std::shared_ptr<slice_queue> handling_;
-  std::shared_ptr<slice_queue> forwarding_;
-  slice_queue* queue_ = nullptr; ///< that of the current or the next step
-  bool has_new_input_ = false;   ///< since the last commit began
+  std::shared_ptr<slice_turns> turns_;
+  bool has_new_input_ = false; ///< since the last commit began
   std::optional<std::int64_t> publish_at_ms_;
   client::offset_map manual_commits_;
   bool has_uncommitted_ = false;

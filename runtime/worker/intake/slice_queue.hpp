@@ -36,4 +36,35 @@ private:
   std::size_t prepared_ = 0;
 };
 
+/// Decides whether the next step handles records or forwards them.
+class slice_turns {
+public:
+  struct restrictions {
+    bool is_backing_off = false; ///< a queue whose record has asked for a retry must wait
+    bool only_forwards = false;
+    bool keeps_turn = false;
+  };
+
+  explicit slice_turns(intake& source) : source_(source) {}
+
+  slice_queue& handling() noexcept { return handling_; }
+  /// The queue of the current or the next step.
+  slice_queue& current() noexcept { return is_forwarding_ ? forwarding_ : handling_; }
+  bool is_forwarding() const noexcept { return is_forwarding_; }
+  bool can_handle(restrictions now) const {
+    return !now.only_forwards && !(now.is_backing_off && handling_.is_backing_off);
+  }
+  /// Returns the first record of the next step; null if there is none.
+  const batch_cursor* choose(restrictions now, std::int64_t now_ms);
+  void note_result(const handler_step& step);
+  /// After new input: when a commit must show the other instances how far this one has forwarded.
+  std::optional<std::int64_t> commit_due_ms(std::int64_t now_ms, std::int64_t interval_ms);
+
+private:
+  intake& source_;
+  slice_queue handling_{source_, false};
+  slice_queue forwarding_{source_, true};
+  bool is_forwarding_ = true;
+};
+
 } // namespace troupe::worker

@@ -1,0 +1,44 @@
+#include "runtime/worker/instance/stream_status.hpp"
+
+namespace troupe::worker {
+
+std::optional<record_id> timer_id(std::int32_t instance, std::uint64_t timer) {
+  return timer != 0 ? std::optional{record_id{"", instance, static_cast<std::int64_t>(timer)}} : std::nullopt;
+}
+
+std::string describe_input_gap(const client::partition_notice& notice) {
+  auto from = std::to_string(notice.from.value());
+  return client::named_partition{notice.topic, notice.partition}.to_string() + " no longer has offset " + from + ": "
+         + (notice.next > notice.from
+                ? "offsets " + from + " to " + std::to_string(notice.next.value() - 1) + " were deleted unread"
+                : "the partition was truncated or created again")
+         + "; continuing at " + std::to_string(notice.next.value());
+}
+
+void show_step(instance_status& status, std::int32_t instance, const handler_step& step) {
+  if (!step.warning.empty())
+    status.last_error = step.warning;
+  if (!step.postponed.empty())
+    status.last_error = handler_failure{step.postponed}.to_string();
+  if (step.what != handler_step::kind::start && step.what != handler_step::kind::assignment
+      && (!status.blocked_at || status.blocked_at->topic.empty()))
+    status.blocked_at = timer_id(instance, step.waiting_timer);
+  status.handled += step.handled - step.dead_lettered - step.repartitioned;
+  status.dead_letters += step.dead_lettered + step.timers_dead_lettered;
+  status.timers = step.stored_timers;
+  status.late_records += step.late_records;
+  status.dropped_late_records += step.dropped_late_records;
+  status.waiting_keys = step.waiting_keys;
+  status.waiting_since_ms = step.waiting_since_ms;
+  status.watermark_ms = step.watermark_ms.value_or(-1);
+  status.store_bytes = step.store_bytes;
+}
+
+void show_commit(instance_status& status, const client::offset_map& positions) {
+  if (const auto& at = status.blocked_at)
+    if (auto now = positions.find({at->topic, partition_id{at->partition}});
+        now != positions.end() && now->second.next.value() > at->offset)
+      status.blocked_at.reset();
+}
+
+} // namespace troupe::worker
