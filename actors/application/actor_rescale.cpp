@@ -56,17 +56,36 @@ bool has_forwarded_stage(const client::offset_map& commits) {
   });
 }
 
+template <class Change>
+void change_cuts(client::offset_map& commits, const Change& change) {
+  for (auto& [input, position] : commits) {
+    auto mark = worker::parse_crash_mark(position.metadata);
+    change(mark.cuts);
+    position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);
+  }
+}
+
+/// With lanes, a stage that one instance has left is over for all, even if the others were stopped before they saw it.
+void drop_passed_stages(client::offset_map& commits, const std::string& repartition, std::int32_t homes) {
+  std::map<std::int32_t, std::set<partition_id>> instances; // by stage
+  for (const auto& [input, position] : commits)
+    for (const auto& [stage, cut] : worker::parse_crash_mark(position.metadata).cuts)
+      if (input.topic != repartition)
+        instances[stage].insert(input.partition);
+  change_cuts(commits, [&](auto& cuts) {
+    std::erase_if(cuts, [&](const auto& one) { return std::ssize(instances[one.first]) < homes; });
+  });
+}
+
 /// Part of the backlog already waits at its keys' former homes. In stage `-former_homes`, the rest goes there too, so
 /// that one instance merges all records of a key before it sends them to their new home.
 void add_merging_stage(client::offset_map& commits, std::int32_t former_homes) {
-  for (auto& [input, position] : commits) {
-    auto mark = worker::parse_crash_mark(position.metadata);
-    auto cut = mark.cuts[worker::forwarded_stage];
-    if (const auto next = mark.cuts.upper_bound(worker::forwarded_stage); next != mark.cuts.end())
+  change_cuts(commits, [former_homes](auto& cuts) {
+    auto cut = cuts[worker::forwarded_stage];
+    if (const auto next = cuts.upper_bound(worker::forwarded_stage); next != cuts.end())
       cut = std::max(cut, next->second);
-    mark.cuts[-former_homes] = cut;
-    position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);
-  }
+    cuts[-former_homes] = cut;
+  });
 }
 
 class actor_rescale {
@@ -196,12 +215,17 @@ private:
     auto commits = commits_of_all_inputs();
     if (!commits)
       return fail(std::move(commits));
+    if (has_lanes_)
+      drop_passed_stages(*commits, repartition_, choices_.former_instances);
+    const auto is_still_moving = has_forwarded_stage(*commits);
     if (auto cut = cut_topics(*commits, {repartition_}, worker::forwarded_stage).and_then([&] {
           return cut_topics(*commits, inputs_, choices_.instances);
         });
         !cut)
       return cut;
-    if (has_lanes_ && has_forwarded_stage(*commits) && !has_forwarded_stage(state_.commits))
+    if (has_lanes_ && is_still_moving) // the stage names the homes to pass through, even if it has no input
+      change_cuts(*commits, [this](auto& cuts) { cuts.try_emplace(choices_.former_instances, 0); });
+    else if (has_lanes_ && has_forwarded_stage(*commits))
       add_merging_stage(*commits, choices_.former_instances);
     atomic_write write{move_transaction(name_),
                        {},

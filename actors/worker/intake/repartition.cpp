@@ -40,6 +40,28 @@ std::int32_t merging_homes(const call_settings& settings, const message& input) 
   return settings.homes;
 }
 
+/// Likewise for a record that is merged here. After several rescales it passes through each home that its key has had,
+/// because earlier records of the key may wait there.
+std::int32_t next_homes(const call_settings& settings, const message& input, std::string_view key) {
+  if (!settings.merges_forwarded || !settings.marks)
+    return settings.homes;
+  const auto moving = std::ranges::find_if(
+      *settings.marks, [](const auto& one) { return former_homes_of(one.second.cuts).has_value(); });
+  if (moving == settings.marks->end())
+    return settings.homes;
+  const std::int32_t reached = is_repartitioned(settings, input)
+                                   ? origin_of(batch_cursor::record_of(input)).value_or(record_origin{}).homes
+                                   : merging_homes(settings, input);
+  for (const auto& [homes, cut] : moving->second.cuts)
+    if (reached > 0 && homes > reached && homes < settings.homes && home_of(key, homes) != settings.instance)
+      return homes;
+  return settings.homes;
+}
+
+bool moves_on(const call_settings& settings, const message& input) {
+  return is_foreign(settings, input.key()) || next_homes(settings, input, input.key()) != settings.homes;
+}
+
 /// A record that is forwarded again keeps its origin, if it has one. The lanes of merged records count down, to stay
 /// apart from those of the inputs.
 std::optional<record_origin> origin_for(const call_settings& settings, const message& input, bool is_merged) {
@@ -48,7 +70,7 @@ std::optional<record_origin> origin_for(const call_settings& settings, const mes
   const auto lane = static_cast<std::int32_t>((input.partition() * (std::ssize(topics) - 1) + rank) % origin_lanes_max);
   auto origin = is_repartitioned(settings, input)
                     ? origin_of(batch_cursor::record_of(input))
-                    : record_origin{lane, static_cast<std::uint8_t>(rank), input.partition(), input.offset()};
+                    : record_origin{lane, static_cast<std::uint8_t>(rank), 0, input.partition(), input.offset()};
   if (origin && (is_merged || !settings.merges_forwarded))
     origin->lane =
         settings.merges_forwarded ? origin_lanes_max - 1 - settings.instance % origin_lanes_max : unordered_lane;
@@ -119,7 +141,7 @@ record_route route_of(call_state& state, const context& in, const message& input
   const auto& settings = state.settings;
   // After a rescale, even a key of this instance may have to pass through its former home.
   const auto is_in_transit = settings.forwards && query.is_in_forwarding_lane;
-  const auto is_astray = input.has_key() && (is_in_transit || is_foreign(settings, input.key()));
+  const auto is_astray = input.has_key() && (is_in_transit || moves_on(settings, input));
   if (!settings.has_repartition_topic()) {
     if (is_astray)
       state.warn_once("a producer has put a key into another partition than Kafka's Java client would, so asks and "
@@ -148,11 +170,14 @@ void repartition(call_state& state, const message& input, const forwarding& how)
   }
   if (!is_repartitioned(state.settings, input))
     moved.headers.push_back({repartitioned_from_header, input.topic()});
-  const auto origin = origin_for(state.settings, input, how.is_merged);
+  const auto homes = how.is_merged ? next_homes(state.settings, input, how.key) : merging_homes(state.settings, input);
+  auto origin = origin_for(state.settings, input, how.is_merged);
+  if (origin)
+    origin->homes = static_cast<std::uint16_t>(homes <= UINT16_MAX ? homes : 0);
   const auto position = origin ? encode_origin(*origin) : "";
   if (origin)
     moved.headers.push_back({origin_header, position});
-  send_home(state, std::move(moved), how.is_merged ? state.settings.homes : merging_homes(state.settings, input));
+  send_home(state, std::move(moved), homes);
   state.has_new_replies |= is_awaited(state, input);
 }
 
@@ -170,7 +195,7 @@ std::optional<message> as_handled(const call_state& state, const message& input)
   const auto kind = arrival_of(state, input);
   if (kind == arrival::surplus_replay || kind == arrival::failed_ask || kind == arrival::replayed_row
       || forwarded_timer(settings, input)
-      || (settings.has_repartition_topic() && input.has_key() && is_foreign(settings, input.key())))
+      || (settings.has_repartition_topic() && input.has_key() && moves_on(settings, input)))
     return std::nullopt;
   return as_input(settings, input);
 }

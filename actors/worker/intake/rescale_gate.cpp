@@ -87,7 +87,7 @@ bool rescale_gate::has_passed(client::offset_map commits, const partition_offset
   if (backlog > 0)
     return false;
   const auto has_lanes = instance_.actor->has_lanes();
-  if (!forwarded_ends_)
+  if (!forwarded_ends_ || has_lanes) // a record may pass through several former homes
     forwarded_ends_ = ends;
   auto is_handled = true;
   std::set<partition_id> in_stage;

@@ -28,7 +28,10 @@ bool is_in_input_lane(std::int64_t id, partition_id partition, const client::rec
 input_lane::item lane_item_of(const lane_settings& settings, const client::received_record& record) {
   input_lane::item item{record.offset.value(),
                         record.timestamp.value(),
-                        {0, settings.rank, settings.input.partition.value(), record.offset.value()}};
+                        {.lane = 0,
+                         .input = settings.rank,
+                         .partition = settings.input.partition.value(),
+                         .offset = record.offset.value()}};
   if (settings.is_repartition && settings.forwarding_lane != 0)
     item.origin = origin_of(record.raw).value_or(record_origin{});
   if (record.raw.header_count > (item.origin.partition >= 0 && settings.is_repartition ? 2 : 0))

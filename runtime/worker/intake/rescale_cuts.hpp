@@ -4,8 +4,12 @@
 // rescale therefore stores a cut with each committed offset. No instance reads an input past its cut until all
 // partitions have reached theirs, and it has handled what they forwarded to it.
 //
-// Cuts belong to stages, which are passed in ascending order. Stage 0 has the records that were already forwarded to
-// former homes. Stage N has the input from before the rescale to N instances.
+// Cuts belong to stages, which are passed in ascending order:
+//
+//     -N  The input of which a part already waits at its keys' homes among N instances. The rest goes there too, is
+//         merged with that part, and then passes through the key's home of each later stage. Only with lanes.
+//      0  The records that were already forwarded to former homes.
+//      N  The input from before the rescale to N instances.
 #pragma once
 
 #include <troupe/group_types.hpp>

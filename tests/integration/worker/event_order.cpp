@@ -90,6 +90,26 @@ struct half_forwarded {
   void operator()(const message& input, context& in) const { in.send("out", input.key(), input.value()); }
 };
 
+/// Cannot get past a record with the value "wait" while `is_blocked`.
+struct held_up {
+  static inline bool is_blocked = false;
+
+  static new_key key_of(const message& input) { return {std::string{input.key()}}; }
+  void operator()(const message& input, context& in) const {
+    if (input.value() != "wait")
+      in.send("out", input.key(), input.value());
+    else if (is_blocked)
+      throw retry_later{"blocked"};
+  }
+};
+
+std::string key_with_homes(const std::map<std::int32_t, std::int32_t>& by_count) {
+  for (int key = 100;; ++key)
+    if (std::ranges::all_of(by_count,
+                            [key](auto one) { return worker::home_of(encoded(key), one.first) == one.second; }))
+      return encoded(key);
+}
+
 /// Says where each record was.
 struct locator {
   static constexpr bool survives_bad_records = true;
@@ -168,6 +188,36 @@ CAF_TEST(a rescale keeps the order of a backlog that is partly forwarded) {
     turns[one.key<int>()] += one.value();
   for (int key = 0; key < 12; ++key)
     CAF_CHECK_EQUAL(turns[key], "01234");
+}
+
+// After the first rescale, turn 0 of some keys waits at instance 2, and their turn 1 still at instance 0.
+CAF_TEST(further rescales keep the order of records that are still moving) {
+  for (const auto last_count : {4, 5}) {
+    shop cluster{{.handler = held_up{}, .partitions = 2}};
+    held_up::is_blocked = true;
+    auto write_turn = [&](int turn) {
+      for (int key = 0; key < 60; ++key)
+        cluster.write("in", {{encoded(key), encoded(turn)}});
+    };
+    cluster.write("in", {{key_with_homes({{2, 0}, {3, 2}, {4, 2}, {5, 2}}), "wait"}});
+    write_turn(0);
+    cluster.write("in", {{key_with_homes({{2, 0}, {3, 0}, {4, 0}, {5, 1}}), "wait"}});
+    write_turn(1);
+    cluster.place([](auto& actor) { actor.restart_backoff_max_ms = 1'000; });
+    CAF_REQUIRE(cluster.commits(122));
+    for (int count = 3; count <= last_count; ++count) {
+      CAF_REQUIRE(command::rescale_actor(cluster.admin, "a", {count}));
+      cluster.advance(3s);
+    }
+    write_turn(2);
+    held_up::is_blocked = false;
+    cluster.advance(10s);
+    std::map<int, std::string> turns;
+    for (const auto& one : cluster.records("out"))
+      turns[one.key<int>()] += one.value();
+    for (int key = 0; key < 60; ++key)
+      CAF_CHECK_EQUAL(turns[key], "012");
+  }
 }
 
 CAF_TEST(a changed grace period applies to open windows and opens no closed one) {

@@ -118,8 +118,8 @@ public:
   std::string run(bool is_live) {
     if (is_live)
       start_actors();
-    for (const auto& one : drawn_.events) {
-      write(one);
+    while (written_ < drawn_.events.size()) {
+      write(drawn_.events[written_++]);
       if (is_live)
         wait_up_to(random_.one_in(8) ? 600 : 20);
       if (is_live && random_.one_in(10))
@@ -236,16 +236,25 @@ private:
     require(client::ask<client::producer_flushed>(access, transaction_, client::flush_producer{}));
   }
 
-  /// The manual promises no order while a producer is running, which an upstream actor is.
+  /// The actors before the last one go on writing its input meanwhile. Another rescale may follow at once.
   void rescale() {
-    if (drawn_.form == shape::chain)
-      return;
     const auto inputs = drawn_.actors().back().inputs;
     const auto count = std::max(partitions_[inputs.front()], partitions_[inputs.back()]) + 1;
     note("rescale to " + encoded(count));
-    require(command::rescale_actor(admin_, names_.back(), {count}));
+    auto access = cluster_.client().access();
+    access.run_until = [this, wait = access.run_until](const auto& done, auto limit) {
+      if (names_.size() > 1 && written_ < drawn_.events.size() && random_.one_in(6))
+        write(drawn_.events[written_++]);
+      return wait(done, limit);
+    };
+    admin_client admin{access};
+    require(command::rescale_actor(admin, names_.back(), {count}));
     for (const auto& topic : inputs)
       partitions_[topic] = count;
+    if (count < 6 && random_.one_in(3)) {
+      wait_up_to(1'000);
+      rescale();
+    }
   }
 
   void rename() {
@@ -309,6 +318,7 @@ private:
   producer writer_{cluster_.client()};
   client::transactional_producer_actor transaction_;
   std::vector<std::string> names_;
+  std::size_t written_ = 0; ///< of the events
   std::size_t earlier_results_ = 0;
 };
 

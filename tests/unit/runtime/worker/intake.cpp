@@ -48,7 +48,8 @@ struct backlog_run {
       const auto from = static_cast<std::int32_t>(random.below(homes));
       auto record = record_at(time_ms, 4'000);
       (from == 0 && home_of(std::to_string(time_ms), homes) != 0 ? to_forward : to_handle).push_back(time_ms);
-      record.headers.push_back({std::string{origin_header}, bytes::copy_of(encode_origin({from, 0, from, time_ms}))});
+      record.headers.push_back({std::string{origin_header},
+                                bytes::copy_of(encode_origin({.lane = from, .partition = from, .offset = time_ms}))});
       from == 0 ? logs[0].push_back(record) : sent.at(static_cast<std::size_t>(from)).push_back(record);
     }
     while (logs[0].size() + logs[1].size() < 800) {
