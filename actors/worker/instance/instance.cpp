@@ -8,10 +8,10 @@
 #include "actors/worker/instance/state_actor.hpp"
 #include "actors/worker/intake/repartition.hpp"
 #include "actors/worker/intake/rescale_gate.hpp"
+#include "actors/worker/state/state_checks.hpp"
 #include "actors/worker/time/progress_tracker.hpp"
 #include "runtime/worker/commit/changelog_mark.hpp"
 #include "runtime/worker/commit/instance_offsets.hpp"
-#include "runtime/worker/placement/homes.hpp"
 #include "runtime/worker/state/state_version.hpp"
 
 #include <troupe/transactional_producer.hpp>
@@ -22,8 +22,6 @@ namespace troupe::worker {
 
 namespace {
 
-constexpr std::int64_t transaction_margin_ms = 15'000;
-constexpr std::int64_t transaction_timeout_max_ms = 900'000; // the default of transaction.max.timeout.ms
 constexpr std::int64_t abort_timeout_ms = 2'000;
 constexpr std::chrono::seconds restore_stall_time{30};
 constexpr std::chrono::milliseconds commit_retry_time{20};
@@ -88,13 +86,9 @@ private:
   void fence() {
     if (!actor_.has_changelog() && !actor_.is_exactly_once())
       return fetch_commit();
-    const auto& definition = actor_.definition;
-    auto timeout_ms = transaction_margin_ms;
-    if (actor_.is_exactly_once() || actor_.forwards) // the transaction is open while the handler runs
-      timeout_ms += definition.handler_timeout_ms + definition.commit_interval_ms;
     auto producer = client::spawn_transactional_producer(
         self_->system(), *actor_.cluster, processor_producer_options(),
-        {definition.name + "-" + std::to_string(settings_.number), std::min(timeout_ms, transaction_timeout_max_ms)});
+        {actor_.definition.name + "-" + std::to_string(settings_.number), transaction_timeout_of(actor_)});
     if (!producer)
       return quit(producer.error().message());
     transactions_ = *producer;
@@ -163,11 +157,15 @@ private:
   }
 
   void fail_without_state() {
-    auto why = "the state is lost: topic '" + changelog_.topic + "' was deleted; " + reset_hint();
     show_state_lost(true);
-    settings_.history->failure_code = errc::not_found;
-    settings_.history->note_failure(why, std::nullopt);
-    quit(why);
+    fail_for_good(
+        {errc::not_found, "the state is lost: topic '" + changelog_.topic + "' was deleted; " + reset_hint()});
+  }
+
+  void fail_for_good(const error& why) {
+    settings_.history->failure_code = why.code;
+    settings_.history->note_failure(why.detail, std::nullopt);
+    quit(why.detail);
   }
 
   supervision::child_id read(std::vector<client::assignment> assignments) {
@@ -202,34 +200,36 @@ private:
     copy_->hand_over(processor_.stores());
     changelog_end_ = std::max(changelog_end_, copy_->next()); // a reset of the offsets removes the mark
     show_state_lost(false);
-    if (auto version = state_version(processor_.stores(), actor_.version()); !version) {
-      settings_.history->failure_code = version.error().code;
-      settings_.history->note_failure(version.error().detail, std::nullopt);
-      return quit(version.error().detail);
-    }
-    if (auto homes = stored_homes(processor_.stores());
-        homes && settings_.homes > 0 && (*homes != settings_.homes || (*homes > 1 && !actor_.has_repartition_topic())))
-      return quit("its keys are divided among " + std::to_string(*homes) + " instances, which its topics do not show; "
-                  + "if that lasts, run `troupe actor rescale " + actor_.definition.name + "`");
-    if (!actor_.definition.inputs.empty()
-        && (is_state_ahead_ || (!has_commit_ && processor_.stores().size_bytes() > 0))) {
+    if (auto version = state_version(processor_.stores(), actor_.version()); !version)
+      return fail_for_good(version.error());
+    if (auto divided = check_stored_homes(settings_, processor_.stores()); !divided)
+      return quit(divided.error().detail);
+    const auto has_inputs = !actor_.definition.inputs.empty();
+    const auto lacks_offsets = has_inputs && !has_commit_ && processor_.stores().size_bytes() > 0;
+    if (lacks_offsets && !actor_.node) // only the offsets of a job expire
+      return check_input_is_new(self_, settings_, changed_ms_.value_or(actor_.wall_ms()), [this](const auto& checked) {
+        if (checked)
+          return start_with_state();
+        checked.error() == errc::not_found ? fail_for_good(checked.error()) : quit(checked.error().detail);
+      });
+    if (lacks_offsets || (has_inputs && is_state_ahead_)) {
       auto text = std::string{has_commit_ ? "its state is newer than its committed offsets"
                                           : "it has state but no committed offsets"}
                   + ", so inputs that it has handled may count twice; " + reset_hint();
       spdlog::warn("actor {}: instance {}: {}", actor_.definition.name, settings_.number, text);
       settings_.history->status->update([&](instance_status& status) { status.last_error = text; });
     }
-    if (actor_.definition.store == metadata::actor_store::disk)
-      keep_local_state_current();
-    restore_calls();
-    start_processing();
+    start_with_state();
   }
 
-  void restore_calls() {
+  void start_with_state() {
+    if (actor_.definition.store == metadata::actor_store::disk)
+      keep_local_state_current();
     const auto& seed = actor_.cluster->seed;
     const auto run = (static_cast<std::uint64_t>(actor_.wall_ms()) << 20) + self_->id();
     processor_.state().call_ids = random_source{seed ? *seed ^ random_source{run}.next() : system_seed()};
     tasks_.restore(processor_.stores());
+    start_processing();
   }
 
   void on_step(handler_step& step) {
@@ -271,6 +271,9 @@ private:
       return;
     if (auto applied = restorer_.on_batch(batch.records); !applied)
       return fail_in_state(applied.error());
+    if (!has_commit_)
+      for (const auto& one : batch.records)
+        changed_ms_ = one.timestamp.value();
     is_state_ahead_ |= actor_.is_exactly_once() && changelog_end_ > offset{0}
                        && batch.records.next_offset() > changelog_end_
                        && std::any_of(batch.records.begin(), batch.records.end(),
@@ -477,6 +480,7 @@ private:
   std::vector<caf::actor_addr> readers_;
   instance_offsets offsets_{metadata::repartition_topic(actor_.definition.name)};
   offset changelog_end_{0};
+  std::optional<std::int64_t> changed_ms_; ///< of the last restored record, if there is no commit
   bool has_commit_ = false;
   bool has_seen_changelog_end_ = false;
   bool is_state_ahead_ = false; ///< the changelog has committed records beyond the mark, as after a loss of offsets

@@ -8,6 +8,9 @@ namespace troupe::worker {
 
 namespace {
 
+constexpr std::int64_t transaction_margin_ms = 15'000;
+constexpr std::int64_t transaction_timeout_max_ms = 900'000; // the default of transaction.max.timeout.ms
+
 /// `inputs` counts the instance's partitions, without that of the repartition topic.
 peer_wait peer_wait_of(const instance_settings& instance, std::size_t inputs) {
   const auto& actor = *instance.actor;
@@ -38,6 +41,13 @@ handler_settings handler_settings_of(const instance_settings& instance) {
   calls.merges_forwarded = actor.has_lanes() && !actor.type.traits().ignores_order;
   calls.idempotency_ms = bounded_delay(actor.type.traits().idempotency_retention).count();
   return {actor.type, std::move(calls), instance.history, actor.has_own_threads, actor.trials};
+}
+
+std::int64_t transaction_timeout_of(const placed_settings& actor) {
+  auto timeout_ms = transaction_margin_ms;
+  if (actor.is_exactly_once() || actor.forwards) // the transaction is open while the handler runs
+    timeout_ms += actor.definition.handler_timeout_ms + actor.definition.commit_interval_ms;
+  return std::min(timeout_ms, transaction_timeout_max_ms);
 }
 
 std::shared_ptr<intake> make_intake(const instance_settings& instance) {

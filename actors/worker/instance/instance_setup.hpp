@@ -6,6 +6,9 @@
 
 namespace troupe::worker {
 
+/// In milliseconds.
+std::int64_t transaction_timeout_of(const placed_settings& actor);
+
 /// Null if batches are handled as they arrive.
 std::shared_ptr<intake> make_intake(const instance_settings& instance);
 

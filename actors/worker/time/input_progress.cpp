@@ -43,7 +43,8 @@ void list_ends(caf::event_based_actor* self, const cluster_access& cluster, cons
     auto& listed = by_leader[partition->leader].topics;
     if (listed.empty() || listed.back().name != name)
       listed.push_back({name, {}});
-    listed.back().partitions.push_back({.partition_index = number.value(), .timestamp = latest_offset_timestamp});
+    listed.back().partitions.push_back(
+        {.partition_index = number.value(), .timestamp = query.from_ms.value_or(latest_offset_timestamp)});
   }
   if (by_leader.empty())
     return done({});

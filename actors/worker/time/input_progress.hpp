@@ -15,6 +15,7 @@ client::partition_set all_partitions_of(const metadata::metadata_image& image, s
 struct end_query {
   client::partition_set partitions;
   bool read_committed = false;
+  std::optional<std::int64_t> from_ms{}; ///< instead of the end, the first record from this timestamp on, or -1
 };
 
 /// The result lacks the partitions that have not answered. `done` may be called at once.

@@ -190,6 +190,43 @@ CAF_TEST(a job ends when its state is lost and can be reset by its name) {
   CAF_CHECK(cluster.commits(1));
 }
 
+CAF_TEST(a job without offsets does not apply its input twice) {
+  for (const std::string remedy : {"offsets", "empty stores", "retention"}) {
+    shop cluster;
+    cluster.write("in", {{"x", ""}});
+    auto first = cluster.client().run(cluster.actor, counting{});
+    CAF_REQUIRE(cluster.commits(1) && first.stop());
+    cluster.advance(1s);
+    CAF_REQUIRE(cluster.admin.delete_group("a"));
+    cluster.write("in", {{"x", ""}});
+    for (int attempt = 0; attempt < 2; ++attempt) {
+      const auto outcome = cluster.client().run(cluster.actor, counting{}).wait(1min);
+      CAF_REQUIRE(!outcome && outcome.error().detail.starts_with("its offsets have expired"));
+    }
+    if (remedy == "offsets")
+      CAF_REQUIRE(cluster.admin.commit_offsets("a", {{"in", {{partition_id{0}, offset{1}}}}}));
+    else if (remedy == "retention")
+      CAF_REQUIRE(cluster.admin.delete_records("in", {{partition_id{0}, offset{1}}}));
+    else
+      CAF_REQUIRE(cluster.admin.delete_topic("a-changelog"));
+    auto second = cluster.client().run(cluster.actor, counting{});
+    CAF_REQUIRE(cluster.commits(2));
+    CAF_CHECK_EQUAL(cluster.contents("out").back(), "x=2");
+  }
+}
+
+CAF_TEST(a job keeps its state when it gets another input) {
+  shop cluster;
+  for (const auto* topic : {"in", "dead"})
+    cluster.write(topic, {{"x", ""}});
+  auto first = cluster.client().run(cluster.actor, counting{});
+  CAF_REQUIRE(cluster.commits(1) && first.stop());
+  cluster.actor.inputs = {"dead"};
+  auto second = cluster.client().run(cluster.actor, counting{});
+  cluster.advance(3s);
+  CAF_CHECK_EQUAL(cluster.contents("out"), (lines{"x=1", "x=2"}));
+}
+
 CAF_TEST(input that is deleted unread is reported and older deletions are not ) {
   for (std::int64_t start : {0, 2}) {
     shop cluster;
