@@ -4,7 +4,7 @@
 #include "runtime/worker/instance/handler_step.hpp"
 #include "runtime/worker/placement/report.hpp"
 
-#include <troupe/consumer_types.hpp>
+#include <troupe/record_batch.hpp>
 
 namespace troupe::worker {
 

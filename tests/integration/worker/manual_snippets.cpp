@@ -174,7 +174,7 @@ caf::behavior pricer(caf::event_based_actor* self, const caf::actor& prices) {
     auto done = self->make_response_promise();
     self->request(prices, 5s, item.value<std::string>()).then([context, done](int cents) mutable {
       context.send("quotes", context.key(), cents);
-      done.deliver(caf::unit); // this ends the call
+      done.deliver(caf::unit); // this ends the invocation
     });
     return done;
   }};
