@@ -9,6 +9,7 @@
 #include <troupe/codec.hpp>
 #include <troupe/json_numbers.hpp>
 
+#include <concepts>
 #include <map>
 
 #include <nlohmann/json.hpp>
@@ -89,12 +90,25 @@ struct codec<T> : json_codec<T> {};
 
 } // namespace troupe
 
+#define TROUPE_DETAIL_JSON_FIELD(field) &&::troupe::detail::field_keeps_numbers(troupe_given, #field, value.field)
+#define TROUPE_DETAIL_JSON_FIELDS(...)                                                                                 \
+  (true NLOHMANN_JSON_EXPAND(NLOHMANN_JSON_PASTE(TROUPE_DETAIL_JSON_FIELD, __VA_ARGS__)))
+
+// The return type removes the second function if a field is private.
+#define TROUPE_DETAIL_JSON_TYPE(Type, ...)                                                                             \
+  [[maybe_unused]] inline const Type* troupe_json_type(const Type* value) { return value; }                            \
+  template <std::same_as<Type> TroupeStruct>                                                                           \
+  auto troupe_json_keeps_numbers(const nlohmann::json& troupe_given, const TroupeStruct& value)                        \
+      ->decltype(TROUPE_DETAIL_JSON_FIELDS(__VA_ARGS__)) {                                                             \
+    return TROUPE_DETAIL_JSON_FIELDS(__VA_ARGS__);                                                                     \
+  }
+
 /// A missing field is an error.
 #define TROUPE_JSON(Type, ...)                                                                                         \
   NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Type, __VA_ARGS__)                                                                \
-  [[maybe_unused]] inline const Type* troupe_json_type(const Type* value) { return value; }
+  TROUPE_DETAIL_JSON_TYPE(Type, __VA_ARGS__)
 
 /// A missing field keeps its default, so a stored type can gain fields.
 #define TROUPE_JSON_WITH_DEFAULTS(Type, ...)                                                                           \
   NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Type, __VA_ARGS__)                                                   \
-  [[maybe_unused]] inline const Type* troupe_json_type(const Type* value) { return value; }
+  TROUPE_DETAIL_JSON_TYPE(Type, __VA_ARGS__)

@@ -11,6 +11,7 @@
 #include <set>
 #include <string>
 #include <tuple>
+#include <type_traits>
 #include <vector>
 
 namespace troupe::detail {
@@ -28,6 +29,21 @@ bool keeps_numbers(const Json& given, const Json& kept) {
       if (const auto original = given.find(field.key()); original != given.end() && !keeps_numbers(*original, *field))
         return false;
   return true;
+}
+
+/// A struct with TROUPE_JSON is compared field by field, which needs no second document.
+template <class Json, class T>
+bool value_keeps_numbers(const Json& given, const T& value) {
+  if constexpr (requires { troupe_json_keeps_numbers(given, value); })
+    return troupe_json_keeps_numbers(given, value);
+  else
+    return keeps_numbers(given, Json(value));
+}
+
+template <class Json, class T>
+bool field_keeps_numbers(const Json& object, const char* name, const T& field) {
+  const auto given = std::is_same_v<T, std::string> ? object.end() : object.find(name);
+  return given == object.end() || value_keeps_numbers(*given, field);
 }
 
 /// All elements of an array have the same path, because a set or a map may change their order.
@@ -78,10 +94,9 @@ std::string find_narrowed_number(Json document, const T& value) {
   static constexpr auto probe = 101;
   std::vector<std::pair<std::string, std::string>> suspects;
   try {
-    const Json encoded(value);
-    if (keeps_numbers(document, encoded))
+    if (value_keeps_numbers(document, value))
       return {};
-    const auto kept = numbers_in(encoded);
+    const auto kept = numbers_in(Json(value));
     visit_numbers(document, "value", [&](const std::string& path, Json& number) {
       if (looks_narrowed(path, number.template get<long double>(), number.is_number_float(), kept)) {
         suspects.emplace_back(path, number.dump());

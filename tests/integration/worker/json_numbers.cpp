@@ -37,6 +37,26 @@ struct basket {
 };
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(basket, sizes, cents, weight)
 
+class stamp {
+  friend void to_json(nlohmann::json&, const stamp&);
+  friend void from_json(const nlohmann::json&, stamp&);
+  int cents = 0;
+};
+TROUPE_JSON(stamp, cents)
+
+struct parcel {
+  std::string name;
+  std::int8_t value = 0;
+  stamp postage;
+  basket content;
+};
+TROUPE_JSON_WITH_DEFAULTS(parcel, name, value, postage, content)
+
+struct delivery {
+  parcel first;
+};
+TROUPE_JSON(delivery, first)
+
 /// Reads euros, writes cents, and ignores the id that it is given.
 struct converted {
   long cents = 0;
@@ -68,6 +88,13 @@ CAF_TEST(nested numbers are checked and named) {
             != std::string::npos);
   CAF_CHECK(!json_error<basket>(R"({"sizes":[2.5,1]})").empty());
   CAF_CHECK(!json_error<basket>(R"({"weight":1e300})").empty());
+}
+
+CAF_TEST(each field of a declared struct is checked) {
+  auto error_of = [](const std::string& fields) { return json_error<delivery>(R"({"first":{)" + fields + "}}"); };
+  for (const auto* field : {R"("value":128)", R"("postage":{"cents":1.5})", R"("content":{"sizes":[0.5]})"})
+    CAF_CHECK(error_of(field).find("does not fit the type of value.first.") != std::string::npos);
+  CAF_CHECK_EQUAL(error_of(R"("name":"a","value":127,"postage":{"cents":1},"content":{"sizes":[2,1]})"), "");
 }
 
 CAF_TEST(reordering and rounding and handwritten conversions are no errors) {
