@@ -161,7 +161,9 @@ std::string totals::add(state before, record_fields& record) {
   for (auto& one : columns_) {
     const auto* found = record.find(one.field); // check() may have run with earlier options
     one.is_null = !found || found->is(json::kind::null);
-    one.number = one.is_numeric && !one.is_null ? record.number(one.field) : "";
+    one.number.clear();
+    if (one.is_numeric && !one.is_null)
+      one.number = found->is(json::kind::number) ? found->text : record.number(one.field);
     one.earlier_numbers = earlier_count_ - stored_count(stored_figure(earlier_, "nulls", one.field));
     one.has_numeric_figure = false;
     one.histogram.clear();
@@ -184,8 +186,10 @@ std::string totals::add(state before, record_fields& record) {
   text += has_sketches() ? "}\n" : "}";
   for (const auto& one : columns_)
     for (const auto& [kind, sketch] : {std::pair{'p', &one.histogram}, {'d', &one.hashes}})
-      if (!sketch->empty())
-        text.append(worker::sized(kind + one.field.name)).append(worker::sized(*sketch));
+      if (!sketch->empty()) {
+        worker::append_sized(text, kind + one.field.name);
+        worker::append_sized(text, *sketch);
+      }
   return text;
 }
 

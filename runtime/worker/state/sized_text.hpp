@@ -13,12 +13,18 @@ namespace troupe::worker {
 
 constexpr std::size_t text_size_bytes = 4;
 
+inline void append_sized(std::string& out, std::string_view text) {
+  for (int shift = 24; shift >= 0; shift -= 8)
+    out += static_cast<char>(text.size() >> shift);
+  out += text;
+}
+
 inline std::string sized(std::string_view text, std::string_view rest = {}) {
   std::string out;
   out.reserve(text_size_bytes + text.size() + rest.size());
-  for (int shift = 24; shift >= 0; shift -= 8)
-    out += static_cast<char>(text.size() >> shift);
-  return out.append(text).append(rest);
+  append_sized(out, text);
+  out += rest;
+  return out;
 }
 
 struct sized_text {

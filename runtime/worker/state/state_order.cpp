@@ -1,5 +1,7 @@
 #include "runtime/worker/state/state_order.hpp"
 
+#include "runtime/base/cursor.hpp"
+
 #include <charconv>
 #include <cmath>
 #include <tuple>
@@ -43,9 +45,11 @@ void append_time(std::string& out, std::int64_t time_ms) {
 }
 
 std::int64_t read_time(std::string_view data, std::size_t position) {
-  std::uint64_t bits = 0;
-  for (auto i = position; i < position + time_bytes; ++i)
-    bits = bits << 8 | (i < data.size() ? static_cast<unsigned char>(data[i]) : 0u);
+  char text[time_bytes] = {};
+  const auto is_whole = position + time_bytes <= data.size();
+  if (!is_whole && position < data.size())
+    data.copy(text, time_bytes, position);
+  const auto bits = load_be<std::uint64_t>(is_whole ? &data[position] : text);
   return static_cast<std::int64_t>(bits ^ time_sign_bit);
 }
 

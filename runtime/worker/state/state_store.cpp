@@ -74,11 +74,15 @@ std::optional<std::string> state_table::replace(entry& at, std::optional<std::st
 }
 
 result<void> state_table::set(std::string_view key, std::optional<std::string_view> value) {
+  return move_in(key, std::optional<std::string>{value});
+}
+
+result<void> state_table::move_in(std::string_view key, std::optional<std::string> value) {
   auto* found = load(key);
   auto before = found ? entry_bytes(key, found->second.value) : 0;
   if (!value && before == 0)
     return {};
-  if (auto size = name_.size() + key.size() + value.value_or("").size(); size > state_entry_max_bytes)
+  if (auto size = name_.size() + key.size() + (value ? value->size() : 0); size > state_entry_max_bytes)
     return fail(errc::too_large, "store '" + name_ + "': an entry of " + std::to_string(size)
                                      + " bytes exceeds the limit of " + std::to_string(state_entry_max_bytes));
   if (auto after = entry_bytes(key, value); after > before && !store_->has_room(*this, after - before))
@@ -87,7 +91,7 @@ result<void> state_table::set(std::string_view key, std::optional<std::string_vi
   if (!found)
     found = &*cells_.emplace(key, cell{}).first;
   const state_store::location where{this, found};
-  store_->undo_.emplace_back(where, replace(*found, std::optional<std::string>{value}));
+  store_->undo_.emplace_back(where, replace(*found, std::move(value)));
   if (!std::exchange(found->second.is_changed, true))
     store_->changed_.push_back(where);
   return {};

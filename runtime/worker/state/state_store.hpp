@@ -60,6 +60,8 @@ public:
   const std::string* find(std::string_view key) const;
   /// A null value deletes the key. Errors, which change nothing: too_large (the entry), no_space (the store).
   result<void> set(std::string_view key, std::optional<std::string_view> value);
+  /// As set(), without copying the value.
+  result<void> move_in(std::string_view key, std::optional<std::string> value);
   void erase(std::string_view key) { (void)set(key, std::nullopt); } // a deletion cannot fail
   /// As set(), and replaces the key's expiry time, which set() keeps.
   result<void> put(std::string_view key, std::optional<std::string_view> value,

@@ -14,6 +14,15 @@ std::string window_key(std::string_view key, std::int64_t start_ms) {
   return text;
 }
 
+std::string window_value(const window_row& window) {
+  std::string value;
+  value.reserve(2 * time_bytes + window.value.size());
+  append_time(value, window.closes_at_ms);
+  append_time(value, window.end_ms);
+  value += window.value;
+  return value;
+}
+
 std::string_view without_prefix(std::string_view text, std::size_t size) {
   return text.substr(std::min(size, text.size()));
 }
@@ -28,12 +37,7 @@ window_row parse_window(state_row row) {
 }
 
 result<void> window_table::write(const window_row& window) {
-  std::string value;
-  value.reserve(2 * time_bytes + window.value.size());
-  append_time(value, window.closes_at_ms);
-  append_time(value, window.end_ms);
-  value += window.value;
-  return table_.set(window_key(window.key, window.start_ms), value);
+  return table_.move_in(window_key(window.key, window.start_ms), window_value(window));
 }
 
 result<bool> window_table::add(std::string_view key, std::int64_t time_ms, std::int64_t watermark_ms,
@@ -50,9 +54,11 @@ result<bool> window_table::add_to_fixed(std::string_view key, std::int64_t time_
     if (!is_added || end_ms + spans_.grace_ms <= watermark_ms)
       return;
     std::vector<std::string> values;
-    if (const auto* found = table_.find(window_key(key, start_ms)))
-      values.emplace_back(parse_window({{}, *found}).value);
-    is_added = write({key, start_ms, end_ms, end_ms + spans_.grace_ms, aggregate(values)}).map([] { return true; });
+    const auto row_key = window_key(key, start_ms);
+    if (const auto* found = table_.find(row_key))
+      values.emplace_back(without_prefix(*found, 2 * time_bytes));
+    auto value = window_value({key, start_ms, end_ms, end_ms + spans_.grace_ms, aggregate(values)});
+    is_added = table_.move_in(row_key, std::move(value)).map([] { return true; });
   };
   for (const auto& [start_ms, end_ms] : given)
     add_to(start_ms, end_ms);
