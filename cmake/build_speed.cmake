@@ -54,7 +54,8 @@ function(troupe_optimization_of source result)
   file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${source})
   set(level "")
   if(path MATCHES "^actors/kafka/(server/|native/|share/|access/permissions|handlers/(produce|fetch)_)"
-     AND NOT path MATCHES "dispatch_table" OR path MATCHES "^runtime/wire/(frame|header|messages_(data|share))")
+     AND NOT path MATCHES "dispatch_table" OR path MATCHES "^runtime/wire/(frame|header|messages_(data|share))"
+     OR path MATCHES "^runtime/schema_client/(field_path|legacy_text|record_filter)")
     # Hot, although their modules are not.
   elseif(path MATCHES "^cli/(bench|consume|produce)/"
          OR path MATCHES "^actors/(controller|http|kafka|mirror|registry|security)/"

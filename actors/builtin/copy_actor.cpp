@@ -106,7 +106,9 @@ copy_options::copy_options(option_reader& read)
       exclude(filter_option(read, "exclude")), lines(read), nulls(read), numbers(read.value_fields("numbers")),
       where(read.conditions("where")), key(read.fields("key")), fields(read.value_fields("fields")),
       drop(read.value_fields("drop")) {
+  std::vector<field_path> used;
   auto check = [&](const std::string& option, const field_path& field) {
+    used.push_back(field);
     if (field.steps.empty() && (lines.is_used() ? !field.is_on_key : option == "fields" || option == "drop"))
       read.reject(option, "names the whole value; write value.value for a field that is named value");
     else if (!field.is_on_key)
@@ -122,6 +124,8 @@ copy_options::copy_options(option_reader& read)
     for (const auto& field : *paths)
       check(option, field);
   }
+  if (!fields.empty())
+    lines.require_only(used);
 }
 
 handler_type copy_type() {

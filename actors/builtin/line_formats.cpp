@@ -1,7 +1,6 @@
 #include "actors/builtin/line_formats.hpp"
 
 #include "runtime/base/strings.hpp"
-#include "runtime/base/text.hpp"
 #include "runtime/schema_client/record_filter.hpp"
 
 #include <array>
@@ -17,7 +16,11 @@ auto bad_line(std::string why) { return fail(errc::invalid_record, std::move(why
 
 json::value& add_member(json::value& object, std::string_view name, std::string_view text,
                         json::kind type = json::kind::string) {
-  return object.items.emplace_back(schema_client::json_node(type, type == json::kind::null ? "null" : text, name));
+  auto& member = object.items.emplace_back();
+  member.type = type;
+  member.key += name;
+  member.text += type == json::kind::null ? "null" : text;
+  return member;
 }
 
 /// Access logs and syslog write "-" for no value.
@@ -57,8 +60,8 @@ std::optional<std::string_view> take_token(std::string_view& rest) {
 
 /// Removes `name=`, and returns the name. Empty if the text does not start so.
 std::string_view take_pair_name(std::string_view& rest) {
-  const auto end = rest.find_first_of("=\" \t\r\n");
-  return end != rest.npos && end > 0 && rest[end] == '=' ? take_until(rest, '=') : "";
+  const auto end = std::ranges::find_if(rest, [](char c) { return c == '=' || c == '"' || is_line_blank(c); });
+  return end != rest.end() && end != rest.begin() && *end == '=' ? take_until(rest, '=') : "";
 }
 
 /// A later field replaces an earlier one of its name.
@@ -91,7 +94,8 @@ std::string access_time(std::string_view text) {
   constexpr std::string_view months = "JanFebMarAprMayJunJulAugSepOctNovDec";
   const auto month_at =
       text.size() == 26 && text[2] == '/' && text[20] == ' ' ? months.find(text.substr(3, 3)) : months.npos;
-  if (month_at == months.npos || month_at % 3 != 0 || character_count(text) != text.size())
+  if (month_at == months.npos || month_at % 3 != 0
+      || std::ranges::any_of(text, [](unsigned char c) { return c >= 0x80; }))
     return std::string{text};
   std::string time = "yyyy-mm-ddThh:mm:ss+hh:mm";
   for (const auto& [to, size, from] :
@@ -101,23 +105,25 @@ std::string access_time(std::string_view text) {
   return time;
 }
 
-/// Servers also log what was no request, such as a TLS handshake on a plain port. Its fields are null.
-void add_request_line(std::string_view request, json::value& object) {
+std::string_view without_leading_zeros(std::string_view digits) {
+  return digits.substr(std::min(digits.find_first_not_of('0'), digits.size() - 1));
+}
+
+/// The method, path, query and protocol. All are empty for what was no request, such as a TLS handshake on a plain
+/// port.
+std::array<std::string_view, 4> split_request_line(std::string_view request) {
   const auto method = take_until(request, ' ');
   if (!std::ranges::all_of(method, [](unsigned char c) { return std::isalpha(c) || c == '-' || c == '_'; }))
     request = {};
   const auto protocol_at = request.rfind(" HTTP/");
   auto target = request.substr(0, protocol_at);
-  add_unless_dash(object, "method", request.empty() ? "" : method);
-  add_unless_dash(object, "path", take_until(target, '?'));
-  add_unless_dash(object, "query", target);
-  add_unless_dash(object, "protocol", protocol_at == request.npos ? "" : request.substr(protocol_at + 1));
+  const auto path = take_until(target, '?');
+  return {request.empty() ? "" : method, path, target,
+          protocol_at == request.npos ? "" : request.substr(protocol_at + 1)};
 }
 
-/// The referrer and the agent, then pairs such as rt=0.012, and values that `columns` names.
+/// Pairs such as rt=0.012, and values that `columns` names.
 result<void> add_access_tail(std::string_view rest, const std::vector<std::string>& columns, json::value& object) {
-  for (const auto* name : {"referrer", "agent"})
-    add_unless_dash(object, name, rest.starts_with('"') ? take_token(rest).value_or("") : "");
   for (std::size_t position = 0; !rest.empty() || position < columns.size();) {
     std::string name{take_pair_name(rest)};
     if (name.empty())
@@ -179,10 +185,10 @@ result<void> read_access_line(std::string_view line, line_settings& settings, js
   const auto time = take_until(line, ']');
   skip_line_blanks(line);
   const auto request = line.starts_with('"') ? take_token(line) : std::nullopt;
-  const auto status = strings::to_number<std::uint16_t>(take_token(line).value_or(""));
+  const auto status = take_token(line).value_or("");
   const auto size = take_token(line).value_or("");
-  const auto size_bytes = strings::to_number<std::uint64_t>(size);
-  if (!request || !status || (!size_bytes && size != "-"))
+  if (!request || !strings::to_number<std::uint16_t>(status)
+      || (!strings::to_number<std::uint64_t>(size) && size != "-"))
     return bad_line(R"(an access log has CLIENT - USER [TIME] "REQUEST" STATUS BYTES)");
   skip_line_blanks(head);
   auto client = take_until(head, ' ');
@@ -193,12 +199,20 @@ result<void> read_access_line(std::string_view line, line_settings& settings, js
     add_member(object, "host", std::exchange(client, take_until(head, ' ')));
   }
   take_until(head, ' '); // the answer of identd
-  add_unless_dash(object, "client", client);
-  add_unless_dash(object, "user", head);
-  add_member(object, "time", {}).text = access_time(time);
-  add_request_line(*request, object);
-  add_member(object, "status", std::to_string(*status), json::kind::number);
-  add_unless_dash(object, "bytes", size_bytes ? std::to_string(*size_bytes) : "", json::kind::number);
+  auto take_quoted = [&] { return line.starts_with('"') ? take_token(line).value_or("") : ""; };
+  const auto [method, path, query, protocol] = split_request_line(*request);
+  const std::array<std::string_view, access_fields.size()> texts{
+      client, head, time, method, path, query, protocol, status, size, take_quoted(), take_quoted()};
+  for (std::size_t index = 0; index < texts.size(); ++index) {
+    if (settings.skipped_access_fields[index])
+      continue;
+    if (const auto name = access_fields[index]; name == "time")
+      add_member(object, name, {}).text = access_time(time);
+    else if (name == "status" || name == "bytes")
+      add_unless_dash(object, name, without_leading_zeros(texts[index]), json::kind::number);
+    else
+      add_unless_dash(object, name, texts[index]);
+  }
   return add_access_tail(line, settings.columns, object);
 }
 

@@ -62,6 +62,12 @@ void line_parser::check_field(option_reader& read, const std::string& option, co
     read.reject(option, "names '" + field.name + "', which is not in options.columns");
 }
 
+void line_parser::require_only(const std::vector<field_path>& fields) {
+  for (std::size_t index = 0; index < access_fields.size(); ++index)
+    settings_.skipped_access_fields[index] = std::ranges::none_of(
+        fields, [index](const auto& field) { return field.steps.starts_with(access_fields[index]); });
+}
+
 result<bool> line_parser::parse(std::string_view line, json::value& object) {
   if (line.starts_with("\xFF\xFE") || line.starts_with("\xFE\xFF")
       || (layers_.front() != read_pattern_line && line.starts_with('\0')))
@@ -92,7 +98,7 @@ result<bool> line_parser::read_layer(layer format, std::string_view text, json::
   object.items.clear();
   auto outcome = format(text, settings_, object);
   object.index_members();
-  return std::move(outcome).map([&] { return !object.items.empty() || format == read_json_line; });
+  return std::move(outcome).map([&] { return !object.items.empty() || format != read_csv_line; });
 }
 
 result<bool> line_parser::read_message(layer format, json::value& object) {

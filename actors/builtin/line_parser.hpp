@@ -18,6 +18,8 @@ public:
   bool is_used() const { return !layers_.empty(); }
   /// Rejects the option if no line can have the field.
   void check_field(option_reader& read, const std::string& option, const field_path& field) const;
+  /// Lets a format leave out the other fields.
+  void require_only(const std::vector<field_path>& fields);
   /// False for a line that is no record: a blank one in a named format, or the header of a table.
   /// Error: invalid_record, with the cause as its detail.
   result<bool> parse(std::string_view line, json::value& object);

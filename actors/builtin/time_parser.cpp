@@ -2,6 +2,7 @@
 
 #include "runtime/base/strings.hpp"
 #include "runtime/schema/fault.hpp"
+#include "runtime/schema_client/record_filter.hpp"
 
 #include <cmath>
 
@@ -128,13 +129,22 @@ time_parser::time_parser(option_reader& read)
 
 result<std::int64_t> time_parser::parse(std::string_view text, std::int64_t reference_ms) const {
   constexpr std::int64_t year_10000_s = 253'402'300'800;
+  const auto reference_s = std::clamp<std::int64_t>(reference_ms / 1000, 0, year_10000_s);
+  if (reference_s == last_reference_s_ && text == last_text_)
+    return last_time_ms_;
   result<std::int64_t> time_ms = -1;
-  if (const auto number = parse_number(strings::trim(text)))
+  if (const auto instant = parse_rfc_3339(text))
+    time_ms = *instant;
+  else if (const auto number = parse_number(strings::trim(text)))
     time_ms = *number;
-  else if (const auto& written = scan(strings::trim(text)))
-    time_ms = resolve(*written, std::clamp<std::int64_t>(reference_ms / 1000, 0, year_10000_s));
-  if (time_ms && *time_ms >= 0)
+  else if (const auto written = scan(strings::trim(text)))
+    time_ms = resolve(*written, reference_s);
+  if (time_ms && *time_ms >= 0) {
+    last_text_ = text;
+    last_reference_s_ = reference_s;
+    last_time_ms_ = *time_ms;
     return time_ms;
+  }
   const auto expected = format_.empty() ? "a usual format; set options.time_format" : "the format " + format_;
   return fail(errc::invalid_argument,
               schema::in_quotes(text)
@@ -155,17 +165,20 @@ std::optional<std::int64_t> time_parser::parse_number(std::string_view text) con
   return std::llround(*number / per_second * 1e6) / 1000;
 }
 
-const std::optional<written_time>& time_parser::scan(std::string_view text) const {
-  if (text == last_text_)
-    return last_time_;
-  last_text_ = text;
-  last_time_.reset();
+/// scan() reads it too, but takes many times as long.
+std::optional<std::int64_t> time_parser::parse_rfc_3339(std::string_view text) const {
+  const auto time_ns = format_.empty() ? schema_client::parse_instant(text, 9).value_or(-1) : -1;
+  return time_ns >= 0 ? std::optional{time_ns / 1'000'000} : std::nullopt;
+}
+
+std::optional<written_time> time_parser::scan(std::string_view text) const {
   const auto is_usual = unit_digits_ || format_.empty();
-  for (auto format = formats_.begin(); format != formats_.end() && !last_time_ && text.size() <= time_text_max_bytes;
-       ++format)
-    if (last_time_ = scan_time(is_usual ? strings::upper(text) : last_text_, *format); last_time_)
+  for (auto format = formats_.begin(); format != formats_.end() && text.size() <= time_text_max_bytes; ++format)
+    if (auto time = scan_time(is_usual ? strings::upper(text) : std::string{text}, *format)) {
       std::iter_swap(format, formats_.begin());
-  return last_time_;
+      return time;
+    }
+  return std::nullopt;
 }
 
 result<std::int64_t> time_parser::resolve(const written_time& time, std::int64_t reference_s) const {

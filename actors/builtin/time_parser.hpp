@@ -29,7 +29,8 @@ public:
 
 private:
   std::optional<std::int64_t> parse_number(std::string_view text) const;
-  const std::optional<written_time>& scan(std::string_view text) const;
+  std::optional<std::int64_t> parse_rfc_3339(std::string_view text) const;
+  std::optional<written_time> scan(std::string_view text) const;
   result<std::int64_t> resolve(const written_time& time, std::int64_t reference_s) const;
 
   std::string format_;
@@ -39,7 +40,8 @@ private:
   // Neighbouring records mostly have the same format, and often the same time.
   mutable std::vector<std::string> formats_;
   mutable std::string last_text_;
-  mutable std::optional<written_time> last_time_;
+  mutable std::optional<std::int64_t> last_reference_s_;
+  mutable std::int64_t last_time_ms_ = 0;
 };
 
 } // namespace troupe::builtin

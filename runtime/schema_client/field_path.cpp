@@ -9,7 +9,7 @@ namespace {
 
 /// Removes `name` if the steps start with it.
 bool take_name(std::string_view& steps, std::string_view name) {
-  if (!steps.starts_with(name) || (steps.size() > name.size() && steps[name.size()] != '.'))
+  if ((steps.size() > name.size() && steps[name.size()] != '.') || !steps.starts_with(name))
     return false;
   steps.remove_prefix(std::min(name.size() + 1, steps.size()));
   return true;
@@ -58,7 +58,9 @@ const schema::json::value* take_step(const schema::json::value& node, std::strin
         member && (!chosen || !has_field(*chosen, steps.substr(chosen->key.size() + 1))))
       chosen = member;
   }
-  return chosen && take_name(steps, chosen->key) ? chosen : nullptr;
+  if (chosen)
+    steps.remove_prefix(std::min(chosen->key.size() + 1, steps.size()));
+  return chosen;
 }
 
 const schema::json::value* find_field(const schema::json::value& document, std::string_view steps) {
@@ -76,10 +78,13 @@ void choose_fields(schema::json::value& document, const std::vector<std::string_
   for (std::size_t index = 0; auto& child : document.items) {
     const auto& name = is_array ? position = std::to_string(index++) : child.key;
     below.clear();
-    for (auto steps : paths)
-      if (take_name(steps, name) || (is_array && !strings::to_number<std::size_t>(first_step(steps))))
+    const auto is_named = std::ranges::any_of(paths, [&](auto steps) {
+      if (!take_name(steps, name) && (!is_array || strings::to_number<std::size_t>(first_step(steps))))
+        return false;
+      if (!steps.empty())
         below.push_back(steps);
-    const auto is_named = std::ranges::count(below, std::string_view{}) > 0;
+      return steps.empty();
+    });
     const auto is_parent = !is_named && !below.empty() && child.type >= schema::json::kind::array;
     if (is_parent)
       choose_fields(child, below, choice);
@@ -87,6 +92,8 @@ void choose_fields(schema::json::value& document, const std::vector<std::string_
       if (auto& place = *kept_end++; &place != &child)
         place = std::move(child);
   }
+  if (kept_end == document.items.end())
+    return;
   document.items.erase(kept_end, document.items.end());
   if (!is_array)
     document.index_members();

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <limits>
 #include <utility>
 
 namespace troupe::schema_client {
@@ -145,12 +146,22 @@ std::pair<std::size_t, std::size_t> take_parentheses(std::string_view& term, std
 } // namespace
 
 bool is_number_text(const std::string& text) {
-  auto has_digit = [&](std::size_t at) { return at < text.size() && text[at] >= '0' && text[at] <= '9'; };
-  const std::size_t first = text.starts_with('-') ? 1 : 0;
-  const auto point = text.find('.');
-  return has_digit(first) && (text[first] != '0' || !has_digit(first + 1))
-         && (point == text.npos || has_digit(point + 1))
-         && (strings::to_number<std::int64_t>(text) || strings::to_number<double>(text));
+  std::size_t end = text.starts_with('-') ? 1 : 0;
+  auto take_digits = [&] {
+    const auto start = end;
+    while (text[end] >= '0' && text[end] <= '9')
+      ++end;
+    return end - start;
+  };
+  if (const auto count = take_digits(); count == 0 || (count > 1 && text[end - count] == '0'))
+    return false;
+  if (text[end] == '.') {
+    ++end;
+    if (take_digits() == 0)
+      return false;
+  }
+  // Only an exponent or hundreds of digits can leave the range of a double.
+  return (end == text.size() && end < std::numeric_limits<double>::max_exponent10) || strings::to_number<double>(text);
 }
 
 std::partial_ordering compare_numbers(const std::string& a, const std::string& b) {

@@ -25,18 +25,20 @@ void print_escape(std::string& out, char32_t code_point) {
 }
 
 void print_members(std::string& out, const value& object, spelling how) {
-  std::vector<const value*> members;
-  members.reserve(object.items.size());
-  for (const auto& member : object.items)
-    members.push_back(&member);
-  if (how != spelling::as_written)
-    std::sort(members.begin(), members.end(), [](auto* a, auto* b) { return a->key < b->key; });
-  for (const auto* member : members) {
-    if (member != members.front())
+  std::vector<const value*> sorted;
+  if (how != spelling::as_written) {
+    sorted.reserve(object.items.size());
+    for (const auto& member : object.items)
+      sorted.push_back(&member);
+    std::sort(sorted.begin(), sorted.end(), [](auto* a, auto* b) { return a->key < b->key; });
+  }
+  for (std::size_t index = 0; index < object.items.size(); ++index) {
+    const auto& member = sorted.empty() ? object.items[index] : *sorted[index];
+    if (index > 0)
       out += ',';
-    print_string(out, member->key);
+    print_string(out, member.key);
     out += ':';
-    print(out, *member, how);
+    print(out, member, how);
   }
 }
 

@@ -200,6 +200,18 @@ CAF_TEST(named formats become JSON) {
     check_has(copied("format = " + csv, line), error);
 }
 
+CAF_TEST(choosing fields of an access log gives the same as a second actor would) {
+  const std::string line = R"(c - u [31/Oct/2025:12:00:59 -0330] "GET /a?b HTTP/2.0" 0200 00 "r" "a")";
+  const auto whole = copied("format = 'access'", line).substr(2);
+  check_has(whole, R"("status":200,"bytes":0,)");
+  for (const auto& field : schema_client::document_of(whole).items)
+    for (const auto& options : {"fields = '" + field.key + "'", "fields = 'none'\nkey = '" + field.key + "'",
+                                "fields = 'path'\nwhere = 'none=1 or " + field.key + "=" + field.text + "'"})
+      CAF_CHECK_EQUAL(copied("format = 'access'\n" + options, line), copied(options, whole));
+  CAF_CHECK_EQUAL(copied("format = 'access'\nfields = 'none'", line), "k {}");
+  check_has(copied("format = 'access'\nfields = 'path'\nnumbers = 'user'", line), "is not a number");
+}
+
 CAF_TEST(the fast JSON reader agrees with the general one on damaged text) {
   const std::string whole = R"({"a":-10.50e+3,"b":[true,{"a":null},[]],"c":"\u00e9\ud83d\ude00\n","d":{"e":0} })";
   builtin::json_reader reader;

@@ -40,6 +40,25 @@ CAF_TEST(usual times need no format) {
     CAF_CHECK_EQUAL(parsed(text).substr(1, text.size()), text);
 }
 
+CAF_TEST(RFC 3339 gives the same time with and without its format) {
+  for (const std::string time :
+       {"1970-01-02T00:00:00", "2024-02-29T23:59:59", "2016-12-31T23:59:60", "2300-01-01T00:00:00"})
+    for (const auto* fraction : {"", ".1", ".9999", ".0123456789"})
+      for (const auto* zone : {"", "Z", "+14:00", "-03:30"})
+        CAF_CHECK_EQUAL(parsed(time + fraction + zone, "", "Asia/Tokyo"),
+                        parsed(time + fraction + zone, "%FT%T%.f%Z", "Asia/Tokyo"));
+}
+
+CAF_TEST(a repeated time takes its year from each record) {
+  builtin::option_reader read{metadata::actor_configs{}};
+  const builtin::time_parser times{read};
+  for (const std::string year : {"2025", "2025", "2026"}) {
+    const auto reference_ms = utc_ms(year + "-02-01T00:00:00");
+    CAF_CHECK(!times.parse("", reference_ms));
+    CAF_CHECK_EQUAL(times.parse("Jan 31 12:00:59", reference_ms).value(), utc_ms(year + "-01-31T12:00:59"));
+  }
+}
+
 CAF_TEST(a format may have fractions and leave parts out) {
   for (const auto& [text, format, time] : std::vector<std::array<std::string, 3>>{
            {"1769860859", "milliseconds", "1970-01-21 11:37:40.859"},
