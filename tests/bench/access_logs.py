@@ -14,6 +14,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "support
 import node  # noqa: E402
 import packages  # noqa: E402
 import process  # noqa: E402
+import sandbox  # noqa: E402
 from commands import run  # noqa: E402
 from report import check, check_equal  # noqa: E402
 
@@ -82,8 +83,7 @@ def measure(name, options, bad_share=0, sketches=False):
     log = folder / "waiting"
     write_log(log, options.lines, bad_share)
     query = QUERY.replace("SKETCHES", ", quantile_disc(seconds, 0.95), count(DISTINCT client)" * sketches)
-    python = packages.environment("duckdb", ["duckdb"])
-    peer_s, (*expected, _) = json.loads(run(python, "-c", DUCKDB, query, log, deadline_s=600).out)
+    peer_s, (*expected, _) = json.loads(run(options.python, "-c", DUCKDB, query, log, deadline_s=600).out)
     with node.Node(folder, settings={"file_directories": folder}) as site:
         for topic in "lines", "requests", "failed", "results":
             site.create_topic(topic, options.partitions)
@@ -115,6 +115,8 @@ def main():
     parser.add_argument("--lines", type=int, default=1_000_000)
     parser.add_argument("--partitions", type=int, default=1)
     options = parser.parse_args()
+    options.python = packages.environment("duckdb", ["duckdb"])
+    sandbox.enter()
     print("| Load | Troupe, CPU s | DuckDB, CPU s | Ratio | Bytes in topics / input |\n|---|---|---|---|---|")
     measure("Count and sum", options)
     measure("With 10 % bad lines", options, bad_share=0.1)

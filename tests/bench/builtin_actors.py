@@ -1,4 +1,4 @@
-"""The built-in copy and aggregate beside handwritten handlers, and http against a service that takes 50 ms.
+"""The built-in copy and aggregate beside handwritten handlers, and http against a slow and a fast service.
 
 Each works through a backlog in one partition of one node. The time runs from its first commit or request until it has
 handled all records, and the CPU time is that of the whole node. Every count is checked.
@@ -17,6 +17,7 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "support"))
 import node  # noqa: E402
 import process  # noqa: E402
+import sandbox  # noqa: E402
 from report import check, check_equal, expect  # noqa: E402
 
 PROGRAM = pathlib.Path(node.BINARY).parent / "tests/bench/compare-actor-load"
@@ -78,7 +79,7 @@ def aggregate(name, kind, records):
         expect(lambda: sum(json.loads(value)["count"] for value in site.values("out")), records, "the counts")
 
 
-def post(records):
+def post(records, delay_ms):
     """The service is a bare event loop, because http.server would use more CPU than the node."""
     answered = []
 
@@ -86,7 +87,7 @@ def post(records):
         with contextlib.suppress(asyncio.IncompleteReadError, ConnectionError):
             while head := await reader.readuntil(b"\r\n\r\n"):
                 body = await reader.readexactly(int(re.search(rb"Content-Length: (\d+)", head)[1]))
-                await asyncio.sleep(0.05)
+                await asyncio.sleep(delay_ms / 1000)
                 writer.write(b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok")
                 answered.append(int(body))
 
@@ -95,7 +96,7 @@ def post(records):
     threading.Thread(target=loop.run_forever, daemon=True).start()
     url = f"http://127.0.0.1:{port}"
     with running("http", f"url = '{url}'", (f"{n % 1000}|{n}" for n in range(records)), allowed_urls=url) as site:
-        measure("`http`, 1,000 ordered keys, 50 ms", site, lambda: len(answered), records)
+        measure(f"`http`, 1,000 ordered keys, {delay_ms} ms", site, lambda: len(answered), records)
         check_equal(sorted(answered), list(range(records)), "the requests")
         expect(lambda: len(site.values("out")), records, "the responses")
 
@@ -110,8 +111,10 @@ def main():
     parse("Parsing, C++", "parse_request", options.records)
     aggregate("Windows, `aggregate`", "aggregate", options.records)
     aggregate("Windows, C++", "sum_traffic", options.records)
-    post(options.requests)
+    post(options.requests, delay_ms=50)
+    post(options.requests, delay_ms=0)
 
 
 if __name__ == "__main__":
+    sandbox.enter()
     main()
