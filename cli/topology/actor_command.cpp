@@ -11,6 +11,7 @@
 #include "cli/topology/actor_call_command.hpp"
 #include "cli/topology/actor_move_command.hpp"
 #include "cli/topology/actor_recovery_command.hpp"
+#include "cli/topology/actor_wait_command.hpp"
 #include "cli/topology/close_windows_command.hpp"
 #include "cli/topology/open_calls_command.hpp"
 #include "runtime/base/strings.hpp"
@@ -211,6 +212,7 @@ void add_actor_commands(CLI::App& app, invocation& chosen) {
       request_control<actor_control::restart>);
   add_actor_call_commands(*actor, chosen);
   add_actor_recovery_commands(*actor, chosen);
+  add_actor_wait_command(*actor, chosen);
   add_close_windows_command(*actor, chosen);
   add_actor_move_commands(*actor, chosen);
   add_open_calls_commands(*actor, chosen);

@@ -401,8 +401,8 @@ private:
     if (actor_.has_repartition_topic())
       purger_.committed(actor_.definition.inputs.back(), offsets_.positions());
     must_persist_ = true;
+    tasks_.committed(); // first, so that a read sees the new calls
     serve_reads();
-    tasks_.committed();
     processor_.committed();
   }
 
@@ -419,7 +419,7 @@ private:
   void serve_reads() override {
     if (copy_ && std::exchange(must_persist_, false))
       copy_->committed(processor_.stores(), changelog_end_, actor_.wall_ms());
-    reads_.serve(processor_.stores());
+    reads_.serve(processor_.state(), *settings_.history);
     check_local_state();
   }
 

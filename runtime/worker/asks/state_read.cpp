@@ -2,6 +2,7 @@
 
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/state/sized_text.hpp"
+#include "runtime/worker/time/pending_work.hpp"
 #include "runtime/worker/time/stored_time.hpp"
 
 #include <algorithm>
@@ -95,7 +96,8 @@ std::string check_read(const wire::read_actor_request& request, std::int32_t ins
     return "a read returns 1 to " + std::to_string(wire::actor_read_rows_max) + " entries";
   if (request.kind == get && request.keys.size() != 1)
     return "a get needs one key";
-  if (request.store.starts_with(reserved_table_prefix) && request.store != open_windows_store)
+  if (request.store.starts_with(reserved_table_prefix) && request.store != open_windows_store
+      && request.store != pending_work_store)
     return "store names that start with '" + std::string{reserved_table_prefix} + "' are reserved";
   if (request.kind != locate && (request.instance >= instances || request.instance < (request.kind == get ? -1 : 0)))
     return "there is no instance " + std::to_string(request.instance) + ": the actor has " + std::to_string(instances);

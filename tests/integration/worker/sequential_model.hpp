@@ -1,8 +1,12 @@
 // What the entity of model_program.hpp does if each record is handled when it is written. The model knows nothing of
 // partitions, instances or disturbances.
 //
-// What is due by a record's timestamp happens before that record. What comes due between its timestamp and its write
-// is concurrent with it, as are an open call and an event whose handler is failing.
+// What is due by a record's timestamp happens before that record. One process would not fix three other orders either,
+// so a deletion or a cancellation may come before or after these, which happen at most once:
+//
+// - A timer or window that comes due while the record is on its way to the broker.
+// - The result of an open call, which enters when the task returns. A deletion does not wait for it.
+// - An event whose handler is failing, which enters again with its retry or replay.
 #pragma once
 
 #include "tests/integration/worker/model_program.hpp"

@@ -5,6 +5,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/actor_moves.hpp"
+#include "actors/application/actor_wait.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/worker/placement/homes.hpp"
@@ -291,13 +292,15 @@ private:
 
   std::string settle() {
     auto expected = drawn_.expected();
-    for (int seconds = 0; seconds < 40 && sent() != expected; ++seconds)
-      cluster_.advance(1s);
+    const auto waited = command::await_actors(admin_, {}, 40'000);
+    const auto after_wait = sent();
     cluster_.advance(1s);
     auto found = sent();
+    auto differences = waited ? "" : waited.error().detail;
+    if (found != after_wait)
+      differences += "results appeared after the actors had caught up";
     for (const auto& [key, lines] : found)
       expected.try_emplace(key);
-    std::string differences;
     for (const auto& [key, lines] : expected)
       if (const auto [seen, wanted] = std::ranges::mismatch(found[key], lines); found[key] != lines)
         differences += "\n  " + key + " sent " + (seen == found[key].end() ? "nothing" : *seen) + " instead of "

@@ -16,8 +16,6 @@ from commands import run
 from report import Cases, check, check_equal, main
 
 cases = Cases("use cases")
-# They change nothing, and their output is complete only once the actors have caught up.
-QUERY = re.compile(r"troupe (actor get|consume)(?!.* --(queue|group))")
 
 
 @functools.cache
@@ -47,8 +45,6 @@ def follow(name):
                 manual.repeat_until_right(terminal.run, manual.Command(f"troupe plan {name}.toml --check"))
             elif command.line.endswith(" &"):
                 servers.append(terminal.start(manual.Command(command.line.removesuffix(" &"))))
-            elif QUERY.match(command.line):
-                manual.repeat_until_right(terminal.run, command)
             else:
                 terminal.run(command)
     finally:

@@ -71,6 +71,7 @@ const refusals client_refusals[] = {
     {{"actor", "get", "x"}, "--instance", {"x", "-1"}},
     {{"actor", "get", "x"}, "--limit", {"x", "0"}},
     {{"actor", "close-windows", "x"}, "--until", {"", "end", "17"}},
+    {{"actor", "wait"}, "--give-up", no_duration},
     {{"actor", "close-windows", "x"}, "--give-up", no_duration},
     {{"try", "x"}, "--limit", {"x", "0"}},
     {{"try", "x"}, "--input-format", {"", "xml"}},
