@@ -54,7 +54,7 @@ void collect_producers(const memory::producer_pool& pool, metrics::sink& to) {
   to.counter("troupe_producer_refusals_total", "Batches of new producers that were refused for lack of memory.",
              static_cast<double>(pool.refusals));
   if (to.family("troupe_producer_recent_states", metrics::family_kind::gauge,
-                "Producers that were recently new to a partition led here, for the 16 users with the most."))
+                "Remembered producers that this node has accepted as a leader, for the 16 users with the most."))
     for (const auto& [user, count] : pool.users())
       to.sample({{"user", user}}, static_cast<double>(count));
 }

@@ -258,6 +258,16 @@ void partition_state::on_replicated_end(const replication::replicated_end& messa
     replica_.set_replicated_end(message.end);
 }
 
+void partition_state::on_remembered_producers(replication::remembered_producers& message) {
+  if (follower_)
+    follower_->on_remembered_producers(std::move(message));
+}
+
+void partition_state::on_producer_pressure(const replication::producer_pressure& message) {
+  if (leader_ && message.epoch == context_.role.state.leader_epoch)
+    replica_.limit_producer_idleness(message.idle_limit_ms);
+}
+
 /// From the append_forwarder of a former leader.
 void partition_state::on_late_append(const late_append_asked& message) {
   auto& what = message.what;
@@ -408,10 +418,13 @@ void partition_state::keep_house(const housekeep& message) {
   case state::leading:
     leader_->expire_verifications();
     leader_->share_replicated_end();
+    leader_->share_producers();
+    break;
+  case state::following:
+    follower_->report_producer_pressure();
     break;
   case state::idle:
   case state::preparing:
-  case state::following:
     break;
   }
   rescan_.advance();

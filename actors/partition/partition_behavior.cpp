@@ -52,6 +52,8 @@ partition_internal::behavior_type partition(partition_internal::stateful_pointer
       [state](const late_append_answered& m) { state->on_late_answer(m.answer); },
       [state](late_append_overdue m) { state->on_late_overdue(m); },
       [state](const replicated_end_told& m) { state->on_replicated_end(m.what); },
+      [state](replication::remembered_producers& m) { state->on_remembered_producers(m); },
+      [state](const replication::producer_pressure& m) { state->on_producer_pressure(m); },
   };
 }
 

@@ -72,6 +72,8 @@ struct partition_environment {
   /// Whether metadata.version allows streamed replication. Set by the partition manager.
   std::shared_ptr<std::atomic<bool>> allows_streams = std::make_shared<std::atomic<bool>>(false);
   std::shared_ptr<memory::producer_pool> producers = {}; ///< null: their number has no limit
+  /// Whether metadata.version lets leaders tell followers which producers to forget. Set by the partition manager.
+  std::shared_ptr<std::atomic<bool>> shares_producers = std::make_shared<std::atomic<bool>>(false);
 };
 
 /// Written only by the partition actor. Its components hold a const reference.

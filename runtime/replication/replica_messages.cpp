@@ -19,6 +19,8 @@ constexpr std::uint8_t late_appended_kind = 6;
 constexpr std::uint8_t replicated_end_kind = 7;
 constexpr std::array<std::uint8_t, 3> fetch_kinds{fetch_kind, 8, 9}; ///< by fetch_mode
 constexpr std::uint8_t continued_records_kind = 10;
+constexpr std::uint8_t remembered_producers_kind = 11;
+constexpr std::uint8_t producer_pressure_kind = 12;
 constexpr std::size_t message_max_bytes = 128;
 
 constexpr std::array<std::string_view, static_cast<std::size_t>(replica_code::last_code) + 1> code_names{
@@ -55,6 +57,7 @@ public:
   void number(T value) {
     cursor_.number(value);
   }
+  void varlong(std::int64_t value) { cursor_.varlong(value); }
   bytes finish() const { return bytes::copy_of({out_.data(), out_.size()}); }
 
 private:
@@ -207,6 +210,24 @@ result<replica_message> read_replicated_end(read_cursor& in, const common_part& 
   return finish(in, common, m);
 }
 
+result<replica_message> read_remembered(read_cursor& in, const common_part& common, std::size_t body_size) {
+  remembered_producers m{common.partition, common.epoch, common.round, take<offset>(in), {}};
+  for (std::uint64_t id = 0; in.ok() && in.remaining() > 0;) {
+    id += static_cast<std::uint64_t>(in.varlong());
+    m.ids.emplace_back(static_cast<std::int64_t>(id));
+  }
+  if (in.ok() && (body_size != 0 || m.end < offset{0} || !std::is_sorted(m.ids.begin(), m.ids.end())))
+    return malformed("remembered producers with a body, a negative offset or unsorted ids");
+  return finish(in, common, std::move(m));
+}
+
+result<replica_message> read_pressure(read_cursor& in, const common_part& common, std::size_t body_size) {
+  producer_pressure m{common.partition, common.epoch, in.number<std::int64_t>()};
+  if (in.ok() && (common.round != 0 || body_size != 0 || m.idle_limit_ms <= 0))
+    return malformed("producer pressure with a round, a body or no idle limit");
+  return finish(in, common, m);
+}
+
 } // namespace
 
 std::string_view name(replica_code code) noexcept { return code_names[static_cast<std::size_t>(code)]; }
@@ -261,6 +282,23 @@ bytes encode(const replicated_end& m) {
   return out.finish();
 }
 
+bytes encode(const remembered_producers& m) {
+  message_writer out{remembered_producers_kind, m.partition, m.epoch, m.round};
+  out.put(m.end);
+  std::uint64_t previous = 0; // differences wrap around, because a client can send any id
+  for (auto id : m.ids) {
+    out.varlong(static_cast<std::int64_t>(static_cast<std::uint64_t>(id.value()) - previous));
+    previous = static_cast<std::uint64_t>(id.value());
+  }
+  return out.finish();
+}
+
+bytes encode(const producer_pressure& m) {
+  message_writer out{producer_pressure_kind, m.partition, m.epoch, 0};
+  out.number(m.idle_limit_ms);
+  return out.finish();
+}
+
 result<replica_message> decode(std::string_view head, std::size_t body_size) {
   read_cursor in{head};
   auto version = in.number<std::uint8_t>();
@@ -284,6 +322,10 @@ result<replica_message> decode(std::string_view head, std::size_t body_size) {
     return read_late_appended(in, common, body_size);
   if (kind == replicated_end_kind)
     return read_replicated_end(in, common, body_size);
+  if (kind == remembered_producers_kind)
+    return read_remembered(in, common, body_size);
+  if (kind == producer_pressure_kind)
+    return read_pressure(in, common, body_size);
   return malformed("unknown message type");
 }
 

@@ -18,6 +18,10 @@
 //                    code u8 | base offset i64 | append time i64 | log start i64
 //   replicated_end   version u8 = 1 | kind u8 = 7 | topic 16 B | partition i32 | leader epoch i32 | round u64 = 0 |
 //                    end i64
+//   remembered_producers  version u8 = 1 | kind u8 = 11 | topic 16 B | partition i32 | leader epoch i32 | round u64 |
+//                    end i64 | for each id, its difference from the previous one or from 0, as a varlong
+//   producer_pressure  version u8 = 1 | kind u8 = 12 | topic 16 B | partition i32 | leader epoch i32 | round u64 = 0 |
+//                    idle limit i64
 // clang-format on
 //
 // From metadata.version 11, kinds 8 and 9 are a replica_fetch with fetch_mode stream and acknowledgement, and kind 10
@@ -36,6 +40,7 @@
 #include <cstdint>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 namespace troupe::replication {
 
@@ -162,8 +167,30 @@ struct replicated_end {
   friend bool operator==(const replicated_end&, const replicated_end&) = default;
 };
 
+/// Leader to follower, without a response: of the producers that wrote below `end`, the leader has forgotten all but
+/// these. It arrives before the records from `end` on. Since metadata.version 13.
+struct remembered_producers {
+  topic_partition partition;
+  leader_epoch epoch;
+  std::uint64_t round = 0; ///< of a fetch which has shown that the follower's log is a prefix of the leader's
+  offset end;
+  std::vector<producer_id> ids; ///< ascending
+
+  friend bool operator==(const remembered_producers&, const remembered_producers&) = default;
+};
+
+/// Follower to leader, without a response: the follower is short of memory, so the leader should forget the producers
+/// that have been idle for this long. Since metadata.version 13.
+struct producer_pressure {
+  topic_partition partition;
+  leader_epoch epoch;
+  std::int64_t idle_limit_ms = 0;
+
+  friend bool operator==(const producer_pressure&, const producer_pressure&) = default;
+};
+
 using replica_message = std::variant<replica_fetch, replica_records, repair_fetch, repair_records, late_append,
-                                     late_appended, replicated_end>;
+                                     late_appended, replicated_end, remembered_producers, producer_pressure>;
 
 bytes encode(const replica_fetch& message);
 bytes encode(const replica_records& message);
@@ -172,6 +199,8 @@ bytes encode(const repair_records& message);
 bytes encode(const late_append& message);
 bytes encode(const late_appended& message);
 bytes encode(const replicated_end& message);
+bytes encode(const remembered_producers& message);
+bytes encode(const producer_pressure& message);
 
 /// `body_size`: of the envelope's body, which must be as long as the head says. Errors: unsupported_version,
 /// end_of_input, malformed.

@@ -3,6 +3,8 @@
 #include "runtime/replication/replica_messages.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
+#include <algorithm>
+
 using namespace troupe;
 using namespace troupe::replication;
 
@@ -41,6 +43,12 @@ void check(const late_appended& m, std::size_t body_size) {
 
 void check(const replicated_end& m, std::size_t body_size) { CHECK(body_size == 0 && m.end >= offset{0}); }
 
+void check(const remembered_producers& m, std::size_t body_size) {
+  CHECK(body_size == 0 && m.end >= offset{0} && std::is_sorted(m.ids.begin(), m.ids.end()));
+}
+
+void check(const producer_pressure& m, std::size_t body_size) { CHECK(body_size == 0 && m.idle_limit_ms > 0); }
+
 } // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -53,7 +61,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   std::visit(
       [&](auto& message) {
         check(message, body_size);
-        CHECK(encode(message).view() == head, "there is one way to write it");
+        if (std::holds_alternative<remembered_producers>(*read)) // a varlong may be padded
+          CHECK(decode(encode(message).view(), 0).value() == *read);
+        else
+          CHECK(encode(message).view() == head, "there is one way to write it");
       },
       *read);
   return 0;

@@ -35,8 +35,7 @@ public:
     knows_abortable_ = header.version >= produce_abortable_since;
     transactional_id_ = std::move(request.transactional_id).value_or("");
     by_id_ = header.version >= topic_ids_since;
-    if (const auto& pool = context.environment.budget->producers; pool && pool->idle_limit_ms())
-      is_heavy_user_ = pool->is_heavy(producing_user(context.environment.principal));
+    user_ = std::hash<std::string>{}(producing_user(context.environment.principal));
     deadline_ns_ = context.environment.clock->monotonic_ns() + std::max(request.timeout_ms, 0) * ns_per_ms;
     response_.responses.reserve(request.topic_data.size());
     for (auto& topic : request.topic_data) {
@@ -54,7 +53,7 @@ public:
 
   void on(const operation_context& context, append_reply& reply) {
     if (const auto& pool = context.environment.budget->producers; pool && reply.has_new_producer)
-      pool->count_new_producer(producing_user(context.environment.principal));
+      pool->name_user(user_, producing_user(context.environment.principal));
     if (reply.tag.part >= parts_.size() || !settle(parts_[reply.tag.part]))
       return;
     auto& part = parts_[reply.tag.part];
@@ -157,7 +156,8 @@ private:
                                               transactional_id_,
                                               version >= produce_adds_partition_since,
                                               false,
-                                              is_heavy_user_});
+                                              false,
+                                              user_});
   }
 
   void refuse(const operation_context& context, const asked_part& p, errc code, std::string message) {
@@ -179,7 +179,7 @@ private:
   std::size_t waiting_ = 0;
   std::vector<asked_part> parts_;
   bool by_id_ = false;
-  bool is_heavy_user_ = false;
+  memory::producer_pool::user_key user_ = 0;
   bool knows_abortable_ = false;
   std::string transactional_id_;
   std::int64_t deadline_ns_ = 0;

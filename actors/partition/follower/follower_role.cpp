@@ -2,6 +2,7 @@
 
 #include "actors/partition/log/replicated_batches.hpp"
 #include "runtime/base/compact_bytes.hpp"
+#include "runtime/memory/producer_pool.hpp"
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/storage/log/batch_facts.hpp"
 
@@ -211,13 +212,18 @@ void follower_role::send_fetch() {
 void follower_role::append_replicated(std::span<storage::tail_batch> batches) {
   auto now = context_.wall();
   replica_.copied_from(context_.role.state.leader);
-  for (auto& batch : batches)
+  for (auto& batch : batches) {
     if (batch.facts.epoch < core_.epoch()) // an earlier leader may have committed it long ago
       replica_.append_exposed(std::move(batch.data), batch.facts, now, std::nullopt);
     else if (batch.facts.end() > leader_high_watermark_)
       replica_.append(std::move(batch.data), batch.facts, now);
     else // committed without this replica: its age for a deferred sync counts from then
       replica_.append_exposed(std::move(batch.data), batch.facts, now, caught_up_ms_);
+    if (batch.facts.base < remembered_.end)
+      forget_unless_remembered(batch.facts.producer);
+  }
+  if (log().log_end() >= remembered_.end)
+    remembered_ = {};
   if (log().log_end() >= leader_high_watermark_)
     caught_up_ms_ = fetched_ms_;
   replica_.write_out();
@@ -225,6 +231,31 @@ void follower_role::append_replicated(std::span<storage::tail_batch> batches) {
     replica_.flush_if_due();
   replica_.touch();
   replica_.publish_metrics();
+}
+
+void follower_role::on_remembered_producers(replication::remembered_producers message) {
+  if (message.epoch != core_.epoch() || message.round <= initial_round_ || message.round > core_.round()
+      || message.end < log().log_end())
+    return; // this log may have producers that the leader has not seen
+  remembered_ = std::move(message);
+  for (auto producer : log().producers().ids())
+    forget_unless_remembered(producer);
+  replica_.release_forgotten_producers();
+  if (log().log_end() == remembered_.end)
+    remembered_ = {};
+}
+
+void follower_role::forget_unless_remembered(producer_id producer) {
+  if (!std::binary_search(remembered_.ids.begin(), remembered_.ids.end(), producer))
+    replica_.forget_producer(producer);
+}
+
+void follower_role::report_producer_pressure() const {
+  const auto& pool = context_.environment.producers;
+  auto idle_ms = pool ? pool->idle_limit_ms() : std::nullopt;
+  if (idle_ms && *context_.environment.shares_producers && log().producers().size() > 0)
+    context_.send_to_replica(context_.role.state.leader,
+                             replication::producer_pressure{context_.name, core_.epoch(), *idle_ms});
 }
 
 /// Whether compaction may have removed a value below `at` in favour of one from there on. A run that has not finished

@@ -28,6 +28,8 @@ public:
   void on_leader_connection(bool connected) { carry_out(core_.connected(connected, context_.now_ms())); }
   void on_alarm();
   void options_changed();
+  void on_remembered_producers(replication::remembered_producers message);
+  void report_producer_pressure() const;
 
   void on_durable(offset end) { carry_out(core_.durable(end, context_.now_ms())); }
   void on_truncated() { carry_out(core_.truncated(log().log_end(), log().last_record_epoch(), context_.now_ms())); }
@@ -41,6 +43,7 @@ private:
   bool is_moved_here() const { return context_.throttles_move(context_.environment.self); }
   void pay_for_move(offset end, offset high_watermark, std::size_t size_bytes);
   void append_replicated(std::span<storage::tail_batch> batches);
+  void forget_unless_remembered(producer_id producer);
   bool reaches_compacted(offset at, bool loses_committed) const;
   void keep_if_committed(offset from, bool loses_committed);
   void restart_copy(std::string_view why);
@@ -52,6 +55,8 @@ private:
   log_truncation& truncation_;
   consumer_reads& reads_;
   replication::follower_core core_;
+  const std::uint64_t initial_round_ = core_.round(); ///< below those of this role's fetches
+  replication::remembered_producers remembered_;      ///< its ids are kept until the log reaches its end
   replication::backlog_meter backlog_;
   std::optional<storage::log_origin> origin_; ///< of the response that is being handled
   offset leader_high_watermark_;              ///< in the last response

@@ -39,6 +39,7 @@ bool follower_feed::send(const replication::follower_answer& answer) {
   auto is_behind = core_.may_hold(answer.to);
   auto pays = is_behind && context_.throttles_leader();
   if (answer.until > answer.from) {
+    share_producers_with(answer.to);
     auto max_bytes = is_behind ? replication::catch_up_max_bytes : replication::records_max_bytes;
     auto plan = log().read(answer.from, answer.until, max_bytes, true);
     std::shared_ptr<catch_up_window::charge> charge;
@@ -77,6 +78,27 @@ bool follower_feed::send(const replication::follower_answer& answer) {
                       peer_send{answer.to, peer_service::replication, replication::encode(message), std::move(records),
                                 context_.name, answer.code == replication::replica_code::marks});
   return message.continues;
+}
+
+void follower_feed::share_producers() {
+  for (auto node : context_.role.state.replicas)
+    if (core_.is_parked(node))
+      share_producers_with(node);
+}
+
+void follower_feed::share_producers_with(node_id follower) {
+  auto& shared = shared_[follower];
+  if (!*context_.environment.shares_producers || shared.expiries == replica_.producer_expiries())
+    return;
+  shared.expiries = replica_.producer_expiries();
+  context_.send_to_replica(follower, replication::remembered_producers{context_.name, core_.epoch(), shared.round,
+                                                                       log().log_end(), log().producers().ids()});
+}
+
+// A follower whose actor has restarted skips rounds, and may have recovered forgotten producers.
+void follower_feed::note_round(const replication::replica_fetch& fetch) {
+  if (fetch.round - std::exchange(shared_[fetch.follower].round, fetch.round) > 1)
+    resend_producers(fetch.follower);
 }
 
 void follower_feed::release(node_id follower) {

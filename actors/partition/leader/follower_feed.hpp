@@ -27,7 +27,17 @@ public:
   /// Call this after the responses were sent. It passes on the turns that were taken or are no longer needed.
   void end_turns();
 
+  /// Sends remembered_producers to the waiting followers that lack the latest. Others get it with their next records.
+  void share_producers();
+  void resend_producers(node_id follower) { shared_[follower].expiries.reset(); }
+  void note_round(const replication::replica_fetch& fetch);
+
 private:
+  struct shared_producers {
+    std::uint64_t round = 0;               ///< of the follower's last fetch
+    std::optional<std::uint64_t> expiries; ///< local_replica::producer_expiries() when the list was last sent
+  };
+
   struct follower_turn {
     const catch_up_window* window = nullptr;
     std::int64_t position = 0;
@@ -35,12 +45,14 @@ private:
     bool is_taken = false;
   };
 
+  void share_producers_with(node_id follower);
   catch_up_window& way_to(node_id follower) const;
   const storage::partition_log& log() const { return replica_.log(); }
 
   const partition_context& context_;
   const local_replica& replica_;
   const replication::leader_core& core_;
+  std::map<node_id, shared_producers> shared_;
   std::map<node_id, follower_turn> turns_;
   std::shared_ptr<std::function<void()>> on_turn_; ///< a wake-up may arrive after the leadership has ended
   /// To replicas that are behind, until they ask again.

@@ -123,11 +123,12 @@ bool leader_appends::admit(const append_request& request, const storage::batch_f
   if (!pool || batch.producer == no_producer_id || request.from_coordinator
       || log().producers().contains(batch.producer))
     return true;
-  // A producer that continues a sequence is not new, but was evicted.
-  auto has_room = pool->admits(request.from_heavy_user && batch.base_sequence <= 0);
+  auto has_room = pool->admits(request.user, batch.base_sequence > 0);
   reply.has_new_producer = admission_.admit(batch_of(batch), has_room, context_.now_ms());
-  if (reply.has_new_producer)
+  if (reply.has_new_producer) {
+    replica_.attribute_producer(batch.producer, request.user);
     return true;
+  }
   ++pool->refusals;
   reply.code = errc::not_enough_replicas;
   reply.message = "node " + std::to_string(context_.environment.self.value())

@@ -216,6 +216,7 @@ void leader_role::on_fetch(const replication::replica_fetch& fetch) {
     feed_.acknowledge(fetch.follower, fetch.durable_end);
   else
     feed_.release(fetch.follower);
+  feed_.note_round(fetch);
   if (context_.throttles_leader())
     core_.hold(fetch.follower, context_.environment.quotas->leader.free_at_ms());
   look_for_room(fetch.follower);
@@ -266,6 +267,7 @@ void leader_role::share_replicated_end() {
 void leader_role::on_connection(const replica_connection& message) {
   shared_end_ = no_offset;
   feed_.release(message.node);
+  feed_.resend_producers(message.node);
   if (!context_.is_replicated())
     return;
   if (!message.connected)

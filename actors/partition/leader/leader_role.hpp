@@ -66,6 +66,7 @@ public:
   void on_fetch(const replication::replica_fetch& fetch);
   /// Tells the local log and the followers how far compaction may remove the markers of expired producers.
   void share_replicated_end();
+  void share_producers() { feed_.share_producers(); }
   void on_connection(const replica_connection& message);
   void on_proposal(const isr_answered& message);
   void on_alarm();

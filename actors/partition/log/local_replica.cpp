@@ -10,20 +10,8 @@ namespace troupe {
 
 namespace {
 
-/// Expiry gives recovered producers the time that it is called with, which is too early while the clocks disagree.
-/// So a pass that expires nothing first gives them the latest time.
-timestamp_ms prepare_producer_expiry(storage::partition_log& log, const partition_context& context) {
-  const auto latest = context.latest_wall();
-  const auto earliest = context.expiry_wall();
-  if (latest > earliest)
-    log.evict_producers(latest, INT64_MAX, false);
-  return earliest;
-}
-
-} // namespace
-
-namespace {
-
+/// Of the producer pool, and below its warning. No client retries a mirror's batches, so its producers go first.
+constexpr double mirrors_evict_from = 0.5;
 /// Of each partition that this node does not lead.
 constexpr std::uint64_t follower_cache_bytes = 4 * limits::mib;
 /// What a batch in memory costs beyond its size: its entry in the tail, and the headers of its request and allocation.
@@ -36,6 +24,8 @@ local_replica::~local_replica() {
     context_.environment.cache->leave(memory_);
   if (pooled_producers_ > 0)
     context_.environment.producers->add(-pooled_producers_, -pooled_bytes_);
+  for (const auto& [producer, user] : producer_users_)
+    context_.environment.producers->release(user);
 }
 
 void local_replica::open(storage::recovered_partition recovered) {
@@ -106,7 +96,7 @@ void local_replica::append_exposed(bytes&& batch, const storage::batch_facts& fa
   }
   account_for_unflushed();
   account_for_producers();
-  if (pooled_producers_ > next_eviction_at_) // a replica that catches up adds them faster than housekeeping comes
+  if (pooled_producers_ > next_eviction_at_) // a mirror that catches up adds them faster than housekeeping comes
     evict_producers();
 }
 
@@ -246,7 +236,7 @@ std::string_view local_replica::deletion_cause() const {
 
 void local_replica::schedule_housekeeping(const housekeep& message) {
   if (message.expire)
-    log_->expire_producers(prepare_producer_expiry(*log_, context_));
+    expire_producers(decides_on_producers() ? log_->options().producer_expiration_ms : INT64_MAX);
   log_->pack_producers();
   evict_producers();
   if (context_.options.remote_storage)
@@ -353,15 +343,51 @@ void local_replica::account_for_producers() {
   }
 }
 
-// A replica that copies a log cannot refuse producers, and all of them look new to it. No client retries there.
+void local_replica::attribute_producer(producer_id producer, std::uint64_t user) {
+  producer_users_.emplace_back(producer, user);
+  context_.environment.producers->hold(user);
+}
+
+void local_replica::release_forgotten_producers() {
+  std::erase_if(producer_users_, [this](const auto& one) {
+    auto is_forgotten = !log_->producers().contains(one.first);
+    if (is_forgotten)
+      context_.environment.producers->release(one.second);
+    return is_forgotten;
+  });
+  producer_users_.shrink_to_fit();
+  account_for_producers();
+}
+
+bool local_replica::decides_on_producers() const {
+  return context_.role.state.leader == context_.environment.self || !context_.is_replica()
+         || !*context_.environment.shares_producers;
+}
+
+// Expiry gives recovered producers the time that it is called with, which is too early while the clocks disagree.
+// So a pass that expires nothing first gives them the latest time.
+std::size_t local_replica::expire_producers(std::int64_t idle_ms) {
+  const auto latest = context_.latest_wall();
+  const auto earliest = context_.expiry_wall();
+  const auto before = log_->producers().size();
+  if (latest > earliest)
+    log_->evict_producers(latest, INT64_MAX, false);
+  log_->evict_producers(earliest, idle_ms, false);
+  const auto expired = before - log_->producers().size();
+  producer_expiries_ += expired;
+  if (expired > 0)
+    release_forgotten_producers();
+  return expired;
+}
+
 void local_replica::evict_producers() {
-  const auto& pool = context_.environment.producers;
-  if (auto idle_ms = pool ? pool->idle_limit_ms() : std::nullopt) {
-    auto is_copying =
-        std::ranges::count(context_.role.state.isr, context_.environment.self) == 0 || !context_.why_reserved().empty();
-    auto before = log_->producers().size();
-    log_->evict_producers(prepare_producer_expiry(*log_, context_), *idle_ms, is_copying && !pool->admits(true));
-    pool->evictions += before - log_->producers().size();
+  auto idle_ms = std::exchange(idle_limit_ms_, INT64_MAX);
+  if (const auto& pool = context_.environment.producers; pool && decides_on_producers()) {
+    idle_ms = std::min(idle_ms, pool->idle_limit_ms().value_or(INT64_MAX));
+    if (!context_.why_reserved().empty() && (idle_ms < INT64_MAX || pool->fill() >= mirrors_evict_from))
+      idle_ms = INT64_MIN;
+    if (idle_ms < INT64_MAX)
+      pool->evictions += expire_producers(idle_ms);
   }
   account_for_producers();
   next_eviction_at_ = pooled_producers_ + pooled_producers_ / 8;

@@ -119,6 +119,18 @@ public:
   void on_compacted(segment_compacted& message);
   void replace_compacted() { send_order(log_->next_replacement()); }
 
+  // --- idempotent producers: see docs/design/memory.md ---
+
+  /// Right before the append of an unknown producer's batch. Needs the producer pool.
+  void attribute_producer(producer_id producer, std::uint64_t user);
+  /// Applies to the next eviction only.
+  void limit_producer_idleness(std::int64_t idle_ms) { idle_limit_ms_ = std::min(idle_limit_ms_, idle_ms); }
+  /// Grows whenever this replica decides to forget producers.
+  std::uint64_t producer_expiries() const { return producer_expiries_; }
+  /// Because the leader has. The pool may count it until release_forgotten_producers().
+  void forget_producer(producer_id producer) { log_->forget_producer(producer); }
+  void release_forgotten_producers();
+
   // --- the steps of a log_truncation ---
 
   /// Stops waiting for the journal. Only before a truncation of the whole log.
@@ -142,6 +154,8 @@ private:
   void compact_if_due();
   void account_for_unflushed();
   void account_for_producers();
+  std::size_t expire_producers(std::int64_t idle_ms);
+  bool decides_on_producers() const;
   void evict_producers();
   std::uint64_t cache_footprint() const;
 
@@ -160,6 +174,9 @@ private:
   std::int64_t pooled_producers_ = 0; ///< what the producer pool counts for this replica
   std::int64_t pooled_bytes_ = 0;
   std::int64_t next_eviction_at_ = 0; ///< a number of producers
+  std::int64_t idle_limit_ms_ = INT64_MAX;
+  std::uint64_t producer_expiries_ = 0;
+  std::vector<std::pair<producer_id, std::uint64_t>> producer_users_;
   bool flush_failed_ = false;
   bool ordered_deletion_ = false;
   offset flush_until_; ///< flushing goes on, whatever is due, until here

@@ -122,6 +122,10 @@ void partition_manager_state::on_peer(const peer_received& message) {
     self_->send(child->second, late_append_asked{message.from, *late, message.body});
   } else if (auto* end = std::get_if<replication::replicated_end>(&*decoded)) {
     self_->send(child->second, replicated_end_told{*end});
+  } else if (auto* remembered = std::get_if<replication::remembered_producers>(&*decoded)) {
+    self_->send(child->second, std::move(*remembered));
+  } else if (auto* pressure = std::get_if<replication::producer_pressure>(&*decoded)) {
+    self_->send(child->second, *pressure);
   } else {
     self_->send(child->second, late_append_answered{std::get<replication::late_appended>(*decoded)});
   }

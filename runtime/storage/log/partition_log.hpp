@@ -205,6 +205,8 @@ public:
   void expire_producers(timestamp_ms now) { evict_producers(now, options_.producer_expiration_ms, false); }
   /// The same after `idle_ms`. With `by_timestamp`, also those whose last batch has a timestamp as old as that.
   void evict_producers(timestamp_ms now, std::int64_t idle_ms, bool by_timestamp);
+  /// Has no effect while the producer has an open transaction.
+  void forget_producer(producer_id producer);
   /// Removes forgotten producers from the checkpoint of a log that has nothing to flush.
   std::optional<flush_request> store_producers();
   void pack_producers() { producers_.pack_all(); }

@@ -224,6 +224,13 @@ void partition_log::evict_producers(timestamp_ms now, std::int64_t idle_ms, bool
     has_forgotten_producers_ |= producers_.expire_by_timestamp(now - idle_ms, transactions_) > 0;
 }
 
+void partition_log::forget_producer(producer_id producer) {
+  if (!producers_.contains(producer) || transactions_.find_open(producer))
+    return;
+  producers_.erase(producer);
+  has_forgotten_producers_ = true;
+}
+
 std::optional<flush_request> partition_log::store_producers() {
   auto is_due = has_forgotten_producers_ && reports_changes() && tail_.unflushed_bytes() == 0;
   return is_due ? repeat_flushed() : std::nullopt;

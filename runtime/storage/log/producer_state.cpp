@@ -233,6 +233,16 @@ void producer_state::for_each(const std::function<void(const producer_memory&)>&
     visit(plain->second);
 }
 
+std::vector<producer_id> producer_state::ids() const {
+  std::vector<producer_id> all;
+  for (const auto& entry : producers_)
+    all.push_back(entry.first);
+  for (const auto& entry : packed_)
+    all.push_back(entry.first);
+  std::inplace_merge(all.begin(), all.begin() + std::ssize(producers_), all.end());
+  return all;
+}
+
 std::vector<producer_id> producer_state::select(const std::function<bool(const producer_memory&)>& matches) const {
   std::vector<producer_id> ids;
   for_each([&](const producer_memory& producer) {

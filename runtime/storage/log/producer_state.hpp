@@ -72,8 +72,10 @@ public:
   /// Forgets producers that were not used for `expiration_ms` and have no open transaction. Returns how many.
   std::size_t expire(timestamp_ms now, std::int64_t expiration_ms, const transaction_index& transactions = {});
 
-  /// Like expire(), but by the timestamp of each producer's last batch. Copying old batches does not renew that.
+  /// Like expire(), but by the timestamp of each producer's last batch. Kept for programs written against 0.6.0.
   std::size_t expire_by_timestamp(timestamp_ms before, const transaction_index& transactions);
+
+  void erase(producer_id producer);
 
   /// All that is known of the batches below `end`, by producer id.
   std::vector<producer_memory> snapshot(offset end) const;
@@ -89,6 +91,8 @@ public:
   bool contains(producer_id producer) const { return producers_.contains(producer) || packed_.contains(producer); }
   /// Visits all producers in the order of their ids.
   void for_each(const std::function<void(const producer_memory&)>& visit) const;
+  /// In ascending order.
+  std::vector<producer_id> ids() const;
   std::size_t size() const noexcept { return producers_.size() + packed_.size(); }
   /// Those that are not packed.
   const std::map<producer_id, producer_memory>& producers() const noexcept { return producers_; }
@@ -103,7 +107,6 @@ private:
   void finish_edit(const producer_memory& producer);
   void add_packed(const producer_memory& producer);
   void erase_packed(producer_id producer);
-  void erase(producer_id producer);
   std::vector<producer_id> select(const std::function<bool(const producer_memory&)>& matches) const;
 
   std::map<producer_id, producer_memory> producers_; // a producer is here or in packed_

@@ -264,6 +264,7 @@ void replica_workshop::start(int id) {
   environment.lag_max_ms = lag_max_ms;
   environment.catching_up = catching_up;
   environment.log = log_options;
+  environment.producers = producer_pools[id];
   n.corruption = environment.corruption;
   environment.transactions = system.spawn(agreeing_coordinator);
   settings.retention_check_interval_ms = retention_check_interval_ms;

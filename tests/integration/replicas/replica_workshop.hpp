@@ -129,7 +129,8 @@ public:
   std::int64_t lag_max_ms = 1000;
   std::int64_t retention_check_interval_ms = partition_manager_settings{}.retention_check_interval_ms;
   std::shared_ptr<catch_up_window> catching_up = std::make_shared<catch_up_window>();
-  std::string topic_name = "t"; ///< of make_topic()
+  std::string topic_name = "t";                                         ///< of make_topic()
+  std::map<int, std::shared_ptr<memory::producer_pool>> producer_pools; ///< by node, for its next start
 
 private:
   struct node {

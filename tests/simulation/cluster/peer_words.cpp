@@ -48,6 +48,15 @@ std::string words(const replication::replicated_end& m) {
   return "replicated end " + m.partition.to_string() + " at " + number(m.end.value());
 }
 
+std::string words(const replication::remembered_producers& m) {
+  return "remembered producers " + m.partition.to_string() + ": " + std::to_string(m.ids.size()) + " below "
+         + number(m.end.value());
+}
+
+std::string words(const replication::producer_pressure& m) {
+  return "producer pressure " + m.partition.to_string() + " idle limit " + number(m.idle_limit_ms);
+}
+
 result<replication::replica_message> read_replication(const peer_send& what) {
   std::size_t size = 0;
   for (auto& part : what.body)

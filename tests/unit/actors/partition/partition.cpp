@@ -130,7 +130,7 @@ CAF_TEST(sizes and producers are told) {
   CAF_CHECK_EQUAL(producers[0].last_timestamp.value(), 6);
 }
 
-CAF_TEST(who follows forgets silent producers as who leads does) {
+CAF_TEST(below metadata version 13 a follower expires producers by its own clock) {
   start();
   write({.producer = 9, .sequence = 0});
   auto next = role(4);

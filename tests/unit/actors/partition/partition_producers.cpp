@@ -9,6 +9,8 @@ using namespace troupe;
 namespace {
 
 constexpr std::int64_t pool_bytes = 40'000;
+constexpr std::uint64_t flooder = 1;
+constexpr std::uint64_t bystander = 2;
 constexpr auto idle_min_ms = memory::producer_pool::idle_min_ms;
 
 struct fixture : partition_workshop {
@@ -19,9 +21,9 @@ struct fixture : partition_workshop {
   }
 
   /// The offset of the batch, or -1 if it has to be sent again.
-  std::int64_t send(std::int64_t producer, std::int32_t sequence, bool is_heavy_user = true) {
+  std::int64_t send(std::int64_t producer, std::int32_t sequence, std::uint64_t user = flooder) {
     append_request request{{}, batch({.producer = producer, .sequence = sequence}), -1, true, client};
-    request.from_heavy_user = is_heavy_user;
+    request.user = user;
     caf::anon_send(one, std::move(request));
     run();
     sync();
@@ -31,8 +33,8 @@ struct fixture : partition_workshop {
   }
 
   /// Until a producer is refused; that one is next_id.
-  void flood(bool is_heavy_user = true) {
-    while (next_id < 100'000 && send(next_id, 0, is_heavy_user) >= 0)
+  void flood() {
+    while (next_id < 100'000 && send(next_id, 0) >= 0)
       ++next_id;
   }
 
@@ -54,7 +56,7 @@ CAF_TEST(an established producer carries on without a duplicate beside a produce
   auto last = send(1, 0);
   for (int sequence = 1; sequence < 12; ++sequence) {
     flood();
-    CAF_CHECK_LESS(pool->used_bytes(), pool_bytes);
+    CAF_CHECK_LESS(pool->used_bytes(), pool_bytes * 3 / 2 + 1'000);
     wait(idle_min_ms);
     CAF_CHECK_EQUAL(send(1, sequence - 1), last);
     auto next = send(1, sequence);
@@ -65,13 +67,37 @@ CAF_TEST(an established producer carries on without a duplicate beside a produce
   CAF_CHECK_EQUAL(pool->refusals.load(), 11u);
 }
 
-CAF_TEST(other users and evicted producers get the last tenth of the pool) {
+CAF_TEST(every instance of an application can be replaced unless there is a warning) {
+  while (pool->warning().empty())
+    send(next_id++, 0);
+  for (auto instances = pool->producers(); instances > 0; --instances)
+    CAF_REQUIRE_GREATER(send(next_id++, 0), 0);
+}
+
+CAF_TEST(a small user is neither throttled nor named for recovered producers or for its expired ones) {
+  pool->add(1'000, 3 * pool_bytes);
+  for (int i = 0; i < 100; ++i) {
+    CAF_REQUIRE_EQUAL(send(next_id++, 0, bystander), i);
+    pool->name_user(bystander, "User:cron");
+    wait(idle_min_ms / 4);
+  }
+  CAF_CHECK_EQUAL(pool->users().at("User:cron"), 4);
+  CAF_CHECK(pool->warning().find("User:cron") == std::string::npos);
+}
+
+CAF_TEST(many similar users are throttled together at twice the limit) {
+  for (std::uint64_t i = 0; i < 700; ++i)
+    send(next_id++, 0, 100 + i % 20);
+  CAF_CHECK(pool->fill() >= 2 && pool->fill() < 2.05);
+  for (int i = 0; i < 3; ++i)
+    CAF_CHECK_GREATER(send(next_id++, 0, bystander), 0);
+}
+
+CAF_TEST(other users and evicted producers are not throttled) {
   flood();
-  CAF_CHECK_GREATER(send(1, 0, false), 0);
+  CAF_CHECK_GREATER(send(1, 0, bystander), 0);
   CAF_CHECK(box.appended.back().has_new_producer);
   CAF_CHECK_GREATER(send(2, 77), 0);
-  flood(false);
-  CAF_CHECK_LESS(pool->used_bytes(), pool_bytes + 1'000);
   CAF_CHECK_GREATER(send(1, 1), 0);
   CAF_CHECK(!box.appended.back().has_new_producer);
   CAF_CHECK_GREATER(send(-1, -1), 0);
@@ -102,7 +128,7 @@ CAF_TEST(nothing is evicted while there is room and then the longest idle go fir
   CAF_CHECK_EQUAL(send(2, 0), 1);
 }
 
-CAF_TEST(only a replica that is out of sync evicts by the timestamps of batches) {
+CAF_TEST(no replica evicts by the timestamps of batches) {
   wait(2 * idle_min_ms);
   send(1, 0);
   pool->add(0, pool_bytes);
@@ -114,30 +140,43 @@ CAF_TEST(only a replica that is out of sync evicts by the timestamps of batches)
   next.state.isr = {node_id{2}};
   caf::anon_send(one, next);
   wait(1);
+  CAF_CHECK_EQUAL(pool->producers(), 1);
+}
+
+CAF_TEST(a mirror forgets its producers before they cause a warning) {
+  send(1, 0);
+  metadata::topic_options mirrored;
+  mirrored.mirror_link = "source";
+  caf::anon_send(one, options_changed{mirrored});
+  wait(1);
+  CAF_CHECK_EQUAL(pool->producers(), 1);
+  pool->add(0, pool_bytes / 2);
+  wait(1);
   CAF_CHECK_EQUAL(pool->producers(), 0);
 }
 
 CAF_TEST(a replica that ends returns its memory) {
   flood();
+  pool->name_user(flooder, "User:web");
   caf::anon_send_exit(one, caf::exit_reason::kill);
   run();
   CAF_CHECK_EQUAL(pool->producers(), 0);
   CAF_CHECK_EQUAL(pool->used_bytes(), 0);
+  CAF_CHECK(pool->users().empty());
 }
 
-CAF_TEST(the warning names the user with most new producers among any number of users) {
+CAF_TEST(the warning names only the large user among any number of users) {
   CAF_CHECK_EQUAL(pool->warning(), "");
-  pool->add(300, pool_bytes);
-  for (const std::string heavy : {"User:web", "User:batch"}) {
-    for (int i = 0; i < 1'000; ++i) {
-      pool->count_new_producer(heavy);
-      pool->count_new_producer("User:" + std::to_string(i));
-    }
-    CAF_CHECK(pool->warning().find(heavy) != std::string::npos);
-    CAF_CHECK(pool->is_heavy(heavy) && !pool->is_heavy("User:999"));
+  pool->add(2'000, pool_bytes);
+  for (std::uint64_t user = 100; user < 1'100; ++user) {
+    pool->hold(flooder);
+    pool->hold(user);
+    pool->name_user(user, "User:small" + std::to_string(user));
   }
-  CAF_CHECK(!pool->is_heavy("User:web"));
-  CAF_CHECK_LESS_OR_EQUAL(pool->users().size(), memory::producer_pool::users_max);
+  pool->name_user(flooder, "User:web");
+  CAF_CHECK(pool->warning().find("User:web") != std::string::npos);
+  CAF_CHECK(pool->warning().find("User:small") == std::string::npos);
+  CAF_CHECK_EQUAL(pool->users().size(), memory::producer_pool::users_max);
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -83,6 +83,27 @@ CAF_TEST(what was written of a late append is read) {
   CAF_CHECK(code_of(encode(answer).view(), 1) == errc::malformed);
 }
 
+CAF_TEST(remembered producers are any ascending ids and take a byte each when they are close) {
+  remembered_producers list{some_partition(), leader_epoch{4}, 9, offset{7}, {}};
+  for (std::int64_t id : {INT64_MIN, std::int64_t{0}, INT64_MAX - 1}) {
+    CAF_CHECK(std::get<remembered_producers>(decode(encode(list).view(), 0).value()) == list);
+    list.ids.emplace_back(id);
+  }
+  auto size = encode(list).size();
+  list.ids.emplace_back(INT64_MAX);
+  CAF_CHECK_EQUAL(encode(list).size(), size + 1);
+  CAF_CHECK(std::get<remembered_producers>(decode(encode(list).view(), 0).value()) == list);
+  list.ids.emplace_back(5);
+  CAF_CHECK(code_of(encode(list).view(), 0) == errc::malformed);
+}
+
+CAF_TEST(producer pressure has a positive idle limit) {
+  producer_pressure pressure{some_partition(), leader_epoch{4}, 360'000};
+  CAF_CHECK(std::get<producer_pressure>(decode(encode(pressure).view(), 0).value()) == pressure);
+  pressure.idle_limit_ms = 0;
+  CAF_CHECK(code_of(encode(pressure).view(), 0) == errc::malformed);
+}
+
 CAF_TEST(a replicated end has an offset and no body) {
   replicated_end end{some_partition(), leader_epoch{4}, offset{7}};
   CAF_CHECK(std::get<replicated_end>(decode(encode(end).view(), 0).value()) == end);
