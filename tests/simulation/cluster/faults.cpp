@@ -458,6 +458,7 @@ void faults::heal() {
     node->disk().crash_after(never);
     node->disk().clear_failures();
     node->heal_slow_disk();
+    node->heal_producer_pool();
     node->clock().jump(0);
     if (!disk_has_failed(node->number()))
       of(node->number()).fails_at.reset(); // else its node may yet end by it

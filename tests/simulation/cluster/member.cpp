@@ -1,5 +1,8 @@
 #include "tests/simulation/cluster/member.hpp"
 
+#include "actors/kafka/server/session.hpp"
+#include "actors/node/node_memory.hpp"
+#include "runtime/memory/producer_pool.hpp"
 #include "runtime/worker/state/simulated_backends.hpp"
 
 #include <algorithm>
@@ -56,11 +59,16 @@ void member::wipe(std::unique_ptr<test::simulated_file_system> copy) {
 
 bool member::start() {
   ++lives_;
+  auto pools = has_small_pool_ ? std::make_shared<node_memory>(options(), clock_) : nullptr;
+  if (pools)
+    pools->clients->producers = std::make_shared<memory::producer_pool>(parts_.drawn.producer_pool_bytes);
+  pools_ = pools;
   auto opened = process_.start(options(), *disk_,
                                {.clock = &clock_,
                                 .seed = random_.next(),
                                 .sizes = parts_.drawn.sizes,
                                 .actor_types = parts_.actor_types,
+                                .pools = pools,
                                 .actor_states = std::make_shared<worker::simulated_backends>(),
                                 .object_store = store_,
                                 .open_link_source = parts_.open_link_source});
@@ -93,6 +101,14 @@ void member::heal_slow_disk() {
   is_disk_healed_ = true;
   if (parts_.drawn.caching && parts_.drawn.caching->disk_ms > 0)
     parts_.blocking.restore(process_number_);
+}
+
+void member::heal_producer_pool() {
+  has_small_pool_ = false;
+  if (auto pools = std::exchange(pools_, {}).lock()) {
+    note("has refused " + std::to_string(pools->clients->producers->refusals) + " batches of new producers");
+    pools->clients->producers->add(0, -std::int64_t{limits::gib});
+  }
 }
 
 void member::observe() {

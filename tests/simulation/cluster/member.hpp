@@ -80,6 +80,8 @@ public:
 
   /// The disk of a plan with write caching gets its usual speed.
   void heal_slow_disk();
+  /// Makes room in a small pool, because a run ends before idle producers may be evicted.
+  void heal_producer_pool();
 
 private:
   void with_child(const std::string& name, const std::function<void(const caf::actor&)>& use);
@@ -102,6 +104,8 @@ private:
   front_actor front_;
   std::string why_;
   bool is_disk_healed_ = false;
+  bool has_small_pool_ = parts_.drawn.producer_pool_bytes > 0;
+  std::weak_ptr<node_memory> pools_;
   int lives_ = 0;
   int disks_ = 0;
   int observers_ = 0;

@@ -383,6 +383,7 @@ std::string plan::to_string() const {
   add(tests(caching_plan::test::minority), "one cache lost at a time");
   add(caching && caching->toggles, "toggled");
   text += tiering ? tiering->to_string() : "";
+  add(producer_pool_bytes > 0, "small producer pools");
   add(removes_markers, "markers expire");
   add(!direct_disk, "no direct I/O");
   add(topic_changes, "topic changes");

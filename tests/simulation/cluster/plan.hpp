@@ -72,7 +72,8 @@ struct plan {
 
   std::vector<config::node_options> nodes;
   node_sizes sizes;
-  bool racks = false; ///< nodes stand in some, and consumers read from the nearest replica (KIP-392)
+  std::int64_t producer_pool_bytes = 0; ///< of each node until the faults are healed; 0: by the memory budget
+  bool racks = false;                   ///< nodes stand in some, and consumers read from the nearest replica (KIP-392)
   bool slow_links = false;
   bool slow_nodes = false; ///< time passes while actors have work to do
   std::vector<topic_wish> topics;

@@ -43,10 +43,22 @@ public:
     }
     if (first.nodes.front().voters.size() >= 3 && run_.disasters.empty() && lasting_.empty() && !first.clock_jumps)
       first.wrong_clock = static_cast<int>(random_.below(first.nodes.size()));
+    plan_producer_pools(first);
+    if (run_.link)
+      plan_producer_pools(run_.second);
     return std::move(run_);
   }
 
 private:
+  /// A lasting fault expects writes before the healing. Clocks that jump together make producers look idle.
+  void plan_producer_pools(plan& drawn) {
+    if (!lasting_.empty() || drawn.clock_jumps || !random_.one_in(3))
+      return;
+    drawn.producer_pool_bytes = between(random_, 500, 8'000);
+    for (auto& node : drawn.nodes) // a run must not depend on the machine
+      node.memory_bytes = node.memory_bytes > 0 ? node.memory_bytes : std::int64_t{4 * limits::gib};
+  }
+
   bool is_on(std::optional<bool> filter, std::uint64_t one_in) {
     auto is_drawn = random_.one_in(one_in);
     return filter.value_or(is_drawn && !chosen_.only);
