@@ -229,6 +229,7 @@ kafka::session_environment session_environment_of(const node_parts& parts, const
   options->fetch_max_bytes = parts.options.fetch_max_bytes;
   options->idle_max_ms = parts.options.connections_max_idle_ms;
   options->defaults = parts.defaults;
+  add_automatic_configs(parts, *options);
   options->peers = configured_peers_of(parts.options);
   kafka::fetch_session_limits sessions;
   sessions.sessions_max = static_cast<std::size_t>(parts.options.max_incremental_fetch_session_cache_slots);

@@ -40,6 +40,10 @@ private:
 
 } // namespace
 
+std::size_t worker_threads_for(std::int32_t configured) {
+  return configured > 0 ? static_cast<std::size_t>(configured) : std::max<std::size_t>(2, available_cpus()) - 1;
+}
+
 node_system_config::node_system_config(std::int32_t workers) {
   add_thread_hook<thread_namer>();
   load<caf::io::middleman>();
@@ -48,8 +52,7 @@ node_system_config::node_system_config(std::int32_t workers) {
   // Sharing one queue costs less CPU and wakes faster than stealing on few cores; connections and disks have
   // threads of their own.
   load<standby_coordinator>();
-  auto working = workers > 0 ? static_cast<std::size_t>(workers) : std::max<std::size_t>(2, available_cpus()) - 1;
-  set("scheduler.max-threads", working + standby_threads);
+  set("scheduler.max-threads", worker_threads_for(workers) + standby_threads);
   set("middleman.workers", std::size_t{0});
 }
 

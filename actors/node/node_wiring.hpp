@@ -77,4 +77,6 @@ broker_plan broker_plan_of(caf::actor_system& system, const std::shared_ptr<cons
 supervision::child_options worker_child_of(caf::actor_system& system, const node_parts& parts,
                                            const node_shared& shared, const metadata_actors& cluster);
 
+void add_automatic_configs(const node_parts& parts, kafka::session_options& to);
+
 } // namespace troupe

@@ -132,7 +132,7 @@ struct cluster_state_reader {
         .map([&](const std::vector<admin_client::config_entry>& entries) {
           for (auto& entry : entries)
             if (entry.value && entry.source >= config_source::file)
-              state.brokers[broker].settings[entry.name] = *entry.value;
+              state.brokers[broker].settings[entry.name] = entry.inherited.value_or(*entry.value); // as configured
         });
   }
 

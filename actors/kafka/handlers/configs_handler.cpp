@@ -60,7 +60,14 @@ described describe_node(const operation_context& context, const std::string& nam
   if (name != std::to_string(options.self.value()))
     return fail(errc::invalid_request, name.substr(0, limits::topic_name_max_bytes) + " is not this broker, which is "
                                            + std::to_string(options.self.value()));
-  return metadata::describe_broker(options.defaults.node(), image.overrides_of(options.self));
+  auto configs = metadata::describe_broker(options.defaults.node(), image.overrides_of(options.self));
+  auto automatic = options.automatic_configs ? options.automatic_configs(image) : metadata::config_overrides{};
+  // The synonyms keep what is configured, so that tools can compare it with a file.
+  for (auto& config : configs)
+    if (auto found = automatic.find(config.option->name);
+        found != automatic.end() && config.source >= metadata::config_source::node)
+      config.value = found->second;
+  return configs;
 }
 
 described describe_resource(const operation_context& context, std::int8_t type, const std::string& name) {

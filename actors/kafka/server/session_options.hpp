@@ -7,6 +7,7 @@
 #include "runtime/metadata/image.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -32,6 +33,8 @@ struct session_options {
   std::string object_store = {};                     ///< its URL
   std::string schema_registry_url = {};              ///< as FindSchemaRegistry returns it
   bool has_schema_registry = false;                  ///< the URL is that of the built-in one
+  /// The broker configs that depend on the machine or the cluster. May be null.
+  std::function<metadata::config_overrides(const metadata::metadata_image&)> automatic_configs = {};
 };
 
 } // namespace troupe::kafka
