@@ -53,8 +53,10 @@ user_file::user_file(int descriptor, std::string path)
 }
 
 void user_file::check(std::int64_t result, const char* verb) const {
-  if (result < 0)
-    throw std::system_error{errno, std::generic_category(), std::string{"cannot "} + verb + ' ' + path_};
+  if (const auto cause = errno; result < 0)
+    throw std::system_error{cause, std::generic_category(),
+                            std::string{"cannot "} + verb + ' ' + path_
+                                + (cause == EROFS ? " (under systemd, add the directory to ReadWritePaths)" : "")};
 }
 
 struct stat user_file::status() const {
