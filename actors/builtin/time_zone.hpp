@@ -20,6 +20,7 @@ public:
 
   /// Empty for UTC, which is the default.
   const std::string& name() const { return name_; }
+  const cctz::time_zone& rules() const { return rules_; }
   /// Of a local time that occurs twice, the occurrence that is nearer to `reference_s`.
   std::int64_t to_utc_s(std::int64_t local_s, std::int64_t reference_s) const;
   /// The offset from UTC that this zone calls by an abbreviation such as PST, within half a year of that time.
