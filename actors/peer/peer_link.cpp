@@ -128,11 +128,11 @@ void peer_link_state::stop() {
 
 // The answer to a heartbeat comes behind all that was sent before it.
 void peer_link_state::end_if_drained() {
-  if (!stopping_ || !is_up() || drain_mark_ns_ != 0 || connection_->out.queued_messages() > 0
+  if (!stopping_ || !is_up() || has_sent_last_heartbeat_ || connection_->out.queued_messages() > 0
       || (channels_ && !channels_->is_drained()))
     return;
-  drain_mark_ns_ = monotonic_ns();
-  transmit(heartbeat{connection_->who.session, drain_mark_ns_, false});
+  has_sent_last_heartbeat_ = true;
+  transmit(heartbeat{connection_->who.session, last_heartbeat_mark, false});
 }
 
 void peer_link_state::announce(bool connected, bool refused, std::string why, std::int64_t silent_ms) {
@@ -362,8 +362,11 @@ void peer_link_state::lose(const std::string& why) {
   }
   if (channels_)
     channels_->close();
-  spdlog::log(stopping_ ? spdlog::level::debug : spdlog::level::warn, "peer_gate: connection with {} at {}: {}",
-              node_name(peer_), connection_->over->address(), why);
+  if (connection_->is_peer_stopping)
+    spdlog::info("peer_gate: {} has disconnected for a shutdown", node_name(peer_));
+  else
+    spdlog::log(stopping_ ? spdlog::level::debug : spdlog::level::warn, "peer_gate: connection with {} at {}: {}",
+                node_name(peer_), connection_->over->address(), why);
   connection_->over->cut();
   if (connection_->remote)
     self_->demonitor(connection_->remote.address());

@@ -139,6 +139,9 @@ public:
   void on_down(const caf::down_msg& down);
 
 private:
+  /// The `sent_ns` of a stopping node's last heartbeat. Older releases echo it like any other.
+  static constexpr std::int64_t last_heartbeat_mark = -1;
+
   /// From the end of the greeting to the end of the connection.
   struct connection {
     transport_ptr over;
@@ -157,6 +160,7 @@ private:
     std::map<topic_partition, held_message> held{};     ///< what can wait, by what it is about
     std::shared_ptr<net::send_window> window{};         ///< with `socket`
     std::uint8_t offered_channels = 0;
+    bool is_peer_stopping = false;
 
     std::uint64_t received_bytes() const { return socket ? socket->received_bytes() : over->received_bytes(); }
   };
@@ -224,7 +228,7 @@ private:
   std::shared_ptr<net::link_quality> quality_;
   std::optional<peer_status> announced_;
   bool stopping_ = false;
-  std::int64_t drain_mark_ns_ = 0;          ///< the heartbeat whose answer says that all has arrived
+  bool has_sent_last_heartbeat_ = false;    ///< its echo says that everything has arrived
   std::int64_t counted_queued_bytes_ = 0;   ///< its part of the peer's gauge
   std::shared_ptr<link_channels> channels_; ///< null unless this is a link that wants several connections
   std::shared_ptr<channel_hub> hub_;        ///< null unless this is a channel

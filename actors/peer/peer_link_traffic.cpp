@@ -262,21 +262,19 @@ void peer_link_state::on_heartbeat(const heartbeat& message) {
   if (!is_current(message.session))
     return;
   if (!message.is_answer) {
+    connection_->is_peer_stopping |= message.sent_ns == last_heartbeat_mark;
     give_back(message.session, lane::urgent, 0, true);
     transmit(heartbeat{message.session, message.sent_ns, true});
     return;
   }
+  // A channel stays open, because the peer would otherwise close the other connections too.
+  if (has_sent_last_heartbeat_ && message.sent_ns == last_heartbeat_mark)
+    return is_channel() ? end_channel({}) : lose("this node is stopping");
   counters_->round_trips.observe(traffic_now_ns() - message.sent_ns);
   if (auto& window = connection_->window) {
     window->on_round_trip(message.sent_ns, traffic_now_ns());
     connection_->out.set_window(lane::bulk, window->size_bytes());
   }
-  if (drain_mark_ns_ == 0 || message.sent_ns != drain_mark_ns_)
-    return;
-  if (is_channel())
-    end_channel({}); // it stays open, because the peer would otherwise close the other connections too
-  else
-    lose("this node is stopping");
 }
 
 void peer_link_state::on_tick() {
