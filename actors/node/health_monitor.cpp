@@ -69,6 +69,8 @@ private:
         step_back_in_quorum();
       settings_.check_certificates();
       settings_.check_producers();
+      if (image_ && settings_.check_options)
+        settings_.check_options(*image_);
       if (const auto* own = own_broker(); own && settings_.check_listeners)
         settings_.check_listeners(*image_, *own);
       observe_later();

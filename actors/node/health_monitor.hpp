@@ -45,6 +45,7 @@ struct health_monitor_settings {
   std::shared_ptr<directory_board> directories{}; ///< may be null if there is one disk
   std::function<void()> check_certificates = [] {};
   std::function<void()> check_producers = [] {};
+  std::function<void(const metadata::metadata_image&)> check_options{};                                ///< may be null
   std::function<void(const metadata::metadata_image&, const metadata::broker& own)> check_listeners{}; ///< may be null
 };
 

@@ -4,9 +4,11 @@
 #include "actors/node/health_monitor.hpp"
 #include "actors/supervision/tree.hpp"
 #include "config/node/data_directories.hpp"
+#include "config/node/listener_security.hpp"
 #include "config/node/missing_listeners.hpp"
 #include "runtime/memory/producer_pool.hpp"
 #include "runtime/metrics/warning_board.hpp"
+#include "runtime/security/authorizer.hpp"
 #include "runtime/storage/directories/set_aside.hpp"
 
 #include <spdlog/spdlog.h>
@@ -110,6 +112,23 @@ std::function<void()> certificate_check(const node_parts& parts, const node_shar
   };
 }
 
+auto option_check_of(const node_parts& parts) {
+  const auto* acls = parts.ports.security ? parts.ports.security->acls() : nullptr;
+  return [board = parts.watch.warnings, clock = parts.ports.clock, storage_warning = parts.ports.storage_warning,
+          is_open = acls && acls->is_super_user(security::principal{}),
+          has_logins = std::ranges::any_of(config::effective_listeners(parts.options), config::authenticates_clients)](
+             const metadata::metadata_image& image) {
+    auto post = [&](const char* subject, const std::string& text) {
+      if (!text.empty() && board->post(subject, text, clock->monotonic_ns() / ns_per_ms))
+        spdlog::warn("node: {}", text);
+    };
+    post("storage", storage_warning);
+    if (is_open && (has_logins || !image.security().users().empty()))
+      post("security", "User:ANONYMOUS is a super user, so any Kafka or HTTP listener that needs no login gives full "
+                       "access: remove it from super_users");
+  };
+}
+
 auto listener_check(const node_parts& parts) {
   return [board = parts.watch.warnings, clock = parts.ports.clock](const metadata::metadata_image& image,
                                                                    const metadata::broker& own) {
@@ -186,6 +205,7 @@ void start_health_checks(caf::actor_system& system, supervision::supervisor& roo
                                    cluster.controller};
   settings.directories = parts.directories;
   settings.check_producers = producer_check(parts, shared);
+  settings.check_options = option_check_of(parts);
   settings.check_certificates = certificate_check(parts, shared);
   if (cluster.gate) {
     settings.check_listeners = listener_check(parts);

@@ -82,6 +82,7 @@ struct node_ports {
   /// Set by open_node(), which also points `clock` to it.
   monitoring::checked_clock* checked_clock = nullptr;
   std::shared_ptr<security::declared_acls> declared_acls{}; ///< of the node's file; may be null
+  std::string storage_warning{};                            ///< from check_temporary_storage()
 };
 
 /// A data directory besides the first. One that had failed at the start has only its path.

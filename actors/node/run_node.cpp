@@ -3,10 +3,13 @@
 #include "actors/node/logging.hpp"
 #include "actors/node/memory_governor.hpp"
 #include "actors/node/memory_heir.hpp"
+#include "actors/node/node_check.hpp"
 #include "actors/node/node_startup.hpp"
 #include "actors/node/node_supervisor.hpp"
 #include "actors/node/node_system.hpp"
+#include "actors/node/password_reset.hpp"
 #include "actors/node/service_manager.hpp"
+#include "actors/node/temporary_storage.hpp"
 #include "actors/security/audit_log.hpp"
 #include "actors/security/node_security.hpp"
 #include "runtime/base/check.hpp"
@@ -18,7 +21,9 @@
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <fstream>
 #include <mutex>
+#include <thread>
 
 #include <caf/all.hpp>
 #include <poll.h>
@@ -33,6 +38,7 @@ namespace troupe {
 namespace {
 
 constexpr int exit_failed = 1;
+constexpr int exit_misconfigured = 2; ///< systemd does not retry it
 constexpr int exit_forced = 130;
 
 /// Until the node runs there is nothing to end in order: what is cut short here the next start does again, however long
@@ -80,6 +86,46 @@ private:
   int descriptor_;
 };
 
+/// SIGHUP asks for a reload, or stops a node that has lost its terminal. A program's own handler is left alone.
+/// Create it before any lasting thread, so that all of them block the signal.
+class hangup_signal {
+public:
+  hangup_signal() {
+    struct sigaction before {};
+    ::sigaction(SIGHUP, nullptr, &before);
+    ends_with_terminal_ = before.sa_handler == SIG_DFL && has_terminal(); // nohup ignores the signal
+    sigemptyset(&set_);
+    if (before.sa_handler != SIG_DFL && before.sa_handler != SIG_IGN)
+      return;
+    sigaddset(&set_, SIGHUP);
+    ::pthread_sigmask(SIG_BLOCK, &set_, nullptr);
+    ::signal(SIGHUP, [](int) {}); // for threads that the program has started before
+  }
+
+  void serve(std::function<void()> reload) const {
+    std::thread{[*this, reload = std::move(reload)] {
+      ::pthread_setname_np(::pthread_self(), "troupe-reload");
+      for (int number = 0; ::sigwait(&set_, &number) == 0 && (!ends_with_terminal_ || has_terminal());)
+        reload();
+      ::kill(::getpid(), SIGTERM);
+    }}.detach();
+  }
+
+private:
+  static bool has_terminal() { return std::ifstream{"/dev/tty"}.is_open(); }
+
+  sigset_t set_{};
+  bool ends_with_terminal_ = false;
+};
+
+/// Listeners and the object store's client follow their files within a second anyway, so those are only checked here.
+void reload_credentials(const config::node_options& options, const security::node_security& services) {
+  if (auto done = services.reload_signing_keys(options).and_then([&] { return check_node_credentials(options); }))
+    spdlog::info("node: reloaded the certificates and secrets; changed options need a restart");
+  else
+    spdlog::error("node: cannot reload a certificate or secret: {}", done.error().detail);
+}
+
 /// Told by the supervisor that the node has ended, and why.
 class ending {
 public:
@@ -117,9 +163,9 @@ void take_descriptors() {
   ::setrlimit(RLIMIT_NOFILE, &limit);
 }
 
-int refuse(const std::string& why) {
-  std::fprintf(stderr, "troupe: %s\n", why.c_str());
-  return exit_failed;
+int refuse(const std::string& why, int code = exit_failed) {
+  std::fprintf(stderr, "%stroupe: %s\n", logs_to_journal() ? "<3>" : "", why.c_str());
+  return code;
 }
 
 /// Waits for the end, which the first signal asks for in order and the second one, or `limit_ms` later time, brings
@@ -160,11 +206,16 @@ int wait_for_end(const stop_signals& signals, const ending& end, std::int64_t li
 int run_node_process(const config::node_options& options, const application* types,
                      const std::function<void()>& when_ready, std::shared_ptr<security::declared_acls> acls) {
   end_at_signals();
+  const hangup_signal hangup;
   appoint_memory_heir();
   set_up_logging(options);
   take_descriptors();
   system_clock clock;
   node_ports ports{&storage::posix_file_system(), &clock, system_seed()};
+  const auto storage_warning = check_temporary_storage(options);
+  if (!storage_warning)
+    return refuse(storage_warning.error().detail, exit_misconfigured);
+  ports.storage_warning = *storage_warning;
   ports.declared_acls = std::move(acls);
   ports.runs_actors = types != nullptr;
   if (types)
@@ -182,8 +233,12 @@ int run_node_process(const config::node_options& options, const application* typ
   if (!parts)
     return refuse(parts.error().message() + sandbox_hint(parts.error().detail));
   signals.reclaim();
+  auto security = parts->ports.security;
+  hangup.serve([&options, security] { reload_credentials(options, *security); });
+  const auto connect_resets = serve_password_resets(options.data_directory, security);
   node_events events;
-  events.ready = [&when_ready](const node_access&) {
+  events.ready = [&](const node_access& access) {
+    connect_resets(access.native_listener);
     spdlog::info("node: ready");
     if (const auto* line = std::getenv("TROUPE_READY_MESSAGE")) // for tools that watch the output, at any log level
       std::fprintf(stderr, "%s\n", line);
@@ -192,7 +247,6 @@ int run_node_process(const config::node_options& options, const application* typ
   };
   events.ended = [&end](const std::string& why) { end.set(why); };
   int code = 0;
-  auto security = parts->ports.security;
   {
     auto supervisor = system.spawn(node_supervisor, std::make_shared<node_parts>(std::move(*parts)), events);
     code = wait_for_end(signals, end, options.shutdown_timeout_ms, governor,

@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -31,6 +32,13 @@ void notify_service_manager(std::string_view state) noexcept {
   [[maybe_unused]] auto sent = ::sendto(descriptor, state.data(), state.size(), MSG_NOSIGNAL | MSG_DONTWAIT,
                                         reinterpret_cast<const sockaddr*>(&address), size);
   ::close(descriptor);
+}
+
+bool logs_to_journal() {
+  const auto* stream = std::getenv("JOURNAL_STREAM");
+  struct stat output {};
+  return stream && ::fstat(STDERR_FILENO, &output) == 0
+         && stream == std::to_string(output.st_dev) + ':' + std::to_string(output.st_ino);
 }
 
 std::string sandbox_hint(std::string_view problem) {

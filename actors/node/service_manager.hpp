@@ -10,6 +10,9 @@ namespace troupe {
 /// waits for it. Neither blocks nor fails.
 void notify_service_manager(std::string_view state) noexcept;
 
+/// Whether standard error leads to systemd's journal, which takes a line's priority from a prefix such as "<3>".
+bool logs_to_journal();
+
 /// What to append to an error that systemd's sandbox may have caused; otherwise empty.
 std::string sandbox_hint(std::string_view problem);
 

@@ -46,7 +46,10 @@ result<std::string> jwks_source::fetch() const {
   return std::move(response->body);
 }
 
-result<void> jwks_source::reload() {
+result<void> jwks_source::reload(const http_request* location) {
+  const std::lock_guard loading{load_mutex_};
+  if (location)
+    location_ = *location;
   auto parsed = fetch().and_then([this](const std::string& text) { return token_validator::parse(text, policy_); });
   if (!parsed)
     return fail(std::move(parsed));

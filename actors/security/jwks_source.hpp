@@ -20,15 +20,17 @@ public:
 
   /// Loads the keys and starts the thread. An unusable file is an error; an unusable URL is logged and retried.
   result<void> start();
+  /// Loads the keys now. A `location` replaces the previous one. Thread-safe.
+  result<void> reload(const http_request* location = nullptr);
   /// Null until a load has succeeded. Thread-safe.
   std::shared_ptr<const token_validator> validator() const;
 
 private:
   result<std::string> fetch() const;
-  result<void> reload();
   void report(const result<void>& outcome);
   void run(const std::stop_token& stop);
 
+  std::mutex load_mutex_; ///< guards location_, and keeps an older load from overwriting a newer one
   http_request location_;
   token_policy policy_;
   std::chrono::milliseconds refresh_interval_;

@@ -42,6 +42,8 @@ struct node_security::state {
         return fail(errc::invalid_config, "sasl_oauthbearer_jwks_ca_file: " + pem.error().detail);
       location.security.ca_pem = std::move(*pem);
     }
+    if (jwks)
+      return jwks->reload(&location).map_error([](const error& why) { return error{why.code, "JWKS: " + why.detail}; });
     auto audiences = metadata::split_list(options.sasl_oauthbearer_expected_audience);
     token_policy policy{
         options.sasl_oauthbearer_expected_issuer, std::vector<std::string>(audiences.begin(), audiences.end()),
@@ -155,6 +157,10 @@ void node_security::audit_login(const principal& client, std::string_view listen
   if (!failure.empty())
     fields.push_back({"reason", std::string{failure}});
   state_->audit->record(failure.empty() ? "login" : "login_failed", client, std::move(fields));
+}
+
+result<void> node_security::reload_signing_keys(const config::node_options& options) const {
+  return state_->jwks ? state_->load_jwks(options) : result<void>{};
 }
 
 const authorizer* node_security::acls() const { return state_->acls ? &*state_->acls : nullptr; }

@@ -47,6 +47,9 @@ public:
   void audit_login(const principal& client, std::string_view listener, std::string_view method,
                    std::string_view failure = {}) const;
 
+  /// Loads the JWKS and its CA file again, if configured, and blocks meanwhile. A failure keeps the previous keys.
+  result<void> reload_signing_keys(const config::node_options& options) const;
+
   /// Null if ACLs are disabled.
   const authorizer* acls() const;
   /// Null if the node has no file.

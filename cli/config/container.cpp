@@ -1,10 +1,9 @@
 #include "cli/config/container.hpp"
 
-#include "runtime/base/strings.hpp"
+#include "actors/node/temporary_storage.hpp"
 
 #include <array>
 #include <filesystem>
-#include <fstream>
 
 namespace troupe::command {
 
@@ -27,18 +26,13 @@ bool is_present(const std::string& path) {
 
 mount_kind mount_of(const std::string& directory) {
   std::error_code unused;
-  const auto path = std::filesystem::absolute(directory, unused).string() + '/';
-  std::ifstream mounts{"/proc/self/mountinfo"};
-  auto kind = mount_kind::none;
-  for (std::string line; std::getline(mounts, line);)
-    if (const auto fields = strings::split(line, ' ');
-        fields.size() > 4 && fields[4] != "/tmp" && path.starts_with(std::string{fields[4]} + '/')) {
-      const auto volume = std::filesystem::path{fields[3]}.parent_path().filename().string();
-      const auto is_anonymous =
-          volume.size() == anonymous_volume_digits && volume.find_first_not_of("0123456789abcdef") == std::string::npos;
-      kind = is_anonymous ? mount_kind::anonymous : mount_kind::named;
-    }
-  return kind;
+  const auto mount = mount_holding(std::filesystem::absolute(directory, unused).string());
+  if (mount.target.empty() || mount.target == "/tmp")
+    return mount_kind::none;
+  const auto volume = std::filesystem::path{mount.source}.parent_path().filename().string();
+  const auto is_anonymous =
+      volume.size() == anonymous_volume_digits && volume.find_first_not_of("0123456789abcdef") == std::string::npos;
+  return is_anonymous ? mount_kind::anonymous : mount_kind::named;
 }
 
 /// Existing data wins.

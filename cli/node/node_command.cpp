@@ -92,7 +92,8 @@ void add_node_command(CLI::App& app, invocation& chosen) {
                   "Run a node until SIGTERM or SIGINT. Without FILE, it stores data in ./troupe-data and listens\n"
                   "for Kafka clients on 127.0.0.1:9092. `troupe config list` lists all options.\n"
                   "Variables such as TROUPE_LOG_LEVEL override FILE, and flags override both.\n"
-                  "Missing topics and actors declared in FILE are created once the node is ready.",
+                  "Missing topics and actors declared in FILE are created once the node is ready.\n"
+                  "SIGHUP reloads certificates and secrets.",
                   "  troupe node --data /var/lib/troupe --listen 127.0.0.1:9092 --set log_retention_ms=36h\n"
                   "  troupe node config/topologies/three-nodes.toml --name n2\n"
                   "  troupe node server.properties\n");

@@ -18,8 +18,8 @@ NEEDED = re.compile(r"needs (\w+) on the (cluster|topic|group|transactional id)(
 ACLS = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true", "super_users": "User:root"}
 VIEWER = "acl add --user * --topic * --group * --transactional-id * --cluster --operation describe".split()
 CONFIG_VIEWER = "acl add --user * --topic * --group * --cluster --operation describe-configs".split()
-# These change only files or the object store.
-WITHOUT_ACLS = ["bootstrap", "recover", "log set-aside", "tier clean"]
+# These need access to files or the object store instead.
+WITHOUT_ACLS = ["bootstrap", "recover", "log set-aside", "tier clean", "user reset-password"]
 # These have nothing to change before a disaster. A case below and tiering/copies_test.py deny them.
 AFTER_DISASTERS = ["restore", "tier attach", "tier own", "tier repair", "link repair", "link failback"]
 # The broker validates these, or one node cannot make the change. Every other dry run succeeds for a viewer.

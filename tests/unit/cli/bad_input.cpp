@@ -134,6 +134,7 @@ std::vector<refusals> with_security_refusals(std::vector<refusals> all) {
     all.push_back({{"user", verb, "a", "--generate"}, "--mechanism", {"", "PLAIN", "MD5"}});
     all.push_back({{"user", verb, "a", "--generate"}, "--iterations", {"4095", "16385", "x"}});
   }
+  all.push_back({{"user", "reset-password", "a", "--generate"}, "--config", {"/nonexistent.toml"}});
   for (auto verb : {"add", "remove"}) {
     all.push_back({{"acl", verb, "--user=a", "--group=g"}, "--operation", {"write", "any", "x"}});
     all.push_back({{"acl", verb, "--user=a", "--group=g", "--consumer"}, "--host", {"example.com", "10.0.0.0/33"}});
@@ -145,7 +146,8 @@ std::vector<refusals> with_security_refusals(std::vector<refusals> all) {
 }
 
 std::vector<refusals> with_recovery_refusals(std::vector<refusals> all, const std::string& file) {
-  for (auto command : {words{"recover"}, words{"bootstrap"}, words{"doctor"}, words{"debug", "bundle"}}) {
+  for (auto command : {words{"recover"}, words{"bootstrap"}, words{"doctor"}, words{"debug", "bundle"},
+                       words{"user", "reset-password", "a", "--generate"}}) {
     all.push_back({command, "--listen", {"9092"}});
     all.push_back({command, "--set", {"nonsense=1"}});
     all.push_back({command, "--name", {"nobody"}});
@@ -343,6 +345,7 @@ const std::vector<refusals> free_options{
     {{"cert", "authority"}, "--name", {}},
     {{"cert", "node"}, "--host", {}},
     {{"cert", "server"}, "--host", {}},
+    {{"user"}, "--data", {}},
     {{"user"}, "--password-file", {}},
     {{"user"}, "--password-env", {}},
     {{"acl"}, "--principal", {}},
@@ -404,7 +407,8 @@ CAF_TEST(a value that an option cannot have is wrong usage and one sentence) {
       // Nobody listens there: what gets past the check fails with 1.
       auto is_local = command[0] == "log" || command[0] == "cert" || command[0] == "node" || command[0] == "up"
                       || command[0] == "recover" || command[0] == "bootstrap" || command[0] == "doctor"
-                      || (command[0] == "tier" && command[1] == "verify");
+                      || (command[0] == "tier" && command[1] == "verify")
+                      || (command[0] == "user" && command[1] == "reset-password");
       if (!is_local && command[0] != "topology" && command[0] != "init" && command[0] != "config"
           && option != "--server")
         arguments.insert(arguments.end(), {"--server", "127.0.0.1:1"});
