@@ -4,14 +4,19 @@
 #include "runtime/base/check.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/record/builder.hpp"
+#include "runtime/schema/fault.hpp"
+#include "runtime/worker/asks/state_read.hpp"
 
 namespace troupe::builtin {
 
 namespace {
 
 constexpr std::chrono::years delay_max{100};
+constexpr std::int64_t year_2001_ms = 1'000'000'000'000;
+constexpr std::int64_t year_2286_ms = 10'000'000'000'000;
 
-/// Each waiting record is a stored timer, and under the same key a record batch in the store `waiting`.
+/// Each waiting record is a stored timer, and two entries with its key. The default store, which `troupe actor get`
+/// prints, has the value. The store `waiting` has the rest as a record batch.
 class delay_actor {
 public:
   static constexpr bool survives_bad_records = true;
@@ -30,8 +35,13 @@ public:
                      + ' ' + strings::zero_padded(std::to_string(input.offset()), 15);
     const auto copy = input.forwarded();
     record::batch_builder batch;
-    CHECK(batch.add(timestamp_ms{0}, copy.key, copy.value, copy.headers).has_value(), "it came in a batch");
+    CHECK(batch
+              .add(timestamp_ms{0}, copy.key, copy.value ? std::optional<std::string_view>{""} : std::nullopt,
+                   copy.headers)
+              .has_value(),
+          "it came in a batch");
     waiting(in).put(key, batch.build().view());
+    values(in).put(key, input.value());
     in.schedule(key, wall_time{due_ms});
   }
 
@@ -41,9 +51,11 @@ public:
     if (!stored) // the dead letter of its timer was replayed after a reset
       return;
     const auto one = record::record_cursor{std::string_view{*stored}.substr(record::position::records)}.next().value();
+    const auto value = values(in).get(due.key()).value_or("");
     for (const auto& topic : in.outputs())
-      in.send(topic, {one.key, one.value, one.headers()});
+      in.send(topic, {one.key, one.value ? std::optional<std::string_view>{value} : std::nullopt, one.headers()});
     waiting(in).erase(due.key());
+    values(in).erase(due.key());
   }
 
 private:
@@ -51,11 +63,26 @@ private:
     return in.store<std::string, std::string>("waiting");
   }
 
+  static key_value_store<std::string, std::string>& values(context& in) {
+    return in.store<std::string, std::string>(worker::default_store);
+  }
+
+  /// A number such as 20300131 or 60 is hardly meant as a time in 1970, which would release its record at once.
+  result<std::int64_t> parse_time(std::string_view text, std::int64_t written_ms, const context& in) const {
+    auto time_ms = options_->times.parse(text, written_ms);
+    if (time_ms && (*time_ms < year_2001_ms || *time_ms >= year_2286_ms) && !in.option("time_format")
+        && strings::to_number<double>(strings::trim(text)).value_or(0) != 0)
+      return fail(errc::invalid_argument,
+                  schema::in_quotes(text)
+                      + " is not a Unix time between 2001 and 2286; set options.time_format, such as %Y%m%d");
+    return time_ms;
+  }
+
   std::int64_t start_ms(const message& input, const context& in) const {
     const auto& options = *options_;
     const auto written_ms = input.timestamp() < 0 ? in.now() : std::min(input.timestamp(), INT64_MAX / 2);
     if (const auto text = options.time_header.empty() ? std::nullopt : input.header(options.time_header)) {
-      const auto time_ms = options.times.parse(*text, written_ms);
+      const auto time_ms = parse_time(*text, written_ms, in);
       if (!time_ms)
         throw decode_error{"the header " + options.time_header, *text, time_ms.error().detail};
       return *time_ms;
@@ -64,7 +91,7 @@ private:
       return written_ms;
     record_fields fields{input};
     const auto& found = fields.get(options.time.front());
-    const auto time_ms = found.is(json::kind::null) ? written_ms : options.times.parse(found.text, written_ms);
+    const auto time_ms = found.is(json::kind::null) ? written_ms : parse_time(found.text, written_ms, in);
     if (!time_ms)
       fields.reject(options.time.front(), time_ms.error().detail);
     return *time_ms;

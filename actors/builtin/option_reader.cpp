@@ -67,7 +67,7 @@ void option_reader::ignore_empty_list(const std::string& key, const std::optiona
   options_.erase(key);
   if (replacement)
     options_[key] = *replacement;
-  warnings_.emplace_back(key, "options." + key + " is an empty list, which lets every record pass; remove it");
+  warn(key, "is an empty list, which lets every record pass; remove it");
 }
 
 std::vector<std::string> option_reader::list(const std::string& key, bool keeps_repeats) {
@@ -116,6 +116,10 @@ std::vector<field_path> option_reader::value_fields(const std::string& key) {
 void option_reader::reject(const std::string& key, const std::string& why) {
   if (std::ranges::count(problems_, key, &problem_list::value_type::first) == 0)
     problems_.emplace_back(key, printable("options." + key + ' ' + why));
+}
+
+void option_reader::warn(const std::string& key, const std::string& why) {
+  warnings_.emplace_back(key, printable("options." + key + ' ' + why));
 }
 
 void option_reader::reject_unknown() {

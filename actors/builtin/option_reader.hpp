@@ -42,6 +42,7 @@ public:
 
   /// `why` continues "options.KEY".
   void reject(const std::string& key, const std::string& why);
+  void warn(const std::string& key, const std::string& why);
   /// If the option is an empty list, warns and replaces it by `replacement`, or removes it.
   void ignore_empty_list(const std::string& key, const std::optional<std::string>& replacement);
   /// Rejects the options that no getter has asked for.

@@ -100,6 +100,23 @@ std::optional<std::int64_t> days_since_1970(const std::tm& parts, std::int64_t r
   return whole.ok() ? std::optional<std::int64_t>{sys_days{whole}.time_since_epoch().count()} : std::nullopt;
 }
 
+/// Of two directives for one field, strptime() silently keeps the later.
+void warn_of_repeated_field(option_reader& read, const std::string& format) {
+  std::string letters;
+  re2::StringPiece rest{format};
+  for (std::string letter; RE2::FindAndConsume(&rest, R"(%[-_0^#]*\d*[EO]?(.))", &letter);)
+    letters += letter;
+  for (const auto& [field, directives] : {std::pair{"year", "YyFD"},
+                                          {"month", "mbBhFD"},
+                                          {"day", "deFD"},
+                                          {"hour", "HIklTRr"},
+                                          {"minute", "MTRr"},
+                                          {"second", "STrs"}})
+    if (letters.find_first_of(directives) != letters.find_last_of(directives))
+      return read.warn("time_format",
+                       std::string{"reads the "} + field + " twice; the usual directives are %Y-%m-%d %H:%M:%S");
+}
+
 time_zone zone_option(option_reader& read, const std::string& key, const time_zone& by_default) {
   const auto name = read.text(key);
   const auto zone = read.has(key) ? time_zone::load(name) : by_default;
@@ -121,6 +138,7 @@ time_parser::time_parser(option_reader& read)
   if (unit_digits_ || !read.has("time_format"))
     return;
   formats_ = {format_};
+  warn_of_repeated_field(read, format_);
   if (!RE2::FullMatch(format_,
                       R"(([^%]*%(\.f|[fL]|[-_0^#]*\d*[EO]?[%aAbBcCdDeFgGhHIjklmMnprRsStTuUVwWxXyYzZ]))+[^%]*)"))
     read.reject("time_format", "must be a format of strptime such as %Y-%m-%d %H:%M:%S.%f, or one of seconds, "

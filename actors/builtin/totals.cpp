@@ -98,6 +98,10 @@ totals::state totals::state::split(std::string_view joined) {
 }
 
 totals::totals(option_reader& read) {
+  for (const auto& [written, meant] :
+       {std::pair{"median", "p50"}, {"avg", "mean"}, {"average", "mean"}, {"unique", "distinct"}})
+    if (read.has(written))
+      read.reject(written, std::string{"is unknown; did you mean '"} + meant + "'?");
   auto summed = read.value_fields("sum");
   for (const auto& field : read.value_fields("mean"))
     summed.push_back(field);

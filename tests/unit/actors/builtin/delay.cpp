@@ -52,17 +52,30 @@ CAF_TEST(a header or a field gives the time) {
   CAF_CHECK_EQUAL(keys_after(actor, std::chrono::years{90}), "header field");
 }
 
+CAF_TEST(the default store shows the value of a waiting record) {
+  auto actor = delaying({{"time", "at"}, {"time_format", "%Y%m%d"}});
+  actor.handle("in", {"k", R"({"at":20900131})"});
+  CAF_CHECK_EQUAL(keys_after(actor, 1h), "");
+  CAF_CHECK_EQUAL(actor.get(actor.keys().at(0)).value(), R"({"at":20900131})");
+  CAF_CHECK_EQUAL(keys_after(actor, std::chrono::years{90}), "k");
+  CAF_CHECK(actor.keys().empty());
+}
+
 CAF_TEST(a record without a valid time fails) {
   auto actor = delaying({{"time", "at"}, {"time_header", "run-at"}});
   auto failures = 0;
-  for (const auto& record :
-       std::vector<outgoing_message>{{"k", "{}"}, {"k", R"({"at":"soon"})"}, {"k", "", {{"run-at", "x"}}}})
+  for (const auto& record : std::vector<outgoing_message>{{"k", "{}"},
+                                                          {"k", R"({"at":"soon"})"},
+                                                          {"k", "", {{"run-at", "x"}}},
+                                                          {"k", R"({"at":"20300131"})"},
+                                                          {"k", R"({"at":20300131120000})"},
+                                                          {"k", "", {{"run-at", "60"}}}})
     try {
       actor.handle("in", record);
     } catch (const decode_error&) {
       ++failures;
     }
-  CAF_CHECK_EQUAL(failures, 3);
+  CAF_CHECK_EQUAL(failures, 6);
 }
 
 CAF_TEST(options that have no effect are refused) {

@@ -69,6 +69,7 @@ CAF_TEST(a wrong option is reported with its line) {
            {"copy", "format = 'nginx'", "takes access, syslog"},
            {"copy", "format = 'csv'", "needs options.columns"},
            {"copy", "where = 'a=1 or c=1'\nformat = 'csv'\ncolumns = ['a', 'b']", "not in options.columns"},
+           {"aggregate", "median = 'a'", "did you mean 'p50'?"},
            {"aggregate", "p100 = 'a'", "is unknown"},
            {"aggregate", "time_zone = 'Berlin'\nwindow = '1d'", "such as Europe/Berlin"},
            {"aggregate", "time_zone = 'localtime'\nwindow = '1d'", "such as Europe/Berlin"},

@@ -59,6 +59,16 @@ CAF_TEST(a repeated time takes its year from each record) {
   }
 }
 
+CAF_TEST(a format that reads a field twice gets a warning) {
+  for (const auto& [format, count] :
+       {std::pair{"%Y-%M-%d %H:%M:%S", 1u}, {"%F %H:%-m", 1u}, {"%Y-%m-%D", 1u}, {"%a %F %T%.f %%M %Z", 0u}}) {
+    builtin::option_reader read{metadata::actor_configs{{"time_format", format}}};
+    const builtin::time_parser times{read};
+    CAF_CHECK(read.problems().empty());
+    CAF_CHECK_EQUAL(read.warnings().size(), count);
+  }
+}
+
 CAF_TEST(a format may have fractions and leave parts out) {
   for (const auto& [text, format, time] : std::vector<std::array<std::string, 3>>{
            {"1769860859", "milliseconds", "1970-01-21 11:37:40.859"},
