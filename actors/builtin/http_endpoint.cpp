@@ -106,7 +106,17 @@ struct permitted_request {
   std::vector<std::string> secrets;
 };
 
-/// The start of a text from the service or libcurl, which may repeat a secret. They may also escape it or quote only a
+/// Matches the secret with any of its punctuation escaped, as in JSON, a URL or HTML.
+std::string escaped_secret_pattern(std::string_view secret) {
+  std::string pattern;
+  for (const auto c : secret)
+    pattern += std::isalnum(static_cast<unsigned char>(c)) != 0
+                   ? std::string{c}
+                   : R"((?:%\w\w|\\u\w{4}|&#?\w+;|\\*)" + RE2::QuoteMeta({&c, 1}) + ")";
+  return pattern;
+}
+
+/// The start of a text from the service or libcurl, which may repeat a secret. They may also quote only a
 /// part, such as the path of a URL, so each long word of a secret is hidden too.
 std::string quoted_without(const std::vector<std::string>& secrets, std::string_view text) {
   static const RE2 long_word{"([[:alnum:]_-]{6,})"};
@@ -117,6 +127,10 @@ std::string quoted_without(const std::vector<std::string>& secrets, std::string_
   };
   for (const auto& secret : secrets) {
     hide(secret);
+    re2::StringPiece unread{text.data(), text.size()};
+    const RE2 escaped{"(" + escaped_secret_pattern(secret) + ")", RE2::Latin1};
+    if (std::string found; !secret.empty() && RE2::FindAndConsume(&unread, escaped, &found))
+      hide(found);
     re2::StringPiece rest{secret};
     for (std::string word; RE2::FindAndConsume(&rest, long_word, &word);)
       hide(word);

@@ -23,6 +23,16 @@ def mount_secret(folder, version, **files):
 
 
 @cases.case
+def an_escaped_secret_is_hidden():
+    echo = r"ab\/c\u002bd%3D"
+    with Service(lambda request: (401, {}, f"<{echo}>")) as service, new_node(allowed_urls=service.url) as site:
+        mount_secret(site.folder, "..1", token="ab/c+d=")
+        apply(site, actor("a", "http", f"url = '{service.url}', token_file = 'token'"))
+        site.produce("in", ["1"])
+        await_error(site, "a", f"status 401: <{'*' * len(echo)}>")
+
+
+@cases.case
 def mounted_secrets_can_change_and_are_never_shown():
     def respond(request):
         key = request.headers["X-Api-Key"]
