@@ -75,7 +75,8 @@ result<std::optional<changelog_shape>> missing_changelog(const placed_settings& 
       if (!topic || topic->partitions.empty())
         return fail(errc::unknown_topic_or_partition,
                     "topic '" + name + "' does not exist, or is not authorized for "
-                        + (definition.principal.empty() ? "the default principal" : definition.principal));
+                        + (definition.principal.empty() ? "the node's native_principal (by default User:native)"
+                                                        : definition.principal));
       auto replicas = static_cast<std::int16_t>(topic->partitions.front().replication_factor());
       shape.replication_factor = std::max(shape.replication_factor, replicas);
       if (names == &definition.inputs && !actor.is_singleton())
