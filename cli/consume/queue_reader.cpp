@@ -91,9 +91,20 @@ private:
       return;
     const auto configs = admin.describe_configs({admin_client::resource_type::group, *reading_.group});
     if (configs)
-      options_.jobs->schedule().set_rules(delivery_rules_of(*configs));
+      set_rules(delivery_rules_of(*configs));
     rules_due_ms_ =
         !configs && configs.error() == errc::permission_denied ? INT64_MAX : monotonic_ms() + delivery_rules_check_ms;
+  }
+
+  /// A broker never copies a failed record to its own topic, so the worker must not rely on that copy.
+  void set_rules(delivery_rules rules) {
+    if (std::ranges::count(reading_.topics, rules.dead_letter_topic) > 0) {
+      if (rules_due_ms_ == 0)
+        options_.on_warning("topic '" + rules.dead_letter_topic
+                            + "' is also the group's dead-letter topic, so its failed jobs are discarded");
+      rules.dead_letter_topic.clear();
+    }
+    options_.jobs->schedule().set_rules(std::move(rules));
   }
 
   bool is_for_other_group(const client::acquired_record& one) const {

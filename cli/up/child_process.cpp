@@ -121,7 +121,12 @@ result<child_process> start_child(const child_command& command) {
 result<int> run_with_input(std::vector<std::string> arguments, std::vector<std::string> variables,
                            std::string_view input, const std::stop_token& stop) {
   auto failure = [&](int code) {
-    return fail(errc::io_error, "cannot run '" + arguments.front() + "': " + std::strerror(code));
+    const auto lacks_interpreter = code == ENOENT && ::access(arguments.front().c_str(), F_OK) == 0;
+    return fail(errc::io_error,
+                "cannot run '" + arguments.front() + "': "
+                    + (lacks_interpreter
+                           ? "the interpreter on its first line does not exist, or that line ends with CRLF"
+                           : std::strerror(code)));
   };
   for (const auto& inherited : environment_for({}))
     if (auto name = inherited.substr(0, inherited.find('=') + 1);

@@ -56,6 +56,15 @@ def discarded_jobs_are_counted(broker):
 
 
 @cases.case
+def a_topic_is_not_its_own_dead_letter_topic(broker):
+    worker = queue(broker, "circle", [0])
+    broker.run("group", "config", "circle", "-c", "errors.deadletterqueue.topic.name=circle")
+    said = broker.run(*worker, *shell("exit 65")).err
+    check_contains(said, "'circle' is also the group's dead-letter topic")
+    check_contains(said, "1 failed (1 discarded)")
+
+
+@cases.case
 def a_broken_worker_stops_and_uses_up_no_delivery(broker):
     worker = queue(broker, "broken", range(10))
     check_contains(broker.run(*worker, "--exec", "--", "timeout", 9, "./misspelt", code=1).err, "a program is missing")

@@ -122,6 +122,7 @@ def a_command_that_cannot_start_fails_no_job(broker):
     script.chmod(0o755)
     for command in ("no-such-program", script):
         check("cannot run" in work(broker, topic, "--exec", "--", command, code=1).err, command)
+    check("interpreter" in work(broker, topic, "--exec", "--", script, code=1).err, "the cause")
     check("--exec --" in work(broker, topic, "--exec", "cat", code=2).err, "a command without --")
     check_equal(take(broker, topic, "-e"), list(range(5)), "the jobs")
 
