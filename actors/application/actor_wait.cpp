@@ -1,6 +1,5 @@
 #include "actors/application/actor_wait.hpp"
 
-#include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/poll_timer.hpp"
 #include "runtime/worker/time/actor_graph.hpp"
 #include "runtime/worker/time/pending_work.hpp"
@@ -126,6 +125,8 @@ private:
   work_by_instance first_work_;
 };
 
+} // namespace
+
 std::vector<std::string> with_upstream(const actors_by_name& actors, const std::vector<std::string>& names) {
   worker::actor_graph graph;
   for (const auto& [name, actor] : actors) {
@@ -144,8 +145,6 @@ std::vector<std::string> with_upstream(const actors_by_name& actors, const std::
   }
   return stages;
 }
-
-} // namespace
 
 result<std::vector<std::string>> await_actors(admin_client& admin, std::vector<std::string> names,
                                               std::int64_t timeout_ms) {

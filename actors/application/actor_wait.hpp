@@ -1,9 +1,12 @@
 // Waits until actors have caught up.
 #pragma once
 
-#include <troupe/admin.hpp>
+#include "actors/admin_client/actor_admin.hpp"
 
 namespace troupe::command {
+
+/// These actors and those whose records can reach them, from the first stage to the last.
+std::vector<std::string> with_upstream(const actors_by_name& actors, const std::vector<std::string>& names);
 
 /// Returns once these actors, or all, have handled what had entered them and the actors before them. The result names
 /// all of those, from the first stage to the last. Fails early if one cannot continue, and with busy after the timeout.

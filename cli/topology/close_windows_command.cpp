@@ -1,12 +1,15 @@
 #include "cli/topology/close_windows_command.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/poll_timer.hpp"
+#include "actors/application/actor_wait.hpp"
 #include "actors/application/actor_windows.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/offsets.hpp"
 #include "cli/topic/discard_prompt.hpp"
+#include "runtime/worker/commit/crash_mark.hpp"
 
 namespace troupe::command {
 
@@ -51,10 +54,24 @@ int close_actor_windows(const close_windows_arguments& arguments, const streams&
   for (const auto& name : arguments.names)
     if (auto possible = check_can_close_windows(admin, name); !possible)
       return report(to, possible.error());
+  const auto actors = list_actors(admin);
+  if (!actors)
+    return report(to, actors.error());
+  auto is_open = [&](const auto& commit) {
+    const auto mark = worker::parse_crash_mark(commit.second.metadata);
+    return mark.open_end > 0 && mark.open_start < arguments.until_ms;
+  };
+  std::vector<std::string> stages;
+  for (const auto& name : with_upstream(*actors, arguments.names))
+    if (std::ranges::count(arguments.names, name) > 0)
+      stages.push_back(name);
+    else if (std::ranges::any_of(fetch_group_commits(admin, name, false).value_or(client::offset_map{}), is_open))
+      to.err << "warning: the earlier stage " << name
+             << " has open windows, whose results may be late unless you close them too\n";
   auto discards = [] { return discard_list{"Records that arrive later for the closed windows are not counted."}; };
   if (!discard_prompt{arguments.is_confirmed, arguments.is_dry_run, arguments.is_json}.allows(to, discards, &admin))
     return exit_failed;
-  for (const auto& name : arguments.names) {
+  for (const auto& name : stages) {
     const auto done = arguments.is_dry_run ? check_may_change_actor(admin, actor_change::skip, name)
                                            : close_windows_and_wait(admin, name, arguments);
     if (!done)
@@ -77,7 +94,7 @@ void add_close_windows_command(CLI::App& actor, invocation& chosen) {
       "  troupe actor close-windows daily weekly\n  troupe actor close-windows daily --until @2026-02-01T00:00:00Z\n",
       close_actor_windows);
   auto& arguments = *added.arguments;
-  added->add_option("ACTOR", arguments.names, "The actors, from the first stage to the last")->required();
+  added->add_option("ACTOR", arguments.names, "The actors, in any order")->required();
   auto set_until = [&arguments](const std::string& text) {
     const auto until = parse_start(text);
     if (!until || until->where != start_point::kind::at_time)

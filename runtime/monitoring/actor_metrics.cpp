@@ -38,7 +38,9 @@ void actor_metrics::update(const std::vector<worker::instance_status>& instances
     sum.dead_letters += now.dead_letters - before.dead_letters;
     sum.input_gaps += now.input_gaps - before.input_gaps;
     sum.late_records += now.late_records - before.late_records;
-    sum.dropped_late_records += now.dropped_late_records - before.dropped_late_records;
+    // The status also has those that were dropped before the instance came to this node.
+    sum.dropped_late_records +=
+        std::min(now.dropped_late_records - before.dropped_late_records, now.late_records - before.late_records);
     sum.expired_calls += now.expired_calls - before.expired_calls;
     sum.stalled += now.stalled_input ? 1 : 0;
     sum.waiting_keys += now.waiting_keys;

@@ -39,6 +39,9 @@ progress_stage closing_stage(const std::string& actor, const group_commits& comm
       stage.gauges.try_emplace(input);
     else if (mark.closed > 0)
       stage.gauges[input] = {mark.shared != 0 ? latest_ms : mark.seen, mark.closed};
+  for (const auto& [input, mark] : marks)
+    if (mark.open_end > 0)
+      stage.open_ms.insert({mark.open_start, mark.open_end});
   return stage;
 }
 

@@ -1,6 +1,9 @@
 #include "actors/worker/time/watermark_rounds.hpp"
 
 #include "runtime/worker/time/actor_graph.hpp"
+#include "runtime/worker/time/window_table.hpp"
+
+#include <spdlog/spdlog.h>
 
 namespace troupe::worker {
 
@@ -13,6 +16,15 @@ constexpr std::int64_t source_commit_interval_ms = 400;
 
 bool has_open_due_event(stored_time& times) { return times.event_due_ms().value_or(INT64_MAX) <= times.watermark(); }
 
+void mark_next_window(state_store& stores, crash_mark& mark) {
+  for (auto* table : stores.reserved_tables())
+    if (const auto row = table->name().starts_with(window_table_prefix) ? table->earliest() : std::nullopt)
+      if (const auto open = parse_window(*row); mark.open_end == 0 || open.end_ms < mark.open_end) {
+        mark.open_start = open.start_ms;
+        mark.open_end = open.end_ms;
+      }
+}
+
 } // namespace
 
 void watermark_rounds::load(const client::offset_map& committed, call_state& state) {
@@ -23,7 +35,12 @@ void watermark_rounds::load(const client::offset_map& committed, call_state& sta
     for (const auto word : {&crash_mark::seen, &crash_mark::leap, &crash_mark::events, &crash_mark::closed,
                             &crash_mark::shared, &crash_mark::close})
       committed_.*word = std::max(committed_.*word, mark.*word);
+    if (mark.dropped_epoch == instance_.actor->definition.restart_epoch)
+      committed_.dropped = std::max(committed_.dropped, mark.dropped);
   }
+  instance_.history->status->update([this](instance_status& status) {
+    status.dropped_late_records = std::max(status.dropped_late_records, static_cast<std::uint64_t>(committed_.dropped));
+  });
   state.times.input = {committed_.seen, committed_.leap};
   state.has_record_events = committed_.events != 0;
   state.has_rounds = instance_.image && !instance_.actor->definition.inputs.empty();
@@ -54,10 +71,14 @@ void watermark_rounds::update(call_state& state, const progress_times& reached, 
   const auto watermark_ms = times.watermark();
   has_watermark_ = watermark_ms.has_value();
   latest_ms_ = times.input.latest_ms;
+  times.idle_limit_ms = INT64_MAX;
   const auto idle_ms = has_upstream_ ? times.idle_due_ms().value_or(INT64_MAX) : INT64_MAX;
+  // An upstream window that records have already passed is not what they come from, so it holds nothing.
+  if (const auto open = reached.open_ms.lower_bound(watermark_ms.value_or(0));
+      open != reached.open_ms.end() && idle_ms <= reached.settled_ms)
+    times.idle_limit_ms = *open;
   wants_round_ = std::max(latest_ms_, shared_ms_) > std::max(watermark_ms.value_or(INT64_MAX), reached.event_ms)
-                 || times.input.leap_ms != 0 || (committed_.close > 0 && !closing_ms_)
-                 || (idle_ms > reached.settled_ms && idle_ms <= state.wall_ms());
+                 || times.input.leap_ms != 0 || (committed_.close > 0 && !closing_ms_) || idle_ms <= state.wall_ms();
 }
 
 void watermark_rounds::confirm_leap(call_state& state, std::int64_t settled_ms) {
@@ -106,6 +127,11 @@ crash_mark watermark_rounds::marks(call_state& state) {
   const auto watermark_ms = times.watermark();
   const auto has_rounds =
       state.has_rounds && watermark_ms && (times.is_held() || state.shares_watermark || committed_.closed > 0);
+  const auto& actor = instance_.actor->definition;
+  const auto dropped = static_cast<std::int64_t>(instance_.history->status->get().dropped_late_records);
+  if (dropped > 0 && committed_.dropped == 0)
+    spdlog::warn("actor {}: instance {} has dropped late records: raise `grace`, or name a `late` topic", actor.name,
+                 instance_.number);
   has_confirmed_leap_ = false;
   committed_ = {.seen = times.input.latest_ms,
                 .leap = times.input.leap_ms,
@@ -115,7 +141,10 @@ crash_mark watermark_rounds::marks(call_state& state) {
                                      : 0,
                 .shared = has_rounds && state.shares_watermark ? 1 : committed_.shared,
                 .reached = has_timed_downstream_ ? state.reached_ms : 0,
-                .close = has_closed_on_request(state) ? 0 : committed_.close};
+                .close = has_closed_on_request(state) ? 0 : committed_.close,
+                .dropped = dropped,
+                .dropped_epoch = dropped > 0 ? actor.restart_epoch : 0};
+  mark_next_window(state.stores, committed_);
   return committed_;
 }
 

@@ -21,7 +21,7 @@ constexpr std::string_view skip_word = "skip";
 constexpr std::string_view call_word = "call";
 constexpr std::string_view cut_word = "cut";
 constexpr std::int64_t mark_count_max = 1'000'000;
-constexpr std::array<mark_word, 21> mark_words{{{"starts", &crash_mark::starts, mark_count_max},
+constexpr std::array<mark_word, 25> mark_words{{{"starts", &crash_mark::starts, mark_count_max},
                                                 {"faults", &crash_mark::faults, mark_count_max},
                                                 {"epoch", &crash_mark::epoch, INT64_MAX},
                                                 {"suspect", &crash_mark::suspect, INT64_MAX},
@@ -41,7 +41,11 @@ constexpr std::array<mark_word, 21> mark_words{{{"starts", &crash_mark::starts, 
                                                 {"closed", &crash_mark::closed, INT64_MAX},
                                                 {"shared", &crash_mark::shared, 1},
                                                 {"reached", &crash_mark::reached, INT64_MAX},
-                                                {"close", &crash_mark::close, INT64_MAX}}};
+                                                {"close", &crash_mark::close, INT64_MAX},
+                                                {"open_start", &crash_mark::open_start, INT64_MAX},
+                                                {"open_end", &crash_mark::open_end, INT64_MAX},
+                                                {"dropped", &crash_mark::dropped, INT64_MAX},
+                                                {"dropped_epoch", &crash_mark::dropped_epoch, INT64_MAX}}};
 constexpr std::array numbered_words{std::pair{std::string_view{"ask"}, &crash_mark::failed_asks},
                                     std::pair{std::string_view{"was"}, &crash_mark::former_names},
                                     std::pair{std::string_view{"in"}, &crash_mark::lanes}};

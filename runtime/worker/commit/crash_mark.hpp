@@ -58,13 +58,17 @@ struct crash_mark {
   std::map<std::int64_t, std::int64_t> lanes{};
 
   // The progress of time, for other instances and actors; see stream_progress.hpp. The same for all inputs.
-  std::int64_t seen = 0;    ///< the latest event time
-  std::int64_t leap = 0;    ///< a much later one that is not confirmed yet
-  std::int64_t events = 0;  ///< 1: records have been events
-  std::int64_t closed = 0;  ///< if the watermark follows `seen` in rounds: nothing is open up to this event time
-  std::int64_t shared = 0;  ///< 1: it follows the `seen` of all instances
-  std::int64_t reached = 0; ///< by context::report_progress()
-  std::int64_t close = 0;   ///< set by `troupe actor close-windows`, for the windows that end by this time
+  std::int64_t seen = 0;       ///< the latest event time
+  std::int64_t leap = 0;       ///< a much later one that is not confirmed yet
+  std::int64_t events = 0;     ///< 1: records have been events
+  std::int64_t closed = 0;     ///< if the watermark follows `seen` in rounds: nothing is open up to this event time
+  std::int64_t shared = 0;     ///< 1: it follows the `seen` of all instances
+  std::int64_t reached = 0;    ///< by context::report_progress()
+  std::int64_t close = 0;      ///< set by `troupe actor close-windows`, for the windows that end by this time
+  std::int64_t open_start = 0; ///< of the window that closes next
+  std::int64_t open_end = 0;
+  std::int64_t dropped = 0;       ///< late records that went to no topic
+  std::int64_t dropped_epoch = 0; ///< the restart_epoch under which those were counted
 
   bool has_failed_ask(std::int64_t record_offset) const;
   /// Whether the actor may have had this name when the record was written.

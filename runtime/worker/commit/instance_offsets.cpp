@@ -8,7 +8,8 @@ namespace {
 
 void copy_time_words(const crash_mark& from, crash_mark& to) {
   for (const auto word : {&crash_mark::seen, &crash_mark::leap, &crash_mark::events, &crash_mark::closed,
-                          &crash_mark::shared, &crash_mark::reached, &crash_mark::close})
+                          &crash_mark::shared, &crash_mark::reached, &crash_mark::close, &crash_mark::open_start,
+                          &crash_mark::open_end, &crash_mark::dropped, &crash_mark::dropped_epoch})
     to.*word = from.*word;
 }
 

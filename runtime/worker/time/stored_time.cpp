@@ -265,7 +265,7 @@ void stored_time::restore_activity(std::int64_t wall_ms) {
 std::optional<std::int64_t> stored_time::idle_due_ms() {
   auto event_ms = earliest_time(earliest_event_table());
   auto idle_ms = earliest_time(idle_);
-  if (!event_ms || !idle_ms || !watermark())
+  if (!event_ms || !idle_ms || !watermark() || *event_ms > idle_limit_ms)
     return std::nullopt;
   return std::max(active_at_ms_ + std::max(*idle_ms, *event_ms - active_watermark_ms_),
                   started_ms_ + std::clamp<std::int64_t>(*idle_ms, 0, idle_after_start_max_ms));

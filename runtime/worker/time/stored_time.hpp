@@ -181,8 +181,9 @@ public:
   };
   call_effects call;
   event_clock input;
-  std::int64_t settled_ms = INT64_MAX;   ///< idleness also waits for the upstream; see progress_times
-  std::shared_ptr<waiting_rows> waiting; ///< null until a row has had to wait
+  std::int64_t settled_ms = INT64_MAX;    ///< idleness also waits for the upstream; see progress_times
+  std::int64_t idle_limit_ms = INT64_MAX; ///< idleness moves the watermark no further
+  std::shared_ptr<waiting_rows> waiting;  ///< null until a row has had to wait
 
 private:
   struct expiring_table {

@@ -158,6 +158,7 @@ void stream_progress::advance_time(bool is_surveyed) {
     stages.insert(stages.end() - 2, &stage);
   if (const auto ended = advance(events_, stages, is_surveyed)) {
     reached_.settled_ms = ended->wall_ms;
+    reached_.open_ms = ended->open_ms;
     reached_.event_ms = std::max(reached_.event_ms, ended->event_ms.value_or(0));
   }
 }
@@ -170,8 +171,10 @@ std::optional<round_start> stream_progress::advance(series& of, const std::vecto
   for (auto one = open; one != of.rounds.end(); ++one) {
     for (; one->stage < stages.size() && (is_surveyed || one->stage + 1 == stages.size())
            && has_passed(of, *one, *stages[one->stage]);
-         ++one->stage)
+         ++one->stage) {
       one->goals.clear();
+      one->start.open_ms.insert(stages[one->stage]->open_ms.begin(), stages[one->stage]->open_ms.end());
+    }
     if (one->stage == stages.size())
       open = one + 1;
   }

@@ -39,6 +39,7 @@ struct progress_stage {
   kind what = kind::own;
   std::string actor{};                                        ///< of the upstream
   std::map<client::named_partition, progress_gauge> gauges{}; ///< a source has its name in place of a topic
+  std::set<std::int64_t> open_ms{}; ///< the start and end of the window that each instance closes next
 };
 
 struct input_survey {
@@ -58,6 +59,7 @@ struct round_start {
   std::optional<std::int64_t> event_ms{};      ///< starts a round of event time
   std::optional<intake_round> records{};       ///< starts one of the intake
   std::optional<std::int32_t> rescale_stage{}; ///< time stands still, and the inputs end at these cuts
+  std::set<std::int64_t> open_ms{}; ///< kept by stream_progress: those of the stages that the round has passed
 };
 
 struct progress_times {
@@ -65,6 +67,7 @@ struct progress_times {
   std::int64_t timers_ms = INT64_MIN;  ///< likewise, without the partitions that have exceeded timer_patience_ms
   std::int64_t settled_ms = INT64_MIN; ///< as handled_ms, for everything that has entered the upstream
   std::int64_t event_ms = 0;           ///< the watermark may move up to here
+  std::set<std::int64_t> open_ms{};    ///< times that the results of open upstream windows may have, as of settled_ms
 };
 
 /// How far the instance is when a survey ends.

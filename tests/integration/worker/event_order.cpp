@@ -1,6 +1,7 @@
 #define CAF_SUITE event_order
 #include "caf/test/unit_test.hpp"
 
+#include "actors/admin_client/actor_admin.hpp"
 #include "actors/application/actor_moves.hpp"
 #include "actors/application/actor_windows.hpp"
 #include "runtime/worker/placement/homes.hpp"
@@ -264,6 +265,53 @@ CAF_TEST(windows wait for a paused upstream actor and close within a second of e
   CAF_CHECK_EQUAL(cluster.instances("a").at(0).waits_for, "");
   cluster.put({130}, "dead");
   CAF_CHECK_EQUAL(cluster.counts_after(1s), "2 1 ");
+}
+
+CAF_TEST(idleness does not overtake an open window of an earlier stage) {
+  counter cluster{true};
+  cluster.define({.name = "first",
+                  .type = "aggregate",
+                  .inputs = {"dead"},
+                  .outputs = {"in"},
+                  .options = {{"window", "5s"}, {"idle", "0s"}}});
+  cluster.actor.options = {{"window", "10s"}, {"time", "start"}};
+  cluster.place();
+  cluster.put({1, 6, 11}, "dead");
+  CAF_CHECK_EQUAL(cluster.counts_after(25s), "");
+  CAF_REQUIRE(command::close_windows(cluster.admin, "first"));
+  CAF_CHECK_EQUAL(cluster.counts_after(20s), "2 1 ");
+}
+
+CAF_TEST(an earlier stage whose window spans its own outputs does not hold idleness) {
+  struct passing_on : per_minute {
+    void operator()(const message& input, context& in) const {
+      per_minute::operator()(input, in);
+      in.send("dead", {.key = input.key(), .value = input.value(), .timestamp = input.timestamp()});
+    }
+  };
+  shop cluster{{.handler = passing_on{}}};
+  cluster.place([](auto& actor) { actor.outputs = {"dead"}; });
+  cluster.define(
+      {.name = "b", .type = "aggregate", .inputs = {"dead"}, .outputs = {"out"}, .options = {{"window", "1s"}}});
+  producer writer{cluster.client()};
+  writer.send("in", {.key = "k", .value = "{}", .timestamp = noon_ms + 10'000});
+  cluster.advance(10s);
+  CAF_CHECK_EQUAL(cluster.contents("out").size(), 1U);
+}
+
+CAF_TEST(dropped late records are reported until a restart of the actor) {
+  counter cluster{false};
+  auto dropped = [&] {
+    cluster.advance(2s);
+    return cluster.instances("a").at(0).dropped_late_records;
+  };
+  cluster.place();
+  cluster.put({0, 70, 1});
+  CAF_CHECK_EQUAL(dropped(), 1U);
+  CAF_REQUIRE(command::close_windows(cluster.admin, "a"));
+  CAF_CHECK_EQUAL(dropped(), 1U);
+  CAF_REQUIRE(command::control_actor(cluster.admin, "a", command::actor_control::restart));
+  CAF_CHECK_EQUAL(dropped(), 0U);
 }
 
 CAF_TEST(a source that is gone holds windows for a minute) {

@@ -84,7 +84,7 @@ struct scenario {
       first.name = "first";
       first.inputs = {"a", "b"};
       first.outputs = {"middle"};
-      last.options = {{"time", "start"}, {"window", "1min"}, {"idle", "0s"}, {"sum", "count"}};
+      last.options = {{"time", "start"}, {"window", "1min"}, {"grace", "0s"}, {"sum", "count"}};
       return {first, last};
     default:
       last.inputs = {"a", "b"};
@@ -125,6 +125,8 @@ public:
         wait_up_to(random_.one_in(8) ? 600 : 20);
       if (is_live && random_.one_in(10))
         disturb();
+      if (is_live && drawn_.form == shape::rollup && written_ == 15) // the second stage becomes idle
+        wait_up_to(50'000);
     }
     if (!is_live) {
       start_actors();

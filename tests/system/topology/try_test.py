@@ -122,7 +122,7 @@ def a_node_shows_open_windows_and_closes_them_with_the_same_results():
         expect(lambda: shows("web3.log", "status"), False, "the removed link")
         site.run("actor", "close-windows", "traffic", "--until", "@2026-01-31T12:09:59Z")
         check_equal(opened(), last, "the windows that end later")
-        site.run("actor", "close-windows", "traffic", "hourly")
+        site.run("actor", "close-windows", "hourly", "traffic")
         check_equal(opened(), [], "the windows that are left")
         for topic in "lines", "hits", "bad", "minutes", "hours":
             check_equal(records(site.consume(topic, "--json").rows, topic), records(tried, topic), topic)
