@@ -1,7 +1,7 @@
 #include "actors/builtin/aggregate_actor.hpp"
 
 #include "runtime/worker/asks/state_read.hpp"
-#include "runtime/worker/state/sketch_store.hpp"
+#include "runtime/worker/state/binary_store.hpp"
 #include "runtime/worker/time/stored_time.hpp"
 #include "runtime/worker/time/window_table.hpp"
 
@@ -127,7 +127,7 @@ private:
     const auto group = record.input().key();
     auto& figures = in.store<std::string, std::string>(worker::default_store);
     auto* sketches =
-        options_->figures.has_sketches() ? &in.store<std::string, std::string>(worker::sketch_store) : nullptr;
+        options_->figures.has_sketches() ? &in.store<std::string, std::string>(worker::binary_store) : nullptr;
     const auto sketches_before = sketches ? sketches->get(group).value_or("") : "";
     const auto joined = options_->figures.add({figures.get(group).value_or(""), sketches_before}, record);
     const auto after = totals::state::split(joined);

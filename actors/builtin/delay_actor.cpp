@@ -6,6 +6,7 @@
 #include "runtime/record/builder.hpp"
 #include "runtime/schema/fault.hpp"
 #include "runtime/worker/asks/state_read.hpp"
+#include "runtime/worker/state/binary_store.hpp"
 
 namespace troupe::builtin {
 
@@ -16,7 +17,7 @@ constexpr std::int64_t year_2001_ms = 1'000'000'000'000;
 constexpr std::int64_t year_2286_ms = 10'000'000'000'000;
 
 /// Each waiting record is a stored timer, and two entries with its key. The default store, which `troupe actor get`
-/// prints, has the value. The store `waiting` has the rest as a record batch.
+/// prints, has the value. The binary store has the rest as a record batch.
 class delay_actor {
 public:
   static constexpr bool survives_bad_records = true;
@@ -40,27 +41,27 @@ public:
                    copy.headers)
               .has_value(),
           "it came in a batch");
-    waiting(in).put(key, batch.build().view());
+    envelopes(in).put(key, batch.build().view());
     values(in).put(key, input.value());
     in.schedule(key, wall_time{due_ms});
   }
 
   /// The record gets a new timestamp, so that the output's retention does not count its wait.
   void expired(const timer& due, context& in) const {
-    const auto stored = waiting(in).get(due.key());
+    const auto stored = envelopes(in).get(due.key());
     if (!stored) // the dead letter of its timer was replayed after a reset
       return;
     const auto one = record::record_cursor{std::string_view{*stored}.substr(record::position::records)}.next().value();
     const auto value = values(in).get(due.key()).value_or("");
     for (const auto& topic : in.outputs())
       in.send(topic, {one.key, one.value ? std::optional<std::string_view>{value} : std::nullopt, one.headers()});
-    waiting(in).erase(due.key());
+    envelopes(in).erase(due.key());
     values(in).erase(due.key());
   }
 
 private:
-  static key_value_store<std::string, std::string>& waiting(context& in) {
-    return in.store<std::string, std::string>("waiting");
+  static key_value_store<std::string, std::string>& envelopes(context& in) {
+    return in.store<std::string, std::string>(worker::binary_store);
   }
 
   static key_value_store<std::string, std::string>& values(context& in) {

@@ -4,8 +4,8 @@
 #include "runtime/worker/asks/state_read.hpp"
 #include "runtime/worker/calls/call_rows.hpp"
 #include "runtime/worker/placement/homes.hpp"
+#include "runtime/worker/state/binary_store.hpp"
 #include "runtime/worker/state/sized_text.hpp"
-#include "runtime/worker/state/sketch_store.hpp"
 #include "runtime/worker/state/state_version.hpp"
 #include "runtime/worker/time/stored_time.hpp"
 #include "runtime/worker/time/window_table.hpp"
@@ -60,7 +60,7 @@ private:
       table.remove_prefix(expiry_table_prefix.size());
     if (table == call_retry_table)
       return split_sized(key).text;
-    if (table == default_store || table == sketch_store)
+    if (table == default_store || table == binary_store)
       return key;
     if (table.starts_with(reserved_table_prefix))
       return std::nullopt;

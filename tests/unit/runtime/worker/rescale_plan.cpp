@@ -30,7 +30,8 @@ CAF_TEST(every row of a key moves with it) {
   const auto home = static_cast<std::size_t>(home_of(key, 5));
   CAF_REQUIRE(home != 0);
   changelog_rows owned;
-  for (const std::string table : {"state", "carts", "__troupe.expiry.carts", "__troupe.timer", "__troupe.event-timer"})
+  for (const std::string table :
+       {"state", "troupe.binary", "carts", "__troupe.expiry.carts", "__troupe.timer", "__troupe.event-timer"})
     owned[(table + "/").append(key)] = table;
   for (const std::string table :
        {"named-timer", "named-event-timer", "request", "call", "result", "window.w", "join.j"})

@@ -4,8 +4,8 @@
 
 namespace troupe::worker {
 
-/// Where the built-in aggregate keeps the binary part of its running totals, because `troupe actor get` prints the
+/// Where a built-in actor keeps the binary part of its state, because `troupe actor get` prints the
 /// default store. It has the same keys as that store, and a rescale moves both.
-constexpr std::string_view sketch_store = "troupe.sketches";
+constexpr std::string_view binary_store = "troupe.binary";
 
 } // namespace troupe::worker
