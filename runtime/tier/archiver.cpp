@@ -35,6 +35,7 @@ void archiver::advance(const metadata::shared_tier_state& committed, const archi
   goal_ = goal;
   goal_.is_eager |= state_->end < repaired_end_;
   sweeper_.set_removes_restored(goal.removes_restored);
+  sweeper_.set_may_remove(goal.may_remove);
   settle_proposal();
   schedule_.observe(log_.log_end(), state_->end, ports_.now_ms()); // records behind an open transaction wait too
   if (state_->is_tiered())
@@ -55,7 +56,7 @@ void archiver::advance(const metadata::shared_tier_state& committed, const archi
 }
 
 bool archiver::may_sweep() const {
-  return goal_.may_remove && goal_.is_leading && succession_.is_settled() && known_manifest() && is_restorable();
+  return goal_.owns_store && goal_.is_leading && succession_.is_settled() && known_manifest() && is_restorable();
 }
 
 std::int64_t archiver::due_ms() const {

@@ -23,6 +23,8 @@ objects::completion<T> presence_check::step(Next next) {
 }
 
 void presence_check::begin(const metadata::tier_state& state, offset from, offset end) {
+  if (problem().empty()) // an earlier failure has expired
+    pacer_.clear();
   shown_end_ = from;
   wanted_end_ = end;
   shown_until_ms_ = 0;

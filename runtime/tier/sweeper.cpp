@@ -28,8 +28,16 @@ struct sweeper::search {
   std::string head;
   std::vector<std::string> folders;
   manifest_ptr listed;
-  /// The hashes of the keys that the state leads to, sorted before the listing. A collision only spares an orphan.
-  std::vector<std::size_t> referenced;
+  struct reference {
+    std::size_t hash = 0;    ///< of the key; a collision only spares an orphan
+    bool is_missing = false; ///< it is needed, and the listings have yet to show it
+  };
+  /// What the state leads to, sorted before the listing.
+  std::vector<reference> referenced{};
+
+  void add(const std::string& key, offset end) {
+    referenced.push_back({hash_of_key(key), state.has_records() && end > state.start && key.starts_with(folders[0])});
+  }
 };
 
 template <class T, class Next>
@@ -55,6 +63,7 @@ void sweeper::search_soon() { search_at_ms_ = std::min(search_at_ms_, ports_.now
 
 void sweeper::start_over() {
   garbage_.clear();
+  missing_objects_ = 0;
   is_search_outdated_ = true;
   search_soon();
 }
@@ -66,9 +75,22 @@ void sweeper::set_removes_restored(bool removes) {
   std::erase_if(garbage_, [this](const garbage& one) { return !one.key.starts_with(folder_); });
 }
 
+void sweeper::set_may_remove(bool may_remove) {
+  may_remove_ = may_remove;
+  if (may_remove && std::exchange(has_spared_orphans_, false))
+    search_at_ms_ = 0;
+}
+
+std::string sweeper::problem() const {
+  if (missing_objects_ == 0 || !pacer_.problem().empty())
+    return pacer_.problem();
+  return "the store has lost " + std::to_string(missing_objects_) + " of the objects in " + folder_
+         + ": `troupe tier verify` names them; put them back, or run `troupe tier repair`";
+}
+
 // Removals are gathered for a while, since one request takes many keys.
 std::int64_t sweeper::removal_ms() const {
-  if (garbage_.empty())
+  if (garbage_.empty() || !may_remove_)
     return INT64_MAX;
   auto pause_ms = removal_pause_ms(ports_.options);
   if (failed_removals_ > 0) // a locked bucket refuses them for years
@@ -92,7 +114,7 @@ void sweeper::advance(const metadata::tier_state& state, const std::string& head
   auto now_ms = ports_.now_ms();
   if (now_ms < due_ms())
     return;
-  if (!garbage_.empty() && garbage_.front().due_ms <= now_ms) {
+  if (may_remove_ && !garbage_.empty() && garbage_.front().due_ms <= now_ms) {
     others_.refresh(pacer_.then<void>([this] { remove_due(); }));
     return;
   }
@@ -106,7 +128,8 @@ void sweeper::advance(const metadata::tier_state& state, const std::string& head
   is_search_outdated_ = false;
   if (now_ms >= search_at_ms_)
     search_at_ms_ = now_ms + ports_.options.sweep_interval_ms();
-  auto current = std::make_shared<search>(search{state, head, {folder_}, listed, {hash_of_key(state.manifest)}});
+  auto current = std::make_shared<search>(search{state, head, {folder_}, listed});
+  current->add(state.manifest, state.end);
   for (const auto& folder : listed->folders)
     if (folder != folder_ && may_remove_from(folder))
       current->folders.push_back(folder);
@@ -117,17 +140,17 @@ void sweeper::advance(const metadata::tier_state& state, const std::string& head
 void sweeper::load_references(const std::shared_ptr<search>& current, std::size_t index) {
   const auto& listed = *current->listed;
   for (; index < listed.parts.size(); ++index) {
-    current->referenced.push_back(hash_of_key(listed.key_of(listed.parts[index])));
+    current->add(listed.key_of(listed.parts[index]), listed.parts[index].end);
     if (!listed.parts[index].is_page)
       continue;
     auto take = search_step<part_list>([this, current, index](const part_list& page) {
       for (const auto& one : page)
-        current->referenced.push_back(hash_of_key(current->listed->key_of(one)));
+        current->add(current->listed->key_of(one), one.end);
       load_references(current, index + 1);
     });
     return load_page(ports_.store, listed, listed.parts[index], std::move(take));
   }
-  std::ranges::sort(current->referenced);
+  std::ranges::sort(current->referenced, {}, &search::reference::hash);
   list_folder(current, 0);
 }
 
@@ -154,17 +177,28 @@ void sweeper::remove_due() {
 
 void sweeper::list_folder(const std::shared_ptr<search>& current, std::size_t index) {
   if (index == current->folders.size()) {
+    if (!is_search_outdated_)
+      missing_objects_ = std::ranges::count(current->referenced, true, &search::reference::is_missing);
+    if (missing_objects_ > 0) {
+      ports_.board.damaged_reads.add();
+      search_soon();
+    }
     owes_search_ = false;
     search_permit_.reset();
     pacer_.clear();
     return;
   }
   auto is_unreferenced = [current](const std::string& key) {
-    return !std::ranges::binary_search(current->referenced, hash_of_key(key));
+    auto matches = std::ranges::equal_range(current->referenced, hash_of_key(key), {}, &search::reference::hash);
+    for (auto& one : matches)
+      one.is_missing = false;
+    return matches.empty();
   };
   auto take = search_step<listing>([this, current, index](const listing& found) {
     for (const auto& one : found)
-      if (!is_search_outdated_ && is_orphan(*current, current->folders[index], one.key))
+      if (!may_remove_)
+        has_spared_orphans_ = true;
+      else if (!is_search_outdated_ && is_orphan(*current, current->folders[index], one.key))
         discard(one.key);
       else
         note_uncommitted(current->state, one.key);

@@ -1,4 +1,5 @@
-// Removes the objects that a partition's own history has abandoned, unless another head needs them.
+// Removes the objects that a partition's own history has abandoned, unless another head needs them. Its
+// listings also show which objects the store has lost.
 //
 // Whether an object can still be committed follows from its key and from one committed state. So even a leader that has
 // been deposed and does not know it removes nothing that its successor needs.
@@ -26,12 +27,15 @@ public:
   /// Whether the objects of a restored partition's sources are removed too.
   void set_removes_restored(bool removes);
 
+  /// While it may not, its searches only look for lost objects.
+  void set_may_remove(bool may_remove);
+
   /// Only with a state that has a `head`, so that a restore never follows one to a removed object.
   void advance(const metadata::tier_state& state, const std::string& head, const manifest_ptr& listed);
   std::int64_t due_ms() const;
   /// Objects of older leader epochs become orphans once a commit reaches this sequence without them. 0: there are none.
   std::uint64_t awaited_sequence() const { return awaited_sequence_; }
-  const std::string& problem() const { return pacer_.problem(); }
+  std::string problem() const;
 
 private:
   struct search;
@@ -62,6 +66,9 @@ private:
   std::shared_ptr<const void> search_permit_;
   std::int64_t permit_retry_ms_ = 0;
   int failed_removals_ = 0;
+  bool may_remove_ = false;
+  bool has_spared_orphans_ = false;
+  std::ptrdiff_t missing_objects_ = 0; ///< at the last search
   bool is_search_outdated_ = false;
   std::uint64_t awaited_sequence_ = 0;
   std::deque<garbage> garbage_;

@@ -53,8 +53,11 @@ public:
   }
 
   void note_failure(const error& why) {
-    problem_ = why.detail.empty() ? why.message() : why.detail;
+    constexpr int quiet_retries = 4;
     retry_at_ms_ = ports_.now_ms() + retry_pause_ms(++failures_);
+    if (why == errc::offset_not_available && failures_ <= quiet_retries) // compaction or retention took a segment
+      return;
+    problem_ = why.detail.empty() ? why.message() : why.detail;
     ports_.board.write_failures.add();
   }
 

@@ -140,7 +140,7 @@ void leader_uploads::on_read(fetch_reply& reply) {
     return;
   auto done = std::exchange(reading_, nullptr);
   if (reply.code != errc::none || reply.batches.empty())
-    done(fail(errc::io_error, "cannot read the local log: " + reply.message));
+    done(fail(reply.code == errc::none ? errc::io_error : reply.code, "cannot read the local log: " + reply.message));
   else
     done(std::move(reply.batches));
   advance();

@@ -62,4 +62,24 @@ CAF_TEST(the records before a missing object are shown and none during an outage
   CAF_CHECK(shown() == no_offset);
 }
 
+CAF_TEST(a new check does not report an outage that has ended) {
+  bucket.faults.is_down = true;
+  shown();
+  CAF_REQUIRE(!presence.problem().empty());
+  bucket.faults.is_down = false;
+  pass(20'000);
+  presence.begin(state(), offset{5}, offset{190});
+  CAF_CHECK_EQUAL(presence.problem(), "");
+}
+
+CAF_TEST(a segment that was replaced during a read is a problem only if that goes on) {
+  step_pacer pacer{ports};
+  const error replaced{errc::offset_not_available, "no such file"};
+  pacer.note_failure(replaced);
+  CAF_CHECK(pacer.problem().empty() && !pacer.may_begin());
+  for (int i = 0; i < 4; ++i)
+    pacer.note_failure(replaced);
+  CAF_CHECK_EQUAL(pacer.problem(), "no such file");
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()

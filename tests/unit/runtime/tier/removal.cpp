@@ -346,4 +346,20 @@ CAF_TEST(a search for orphans waits for a permit and returns it even if it fails
   CAF_CHECK(keys() == reachable() && board.take_search_permit(4));
 }
 
+CAF_TEST(any lost object is reported until it is back even while nothing may be removed) {
+  write(600);
+  settle();
+  for (const auto* suffix : {".data", ".page", ".list"})
+    for (const auto& key : keys(suffix)) {
+      goal.may_remove = !goal.may_remove;
+      const auto content = bucket.objects().at(key);
+      bucket.drop(key);
+      settle();
+      CAF_CHECK(current().report().problem.find(folder()) != std::string::npos);
+      bucket.store(key, content);
+      pass(10'000);
+      CAF_CHECK_EQUAL(current().report().problem, "");
+    }
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
