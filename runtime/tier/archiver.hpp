@@ -71,6 +71,8 @@ public:
 
   /// The committed one; null until it is loaded.
   manifest_ptr known_manifest() const { return manifest_key_ == state_->manifest ? manifest_ : nullptr; }
+  /// The records below it can be found without the metadata.
+  offset head_end() const { return head_.is_tiered() ? head_.end : offset{0}; }
   /// The store lacks it. For a backup, known_manifest() is an empty one then.
   bool is_manifest_lost() const { return is_manifest_lost_; }
   /// Until then, compaction should leave the records alone that the backup lacks, or they must wait for a long rewrite.

@@ -77,6 +77,7 @@ void follower_role::on_answer(const replica_answered& message) {
     return;
   }
   if (answer.code == replication::replica_code::none || answer.code == replication::replica_code::marks) {
+    keep_if_only_trimmed(answer.log_start);
     leader_high_watermark_ = answer.high_watermark;
     context_.counters->leader_high_watermark.set(answer.high_watermark.value());
   }
@@ -122,6 +123,7 @@ void follower_role::on_origin(const replica_answered& message) {
     carry_out(core_.unreadable(message.answer, context_.now_ms()));
     return;
   }
+  keep_if_only_trimmed(message.answer.log_start);
   origin_ = std::move(*origin);
   carry_out(core_.answered(message.answer, {}, {}, context_.now_ms()));
   origin_.reset();
@@ -277,6 +279,18 @@ void follower_role::keep_if_committed(offset from, bool loses_committed) {
   if (loses_committed || (last_epoch < state.unclean_epoch && state.unclean_epoch <= new_epoch)
       || metadata::skipped_epochs(last_epoch, new_epoch) > 0)
     truncation_.set_aside_from(from, "the leader lacks them after a recovery or an unclean election");
+}
+
+// A recovery can lose the metadata that say that the leader's oldest records are in the object store. Its log start
+// then looks like a deletion, and this replica may have the last copy on a disk.
+void follower_role::keep_if_only_trimmed(offset leader_start) {
+  if (std::exchange(has_seen_leader_start_, true)
+      || metadata::skipped_epochs(log().last_record_epoch(), context_.role.state.leader_epoch) == 0)
+    return;
+  const auto stored = replica_.whole() ? replica_.whole()->remote() : std::nullopt;
+  const auto end = std::min(leader_start, log().log_end());
+  if (end > std::max(log().log_start(), stored ? stored->end : replica_.log_start()))
+    truncation_.set_aside_below(end, "the leader's log starts later after a recovery");
 }
 
 void follower_role::restart_copy(std::string_view why) {

@@ -46,6 +46,7 @@ private:
   void forget_unless_remembered(producer_id producer);
   bool reaches_compacted(offset at, bool loses_committed) const;
   void keep_if_committed(offset from, bool loses_committed);
+  void keep_if_only_trimmed(offset leader_start);
   void restart_copy(std::string_view why);
   void begin_cut(offset at, bool anew);
   const storage::partition_log& log() const { return replica_.log(); }
@@ -62,6 +63,7 @@ private:
   offset leader_high_watermark_;              ///< in the last response
   std::int64_t fetched_ms_ = 0;               ///< when the last fetch was sent
   std::optional<std::int64_t> caught_up_ms_;  ///< the log has all that was committed before this time
+  bool has_seen_leader_start_ = false;
   deadline_timer timer_{context_.self, [this] { on_alarm(); }, [this] { return context_.now_ms(); }};
 };
 

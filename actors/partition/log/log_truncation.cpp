@@ -81,23 +81,28 @@ log_truncation::progress log_truncation::advance() {
 
 bool log_truncation::begin_setting_aside() {
   const auto [wanted, why] = std::exchange(aside_, {});
-  storage::aside_request::log kept{context_.name, std::max(wanted, log().log_start())};
-  if (!why || kept.from >= log().log_end())
+  const auto from = std::max(wanted, log().log_start());
+  if (!why || from >= log().log_end())
     return false;
-  auto& names = kept.segments.emplace();
-  for (const auto& segment : log().segments())
-    if (segment.end > kept.from)
-      names.push_back(segment.name());
-  if (auto tail = log().read(std::max(kept.from, log().flushed_end()), log().log_end(), SIZE_MAX, true))
-    kept.tail = std::move(tail->batches);
-  auto reason =
-      fmt::format("{}, offsets {} to {}: {}", context_.label(), kept.from.value(), log().log_end().value() - 1, why);
   cutting_->where = cutting::step::setting_aside;
   cutting_->journal_end = no_offset;
+  order_aside(from, log().log_end(), why, context_.self);
+  return true;
+}
+
+void log_truncation::order_aside(offset from, offset end, const char* why, partition_internal reply_to) {
+  storage::aside_request::log kept{context_.name, from};
+  auto& names = kept.segments.emplace();
+  for (const auto& segment : log().segments())
+    if (segment.end > from && segment.base < end)
+      names.push_back(segment.name());
+  if (end > log().flushed_end())
+    if (auto tail = log().read(std::max(from, log().flushed_end()), log().log_end(), SIZE_MAX, true))
+      kept.tail = std::move(tail->batches);
+  auto reason = fmt::format("{}, offsets {} to {}: {}", context_.label(), from.value(), end.value() - 1, why);
   context_.self->send(
       context_.environment.flusher,
-      cut_order{{}, context_.self, storage::aside_request{context_.latest_wall(), reason, {std::move(kept)}}});
-  return true;
+      cut_order{{}, std::move(reply_to), storage::aside_request{context_.latest_wall(), reason, {std::move(kept)}}});
 }
 
 log_truncation::progress log_truncation::on_flushed(const flush_done& message) {

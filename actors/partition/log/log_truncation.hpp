@@ -27,6 +27,8 @@ public:
   void begin_with(offset at, storage::log_origin origin);
   /// The next truncation first keeps a copy of the records from there on. `why` is a literal.
   void set_aside_from(offset from, const char* why) { aside_ = {from, why}; }
+  /// Keeps a copy of the records below `end`, ahead of any later order to the flusher. Needs no truncation.
+  void set_aside_below(offset end, const char* why) { order_aside(log().log_start(), end, why, {}); }
   /// Begins to remove all records if this node is no longer a replica, the partition has a leader, and no flush is in
   /// flight.
   void empty_former_replica();
@@ -56,6 +58,7 @@ private:
   void start(cutting cut);
   progress advance();
   bool begin_setting_aside();
+  void order_aside(offset from, offset end, const char* why, partition_internal reply_to);
   progress finish();
   progress fail(const error& why) const;
   bool is_clean() const;

@@ -38,6 +38,7 @@ leader_uploads::~leader_uploads() {
   ports_.board.erase(context_.name);
   whole_.set_manifest(nullptr);
   whole_.doubt_store(false);
+  whole_.set_head_end(offset{INT64_MAX});
 }
 
 tier::archiver_goal leader_uploads::goal() const {
@@ -75,7 +76,8 @@ void leader_uploads::advance() {
     publish_report();
   const std::array verdicts{archiver_.may_lead(), archiver_.has_tried_manifest(), archiver_.refuses_writes(),
                             archiver_.known_manifest() != nullptr};
-  if (std::exchange(verdicts_, verdicts) != verdicts && !is_leading_)
+  const auto may_evict_more = whole_.set_head_end(archiver_.head_end()) && archiver_.head_end() > offset{0};
+  if ((std::exchange(verdicts_, verdicts) != verdicts && !is_leading_) || may_evict_more)
     context_.self->send(context_.self, housekeep{});
 }
 

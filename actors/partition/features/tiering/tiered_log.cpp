@@ -133,7 +133,7 @@ offset tiered_log::removable_end() const {
   const auto& history = context_.tier().history;
   is_uploaded = is_uploaded && service->resources->owns_store && history.is_checked()
                 && history.writer() == service->resources->writer.load();
-  return std::min(high_watermark, is_uploaded ? context_.tier().end : start());
+  return std::min(high_watermark, is_uploaded ? std::max(start(), std::min(context_.tier().end, head_end_)) : start());
 }
 
 std::string_view tiered_log::deletion_cause() const {
@@ -207,7 +207,7 @@ void tiered_log::trim_local(bool leads) {
   if (start() > local().log_start() && replica_.delete_before(std::min(start(), replica_.high_watermark()))
       && !replica_.has_flush_failed())
     replica_.delete_if_due();
-  if (context_.tier().is_tiered() && std::exchange(tiered_end_, context_.tier().end) < context_.tier().end)
+  if (auto end = std::min(context_.tier().end, head_end_); context_.tier().is_tiered() && std::exchange(tiered_end_, end) < end)
     replica_.check_retention(leads);
   replica_.publish_metrics();
 }

@@ -36,6 +36,8 @@ public:
   void set_manifest(tier::manifest_ptr committed) { manifest_ = std::move(committed); }
   /// While the store lacks what it should have, the local records stay.
   void doubt_store(bool doubts) { doubts_store_ = doubts; }
+  /// A leader evicts only what a head leads to, because a recovery can lose a commit. True if that has changed.
+  bool set_head_end(offset end) { return std::exchange(head_end_, end) != end; }
   /// Until then, the leader compacts only what its backup has.
   void delay_compaction(std::int64_t until_ms) { compact_all_at_ms_ = until_ms; }
   /// Removes what the metadata say is deleted, and uploaded segments while the disk is filling.
@@ -59,6 +61,7 @@ private:
   tier::manifest_ptr manifest_;
   mutable std::shared_ptr<eviction> eviction_; ///< null before the first one
   bool doubts_store_ = false;
+  offset head_end_{INT64_MAX};
   offset tiered_end_;            ///< at the last trim_local()
   std::int64_t evict_at_ms_ = 0; ///< the disk is measured again before more segments go
   std::int64_t compact_all_at_ms_ = 0;
