@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/routing.hpp"
 #include "runtime/client/broker_errors.hpp"
+#include "runtime/metadata/deleted_names.hpp"
 #include "runtime/wire/scram_credentials.hpp"
 
 namespace troupe::command {
@@ -47,6 +48,9 @@ result<tier_overview> describe_tiers(admin_client& admin, std::optional<std::vec
         all.stores[broker] = *response->object_store;
       all.writer = metadata::writer_token{static_cast<std::uint32_t>(response->writer)};
       all.generation = std::max(all.generation, static_cast<std::uint64_t>(response->generation));
+      all.is_claim_missing |= response->is_claim_missing;
+      all.retention_ms = std::min(all.retention_ms, static_cast<std::uint64_t>(response->retention_ms));
+      all.retention_bytes = std::min(all.retention_bytes, static_cast<std::uint64_t>(response->retention_bytes));
       all.is_starting |= response->is_starting;
       auto is_repeated = std::exchange(all.is_detached, all.is_detached || response->is_detached);
       all.warnings.insert(response->warnings.begin(), response->warnings.end());
@@ -79,6 +83,16 @@ result<void> restore_topic(admin_client& admin, wire::restore_topic_request requ
       .to_controller<wire::restore_topic_response>(request, take)
       .map_error(explain_missing_api)
       .and_then([&] { return verdict; });
+}
+
+result<std::set<std::string>> names_deleted(admin_client& admin, const std::string& kind) {
+  auto entries = admin.describe_configs({admin_client::resource_type{metadata::deletions_resource}, kind});
+  if (!entries && entries.error() != errc::invalid_request && entries.error() != errc::permission_denied)
+    return fail(std::move(entries));
+  std::set<std::string> names;
+  for (const auto& one : entries.value_or(std::vector<admin_client::config_entry>{}))
+    names.insert(one.name);
+  return names;
 }
 
 result<void> set_verifiers(admin_client& admin, const std::string& user,

@@ -24,6 +24,10 @@ struct tier_overview {
   std::uint64_t generation = 0;
   bool is_starting = false; ///< on any broker
   bool is_detached = false; ///< likewise
+  bool is_claim_missing = false; ///< likewise
+  /// The lowest of the brokers' defaults; UINT64_MAX: no limit.
+  std::uint64_t retention_ms = UINT64_MAX;
+  std::uint64_t retention_bytes = UINT64_MAX;
 };
 
 /// Merges the reports of all live brokers. Without `topics`, has all that use the store.
@@ -34,6 +38,10 @@ bool is_unavailable(const error& why);
 
 /// errc::topic_already_exists may also follow a lost response.
 result<void> restore_topic(admin_client& admin, wire::restore_topic_request request);
+
+/// The names of that kind that the cluster remembers as deleted. Empty if the broker is of an older release, or the
+/// client lacks DescribeConfigs on the cluster.
+result<std::set<std::string>> names_deleted(admin_client& admin, const std::string& kind);
 
 /// Sets all of a user's SCRAM credentials at once, without the password.
 result<void> set_verifiers(admin_client& admin, const std::string& user,

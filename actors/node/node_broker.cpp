@@ -241,8 +241,10 @@ kafka::session_environment session_environment_of(const node_parts& parts, const
   environment.controller = cluster.controller;
   environment.security = parts.ports.security;
   environment.health = parts.watch.health;
-  if (parts.ports.tier)
+  if (parts.ports.tier) {
     environment.tiers = parts.ports.tier->board;
+    environment.store = parts.ports.tier->store;
+  }
   environment.links = parts.watch.links;
   environment.budget = shared.budget;
   environment.workers = shared.workers;

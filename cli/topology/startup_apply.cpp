@@ -3,7 +3,7 @@
 #include "actors/operations/moment.hpp"
 #include "cli/common/session.hpp"
 #include "cli/topology/file_arguments.hpp"
-#include "runtime/metadata/deleted_names.hpp"
+#include "actors/admin_client/tier_admin.hpp"
 
 #include <thread>
 
@@ -23,17 +23,6 @@ bool is_final_refusal(errc code) {
   return code == invalid_topic || code == invalid_partitions || code == invalid_config || code == invalid_request
          || code == invalid_argument || code == policy_violation || code == unsupported_version
          || code == topic_authorization_failed || code == permission_denied || code == malformed;
-}
-
-/// Empty if the broker is of an older release, or the client lacks DescribeConfigs on the cluster.
-result<std::set<std::string>> names_deleted(admin_client& admin, const std::string& kind) {
-  auto entries = admin.describe_configs({admin_client::resource_type{metadata::deletions_resource}, kind});
-  if (!entries && !is_final_refusal(entries.error().code))
-    return fail(std::move(entries));
-  std::set<std::string> names;
-  for (const auto& one : entries.value_or(std::vector<admin_client::config_entry>{}))
-    names.insert(one.name);
-  return names;
 }
 
 } // namespace

@@ -513,6 +513,14 @@ struct attach_store {
   std::uint64_t highest_generation = 0; ///< in the store, when the operator decided
 };
 
+/// An attachment that also records whose histories the operator has given up. Since metadata.version 13.
+struct abandon_histories {
+  static constexpr const char* kind = "writer"; ///< in metadata_image::deleted_names()
+
+  attach_store attach;
+  std::vector<writer_token> writers = {};
+};
+
 /// Creates a topic whose partitions have records in the object store. Answered with a create_topics_reply. Since
 /// metadata.version 9.
 struct restore_topic {
@@ -535,7 +543,7 @@ struct command
           alter_reassignments, describe_quorum, change_quorum, report_room, update_features, alter_security,
           report_sickness, report_replicas, report_connections, move_replicas, alter_placement, report_load,
           describe_moves, register_unsynced_broker, commit_tiers, restore_topic, alter_link, sync_link, commit_mirrors,
-          report_logs, report_directory_load, report_sick_directories, report_cordon, report_store, attach_store>> {
+          report_logs, report_directory_load, report_sick_directories, report_cordon, report_store, attach_store, abandon_histories>> {
   using compiled_variant::compiled_variant;
 };
 struct reply

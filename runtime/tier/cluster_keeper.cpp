@@ -76,6 +76,7 @@ void cluster_keeper::advance(bool is_current) {
     all.everything = true;
     update(image_, all);
   }
+  ports_.board.is_claim_missing = strangers_.empty() && was_claim_missing_;
   if (pacer_.may_begin()) {
     if (marker_ != marker_of(*own))
       write_marker(marker_of(*own));

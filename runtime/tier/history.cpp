@@ -31,6 +31,14 @@ bool is_own(const metadata::tier_state& state, const object_id& object) {
          && (writer == no_writer || writer == merged_writers || writer == writer_of(object));
 }
 
+bool is_unknown(const std::string& folder, const metadata::tier_state& state, metadata::writer_token writer,
+                const std::string& key) {
+  if (auto head = head_name_of(folder, key))
+    return !is_own(state, *head) && head->writer != writer;
+  auto id = id_of(folder, key);
+  return id && !is_own(state, *id) && writer != no_writer && writer_of(*id) != writer;
+}
+
 bool has_same_content(metadata::tier_state one, const metadata::tier_state& other) {
   one.sequence = other.sequence;
   one.history = other.history;

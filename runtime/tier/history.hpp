@@ -19,6 +19,10 @@ bool is_own(const metadata::tier_state& state, const head_name& head);
 /// Whether the object was written for `state` or for one of its predecessors.
 bool is_own(const metadata::tier_state& state, const object_id& object);
 
+/// Whether neither the history of `state` nor the cluster's current `writer` has written that object in `folder`.
+bool is_unknown(const std::string& folder, const metadata::tier_state& state, metadata::writer_token writer,
+                const std::string& key);
+
 /// Whether `head` is a later commit on top of the last one of `state` that was compared with the store.
 bool descends_from(const metadata::tier_state& head, const metadata::tier_state& state);
 

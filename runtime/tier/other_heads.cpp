@@ -44,11 +44,12 @@ void other_heads::load_from(std::vector<std::string> keys, objects::completion<v
 
 bool other_heads::need(const std::string& key) const { return needed_.contains(key); }
 
-bool other_heads::has_undecided(metadata::writer_token writer) const {
-  return std::ranges::any_of(heads_, [&](const auto& one) {
-    return is_undecided(*state_, *head_name_of(folder_, one.first), writer)
-           && !has_same_content(one.second.state, *state_);
-  });
+std::set<metadata::writer_token> other_heads::undecided_writers(metadata::writer_token writer) const {
+  std::set<metadata::writer_token> all;
+  for (const auto& [key, head] : heads_)
+    if (auto name = *head_name_of(folder_, key); is_undecided(*state_, name, writer) && !has_same_content(head.state, *state_))
+      all.insert(name.writer);
+  return all;
 }
 
 bool other_heads::share_first_commit() const {

@@ -18,8 +18,9 @@ public:
   std::size_t size() const { return heads_.size(); }
   /// Whether one of them leads to that object.
   bool need(const std::string& key) const;
-  /// Whether one of them differs from the state, and no operator has chosen between the two.
-  bool has_undecided(metadata::writer_token writer) const;
+  /// Of those that differ from the state, while no operator has chosen between the two.
+  std::set<metadata::writer_token> undecided_writers(metadata::writer_token writer) const;
+  bool has_undecided(metadata::writer_token writer) const { return !undecided_writers(writer).empty(); }
   /// Whether one of them follows from the first commit of the state.
   bool share_first_commit() const;
   std::uint64_t highest_sequence() const;

@@ -51,6 +51,12 @@ bool succession::may_lead() const {
   return cluster_.writer == no_writer || state_->kind == metadata::tier_kind::none || is_claimed();
 }
 
+bool succession::may_skip_heads() const {
+  auto is_abandoned = [this](auto writer) { return ports_.board.is_abandoned(writer.value()); };
+  return is_new() && !cluster_.was_never_attached
+         && std::ranges::all_of(others_.undecided_writers(cluster_.writer), is_abandoned);
+}
+
 bool succession::is_undecided() const {
   return has_listed_ && is_claimed() && others_.has_undecided(cluster_.writer)
          && (!may_skip_heads() || cluster_.is_detached);

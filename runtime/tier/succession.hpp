@@ -53,8 +53,8 @@ private:
   bool is_new() const {
     return !state_->history.is_checked() && state_->history.checked_sequence == 0 && !others_.share_first_commit();
   }
-  /// The heads in its folder may be of a history that `tier attach` has given up.
-  bool may_skip_heads() const { return is_new() && !cluster_.was_never_attached; }
+  /// All heads in its folder are of histories that `tier attach` has given up.
+  bool may_skip_heads() const;
   leader_epoch first_unchecked_epoch() const;
 
   const tier_ports& ports_;

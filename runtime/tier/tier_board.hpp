@@ -4,6 +4,8 @@
 #include "runtime/base/types.hpp"
 #include "runtime/metrics/registry.hpp"
 
+#include <algorithm>
+#include <atomic>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -48,6 +50,7 @@ public:
   metrics::gauge upload_interval_ms;
   metrics::gauge is_detached;
   metrics::gauge snapshot_at_ms; ///< of the last copy of the metadata that this node wrote
+  std::atomic<bool> is_claim_missing{false};
 
   /// The last failure of a read, and the current problem of the cluster-wide work; empty: none.
   struct problems {
@@ -93,6 +96,17 @@ public:
     return problems_;
   }
 
+  /// The tokens that the metadata have, in decimal. Null if no attachment has recorded any.
+  void set_abandoned_writers(std::shared_ptr<const std::vector<std::string>> tokens) {
+    const std::lock_guard lock{mutex_};
+    abandoned_writers_ = std::move(tokens);
+  }
+  /// For a cluster that has been attached. Releases before 0.7.0 recorded nothing, so any writer counts then.
+  bool is_abandoned(std::uint32_t writer) const {
+    const std::lock_guard lock{mutex_};
+    return !abandoned_writers_ || std::ranges::count(*abandoned_writers_, std::to_string(writer)) > 0;
+  }
+
   /// A search for orphans runs while it holds a permit. Returns null if `permits_max` are held.
   std::shared_ptr<const void> take_search_permit(long permits_max) {
     const std::lock_guard lock{mutex_};
@@ -105,6 +119,7 @@ private:
   std::map<topic_partition, std::pair<leader_epoch, std::uint64_t>> undecided_;
   problems problems_;
   std::string warning_;
+  std::shared_ptr<const std::vector<std::string>> abandoned_writers_;
   std::shared_ptr<const void> search_permit_ = std::make_shared<char>();
 };
 

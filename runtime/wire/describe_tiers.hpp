@@ -65,6 +65,10 @@ struct describe_tiers_response {
   std::int64_t generation = 0;
   bool is_starting = false; ///< the cluster has yet to find out whether it owns the store
   bool is_detached = false;
+  bool is_claim_missing = false;
+  /// Of a topic that sets none; 0 before 0.7.0.
+  std::int64_t retention_ms = 0;
+  std::int64_t retention_bytes = 0;
 
   bool operator==(const describe_tiers_response&) const = default;
 };
@@ -82,6 +86,9 @@ void describe(F& f, describe_tiers_response& m) {
   f("generation", m.generation, since(0).tagged(2));
   f("is_starting", m.is_starting, since(0).tagged(3));
   f("is_detached", m.is_detached, since(0).tagged(4));
+  f("is_claim_missing", m.is_claim_missing, since(0).tagged(5));
+  f("retention_ms", m.retention_ms, since(0).tagged(6));
+  f("retention_bytes", m.retention_bytes, since(0).tagged(7));
 }
 
 template <class F>

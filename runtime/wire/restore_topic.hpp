@@ -1,6 +1,6 @@
 // RestoreTopic (key 16001), version 0, which only Troupe has: creates a topic whose partitions continue from manifests
 // in the cluster's object store, or gives partitions of an existing topic a repaired manifest, or attaches the
-// cluster to the store.
+// cluster to the store, or changes objects there for a command.
 #pragma once
 
 #include "runtime/wire/message.hpp"
@@ -71,6 +71,11 @@ struct restore_topic_request {
   /// With a repair: that chooses between two histories. Without: the cluster becomes the owner above that generation.
   bool attaches = false;
   std::int64_t highest_generation = 0;
+  std::vector<std::int64_t> abandoned_writers{}; ///< whose histories that attachment gives up
+  /// If there are any, only these objects change. Without a content or a source, they are removed.
+  std::vector<std::string> object_keys{};
+  bytes object_content{};      ///< of the only key
+  std::string object_source{}; ///< the object that is copied to the only key
 
   bool operator==(const restore_topic_request&) const = default;
 };
@@ -88,6 +93,10 @@ void describe(F& f, restore_topic_request& m) {
   f("repairs", m.repairs, since(0).tagged(0));
   f("attaches", m.attaches, since(0).tagged(1));
   f("highest_generation", m.highest_generation, since(0).tagged(2));
+  f("abandoned_writers", m.abandoned_writers, since(0).tagged(3));
+  f("object_keys", m.object_keys, since(0).tagged(4));
+  f("object_content", m.object_content, since(0).tagged(5));
+  f("object_source", m.object_source, since(0).tagged(6));
 }
 
 template <class F>
@@ -111,6 +120,7 @@ void describe(F& f, restore_topic_request::partition& m) {
 }
 
 /// Errors: those of CreateTopics; CLUSTER_AUTHORIZATION_FAILED; INVALID_CONFIG without an object store.
+/// For objects: NOT_LEADER_OR_FOLLOWER; INVALID_UPDATE_VERSION if the plan is outdated; KAFKA_STORAGE_ERROR.
 struct restore_topic_response {
   static constexpr auto api = api_key::restore_topic;
   static constexpr std::string_view label = "restore_topic_response";
@@ -119,6 +129,7 @@ struct restore_topic_response {
   std::int16_t error_code = 0;
   std::optional<std::string> error_message{};
   troupe::topic_id topic_id{};
+  std::int32_t leader_id = -1; ///< the broker that may change the objects; -1 before 0.7.0
 
   bool operator==(const restore_topic_response&) const = default;
 };
@@ -129,6 +140,7 @@ void describe(F& f, restore_topic_response& m) {
   f("error_code", m.error_code);
   f("error_message", m.error_message);
   f("topic_id", m.topic_id);
+  f("leader_id", m.leader_id, since(0).tagged(0));
 }
 
 } // namespace troupe::wire

@@ -5,6 +5,8 @@
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/tier/failed_read.hpp"
 #include "runtime/tier/manifest.hpp"
+#include "runtime/object_store/object_store.hpp"
+#include "runtime/tier/object_requests.hpp"
 #include "runtime/tier/tier_board.hpp"
 #include "runtime/tier/wire_state.hpp"
 #include "runtime/wire/describe_tiers.hpp"
@@ -110,7 +112,13 @@ result<metadata::command> attach_command(const metadata::metadata_image& image,
                                          const wire::restore_topic_request& request) {
   if (image.level() < metadata::metadata_level::release_0_5 || request.validate_only)
     return fail(errc::invalid_request, "attaching needs metadata.version 11, and cannot only be validated");
-  return metadata::attach_store{static_cast<std::uint64_t>(request.highest_generation)};
+  const metadata::attach_store attach{static_cast<std::uint64_t>(request.highest_generation)};
+  if (image.level() < metadata::metadata_level::release_0_7)
+    return attach;
+  metadata::abandon_histories abandon{attach};
+  for (auto token : request.abandoned_writers)
+    abandon.writers.emplace_back(static_cast<std::uint32_t>(token));
+  return abandon;
 }
 
 class repair_operation final : public controller_operation<wire::restore_topic_response> {
@@ -132,6 +140,78 @@ result<operation_ptr> handle_repair(const operation_context& context, const wire
   work->start(context, std::move(*what), request.timeout_ms);
   return work;
 }
+
+/// Writes, copies or removes objects. The store completes each call in bounded time.
+class object_operation final : public operation {
+public:
+  object_operation(const operation_context& context, wire::restore_topic_request request)
+      : request_(std::move(request)), is_reading_(!request_.object_source.empty()) {
+    take_step(context);
+  }
+
+  bool done() const override { return response_.has_value(); }
+  void write(const wire::request_header& header, std::vector<char>& out) override {
+    write_response(header, *response_, out);
+  }
+  void on_reply(const operation_context& context, any_reply reply) override {
+    reply.pass_to<fetch_reply>(*this, context);
+  }
+
+  void on(const operation_context& context, fetch_reply& reply) {
+    if (reply.code != errc::none)
+      return finish(reply.code == errc::not_found ? code::invalid_update_version : code::kafka_storage_error,
+                    reply.message);
+    if (!std::exchange(is_reading_, false))
+      return finish(code::none, std::nullopt);
+    request_.object_content = std::move(reply.batches.front());
+    take_step(context);
+  }
+
+private:
+  using code = wire::error_code;
+
+  void finish(code why, std::optional<std::string> message) {
+    response_ = {0, wire::number(why), std::move(message), {}, leader_.value()};
+  }
+
+  void take_step(const operation_context& context) {
+    const auto& image = *context.view.image;
+    const auto& keys = request_.object_keys;
+    const auto& source = request_.object_source;
+    const auto removes = source.empty() && request_.object_content.empty();
+    const auto self = leader_ = context.environment.options->self;
+    const auto store = context.environment.store.lock();
+    if (!store || (!removes && keys.size() > 1) || (!source.empty() && !source.ends_with(tier::data_suffix)))
+      return finish(code::invalid_request, "a request writes one object, copies one data object, or removes objects");
+    for (const auto& key : keys) {
+      if (leader_ = tier::writer_of_key(image, key, self); leader_ != self)
+        return finish(code::not_leader_or_follower, "another broker leads the partition of " + key);
+      if (!(removes ? tier::may_remove_key(image, key)
+                    : tier::may_write_key(image, key, request_.object_content.view())))
+        return finish(code::invalid_update_version, "the current metadata do not allow changing " + key);
+    }
+    auto reply = [to = context.environment.self.address(), tag = context.tag](const result<bytes>& outcome) {
+      fetch_reply message;
+      message.tag = tag;
+      message.code = outcome ? errc::none : outcome.error().code;
+      message.message = outcome ? "" : outcome.error().message();
+      message.batches = {outcome.value_or(bytes{})};
+      caf::anon_send(caf::actor_cast<session_client>(to), std::move(message));
+    };
+    auto confirm = [reply](const result<void>& outcome) { reply(outcome.map([] { return bytes{}; })); };
+    if (is_reading_)
+      store->get(source, std::nullopt, reply);
+    else if (removes)
+      store->remove(keys, confirm);
+    else
+      store->put(keys.front(), {request_.object_content}, confirm);
+  }
+
+  wire::restore_topic_request request_;
+  bool is_reading_;
+  node_id leader_;
+  std::optional<wire::restore_topic_response> response_;
+};
 
 class tier_description {
 public:
@@ -199,6 +279,8 @@ result<operation_ptr> handle_restore_topic(const operation_context& context, con
   if (context.view.image->level() < metadata::metadata_level::release_0_3) // the controller may not know the command
     return answer(response{0, wire::number(wire::error_code::unsupported_version),
                            "a restore needs metadata.version 9: " + std::string{metadata::finalize_upgrade_hint}});
+  if (!request->object_keys.empty())
+    return std::make_unique<object_operation>(context, std::move(*request));
   if (!request->repairs.empty() || request->attaches)
     return handle_repair(context, *request);
   if (auto problem = restore_problem(*request); !problem.empty())
@@ -226,6 +308,11 @@ result<operation_ptr> handle_describe_tiers(const operation_context& context, co
     response.generation = static_cast<std::int64_t>(own.generation);
     response.is_detached = own.is_detached();
     response.is_starting = !own.is_detached() && !client.image().owns_store();
+    response.is_claim_missing = context.environment.tiers->is_claim_missing;
+    const auto& options = *context.environment.options;
+    const auto defaults = options.defaults.resolve({}, client.image().overrides_of(options.self));
+    response.retention_ms = defaults.retention_ms;
+    response.retention_bytes = defaults.retention_bytes;
     if (description.has_other_history())
       response.warnings.emplace_back(
           "the object store keeps another history: `troupe tier verify` lists it, `troupe restore` "

@@ -36,6 +36,10 @@ namespace troupe::mirror {
 class link_board;
 }
 
+namespace troupe::objects {
+class object_store;
+}
+
 namespace troupe::tier {
 class tier_board;
 }
@@ -116,6 +120,7 @@ struct session_environment {
   mutable topic_grants readable = {};
   mutable topic_grants writable = {};
   idle_partitions* idle = nullptr; ///< set by the session
+  std::weak_ptr<objects::object_store> store = {};
 };
 
 class session {

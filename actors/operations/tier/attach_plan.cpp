@@ -56,6 +56,7 @@ private:
     std::optional<tier::stored_head> twin; // of another writer, with the same content
     for (const auto& key : keys.value_or(std::vector<std::string>{})) {
       auto name = *tier::head_name_of(folder_, key);
+      one_.writers.insert(name.writer);
       highest_sequence_ = std::max(highest_sequence_, name.sequence);
       if (!tier::is_undecided(own_, name, cluster_.writer) || (one_.other && one_.other->damage.empty()))
         continue;
@@ -172,7 +173,7 @@ std::vector<offset_range> partition_choice::lost_on_disks() const {
   return lost;
 }
 
-result<std::vector<partition_choice>> plan_partition_choices(const upkeep& run, const live_store& cluster) {
+result<std::vector<partition_choice>> plan_partition_choices(const upkeep& run, const live_store& cluster, std::set<metadata::writer_token>* writers) {
   std::vector<partition_choice> all;
   admin_client::partitions_by_topic existing;
   objects::blocking_store calls{*run.store.objects};
@@ -217,6 +218,9 @@ result<std::vector<partition_choice>> plan_partition_choices(const upkeep& run, 
   for (auto& one : planned)
     if (!one)
       return fail(std::move(one));
+  if (writers)
+    for (const auto& one : all)
+      writers->insert(one.writers.begin(), one.writers.end());
   std::erase_if(all, [](const partition_choice& one) { return !one.other && !one.repair; });
   return all;
 }

@@ -23,6 +23,7 @@ struct partition_choice {
   std::optional<metadata::tier_state> state{}; ///< to be committed
   std::string remark{};
   std::string blocker{};
+  std::set<metadata::writer_token> writers{}; ///< of the heads in its folder
 
   std::string label() const { return partition_label(topic, static_cast<std::size_t>(name.partition.value())); }
   /// What the cluster serves today.
@@ -31,7 +32,7 @@ struct partition_choice {
   std::vector<offset_range> lost_on_disks() const;
 };
 
-/// The partitions that differ from the store.
-result<std::vector<partition_choice>> plan_partition_choices(const upkeep& run, const live_store& cluster);
+/// The partitions that differ from the store. `writers` gets those of all heads.
+result<std::vector<partition_choice>> plan_partition_choices(const upkeep& run, const live_store& cluster, std::set<metadata::writer_token>* writers = nullptr);
 
 } // namespace troupe::command

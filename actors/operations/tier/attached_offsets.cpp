@@ -5,6 +5,8 @@
 #include "actors/admin_client/link_admin.hpp"
 #include "actors/operations/tier/backup.hpp"
 #include "runtime/object_store/blocking_store.hpp"
+#include "actors/operations/tier/leader_writes.hpp"
+#include "runtime/tier/object_requests.hpp"
 #include <nlohmann/json.hpp>
 
 namespace troupe::command {
@@ -12,10 +14,6 @@ namespace troupe::command {
 namespace {
 
 using offsets_by_group = std::map<std::string, client::offset_map>;
-
-std::string saved_offsets_key(const live_store& cluster) {
-  return tier::cluster_folder(cluster.cluster_id) + "attaching/" + std::to_string(cluster.generation) + ".json";
-}
 
 std::string saved_offset_name(const std::string& group, const client::named_partition& input) {
   return partition_label(input.topic, static_cast<std::size_t>(input.partition.value())) + '/' + group;
@@ -73,7 +71,8 @@ result<client::offset_map> offsets_to_lower(admin_client& admin, const live_stor
 
 result<void> save_group_offsets(const upkeep& run, const live_store& cluster, progress_sink& shown) {
   objects::blocking_store calls{*run.store.objects};
-  if (auto earlier = calls.get(saved_offsets_key(cluster)); earlier || earlier.error() != errc::not_found)
+  const auto key = tier::saved_offsets_key(cluster.cluster_id, cluster.generation);
+  if (auto earlier = calls.get(key); earlier || earlier.error() != errc::not_found)
     return earlier.map([](const auto&) {});
   auto saved = nlohmann::json::object();
   // This is no reason to stop, since a coordinator may be unable to load until the cluster is attached.
@@ -84,13 +83,13 @@ result<void> save_group_offsets(const upkeep& run, const live_store& cluster, pr
   for (const auto& [group, offsets] : groups.value_or(offsets_by_group{}))
     for (const auto& [input, position] : offsets)
       saved[saved_offset_name(group, input)] = position.next.value();
-  return calls.put(saved_offsets_key(cluster),
-                   {bytes::copy_of(saved.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace))});
+  return write_objects(run, {{key, bytes::copy_of(saved.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace))}});
 }
 
 result<std::size_t> rewind_group_offsets(const upkeep& run, const live_store& cluster) {
   objects::blocking_store calls{*run.store.objects};
-  auto content = calls.get(saved_offsets_key(cluster));
+  const auto key = tier::saved_offsets_key(cluster.cluster_id, cluster.generation);
+  auto content = calls.get(key);
   if (!content && content.error() == errc::not_found)
     return 0;
   auto groups = content.and_then([&](const auto&) { return read_group_offsets(run.admin); });
@@ -108,7 +107,7 @@ result<std::size_t> rewind_group_offsets(const upkeep& run, const live_store& cl
                                            + sentence_of(stored.error()));
     count += lowered->size();
   }
-  return calls.remove({saved_offsets_key(cluster)}).map([count] { return count; });
+  return remove_objects(run, {&key, 1}).map([count] { return count; });
 }
 
 } // namespace troupe::command

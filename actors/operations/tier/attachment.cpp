@@ -6,7 +6,7 @@
 #include "actors/operations/tier/attached_offsets.hpp"
 #include "actors/operations/tier/backup_reader.hpp"
 #include "runtime/metadata/topic_name.hpp"
-#include "runtime/object_store/blocking_store.hpp"
+#include "actors/operations/tier/leader_writes.hpp"
 
 namespace troupe::command {
 
@@ -43,10 +43,8 @@ result<live_store> await_comparison(const upkeep& run) {
 }
 
 result<void> send_choice(const upkeep& run, const partition_choice& one) {
-  if (one.repair)
-    for (const auto& [key, content] : one.repair->objects)
-      if (auto stored = objects::blocking_store{*run.store.objects}.put(key, content); !stored)
-        return stored;
+  if (auto stored = one.repair ? write_objects(run, one.repair->objects) : result<void>{}; !stored)
+    return stored.error() == errc::busy ? result<void>{} : stored; // the next plan starts from the new state
   wire::restore_topic_request request{one.topic};
   request.attaches = true;
   request.repairs = {
@@ -108,6 +106,8 @@ result<void> end_detachment(const upkeep& run, const attachment_plan& plan) {
   wire::restore_topic_request request{std::string{metadata::offsets_topic_name}};
   request.attaches = true;
   request.highest_generation = static_cast<std::int64_t>(plan.highest_generation);
+  for (auto writer : plan.writers)
+    request.abandoned_writers.push_back(writer.value());
   auto done = restore_topic(run.admin, std::move(request));
   for (const poll_timer timer{run.admin}; done;) {
     auto cluster = await_comparison(run);
@@ -138,7 +138,10 @@ result<attachment_plan> plan_attachment(const upkeep& run) {
   auto cluster = await_comparison(run);
   auto claims =
       cluster.and_then([&](const auto& one) { return backup_reader{*run.store.objects}.claims(one.cluster_id); });
-  auto partitions = claims.and_then([&](const auto&) { return plan_partition_choices(run, *cluster); });
+  std::set<metadata::writer_token> writers;
+  for (const auto& claim : claims.value_or(std::vector<metadata::store_claim>{})) // its last heads may be in flight
+    writers.insert(claim.writer);
+  auto partitions = claims.and_then([&](const auto&) { return plan_partition_choices(run, *cluster, &writers); });
   auto newer = partitions.and_then([&](const auto&) { return plan_newer_metadata(run, *cluster); });
   if (!newer)
     return fail(std::move(newer));
@@ -164,7 +167,7 @@ result<attachment_plan> plan_attachment(const upkeep& run) {
       newer->notes.push_back("topic '" + topic.name + "' has ALREADY taken the store's history in "
                              + counted(taken, "partition") + ", which --keep disks does not undo");
   return attachment_plan{std::move(*cluster), claims->empty() ? 0 : claims->back().generation, std::move(*partitions),
-                         std::move(*newer)};
+                         std::move(*newer), std::move(writers)};
 }
 
 result<attachment_outcome> attach(const upkeep& run, const attachment_plan& plan, progress_sink& shown) {

@@ -12,6 +12,7 @@ struct attachment_plan {
   std::uint64_t highest_generation = 0;
   std::vector<partition_choice> partitions{};
   newer_metadata newer{};
+  std::set<metadata::writer_token> writers{}; ///< of the claims and heads that it has seen
 
   bool needs_choice() const;
   std::vector<std::string> blockers() const;

@@ -111,7 +111,7 @@ private:
     auto state = number < topic.partitions.size() ? topic.partitions[number].state : metadata::tier_state{};
     auto label = partition_label(topic.name, number);
     auto folder = tier::topic_folder(cluster_.cluster_id, topic.id) + std::to_string(number) + '/';
-    std::erase_if(objects, [&](const auto& one) { return !is_unknown(folder, state, cluster_.writer, one.key); });
+    std::erase_if(objects, [&](const auto& one) { return !tier::is_unknown(folder, state, cluster_.writer, one.key); });
     if (objects.empty())
       return {};
     if (state.sequence > 0 && (state.history.writer() != cluster_.writer || !state.history.is_checked())) {
@@ -163,14 +163,6 @@ private:
 };
 
 } // namespace
-
-bool is_unknown(const std::string& folder, const metadata::tier_state& state, metadata::writer_token writer,
-                const std::string& key) {
-  if (auto head = tier::head_name_of(folder, key))
-    return !tier::is_own(state, *head) && head->writer != writer;
-  auto id = tier::id_of(folder, key);
-  return id && !tier::is_own(state, *id) && writer != tier::no_writer && tier::writer_of(*id) != writer;
-}
 
 result<cleanup_plan> plan_cleanup(objects::object_store& store, const live_store& cluster,
                                   const std::vector<std::string>& topics) {

@@ -6,10 +6,6 @@
 
 namespace troupe::command {
 
-/// Of an object in a partition's `folder` that `state` does not list. `writer` is the cluster's current token.
-bool is_unknown(const std::string& folder, const metadata::tier_state& state, metadata::writer_token writer,
-                const std::string& key);
-
 struct cleanup_item {
   std::string label; ///< a partition, a topic or the writers
   std::string what;

@@ -24,8 +24,8 @@ public:
     found.folders = {folder};
   }
 
-  /// Missing and damaged pages are skipped.
-  result<void> add_listed(const tier::manifest& listed) {
+  /// Missing and damaged pages are skipped. Objects from `uncommitted_sequence` on may be orphans.
+  result<void> add_listed(const tier::manifest& listed, std::uint64_t uncommitted_sequence = UINT64_MAX) {
     for (const auto& folder : listed.folders)
       if (auto done = list(folder); !done)
         return done;
@@ -34,7 +34,7 @@ public:
       if (!objects && !is_damage(objects.error()))
         return fail(std::move(objects));
       for (const auto& one : objects.value_or(tier::part_list{}))
-        add(one, listed.folders[one.folder]);
+        add(one, listed.folders[one.folder], one.id.sequence >= uncommitted_sequence);
     }
     for (const auto& [epoch, start] : listed.epochs)
       epochs_.try_emplace(start, epoch);
@@ -42,8 +42,9 @@ public:
   }
 
   /// From the other manifests and the data objects themselves. The newest come first, because they may have replaced a
-  /// corrupt object. Within one commit, the manifest does.
-  result<void> add_unlisted() {
+  /// corrupt object. Within one commit, the manifest does. Without the committed manifest, each other one
+  /// vouches for the objects that it has taken over from its predecessor.
+  result<void> add_unlisted(bool has_manifest) {
     takes_gaps_ = false; // those of a repair that was never committed would hide a loss
     auto done = list(folder_);
     std::set<std::tuple<std::uint64_t, bool, std::string>, std::greater<>> newest_first;
@@ -57,7 +58,7 @@ public:
         if (is_ours(id))
           done = calls_.get(key).map([&](const bytes& data) { add_scanned(id, data.view()); });
       } else if (auto listed = reader_.manifest(key)) {
-        done = add_listed(*listed);
+        done = add_listed(*listed, has_manifest ? 0 : sequence);
       } else if (!is_damage(listed.error())) {
         return fail(std::move(listed));
       }
@@ -90,6 +91,7 @@ public:
   }
 
   tier::manifest found; ///< only its folders
+  std::set<std::string> orphans; ///< a leader may be about to remove these keys, so no manifest may list them again
 
 private:
   result<void> list(const std::string& folder) {
@@ -105,7 +107,7 @@ private:
     return tier::is_own(state_, id) || !tier::writer_at(state_.history, id.sequence);
   }
 
-  void add(tier::part one, const std::string& folder) {
+  void add(tier::part one, const std::string& folder, bool may_be_orphan) {
     auto key = tier::object_key(folder, one.id, tier::data_suffix);
     if (!present_.contains(key) || !taken_.insert(key).second || (folder == folder_ && !is_ours(one.id))
         || one.end <= state_.start || one.end > state_.end || (!takes_gaps_ && tier::is_gap_object(one)))
@@ -114,6 +116,8 @@ private:
     if (one.folder == found.folders.size())
       found.folders.push_back(folder);
     by_base_.try_emplace(one.base, one);
+    if (may_be_orphan && folder == folder_)
+      orphans.insert(key);
   }
 
   /// The footer is what follows the last batch.
@@ -133,7 +137,7 @@ private:
     one.footer_bytes = static_cast<std::uint32_t>(data.size() - one.data_bytes);
     if (one.data_bytes == 0 || !tier::decode_footer(data.substr(one.data_bytes), one))
       return;
-    add(one, folder_);
+    add(one, folder_, true);
     epochs_.merge(epochs);
   }
 
@@ -183,7 +187,11 @@ tier::manifest chain_objects(const object_finder& finder, const std::string& fol
   for (auto end = state.start; end < state.end; end = listed.parts.back().end) {
     const auto* one = finder.next(end);
     if (one && one->base <= end) {
-      listed.parts.push_back(*one);
+      auto& entry = listed.parts.emplace_back(*one);
+      if (auto key = listed.key_of(entry); finder.orphans.contains(key)) {
+        entry.id = next_id();
+        plan.objects.push_back({listed.key_of(entry), {}, key});
+      }
       continue;
     }
     if (local_start != no_offset && local_start <= end) {
@@ -197,7 +205,10 @@ tier::manifest chain_objects(const object_finder& finder, const std::string& fol
     gap.entry.id = next_id();
     gap.entry.uploaded_at = now;
     gap.entry.max_timestamp = state.max_timestamp; // retention takes it no earlier than the records behind it
-    plan.objects.emplace_back(tier::object_key(folder, gap.entry.id, tier::data_suffix), std::move(gap.content));
+    std::string content;
+    for (const auto& slice : gap.content)
+      content += slice.view();
+    plan.objects.push_back({tier::object_key(folder, gap.entry.id, tier::data_suffix), bytes::copy_of(content)});
     plan.lost.push_back({end, gap_end});
     listed.parts.push_back(gap.entry);
   }
@@ -247,7 +258,7 @@ result<std::optional<repair_plan>> plan_repair(objects::object_store& store, con
   auto done = current ? finder.add_listed(*current) : result<void>{};
   if (done && current && finder.is_complete())
     return std::nullopt;
-  if (done = done.and_then([&] { return finder.add_unlisted(); }); !done)
+  if (done = done.and_then([&] { return finder.add_unlisted(current.has_value()); }); !done)
     return fail(std::move(done));
 
   repair_plan plan{current ? "objects that its manifest lists are missing or corrupt" : sentence_of(current.error())};
@@ -257,7 +268,7 @@ result<std::optional<repair_plan>> plan_repair(objects::object_store& store, con
   tier::begin_writer(state.history, writer, as_of_manifest.sequence + 1);
   if (done = lost ? reconsider_heads(reader, folder, *lost, old.manifest, plan) : result<void>{}; !done)
     return fail(std::move(done));
-  random_source random{seed};
+  random_source random{seed ^ static_cast<std::uint64_t>(now.value())};
   auto epoch = lost ? lost->epoch : std::max(old.last_epoch, leader_epoch{0});
   auto next_id = [&] { return tier::object_id{state.sequence, epoch, tier::nonce_of(writer, random.next())}; };
   auto listed = chain_objects(finder, folder, partition.local_start, next_id, now, plan);
@@ -266,7 +277,7 @@ result<std::optional<repair_plan>> plan_repair(objects::object_store& store, con
   auto all = listed.parts.empty() ? tier::part{} : tier::summary_of(listed.parts);
   state.size_bytes = static_cast<std::int64_t>(all.data_bytes);
   state.manifest = tier::object_key(folder, next_id(), tier::manifest_suffix);
-  plan.objects.push_back({state.manifest, {tier::encode_manifest(listed)}});
+  plan.objects.push_back({state.manifest, tier::encode_manifest(listed)});
   return plan;
 }
 

@@ -14,6 +14,12 @@ struct offset_range {
   friend bool operator==(const offset_range&, const offset_range&) = default;
 };
 
+struct new_object {
+  std::string key;
+  bytes content{};
+  std::string source{}; ///< instead: the object that it is a copy of
+};
+
 struct repair_plan {
   std::string cause;                ///< what is wrong now
   std::vector<offset_range> lost{}; ///< consumers will skip them
@@ -21,7 +27,7 @@ struct repair_plan {
   offset newer_end = no_offset;
   /// To be committed. It ends lower than the old one if the leader's log has the rest.
   metadata::tier_state state{};
-  std::vector<std::pair<std::string, std::vector<bytes>>> objects{}; ///< to be stored before
+  std::vector<new_object> objects{}; ///< to be stored before
   std::vector<std::string> dead_heads{};                             ///< to be removed afterwards
 };
 

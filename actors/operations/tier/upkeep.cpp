@@ -5,7 +5,7 @@
 #include "actors/operations/tier/partition_check.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/metadata/metadata_version.hpp"
-#include "runtime/object_store/blocking_store.hpp"
+#include "actors/operations/tier/leader_writes.hpp"
 #include "runtime/tier/failed_read.hpp"
 #include "runtime/tier/ownership_watch.hpp"
 #include <troupe/cluster_access.hpp>
@@ -21,11 +21,9 @@ constexpr std::size_t repair_requests_max = 32;
 
 /// False if the leader has committed something else first.
 result<bool> commit_repair(const upkeep& run, const partition_repair& repair) {
-  objects::blocking_store calls{*run.store.objects};
   const auto& state = repair.plan.state;
-  for (const auto& [key, content] : repair.plan.objects)
-    if (auto stored = calls.put(key, content); !stored)
-      return fail(std::move(stored));
+  if (auto stored = write_objects(run, repair.plan.objects); !stored)
+    return stored.error() == errc::busy ? result<bool>{false} : fail(std::move(stored));
   if (repair.is_head_only)
     return true;
   wire::restore_topic_request request{repair.topic};
@@ -103,7 +101,7 @@ result<void> plan_partition_repair(const upkeep& run, const live_store& cluster,
                        "remote.log.copy.disable=true to give it up";
   } else if (found.state.sequence == 0 || (!found.damage.empty() && found.state.manifest != state.manifest)) {
     repair.plan = {.cause = "its head is missing or corrupt",
-                   .objects = {{tier::head_key(folder, state), {tier::encode_head(state)}}}};
+                   .objects = {{tier::head_key(folder, state), tier::encode_head(state)}}};
     repair.is_head_only = true;
     if (!state.history.is_checked())
       repair.refusal = "no leader has compared it with the store yet: see `troupe tier status`";
@@ -131,9 +129,7 @@ result<live_store> describe_store(const upkeep& run, bool tolerates_problems) {
     return fail(errc::unsupported_version,
                 "this command needs metadata.version 10: " + std::string{metadata::finalize_upgrade_hint});
   live_store found{cluster->id,          overview->writer,      {},
-                   overview->generation, overview->is_starting, overview->is_detached};
-  for (const auto& problem : overview->problems)
-    found.is_claim_missing |= problem.find(tier::missing_claim_text) != std::string::npos;
+                   overview->generation, overview->is_starting, overview->is_detached, overview->is_claim_missing};
   for (const auto& topic : *topics) {
     auto& partitions = found.topics.emplace_back(live_topic{topic.name, topic.id}).partitions;
     for (const auto& one : overview->topics[topic.name].partitions) {
@@ -189,9 +185,7 @@ result<void> carry_out_repair(const upkeep& run, const partition_repair& confirm
     if (!has_applied)
       return fail(std::move(has_applied));
     if (*has_applied)
-      return confirmed.plan.dead_heads.empty()
-                 ? result<void>{}
-                 : objects::blocking_store{*run.store.objects}.remove(confirmed.plan.dead_heads);
+      return remove_objects(run, confirmed.plan.dead_heads);
   }
   return fail(errc::busy, "it has changed meanwhile; run the command again");
 }
@@ -221,7 +215,7 @@ result<cluster_repair> plan_cluster_repair(const upkeep& run) {
 result<void> repair_claim(const upkeep& run) {
   return plan_cluster_repair(run).and_then([&](const cluster_repair& plan) {
     return plan.claim.empty() ? result<void>{}
-                              : objects::blocking_store{*run.store.objects}.put(plan.claim, {tier::claim_content()});
+                              : write_objects(run, {{plan.claim, tier::claim_content()}});
   });
 }
 
@@ -244,7 +238,7 @@ result<void> carry_out_cleanup(const upkeep& run, const cleanup_plan& shown, std
     for (const auto& one : item.objects)
       if (confirmed.contains(one.key))
         keys.push_back(one.key);
-    if (auto done = keys.empty() ? result<void>{} : objects::blocking_store{*run.store.objects}.remove(keys); !done)
+    if (auto done = remove_objects(run, keys); !done)
       return done;
     removed += keys.size();
   }

@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/poll_timer.hpp"
 #include "actors/operations/tier/cleanup.hpp"
+#include "runtime/tier/history.hpp"
 #include "runtime/base/io_threads.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/metadata/topic_traits.hpp"
@@ -130,7 +131,7 @@ void judge_references(verification& all) {
       if (!found.damage.empty() || is_referenced(object)) // with damage, the references are incomplete
         continue;
       all.unreferenced.push_back(object);
-      if (is_unknown(one.folder, found.state, one.writer, object.key))
+      if (tier::is_unknown(one.folder, found.state, one.writer, object.key))
         all.unknown.push_back(object);
     }
   }

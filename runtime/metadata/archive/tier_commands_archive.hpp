@@ -47,6 +47,11 @@ void serialize(Archive& archive, attach_store& r, unsigned version) {
   fields<attach_store>(archive, version, r.highest_generation);
 }
 
+template <class Archive>
+void serialize(Archive& archive, abandon_histories& r, unsigned version) {
+  fields<abandon_histories>(archive, version, r.attach.highest_generation, r.writers);
+}
+
 } // namespace troupe::metadata
 
 TROUPE_ARCHIVED_CLASS(tier_commit, 1)
@@ -57,3 +62,4 @@ TROUPE_ARCHIVED_CLASS(store_claim, 1)
 TROUPE_ARCHIVED_CLASS(foreign_head, 1)
 TROUPE_ARCHIVED_CLASS(report_store, 1)
 TROUPE_ARCHIVED_CLASS(attach_store, 1)
+TROUPE_ARCHIVED_CLASS(abandon_histories, 1)

@@ -1,5 +1,6 @@
 // The chain of generations by which one copy of a cluster owns the object store. See docs/design/tiering.md.
 #include "runtime/metadata/controller/tier_control.hpp"
+#include "runtime/metadata/deleted_names.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 namespace troupe::metadata {
@@ -102,6 +103,20 @@ fencing_reply tier_control::decide(const attach_store& what) {
   own.doubt.clear();
   add({store_ownership_record{std::move(own)}});
   return {};
+}
+
+fencing_reply tier_control::decide(const abandon_histories& what) {
+  if (image().level() < metadata_level::release_0_7)
+    return decide(what.attach);
+  for (auto writer : what.writers) {
+    const auto name = std::to_string(writer.value());
+    const auto known = image().deleted_names().find(abandon_histories::kind);
+    const auto is_new = known == image().deleted_names().end()
+                        || (known->second->size() < deleted_names_max && std::ranges::count(*known->second, name) == 0);
+    if (is_new && writer != image().store_writer())
+      add({deleted_name_record{abandon_histories::kind, name}});
+  }
+  return decide(what.attach);
 }
 
 } // namespace troupe::metadata

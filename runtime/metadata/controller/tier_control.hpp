@@ -13,6 +13,7 @@ public:
   fencing_reply decide(const commit_tiers& what);
   fencing_reply decide(const report_store& what);
   fencing_reply decide(const attach_store& what);
+  fencing_reply decide(const abandon_histories& what);
   create_topics_reply decide(const restore_topic& what);
 
   /// Replaces metadata_image::store_writer(), if metadata.version allows. The store must then be claimed again.

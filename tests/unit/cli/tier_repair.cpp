@@ -27,10 +27,19 @@ struct repaired_rig : tier::tier_rig {
     return plan_repair(store, folder(), {state(), log.log_start()}, image().store_writer(), 1, clock.wall()).value();
   }
 
+  /// False if the source of a copy is gone.
+  bool store(const repair_plan& planned) {
+    return std::ranges::all_of(planned.objects, [this](const new_object& one) {
+      const auto can_write = one.source.empty() || bucket.objects().contains(one.source);
+      if (can_write)
+        put(one.key, {one.source.empty() ? one.content : bucket.objects().at(one.source)});
+      return can_write;
+    });
+  }
+
   repair_plan repair() {
     auto found = plan().value();
-    for (const auto& [key, content] : found.objects)
-      put(key, content);
+    CAF_REQUIRE(store(found));
     commit({metadata::tier_record{name.topic, name.partition, found.state}});
     for (const auto& key : found.dead_heads)
       bucket.drop(key);
@@ -65,8 +74,7 @@ CAF_TEST(a repair either keeps its objects or is refused however late its commit
     rig.leaders.pop_front();
     const auto previous = rig.state().sequence;
     const auto plan = rig.plan().value();
-    for (const auto& [key, content] : plan.objects)
-      rig.put(key, content);
+    CAF_REQUIRE(rig.store(plan));
     rig.pass(delay_ms);
     rig.send_commit(rig.partition().leader,
                     {rig.name.topic, rig.name.partition, rig.partition().leader_epoch, plan.state, previous});
@@ -74,7 +82,7 @@ CAF_TEST(a repair either keeps its objects or is refused however late its commit
     const auto has_applied = rig.state().manifest == plan.state.manifest;
     applied += has_applied ? 1 : 0;
     for (const auto& object : plan.objects)
-      CAF_CHECK_EQUAL(rig.bucket.objects().contains(object.first), has_applied);
+      CAF_CHECK_EQUAL(rig.bucket.objects().contains(object.key), has_applied);
     if (!has_applied)
       rig.repair();
     CAF_CHECK(!rig.plan());
@@ -164,13 +172,12 @@ CAF_TEST(a repair reports the loss again after an attempt that was not committed
   bucket.drop(data_key(1));
   const auto first = plan().value();
   CAF_REQUIRE_EQUAL(first.lost.size(), 1u);
-  for (const auto& [key, content] : first.objects)
-    put(key, content);
+  CAF_REQUIRE(store(first));
   upload(2);
   CAF_CHECK(plan().value().lost == first.lost);
 }
 
-CAF_TEST(an orphan that a repair lists again is no longer removed) {
+CAF_TEST(a repair outlasts the removal of an orphan that it has used) {
   for (std::int64_t delay_ms = 1'000; delay_ms < 4'000; delay_ms += 100) { // before, during and after the search
     repaired_rig rig;
     rig.upload(3);
@@ -186,6 +193,7 @@ CAF_TEST(an orphan that a repair lists again is no longer removed) {
     rig.leaders.pop_front();
     rig.pass(delay_ms);
     CAF_CHECK(rig.repair().lost.empty());
+    rig.bucket.drop(tier::object_key(rig.folder(), twin, tier::data_suffix)); // as a removal in flight would
     CAF_CHECK(!rig.plan());
   }
 }

@@ -125,6 +125,8 @@ public:
       return report_store{{{7, writer_token{8}}}, timestamp_ms{number()}, 9, {{id(), partition(), leader_epoch{1}, 2}}};
     case 37:
       return attach_store{static_cast<std::uint64_t>(number())};
+    case 38:
+      return abandon_histories{{static_cast<std::uint64_t>(number())}, {writer_token{8}}};
     }
     CHECK(false, "a kind that there is not");
   }

@@ -92,17 +92,21 @@ CAF_TEST(a copy from before the first comparison with the store does not skip it
   CAF_CHECK(has_future());
 }
 
-CAF_TEST(a copy from before the first commit skips newer heads only if an operator may have given them up) {
-  for (auto was_never_attached : {true, false}) {
+CAF_TEST(a copy from before the first commit skips only the heads that an operator has given up) {
+  for (const std::string attachment : {"none", "of another history", "of this history", "by an older release"}) {
     rolled_back rig;
-    rig.goal.was_never_attached = was_never_attached;
+    rig.goal.was_never_attached = attachment == "none";
+    const auto writer = rig.newer.history.writer().value() + (attachment == "of this history" ? 0U : 1U);
+    if (attachment.starts_with("of"))
+      rig.board.set_abandoned_writers(std::make_shared<std::vector<std::string>>(1, std::to_string(writer)));
     rig.roll_back_log(offset{0});
     rig.start_from({});
     rig.await_leading();
     rig.settle();
-    CAF_CHECK_EQUAL(rig.current().refuses_writes(), was_never_attached);
-    CAF_CHECK_EQUAL(rig.reports("troupe tier attach"), was_never_attached);
-    CAF_CHECK_EQUAL(rig.current().report().has_other_history, !was_never_attached);
+    const auto must_ask = attachment == "none" || attachment == "of another history";
+    CAF_CHECK_EQUAL(rig.current().refuses_writes(), must_ask);
+    CAF_CHECK_EQUAL(rig.reports("troupe tier attach"), must_ask);
+    CAF_CHECK_EQUAL(rig.current().report().has_other_history, !must_ask);
     CAF_CHECK(rig.has_future());
   }
 }
