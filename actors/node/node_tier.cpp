@@ -54,6 +54,9 @@ result<void> open_tier(node_parts& parts) {
   chosen.cache_bytes = static_cast<std::size_t>(ports.pools->plan.download_bytes);
   chosen.backs_up_users = options.remote_backup_users;
   chosen.deletion_delay_ms = options.remote_deletion_delay_ms;
+  const auto defaults = parts.defaults.resolve({});
+  chosen.retention_ms = defaults.retention_ms;
+  chosen.retention_bytes = defaults.retention_bytes;
   ports.tier = std::make_shared<tier_resources>(std::move(*store), chosen, upload_bytes);
   return {};
 }

@@ -24,17 +24,21 @@ std::vector<topic_id> topics_of(const metadata::metadata_image& image) {
   return ids;
 }
 
-} // namespace
-
-bytes encode_backup_image(const metadata::metadata_image& image, bool with_users) {
+/// The image without what a restore does not need.
+bytes encode_backup_image(const metadata::metadata_image& image, const tier_options& options) {
   auto records = metadata::records_of(image);
   std::erase_if(records, [&](const metadata::record& one) {
     return std::holds_alternative<metadata::tier_record>(one)
-           || (!with_users && std::holds_alternative<metadata::credential_record>(one));
+           || (!options.backs_up_users && std::holds_alternative<metadata::credential_record>(one));
   });
+  if (image.level() >= metadata::metadata_level::release_0_7)
+    for (auto [key, value] : {std::pair{"log.retention.ms", options.retention_ms}, std::pair{"log.retention.bytes", options.retention_bytes}})
+      records.emplace_back(metadata::broker_config_record{node_file_defaults, key, std::to_string(value)});
   return metadata::encode_snapshot(
       *metadata::apply(metadata::metadata_image::empty(), records, image.version())->image);
 }
+
+} // namespace
 
 std::int64_t snapshot_writer::delay_ms() const {
   return is_stale_ ? std::min(ports_.options.upload_interval_ms / 2, snapshot_delay_max_ms)
@@ -90,7 +94,7 @@ void snapshot_writer::write(const listing& found) {
     if (snapshots.size() > snapshots_kept)
       read_topics(snapshots);
   });
-  ports_.store.put(key, {encode_backup_image(*image_, ports_.options.backs_up_users)}, std::move(done));
+  ports_.store.put(key, {encode_backup_image(*image_, ports_.options)}, std::move(done));
 }
 
 void snapshot_writer::read_topics(const keys& snapshots) {

@@ -8,8 +8,8 @@
 
 namespace troupe::tier {
 
-/// The image without what a restore does not need, and without SCRAM verifiers unless `with_users`.
-bytes encode_backup_image(const metadata::metadata_image& image, bool with_users);
+/// A snapshot has the defaults of its writer's node file as the configs of this broker. Since metadata.version 13.
+constexpr node_id node_file_defaults{-2};
 
 class snapshot_writer {
 public:

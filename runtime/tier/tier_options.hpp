@@ -15,6 +15,9 @@ struct tier_options {
   std::size_t cache_bytes = 256 * limits::mib;
   bool backs_up_users = false;
   std::int64_t deletion_delay_ms = 0;
+  /// The node's defaults for topics, which its snapshots record.
+  std::int64_t retention_ms = -1;
+  std::int64_t retention_bytes = -1;
 
   std::size_t block_bytes() const { return std::min(object_bytes / 16, 4 * limits::mib); }
   /// How long an object outlives its last reference, for readers that still follow an older manifest.

@@ -1,6 +1,7 @@
 #include "actors/operations/restore/restore_inputs.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/restore/actor_state.hpp"
 #include "actors/operations/restore/backup_check.hpp"
 #include "actors/operations/restore/schema_inputs.hpp"
@@ -94,7 +95,14 @@ result<restore_target> look_at_target(admin_client& admin, const admin_client::c
   auto acls = security_admin{admin}.list_acls({metadata::acl_resource::cluster});
   if (!acls && acls.error() != errc::security_disabled)
     return fail(std::move(acls));
-  return restore_target{cluster.id, cluster.brokers.size(), acls.has_value(), {}, std::move(*actors)};
+  auto tiers = describe_tiers(admin, std::vector<std::string>{});
+  auto deleted_users = tiers.and_then([&](const auto&) { return names_deleted(admin, "user"); });
+  auto deleted_acls = deleted_users.and_then([&](const auto&) { return names_deleted(admin, "acl"); });
+  if (!deleted_acls)
+    return fail(std::move(deleted_acls));
+  return restore_target{.cluster_id = cluster.id, .brokers = cluster.brokers.size(), .has_authorizer = acls.has_value(),
+    .actors = std::move(*actors), .retention_ms = tiers->retention_ms, .retention_bytes = tiers->retention_bytes,
+    .deleted_users = std::move(*deleted_users), .deleted_acls = std::move(*deleted_acls)};
 }
 
 result<std::string> restored_from(admin_client& admin, const std::string& topic) {

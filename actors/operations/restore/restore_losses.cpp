@@ -86,7 +86,7 @@ void note_lost_broker_settings(const metadata::metadata_image& image, restore_pl
       if (node != metadata::every_broker || is_throttle_config(key))
         options += shell_option("--config", key + '=' + value);
     auto id = std::to_string(node.value());
-    if (!options.empty())
+    if (!options.empty() && node >= metadata::every_broker)
       plan.notes.push_back((node == metadata::every_broker
                                 ? "the brokers' throttles are not restored: `troupe cluster config alter"
                                 : "the configs that were set for broker " + id

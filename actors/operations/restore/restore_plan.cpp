@@ -3,6 +3,7 @@
 #include "actors/operations/restore/restore_losses.hpp"
 #include "actors/operations/restore/schema_planning.hpp"
 #include "actors/operations/restore/topic_planning.hpp"
+#include "runtime/metadata/deleted_names.hpp"
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_name.hpp"
@@ -198,6 +199,23 @@ void plan_restored_acls(const std::optional<restore_target>& target, restore_pla
   }
 }
 
+/// A restore must not grant access that the cluster has revoked.
+void leave_out_revoked(const restore_target& target, restore_plan& plan) {
+  std::vector<std::string> names;
+  plan.snapshot.image->security().users().for_each([&](const std::string& user, const auto&) {
+    if (plan.choices.is_whole_cluster() && target.deleted_users.contains(user))
+      names.push_back("user '" + *plan.deleted_users.insert(user).first + "'");
+  });
+  std::erase_if(plan.acls, [&](const metadata::acl_binding& acl) {
+    const auto is_deleted = target.deleted_acls.contains(metadata::deletion_name(acl));
+    if (is_deleted)
+      names.push_back("an ACL of " + acl.principal + " on '" + acl.name + "'");
+    return is_deleted;
+  });
+  if (!names.empty())
+    plan.notes.push_back("these are not restored, because this cluster has deleted them: " + some_names(plan.choices, names));
+}
+
 } // namespace
 
 restore_plan plan_restore(const restore_source& source, const std::optional<restore_target>& target,
@@ -218,10 +236,12 @@ restore_plan plan_restore(const restore_source& source, const std::optional<rest
   }
   if (!choices.is_whole_cluster() || !choices.live) // a cluster that goes on loses none of that
     note_restore_losses(source.stored, plan);
-  if (target)
+  if (target) {
     check_waiting_actors(*target, plan);
+    leave_out_revoked(*target, plan);
+  }
   if (std::ranges::count(plan.topics, topic_action::resume, &topic_plan::action) > 0)
-    plan.notes.emplace_back("this repeats a restore: it adds whatever the cluster lacks, also what was deleted since");
+    plan.notes.emplace_back("this repeats a restore: it adds whatever the cluster lacks, also what was deleted since, except for users and ACLs");
   auto is_own = target && target->cluster_id == plan.snapshot.image->cluster_id();
   if (!is_own && std::ranges::count(plan.topics, metadata::tier_kind::tiered, &topic_plan::kind) > 0)
     plan.notes.emplace_back("tiered records stay in the source's folder: while the source runs, its retention or the "

@@ -58,6 +58,11 @@ struct restore_target {
   std::map<std::string, metadata::actor_definition> actors{};
   std::map<std::string, std::string> owners{}; ///< of the source's topic folders: the topic that deletes their objects
   std::optional<result<registry::registry_state>> schemas{}; ///< if it has a _schemas that must be compared
+  /// Its defaults; UINT64_MAX: no limit.
+  std::uint64_t retention_ms = UINT64_MAX;
+  std::uint64_t retention_bytes = UINT64_MAX;
+  std::set<std::string> deleted_users{};
+  std::set<std::string> deleted_acls{}; ///< by metadata::deletion_name()
 };
 
 enum class topic_action : std::uint8_t {
@@ -116,6 +121,7 @@ struct restore_plan {
   std::vector<std::string> problems{}; ///< what is left out; the restore fails after doing the rest
   std::vector<std::string> blockers{}; ///< nothing may be changed
   bool has_damage = false;             ///< of the kind that skips_damaged accepts
+  std::set<std::string> deleted_users{}; ///< they are left out
 };
 
 /// Without a target, plans for an empty cluster that is large enough.

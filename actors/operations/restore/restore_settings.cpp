@@ -33,13 +33,14 @@ result<void> restore_acls(const security_admin& security, std::vector<metadata::
   return in_portions<metadata::acl_binding>(acls, count, [&](const auto& some) { return security.create_acls(some); });
 }
 
-result<void> restore_users(admin_client& admin, const metadata::security_image& saved, std::size_t& count) {
+result<void> restore_users(admin_client& admin, const restore_plan& plan, std::size_t& count) {
+  const auto& saved = plan.snapshot.image->security();
   if (saved.users().size() == 0)
     return {};
   auto existing = security_admin{admin}.list_users();
   auto outcome = existing.map([](const auto&) {});
   saved.users().for_each([&](const std::string& user, const auto& verifiers) {
-    if (outcome && !existing->contains(user))
+    if (outcome && !existing->contains(user) && !plan.deleted_users.contains(user))
       outcome = set_verifiers(admin, user, verifiers).map([&] { ++count; });
   });
   return outcome;
@@ -106,7 +107,7 @@ void restore_settings(admin_client& admin, const restore_plan& plan, bool valida
   if (validate_only) // Kafka's requests for the rest cannot; RestoreTopic needs the same permission as users and ACLs
     return;
   if (plan.choices.is_whole_cluster()) {
-    step("the users", [&] { return restore_users(admin, image.security(), outcome.users); });
+    step("the users", [&] { return restore_users(admin, plan, outcome.users); });
     step("the quotas", [&] { return restore_quotas(security, image.security(), outcome.quotas); });
   }
   step("the ACLs", [&] { return restore_acls(security, plan.acls, outcome.acls); });

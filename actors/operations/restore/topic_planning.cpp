@@ -3,6 +3,7 @@
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/topic_traits.hpp"
+#include "runtime/tier/snapshot_writer.hpp"
 
 namespace troupe::command {
 
@@ -124,16 +125,37 @@ struct topic_remarks {
   std::vector<std::string> never_stored;
   std::vector<std::string> not_uploaded;
   std::vector<std::string> default_retention;
+  std::vector<std::string> kept_retention;
 
-  void add(const topic_plan& topic, const metadata::config_overrides& shared) {
+  /// Sets the source's default on the topic if the target's would delete records earlier.
+  void keep_retention(const metadata::metadata_image& source, const restore_target& target, topic_plan& topic) {
+    metadata::config_overrides defaults;
+    for (auto node : {tier::node_file_defaults, metadata::every_broker})
+      for (const std::string key : {"retention.ms", "retention.bytes"})
+        if (const auto& configs = source.broker_configs(node); configs.contains("log." + key))
+          defaults[key] = configs.at("log." + key);
+    auto configs = topic.configs;
+    configs.insert(defaults.begin(), defaults.end());
+    const auto had = metadata::topic_defaults{}.resolve(configs);
+    if (topic.kind == tier_kind::none || !had.cleanup_delete)
+      return;
+    if (!configs.contains("retention.ms"))
+      default_retention.push_back(topic.name);
+    auto keep = [&](const std::string& key, std::int64_t value, std::uint64_t limit) {
+      if (defaults.contains(key) && static_cast<std::uint64_t>(value) > limit
+          && topic.configs.emplace(key, std::to_string(value)).second)
+        kept_retention.push_back(topic.name + " (" + key + '=' + std::to_string(value) + ')');
+    };
+    keep("retention.ms", had.retention_ms, target.retention_ms);
+    keep("retention.bytes", had.retention_bytes, target.retention_bytes);
+  }
+
+  void add(const topic_plan& topic) {
     auto was_uploaded = [](const partition_plan& one) { return one.stored_end > offset{0}; };
     if (topic.kind == tier_kind::none)
       (is_meant_to_be_stored(topic.configs) ? not_uploaded : never_stored).push_back(topic.name);
     else if (std::ranges::none_of(topic.partitions, was_uploaded))
       not_uploaded.push_back(topic.name);
-    if (topic.kind == tier_kind::tiered && !topic.configs.contains("retention.ms")
-        && !shared.contains("log.retention.ms"))
-      default_retention.push_back(topic.name);
   }
 
   void add_notes(restore_plan& plan) const {
@@ -145,6 +167,7 @@ struct topic_remarks {
     note("these topics were neither tiered nor compacted, so their records are lost and they come back empty",
          never_stored);
     note("these topics have nothing in the store, so they come back empty", not_uploaded);
+    note("these topics get the source's default retention as a config, because this cluster's is shorter", kept_retention);
     note("these topics set no retention.ms, so this cluster's default deletes their older records", default_retention);
   }
 };
@@ -172,6 +195,7 @@ std::string some_names(const restore_choices& choices, const std::vector<std::st
 void plan_restored_topics(const restore_source& source, const std::optional<restore_target>& target,
                           restore_plan& plan) {
   topic_remarks remarks;
+  const restore_target unlimited{""};
   for (const auto& [name, stored] : source.stored.topics) {
     if (!metadata::traits_of(name).is_restorable)
       continue;
@@ -182,8 +206,10 @@ void plan_restored_topics(const restore_source& source, const std::optional<rest
       if (topic.action == topic_action::create)
         remarks.reduced.push_back(topic.name);
     }
-    if (topic.action == topic_action::create)
-      remarks.add(topic, plan.snapshot.image->broker_configs(metadata::every_broker));
+    if (topic.action == topic_action::create) {
+      remarks.add(topic);
+      remarks.keep_retention(*plan.snapshot.image, target ? *target : unlimited, topic);
+    }
     plan.topics.push_back(std::move(topic));
   }
   std::ranges::stable_partition(plan.topics,
