@@ -280,7 +280,7 @@ struct node_options {
   std::int64_t remote_upload_interval_ms = 5ll * 60 * 1000;
   std::int64_t remote_object_bytes = 64 * limits::mib;
   bool remote_backup_users = false;
-  std::int64_t remote_deletion_delay_ms = 0;
+  std::int64_t remote_deletion_delay_ms = 86'400'000;
 
   // --- schemas: docs/schemas.md ---
   std::string schema_registry_listener = "off"; ///< see registry_address()

@@ -18,6 +18,7 @@ ALL = range(RECORDS)
 TIERED = {"remote.storage.enable": "true", "local.retention.bytes": 1 << 20}
 SETTINGS = {
     "remote_upload_interval_ms": 300,
+    "remote_deletion_delay_ms": 0,
     "log_retention_check_interval_ms": 200,
     "offsets_topic_num_partitions": 1,
     "transaction_state_log_num_partitions": 1,

@@ -50,6 +50,7 @@ class StoreCluster(cluster.Cluster):
             {
                 **({"object_store": f'"{self.url}"'} if store else {}),
                 "remote_upload_interval_ms": 200,
+                "remote_deletion_delay_ms": 0,
                 "offsets_topic_num_partitions": 2,
                 "transaction_state_log_num_partitions": 1,
                 "log_retention_check_interval_ms": 200,
