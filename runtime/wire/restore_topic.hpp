@@ -140,7 +140,7 @@ void describe(F& f, restore_topic_response& m) {
   f("error_code", m.error_code);
   f("error_message", m.error_message);
   f("topic_id", m.topic_id);
-  f("leader_id", m.leader_id, since(0).tagged(0));
+  f("leader_id", m.leader_id, since(0).tagged(0), -1);
 }
 
 } // namespace troupe::wire

@@ -14,7 +14,7 @@ ROOMS = {
     "runtime/storage": ["runtime/directories", "runtime/base", "runtime/record"],
     "runtime/object_store": ["runtime/base", "runtime/net", "runtime/security", "runtime/storage:fs/"],
     "runtime/tier": ["runtime/base", "runtime/metadata", "runtime/metrics",
-                     "runtime/object_store:object_store", "runtime/record", "runtime/storage", "runtime/wire:restore_topic"],
+                     "runtime/object_store:object_store_checks", "runtime/object_store:object_store", "runtime/record", "runtime/storage", "runtime/wire:restore_topic"],
     "runtime/simulated": ["runtime/base", "runtime/object_store:object_store", "runtime/storage"],
     "runtime/wire": ["runtime/base", "runtime/record"],
     "runtime/client": ["runtime/base", "runtime/record", "runtime/wire", "runtime/metadata:image",

@@ -363,6 +363,25 @@ def restore_says_which_topic_is_meant_when_the_store_has_two_clusters():
 
 
 @cases.case
+def a_restore_keeps_the_retention_of_its_source_and_the_deletions_of_its_target():
+    secured = {"authorizer_enable": "true", "super_users": '["User:ANONYMOUS"]', "remote_backup_users": "true"}
+    with StoreCluster(new_store(), log_retention_ms=-1, **secured) as source:
+        for user in ("gone", "stays"):
+            source.run("user", "create", user, "--generate")
+            source.run("acl", "add", "--user", user, "--topic", "events", "--operation", "read")
+        write(source, range(10), source.add_topic("events", {"remote.storage.enable": "true"}))
+    with StoreCluster(source.store, log_retention_ms=1, log_retention_bytes=1, **secured) as target:
+        check_contains(json.dumps(target.restore()), "events (retention.ms=-1)", "events (retention.bytes=-1)")
+        target.run("acl", "remove", "--user", "gone", "--topic", "events", "--operation", "read", "--yes")
+        target.run("user", "delete", "gone", "--yes")
+        check_contains(json.dumps(target.restore()), "user 'gone'", "an ACL of User:gone")
+        for kind in ("user", "acl"):
+            listed = target.run(kind, "list").out
+            check("stays" in listed and "gone" not in listed, listed)
+        check_equal(values(target, "events"), list(range(10)), "the restored records")
+
+
+@cases.case
 def dry_runs_need_alter_on_the_cluster():
     acls = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true", "super_users": '["User:root"]'}
     deny = "acl add --user * --cluster --operation describe --operation describe-configs".split()
@@ -397,6 +416,8 @@ def a_lost_object_is_named_and_skipped():
         process.wait_until(lambda: brokers.tiers("events")[0]["local_start"] == 30, 30, "the eviction", step_s=0.1)
         check_contains(upkeep(brokers, "repair"), "Nothing in this cluster needs a repair")
         sorted(brokers.folder_of("events").glob("*.data"))[1].unlink()
+        brokers.stop()  # a new leader soon lists its objects
+        await_status(brokers.start(), 1, "has lost 1 of the objects", "tier", "status")
         check_contains(upkeep(brokers, "repair", "--dry-run"), "Offsets 10 to 19 are LOST")
         (plan,) = brokers.command("tier", "repair", "--from", brokers.url, "--dry-run")
         check_equal(plan["partitions"][0]["lost"], [{"from": 10, "until": 20}], "the lost offsets")
