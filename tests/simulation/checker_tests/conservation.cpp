@@ -88,7 +88,7 @@ CAF_TEST(the copies and the choice decide what is owed) {
 }
 
 CAF_TEST(every loss has an exception and no disaster allows an aborted record) {
-  for (unsigned own = 0; own < 2 * in_stopped_copy; ++own)
+  for (unsigned own = 0; own < 2 * in_listed_head; ++own)
     for (auto keeps : {kept::disks, kept::store, kept::mirror})
       for (auto elects_early : {false, true}) {
         const auto after = fate_after({}, {own}, {keeps, elects_early});
@@ -180,12 +180,31 @@ CAF_TEST(a recovery keeps what one replica has unless it aborts and compacts it)
   }
 }
 
-CAF_TEST(another history need not be listed again at a second disaster) {
-  records.listed("A", everything);
-  records.check_copies({in("A")}, "");
-  survive({in("A", first_value, in_some_head)});
-  records.check_readable({});
-  CAF_CHECK_EQUAL(report.why(), "");
+CAF_TEST(an earlier list excuses a second loss only in the history that it has named) {
+  for (auto kind : {in_listed_head, in_some_head, in_newest_head}) {
+    one_record run;
+    run.records.listed("A", everything);
+    run.records.check_copies({in("A")}, "");
+    run.survive({in("A", first_value, kind)});
+    run.records.check_readable({});
+    CAF_CHECK_EQUAL(run.says("no command"), kind != in_listed_head);
+  }
+}
+
+CAF_TEST(the other cluster cannot deliver what this one owes) {
+  records.check_readable({in("A", {}), in("B")});
+  CAF_CHECK(says("must deliver it"));
+}
+
+CAF_TEST(a deleted record comes back only from a copy that a disaster has left) {
+  for (const bool has_survived : {true, false}) {
+    one_record run;
+    run.records.confirm_deletion(run.records.deleting("A", where, 1, 0));
+    run.survive(has_survived ? census{in("A")} : census{});
+    run.records.check_copies({in("A")}, "");
+    run.records.check_readable({in("A")});
+    CAF_CHECK_EQUAL(run.says("delivers it again"), !has_survived);
+  }
 }
 
 CAF_TEST(a rollback undoes a deletion) {

@@ -79,6 +79,7 @@ void janitor::on_answer(int node, const answer& from) {
     world_.checks.on(records_deleted{where_, before_, part.low_watermark, then_});
     if (before_ < 0)
       world_.records.deleted(deletion_, part.low_watermark);
+    world_.records.confirm_deletion(deletion_);
     world_.told.note_deleted(where_, epoch_, part.low_watermark);
     return;
   }

@@ -93,6 +93,8 @@ void world::audit_conservation() {
   }
   if (!driver_.failed())
     driver_.world.records.check_readable(read);
+  if (!driver_.failed() && !read.empty())
+    lose_and_repair_object(driver_, driver_.first(), read);
 }
 
 run_result world::run() {

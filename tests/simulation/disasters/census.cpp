@@ -125,7 +125,7 @@ bool census_taker::add_objects(const std::string& cluster, const topic_partition
   const auto where = place_of(which);
   if (!where)
     return false;
-  auto found = references_of(bucket_.objects(), state);
+  auto found = references_of(bucket_.objects(), state, state.is_tiered());
   if (!found)
     return false;
   for (const auto& [key, entry] : found->data) {
@@ -133,7 +133,7 @@ bool census_taker::add_objects(const std::string& cluster, const topic_partition
     if (!records)
       records = std::make_shared<object_records>(
           read_object(bucket_.objects().at(key).view(), entry).value_or(object_records{}));
-    const auto kind = kind_of({which, state, key, entry, is_newest});
+    const auto kind = kind_of({which, state, key, entry, is_newest && found->is_whole});
     auto from = std::max(state.start, entry.base).value();
     if (std::ranges::none_of(into, [&](const holding& one) {
           return one.records == records && one.kind == kind && one.cluster == cluster && one.from <= from;
@@ -145,7 +145,7 @@ bool census_taker::add_objects(const std::string& cluster, const topic_partition
     if (!aborted->empty())
       into.push_back({cluster, *where, on_a_replica, aborted, from});
   }
-  return true;
+  return found->is_whole;
 }
 
 void census_taker::add_heads(census& into, const classifier& kind_of) {
@@ -166,11 +166,21 @@ void census_taker::add_heads(census& into, const classifier& kind_of) {
     auto partition_at = key.find('/', topic_at) + 1;
     auto topic = topic_id::parse(key.substr(topic_at, partition_at - topic_at - 1));
     const topic_partition which{topic.value(), partition_id{std::stoi(key.substr(partition_at))}};
+    auto with_listing = [&, is_listed = listed_heads_.contains(key)](const found_object& one) {
+      const auto kind = kind_of(one);
+      return kind == in_some_head && is_listed ? in_listed_head : kind;
+    };
     if (state
-        && add_objects(clusters_.at(key.substr(0, topic_at - 1)), which, *state, !whole.contains(folder), kind_of,
+        && add_objects(clusters_.at(key.substr(0, topic_at - 1)), which, *state, !whole.contains(folder), with_listing,
                        into))
       whole.insert(folder);
   }
+}
+
+void census_taker::note_listed_heads(const std::string& folder) {
+  for (const auto& key : bucket_.objects() | std::views::keys)
+    if (key.starts_with(tier::heads_folder(folder)))
+      listed_heads_.insert(key);
 }
 
 void census_taker::add_commits(const std::string& cluster, const metadata::metadata_image& image, census& into,

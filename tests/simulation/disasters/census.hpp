@@ -31,7 +31,9 @@ public:
   void add_disks(const std::string& cluster, const std::vector<member*>& nodes, const metadata::metadata_image& image,
                  census& into) const;
   void add_set_aside(const std::string& cluster, const std::vector<member*>& nodes, census& into) const;
-  /// What the whole heads lead to.
+  /// A command has listed what the heads now in that partition's folder lead to.
+  void note_listed_heads(const std::string& folder);
+  /// What the heads lead to. A backup counts only if it is whole.
   void add_heads(
       census& into, const classifier& kind_of = [](const found_object&) { return in_some_head; });
   /// What is committed to the store, and may not have its head yet.
@@ -47,6 +49,7 @@ private:
 
   const objects::simulated_bucket& bucket_;
   std::map<topic_id, std::string> topics_;
+  std::set<std::string> listed_heads_;
   std::map<std::string, std::string> clusters_;                          ///< by id
   std::map<std::string, std::shared_ptr<const object_records>> objects_; ///< by key
 };

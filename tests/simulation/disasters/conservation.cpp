@@ -49,6 +49,14 @@ conservation::deletion_id conservation::deleting(const std::string& cluster, con
   return deletions_.size() - 1;
 }
 
+void conservation::confirm_deletion(deletion_id which) {
+  const auto& request = deletions_.at(which);
+  if (auto found = records_.find(request.where); found != records_.end())
+    for (auto& [at, record] : found->second)
+      if (at < request.before && record.cluster == request.cluster)
+        record.accounts.at(record.cluster).is_deleted = true;
+}
+
 void conservation::stop_deleting(const place& where) {
   for (auto& one : deletions_)
     if (one.where == where && one.until_ms == INT64_MAX)
@@ -107,9 +115,17 @@ void conservation::disk_wiped(const std::string& cluster) {
 
 void conservation::survive(const std::string& cluster, const census& left, const choices& chosen) {
   for_each_account(cluster, left, [&](const finding& one) {
-    if (auto choice = chosen(one.record.where); choice && one.state.reached != account::stage::discarded)
-      one.state = {fate_after(fate_of(one.record, one.state), one.copies, *choice), account::stage::safe,
-                   one.state.is_listed};
+    const auto choice = chosen(one.record.where);
+    if (!choice)
+      return;
+    one.state.is_deleted &= !one.has_copy(); // a copy from before the deletion brings it back
+    if (one.state.reached == account::stage::discarded)
+      return;
+    // An earlier list does not excuse a new loss, unless only the history that it named has the record.
+    if (one.state.due.delivery == duty::must && (one.copies.own & (in_newest_head | in_some_head)))
+      one.state.is_listed = false;
+    one.state.due = fate_after(fate_of(one.record, one.state), one.copies, *choice);
+    one.state.reached = account::stage::safe;
   });
 }
 
@@ -150,11 +166,11 @@ bool conservation::is_removed(const finding& one) const {
 bool conservation::check_copies(const census& found, const std::string& when) {
   auto saw_compaction = false;
   for_each_account({}, found, [&](const finding& one) {
-    auto& [due, reached, is_listed] = one.state;
+    auto& [due, reached, is_listed, is_deleted] = one.state;
     if (due.delivery == duty::must_not || reached == account::stage::discarded)
       return;
     if ((one.copies.own & in_log) && due.exception != loss::failover)
-      one.state = {.is_listed = is_listed}; // a history that was given up is listed only once
+      one.state = {.is_listed = is_listed, .is_deleted = is_deleted};
     else if (one.copies.own && reached == account::stage::cached)
       reached = account::stage::synced;
     else if ((one.copies.own & in_store) && !(one.copies.own_newer & in_store) && due.exception == loss::replicas)
@@ -194,7 +210,10 @@ void conservation::check_readable(const census& read, const std::optional<std::s
       wrong(one.record, "was aborted or is a clone's, and " + one.cluster + "delivers it");
     if (delivery == duty::must && is_home && one.copies.is_replaced)
       wrong(one.record, "now stands for another record");
-    if (one.has_copy() || is_removed(one) || (cluster && exception == loss::late_upload)) // those are listed last
+    if (one.state.is_deleted && (one.copies.own & on_all_replicas))
+      wrong(one.record, "was deleted, and " + one.cluster + "delivers it again");
+    const auto is_delivered = delivery == duty::must ? one.copies.own != 0 : one.has_copy();
+    if (is_delivered || is_removed(one) || (cluster && exception == loss::late_upload)) // those are listed last
       return;
     if (delivery == duty::must)
       wrong(one.record, "is not readable, although " + one.cluster + "must deliver it");

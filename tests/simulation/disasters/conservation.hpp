@@ -36,6 +36,8 @@ public:
                        std::optional<std::int64_t> within_ms);
   /// Its response has told how far it went.
   void deleted(deletion_id which, std::int64_t before) { deletions_.at(which).before = before; }
+  /// The cluster has acknowledged it, so it must not deliver those records again.
+  void confirm_deletion(deletion_id which);
   void stop_deleting(const place& where);
   deletion_id next_deletion() const { return deletions_.size(); }
   /// The operator has gone back to `disks` on purpose, which undoes the cluster's deletions since they were copied.
@@ -77,6 +79,7 @@ private:
     fate due{};
     enum class stage : std::uint8_t { cached, synced, safe, discarded } reached = stage::safe;
     bool is_listed = false;
+    bool is_deleted = false;
   };
   struct tracked : written_to {
     std::map<std::string, account> accounts;

@@ -102,7 +102,7 @@ void disaster_course::settle(site& next, census left, const metadata::metadata_i
   add_surviving_commits(driver_, victim_, image, left);
   chosen_history chosen;
   if (has_store(next))
-    chosen = choose_history(driver_, next, keeps_store ? command::kept_history::store : command::kept_history::disks);
+    chosen = choose_history(driver_, next, keeps_store ? command::kept_history::store : command::kept_history::disks, image);
   driver_.world.records.survive(next.drawn.name, left, [&](const place& where) {
     using enum operator_choice::history;
     return operator_choice{keeps_store && !chosen.kept_on_disks.contains(where.topic) ? store : disks,
@@ -225,8 +225,9 @@ void disaster_course::restore(site& next) {
   if (driver_.failed())
     return;
   const auto& topics = plan.topics;
-  victim_.image().for_each_topic([&](const metadata::topic& topic) { // the command lists the folders of the others
-    if (std::ranges::none_of(topics, [&](const auto& one) { return one.name == topic.name; }))
+  const auto notes = strings::join(plan.notes, ",") + ',';
+  victim_.image().for_each_topic([&](const metadata::topic& topic) { // without a snapshot, the command refuses
+    if (!plan.snapshot.image || notes.find(tier::topic_folder(source_id, topic.id) + ',') != std::string::npos)
       records.listed(next.drawn.name,
                      [&](const place& where, std::int64_t) { return where.topic == original_of(topic.name); });
   });
@@ -234,7 +235,7 @@ void disaster_course::restore(site& next) {
   records.listed(next.drawn.name, left_in_other_histories(plan, false), loss::late_upload);
   for (const auto& one : topics) // so the snapshot has the link
     if (const auto* was = victim_.image().find_topic(one.name);
-        was && was->is_mirror() && strings::join(plan.notes, " ").find(was->mirror->link) == std::string::npos)
+        was && was->is_mirror() && notes.find(was->mirror->link) == std::string::npos)
       driver_.world.report.fail(outcome::correctness, "the restore says nothing of link " + was->mirror->link);
   if (topics.empty())
     for (const auto* kind : {schema_id_kind, "producer id"})

@@ -29,9 +29,10 @@ enum copy_kind : unsigned {
   in_newest_head = 8,   ///< which a restore or an attachment can take
   in_some_head = 16,    ///< of any history
   in_stopped_copy = 32, ///< an object that the operator has asked to delete
+  in_listed_head = 64, ///< of a history that an earlier attachment has listed
 };
 inline constexpr unsigned in_log = on_all_replicas | in_own_objects;
-inline constexpr unsigned in_store = in_own_objects | in_newest_head | in_some_head;
+inline constexpr unsigned in_store = in_own_objects | in_newest_head | in_some_head | in_listed_head;
 
 /// Some records of a partition in one place: a replica, an object, or a consumer's complete read.
 struct holding {

@@ -2,7 +2,9 @@
 
 #include "actors/operations/tier/backup_reader.hpp"
 #include "runtime/base/cluster_lineage.hpp"
+#include "runtime/base/list_offset.hpp"
 #include "runtime/base/strings.hpp"
+#include "tests/simulation/tiering/store_checker.hpp"
 #include <spdlog/spdlog.h>
 
 namespace troupe::simulation::cluster {
@@ -14,18 +16,12 @@ class bucket_view final : public objects::object_store {
 public:
   explicit bucket_view(objects::simulated_bucket& bucket) : bucket_(bucket) {}
 
-  void put(std::string key, std::vector<bytes> content, objects::completion<void> done) override {
-    std::string joined;
-    for (const auto& part : content)
-      joined += part.view();
-    bucket_.store(key, bytes::copy_of(joined));
-    done({});
+  void put(std::string, std::vector<bytes>, objects::completion<void>) override {
+    CHECK(false, "only brokers write objects");
   }
 
-  void remove(std::vector<std::string> keys, objects::completion<void> done) override {
-    for (const auto& key : keys)
-      bucket_.erase(key);
-    done({});
+  void remove(std::vector<std::string>, objects::completion<void>) override {
+    CHECK(false, "only brokers remove objects");
   }
 
   void get(std::string key, std::optional<objects::byte_range> range, objects::completion<bytes> done) override {
@@ -113,6 +109,13 @@ conservation::selection planned_range(const command::partition_choice& one, comm
       };
 }
 
+/// Whether the log may have records that were written without a look at the store, or has others than the store.
+bool has_records_of_its_own(const command::partition_choice& one, const metadata::metadata_image& surviving) {
+  const auto* before = surviving.find_partition(one.name);
+  return !before || !before->tier->history.is_checked() || one.log->last_epoch() > before->leader_epoch
+         || one.shared_end < std::min(one.log->end, one.other->state.end);
+}
+
 } // namespace
 
 void check_listed_losses(driver& runs, const site& at, const command::attachment_plan& plan) {
@@ -122,6 +125,7 @@ void check_listed_losses(driver& runs, const site& at, const command::attachment
                  one.keeps == command::kept_history::disks ? "disks" : "store", one.remark);
     if (one.keeps != command::kept_history::disks)
       continue;
+    runs.copies.note_listed_heads(tier::partition_folder(plan.cluster.cluster_id, one.name));
     if (one.other) // that history includes the records that it has deleted
       runs.world.records.listed(at.drawn.name, planned_range(one, {offset{0}, one.other->state.end}));
     for (const auto& lost : one.lost_on_disks())
@@ -167,13 +171,14 @@ attach_result attach_tiers(driver& runs, site& at, command::kept_history keep, c
   return done;
 }
 
-chosen_history choose_history(driver& runs, site& at, command::kept_history keep) {
+chosen_history choose_history(driver& runs, site& at, command::kept_history keep, const metadata::metadata_image& surviving) {
   chosen_history chosen;
   runs.await("`tier attach`", [&] {
     auto done = attach_tiers(runs, at, keep);
     chosen.plans.push_back(done.plan);
     for (const auto& one : done.plan.partitions)
-      if (!one.blocker.empty() && keep == command::kept_history::store) {
+      if (one.blocker.find("--keep disks") != std::string::npos) {
+        if (has_records_of_its_own(one, surviving)) // otherwise the cluster still owes what the store has
         chosen.kept_on_disks.insert(original_of(one.topic));
         chosen.plans.push_back(attach_tiers(runs, at, command::kept_history::disks, {one.topic}).plan);
       }
@@ -197,6 +202,41 @@ void name_late_uploads(driver& runs, const site& at) {
   });
   runs.world.records.listed(
       at.drawn.name, [&](const place& where, std::int64_t offset) { return offset < ends[where]; }, loss::late_upload);
+}
+
+void lose_and_repair_object(driver& runs, site& at, const census& read) {
+  auto& bucket = runs.world.store.bucket();
+  const auto& before = read[runs.world.random.below(read.size())];
+  const auto* topic = at.image().find_topic(before.where.topic);
+  const auto* state = topic ? topic->find_partition(partition_id{before.where.partition}) : nullptr;
+  if (!state || before.cluster != at.drawn.name || before.kind != on_all_replicas || !state->tier->is_tiered())
+    return;
+  const auto listed = references_of(bucket.objects(), *state->tier).value_or(references{}).data;
+  if (listed.empty())
+    return;
+  const auto& [key, lost] = listed[runs.world.random.below(listed.size())];
+  const topic_partition name{topic->id, partition_id{before.where.partition}};
+  runs.note("disaster: the store loses " + key);
+  at.store_checks.reset();
+  bucket.drop(key);
+  runs.run_for(6'000); // a presence check may just have seen it
+  std::optional<std::int64_t> local_start;
+  runs.await("the local start", [&] {
+    local_start = listed_offset(runs.client_at(at), before.where, list_offset::earliest_local);
+    return local_start.value_or(-1) < 0 ? "it is unknown" : "";
+  });
+  runs.await("`tier repair`", [&] { return repair_tiers(runs, at); });
+  std::optional<log_copy> after;
+  runs.await("a read after the repair", [&] { return (after = runs.read_log(at, before.where)) ? "" : "it fails"; });
+  if (runs.failed())
+    return;
+  for (const auto& [number, record] : *before.records) {
+    const auto is_lost = offset{number} >= lost.base && offset{number} < lost.end && number < *local_start;
+    if (!is_lost && offset{number} >= at.image().find_partition(name)->tier->start
+        && (!after->committed.contains(number) || after->committed.at(number).value != record.value))
+      runs.world.report.fail(outcome::correctness, "repair: offset " + std::to_string(number) + " of "
+                                                       + before.where.to_string() + " had a copy, and is gone");
+  }
 }
 
 std::string clean_tiers(driver& runs, site& at) {

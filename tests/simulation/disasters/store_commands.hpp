@@ -26,15 +26,17 @@ attach_result attach_tiers(driver& runs, site& at, command::kept_history keep,
                            const std::vector<std::string>& topics = {});
 
 struct chosen_history {
-  std::set<std::string> kept_on_disks; ///< topics for which the operator has followed the advice to keep the disks
+  std::set<std::string> kept_on_disks; ///< topics whose disks have records of their own, which rules out the store
   std::vector<command::attachment_plan> plans;
 };
-/// After a disaster.
-chosen_history choose_history(driver& runs, site& at, command::kept_history keep);
+/// After a disaster, which has left the metadata `surviving`.
+chosen_history choose_history(driver& runs, site& at, command::kept_history keep, const metadata::metadata_image& surviving);
 /// Shows the conservation check what the plan lists as lost, or as left in the store.
 void check_listed_losses(driver& runs, const site& at, const command::attachment_plan& plan);
 /// Reads the other histories as `tier verify` does.
 void name_late_uploads(driver& runs, const site& at);
+/// The store loses a data object under the running cluster, and the operator repairs that. `read`: what it has served.
+void lose_and_repair_object(driver& runs, site& at, const census& read);
 std::string clean_tiers(driver& runs, site& at);
 
 } // namespace troupe::simulation::cluster

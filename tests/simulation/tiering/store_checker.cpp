@@ -70,7 +70,7 @@ bool store_checker::is_deleted(const std::string& key) const {
          || deleted_.contains(key.substr(0, key.find('/', key.find('/') + 1) + 1));
 }
 
-result<references> references_of(const store_checker::bucket_objects& objects, const metadata::tier_state& state) {
+result<references> references_of(const store_checker::bucket_objects& objects, const metadata::tier_state& state, bool skips_missing) {
   references found;
   if (!state.has_records())
     return found;
@@ -86,17 +86,23 @@ result<references> references_of(const store_checker::bucket_objects& objects, c
           content_of(objects, *found.keys.insert(listed->key_of(part)).first).and_then([&](std::string_view page) {
             return tier::decode_page(page, part, listed->folders.size());
           });
-    if (!entries)
+    if (!entries && !skips_missing)
       return fail(std::move(entries));
+    found.is_whole &= entries.has_value();
+    if (!entries)
+      continue;
     for (const auto& entry : tier::parts_from(*entries, state.start)) {
       const auto& key = *found.keys.insert(listed->key_of(entry)).first;
-      if (auto content = content_of(objects, key); !content)
-        return fail(std::move(content));
-      found.data.emplace_back(key, entry);
+      if (objects.contains(key))
+        found.data.emplace_back(key, entry);
+      else if (skips_missing)
+        found.is_whole = false;
+      else
+        return fail(errc::not_found, key);
       end = entry.base <= end ? entry.end : end;
     }
   }
-  if (state.kind == metadata::tier_kind::backup ? end < state.end : end != state.end)
+  if (found.is_whole && (state.kind == metadata::tier_kind::backup ? end < state.end : end != state.end))
     return fail(errc::corrupt, state.manifest + " has records up to offset " + std::to_string(end.value())
                                    + " instead of " + std::to_string(state.end.value()));
   return found;

@@ -14,9 +14,10 @@ namespace troupe::simulation::cluster {
 struct references {
   std::set<std::string> keys;
   std::vector<std::pair<std::string, tier::part>> data; ///< with their keys
+  bool is_whole = true;
 };
-/// The objects that a state leads to. Fails unless they all exist.
-result<references> references_of(const std::map<std::string, bytes>& objects, const metadata::tier_state& state);
+/// The objects that a state leads to. Fails unless they all exist, but `skips_missing` accepts lost pages and data.
+result<references> references_of(const std::map<std::string, bytes>& objects, const metadata::tier_state& state, bool skips_missing = false);
 
 class store_checker {
 public:
