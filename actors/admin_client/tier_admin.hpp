@@ -22,8 +22,8 @@ struct tier_overview {
   metadata::writer_token writer{0};
   std::set<std::string> warnings;
   std::uint64_t generation = 0;
-  bool is_starting = false; ///< on any broker
-  bool is_detached = false; ///< likewise
+  bool is_starting = false;      ///< on any broker
+  bool is_detached = false;      ///< likewise
   bool is_claim_missing = false; ///< likewise
   /// The lowest of the brokers' defaults; UINT64_MAX: no limit.
   std::uint64_t retention_ms = UINT64_MAX;

@@ -30,8 +30,7 @@ struct upkeep_command : upkeep {
 /// The exit status, unless the command is to go on.
 std::optional<int> end_before_change(const upkeep_command& run, int code, bool is_empty = false) {
   run.to.out << std::flush;
-  if (auto allowed = run.given.is_dry_run && !is_empty ? check_may_alter_cluster(run.admin) : result<void>{};
-      !allowed)
+  if (auto allowed = run.given.is_dry_run && !is_empty ? check_may_alter_cluster(run.admin) : result<void>{}; !allowed)
     return report(run.to, allowed.error());
   if (run.given.is_dry_run || is_empty) {
     run.to.out << "Nothing was changed.\n";

@@ -1,9 +1,9 @@
 #include "cli/topology/startup_apply.hpp"
 
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/moment.hpp"
 #include "cli/common/session.hpp"
 #include "cli/topology/file_arguments.hpp"
-#include "actors/admin_client/tier_admin.hpp"
 
 #include <thread>
 

@@ -543,7 +543,8 @@ struct command
           alter_reassignments, describe_quorum, change_quorum, report_room, update_features, alter_security,
           report_sickness, report_replicas, report_connections, move_replicas, alter_placement, report_load,
           describe_moves, register_unsynced_broker, commit_tiers, restore_topic, alter_link, sync_link, commit_mirrors,
-          report_logs, report_directory_load, report_sick_directories, report_cordon, report_store, attach_store, abandon_histories>> {
+          report_logs, report_directory_load, report_sick_directories, report_cordon, report_store, attach_store,
+          abandon_histories>> {
   using compiled_variant::compiled_variant;
 };
 struct reply

@@ -47,7 +47,8 @@ bool other_heads::need(const std::string& key) const { return needed_.contains(k
 std::set<metadata::writer_token> other_heads::undecided_writers(metadata::writer_token writer) const {
   std::set<metadata::writer_token> all;
   for (const auto& [key, head] : heads_)
-    if (auto name = *head_name_of(folder_, key); is_undecided(*state_, name, writer) && !has_same_content(head.state, *state_))
+    if (auto name = *head_name_of(folder_, key);
+        is_undecided(*state_, name, writer) && !has_same_content(head.state, *state_))
       all.insert(name.writer);
   return all;
 }

@@ -100,9 +100,14 @@ result<restore_target> look_at_target(admin_client& admin, const admin_client::c
   auto deleted_acls = deleted_users.and_then([&](const auto&) { return names_deleted(admin, "acl"); });
   if (!deleted_acls)
     return fail(std::move(deleted_acls));
-  return restore_target{.cluster_id = cluster.id, .brokers = cluster.brokers.size(), .has_authorizer = acls.has_value(),
-    .actors = std::move(*actors), .retention_ms = tiers->retention_ms, .retention_bytes = tiers->retention_bytes,
-    .deleted_users = std::move(*deleted_users), .deleted_acls = std::move(*deleted_acls)};
+  return restore_target{.cluster_id = cluster.id,
+                        .brokers = cluster.brokers.size(),
+                        .has_authorizer = acls.has_value(),
+                        .actors = std::move(*actors),
+                        .retention_ms = tiers->retention_ms,
+                        .retention_bytes = tiers->retention_bytes,
+                        .deleted_users = std::move(*deleted_users),
+                        .deleted_acls = std::move(*deleted_acls)};
 }
 
 result<std::string> restored_from(admin_client& admin, const std::string& topic) {

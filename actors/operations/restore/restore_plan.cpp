@@ -213,7 +213,8 @@ void leave_out_revoked(const restore_target& target, restore_plan& plan) {
     return is_deleted;
   });
   if (!names.empty())
-    plan.notes.push_back("these are not restored, because this cluster has deleted them: " + some_names(plan.choices, names));
+    plan.notes.push_back("these are not restored, because this cluster has deleted them: "
+                         + some_names(plan.choices, names));
 }
 
 } // namespace
@@ -241,7 +242,8 @@ restore_plan plan_restore(const restore_source& source, const std::optional<rest
     leave_out_revoked(*target, plan);
   }
   if (std::ranges::count(plan.topics, topic_action::resume, &topic_plan::action) > 0)
-    plan.notes.emplace_back("this repeats a restore: it adds whatever the cluster lacks, also what was deleted since, except for users and ACLs");
+    plan.notes.emplace_back("this repeats a restore: it adds whatever the cluster lacks, also what was deleted since, "
+                            "except for users and ACLs");
   auto is_own = target && target->cluster_id == plan.snapshot.image->cluster_id();
   if (!is_own && std::ranges::count(plan.topics, metadata::tier_kind::tiered, &topic_plan::kind) > 0)
     plan.notes.emplace_back("tiered records stay in the source's folder: while the source runs, its retention or the "

@@ -118,9 +118,9 @@ struct restore_plan {
   timestamp_ms offsets_uploaded_at = no_timestamp;
   std::vector<actor_plan> actors{};
   std::vector<std::string> notes{};
-  std::vector<std::string> problems{}; ///< what is left out; the restore fails after doing the rest
-  std::vector<std::string> blockers{}; ///< nothing may be changed
-  bool has_damage = false;             ///< of the kind that skips_damaged accepts
+  std::vector<std::string> problems{};   ///< what is left out; the restore fails after doing the rest
+  std::vector<std::string> blockers{};   ///< nothing may be changed
+  bool has_damage = false;               ///< of the kind that skips_damaged accepts
   std::set<std::string> deleted_users{}; ///< they are left out
 };
 

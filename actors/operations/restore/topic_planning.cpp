@@ -167,7 +167,8 @@ struct topic_remarks {
     note("these topics were neither tiered nor compacted, so their records are lost and they come back empty",
          never_stored);
     note("these topics have nothing in the store, so they come back empty", not_uploaded);
-    note("these topics get the source's default retention as a config, because this cluster's is shorter", kept_retention);
+    note("these topics get the source's default retention as a config, because this cluster's is shorter",
+         kept_retention);
     note("these topics set no retention.ms, so this cluster's default deletes their older records", default_retention);
   }
 };

@@ -173,7 +173,8 @@ std::vector<offset_range> partition_choice::lost_on_disks() const {
   return lost;
 }
 
-result<std::vector<partition_choice>> plan_partition_choices(const upkeep& run, const live_store& cluster, std::set<metadata::writer_token>* writers) {
+result<std::vector<partition_choice>> plan_partition_choices(const upkeep& run, const live_store& cluster,
+                                                             std::set<metadata::writer_token>* writers) {
   std::vector<partition_choice> all;
   admin_client::partitions_by_topic existing;
   objects::blocking_store calls{*run.store.objects};

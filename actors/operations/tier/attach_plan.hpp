@@ -33,6 +33,7 @@ struct partition_choice {
 };
 
 /// The partitions that differ from the store. `writers` gets those of all heads.
-result<std::vector<partition_choice>> plan_partition_choices(const upkeep& run, const live_store& cluster, std::set<metadata::writer_token>* writers = nullptr);
+result<std::vector<partition_choice>> plan_partition_choices(const upkeep& run, const live_store& cluster,
+                                                             std::set<metadata::writer_token>* writers = nullptr);
 
 } // namespace troupe::command

@@ -4,8 +4,8 @@
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/link_admin.hpp"
 #include "actors/operations/tier/backup.hpp"
-#include "runtime/object_store/blocking_store.hpp"
 #include "actors/operations/tier/leader_writes.hpp"
+#include "runtime/object_store/blocking_store.hpp"
 #include "runtime/tier/object_requests.hpp"
 #include <nlohmann/json.hpp>
 
@@ -83,7 +83,8 @@ result<void> save_group_offsets(const upkeep& run, const live_store& cluster, pr
   for (const auto& [group, offsets] : groups.value_or(offsets_by_group{}))
     for (const auto& [input, position] : offsets)
       saved[saved_offset_name(group, input)] = position.next.value();
-  return write_objects(run, {{key, bytes::copy_of(saved.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace))}});
+  return write_objects(run,
+                       {{key, bytes::copy_of(saved.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace))}});
 }
 
 result<std::size_t> rewind_group_offsets(const upkeep& run, const live_store& cluster) {

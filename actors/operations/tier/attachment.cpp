@@ -5,8 +5,8 @@
 #include "actors/operations/restore/restore_steps.hpp"
 #include "actors/operations/tier/attached_offsets.hpp"
 #include "actors/operations/tier/backup_reader.hpp"
-#include "runtime/metadata/topic_name.hpp"
 #include "actors/operations/tier/leader_writes.hpp"
+#include "runtime/metadata/topic_name.hpp"
 
 namespace troupe::command {
 

@@ -44,7 +44,8 @@ result<void> write_objects(const upkeep& run, const std::vector<new_object>& pla
       auto put = [&](const bytes& content) { return calls.put(one.key, {content}); };
       return is_done ? result<void>{} : one.source.empty() ? put(one.content) : calls.get(one.source).and_then(put);
     };
-    auto sent = send_to_leader(run.admin, {.object_keys = {one.key}, .object_content = one.content, .object_source = one.source});
+    auto sent = send_to_leader(run.admin,
+                               {.object_keys = {one.key}, .object_content = one.content, .object_source = one.source});
     if (auto done = sent.and_then(write_here); !done)
       return done;
   }

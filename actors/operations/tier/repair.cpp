@@ -90,7 +90,7 @@ public:
     return all;
   }
 
-  tier::manifest found; ///< only its folders
+  tier::manifest found;          ///< only its folders
   std::set<std::string> orphans; ///< a leader may be about to remove these keys, so no manifest may list them again
 
 private:

@@ -27,8 +27,8 @@ struct repair_plan {
   offset newer_end = no_offset;
   /// To be committed. It ends lower than the old one if the leader's log has the rest.
   metadata::tier_state state{};
-  std::vector<new_object> objects{}; ///< to be stored before
-  std::vector<std::string> dead_heads{};                             ///< to be removed afterwards
+  std::vector<new_object> objects{};     ///< to be stored before
+  std::vector<std::string> dead_heads{}; ///< to be removed afterwards
 };
 
 /// Nothing if the partition needs no repair. `seed` makes the new keys unique. The `damaged` objects count as missing.

@@ -2,10 +2,10 @@
 
 #include "actors/admin_client/poll_timer.hpp"
 #include "actors/admin_client/tier_admin.hpp"
+#include "actors/operations/tier/leader_writes.hpp"
 #include "actors/operations/tier/partition_check.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/metadata/metadata_version.hpp"
-#include "actors/operations/tier/leader_writes.hpp"
 #include "runtime/tier/failed_read.hpp"
 #include "runtime/tier/ownership_watch.hpp"
 #include <troupe/cluster_access.hpp>
@@ -128,8 +128,8 @@ result<live_store> describe_store(const upkeep& run, bool tolerates_problems) {
   if (overview->writer == tier::no_writer)
     return fail(errc::unsupported_version,
                 "this command needs metadata.version 10: " + std::string{metadata::finalize_upgrade_hint});
-  live_store found{cluster->id,          overview->writer,      {},
-                   overview->generation, overview->is_starting, overview->is_detached, overview->is_claim_missing};
+  live_store found{cluster->id,           overview->writer,          {}, overview->generation, overview->is_starting,
+                   overview->is_detached, overview->is_claim_missing};
   for (const auto& topic : *topics) {
     auto& partitions = found.topics.emplace_back(live_topic{topic.name, topic.id}).partitions;
     for (const auto& one : overview->topics[topic.name].partitions) {
@@ -214,8 +214,7 @@ result<cluster_repair> plan_cluster_repair(const upkeep& run) {
 
 result<void> repair_claim(const upkeep& run) {
   return plan_cluster_repair(run).and_then([&](const cluster_repair& plan) {
-    return plan.claim.empty() ? result<void>{}
-                              : write_objects(run, {{plan.claim, tier::claim_content()}});
+    return plan.claim.empty() ? result<void>{} : write_objects(run, {{plan.claim, tier::claim_content()}});
   });
 }
 

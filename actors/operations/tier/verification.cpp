@@ -2,10 +2,10 @@
 
 #include "actors/admin_client/poll_timer.hpp"
 #include "actors/operations/tier/cleanup.hpp"
-#include "runtime/tier/history.hpp"
 #include "runtime/base/io_threads.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/metadata/topic_traits.hpp"
+#include "runtime/tier/history.hpp"
 #include <mutex>
 
 namespace troupe::command {

@@ -102,7 +102,8 @@ void disaster_course::settle(site& next, census left, const metadata::metadata_i
   add_surviving_commits(driver_, victim_, image, left);
   chosen_history chosen;
   if (has_store(next))
-    chosen = choose_history(driver_, next, keeps_store ? command::kept_history::store : command::kept_history::disks, image);
+    chosen =
+        choose_history(driver_, next, keeps_store ? command::kept_history::store : command::kept_history::disks, image);
   driver_.world.records.survive(next.drawn.name, left, [&](const place& where) {
     using enum operator_choice::history;
     return operator_choice{keeps_store && !chosen.kept_on_disks.contains(where.topic) ? store : disks,

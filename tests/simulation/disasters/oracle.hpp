@@ -29,7 +29,7 @@ enum copy_kind : unsigned {
   in_newest_head = 8,   ///< which a restore or an attachment can take
   in_some_head = 16,    ///< of any history
   in_stopped_copy = 32, ///< an object that the operator has asked to delete
-  in_listed_head = 64, ///< of a history that an earlier attachment has listed
+  in_listed_head = 64,  ///< of a history that an earlier attachment has listed
 };
 inline constexpr unsigned in_log = on_all_replicas | in_own_objects;
 inline constexpr unsigned in_store = in_own_objects | in_newest_head | in_some_head | in_listed_head;

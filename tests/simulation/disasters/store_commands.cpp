@@ -171,7 +171,8 @@ attach_result attach_tiers(driver& runs, site& at, command::kept_history keep, c
   return done;
 }
 
-chosen_history choose_history(driver& runs, site& at, command::kept_history keep, const metadata::metadata_image& surviving) {
+chosen_history choose_history(driver& runs, site& at, command::kept_history keep,
+                              const metadata::metadata_image& surviving) {
   chosen_history chosen;
   runs.await("`tier attach`", [&] {
     auto done = attach_tiers(runs, at, keep);
@@ -179,7 +180,7 @@ chosen_history choose_history(driver& runs, site& at, command::kept_history keep
     for (const auto& one : done.plan.partitions)
       if (one.blocker.find("--keep disks") != std::string::npos) {
         if (has_records_of_its_own(one, surviving)) // otherwise the cluster still owes what the store has
-        chosen.kept_on_disks.insert(original_of(one.topic));
+          chosen.kept_on_disks.insert(original_of(one.topic));
         chosen.plans.push_back(attach_tiers(runs, at, command::kept_history::disks, {one.topic}).plan);
       }
     return done.problem;
@@ -220,10 +221,10 @@ void lose_and_repair_object(driver& runs, site& at, const census& read) {
   at.store_checks.reset();
   bucket.drop(key);
   runs.run_for(6'000); // a presence check may just have seen it
-  std::optional<std::int64_t> local_start;
-  runs.await("the local start", [&] {
-    local_start = listed_offset(runs.client_at(at), before.where, list_offset::earliest_local);
-    return local_start.value_or(-1) < 0 ? "it is unknown" : "";
+  std::int64_t local_start = 0;
+  runs.await_admin(at, "the local start", [&](admin_client& admin) {
+    return admin.list_offsets(before.where.topic, timestamp_ms{list_offset::earliest_local})
+        .map([&](const auto& starts) { local_start = starts.at(name.partition).value(); });
   });
   runs.await("`tier repair`", [&] { return repair_tiers(runs, at); });
   std::optional<log_copy> after;
@@ -231,7 +232,7 @@ void lose_and_repair_object(driver& runs, site& at, const census& read) {
   if (runs.failed())
     return;
   for (const auto& [number, record] : *before.records) {
-    const auto is_lost = offset{number} >= lost.base && offset{number} < lost.end && number < *local_start;
+    const auto is_lost = offset{number} >= lost.base && offset{number} < lost.end && number < local_start;
     if (!is_lost && offset{number} >= at.image().find_partition(name)->tier->start
         && (!after->committed.contains(number) || after->committed.at(number).value != record.value))
       runs.world.report.fail(outcome::correctness, "repair: offset " + std::to_string(number) + " of "

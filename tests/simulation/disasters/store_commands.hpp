@@ -30,7 +30,8 @@ struct chosen_history {
   std::vector<command::attachment_plan> plans;
 };
 /// After a disaster, which has left the metadata `surviving`.
-chosen_history choose_history(driver& runs, site& at, command::kept_history keep, const metadata::metadata_image& surviving);
+chosen_history choose_history(driver& runs, site& at, command::kept_history keep,
+                              const metadata::metadata_image& surviving);
 /// Shows the conservation check what the plan lists as lost, or as left in the store.
 void check_listed_losses(driver& runs, const site& at, const command::attachment_plan& plan);
 /// Reads the other histories as `tier verify` does.

@@ -70,7 +70,8 @@ bool store_checker::is_deleted(const std::string& key) const {
          || deleted_.contains(key.substr(0, key.find('/', key.find('/') + 1) + 1));
 }
 
-result<references> references_of(const store_checker::bucket_objects& objects, const metadata::tier_state& state, bool skips_missing) {
+result<references> references_of(const store_checker::bucket_objects& objects, const metadata::tier_state& state,
+                                 bool skips_missing) {
   references found;
   if (!state.has_records())
     return found;

@@ -17,7 +17,8 @@ struct references {
   bool is_whole = true;
 };
 /// The objects that a state leads to. Fails unless they all exist, but `skips_missing` accepts lost pages and data.
-result<references> references_of(const std::map<std::string, bytes>& objects, const metadata::tier_state& state, bool skips_missing = false);
+result<references> references_of(const std::map<std::string, bytes>& objects, const metadata::tier_state& state,
+                                 bool skips_missing = false);
 
 class store_checker {
 public:

@@ -207,7 +207,8 @@ void tiered_log::trim_local(bool leads) {
   if (start() > local().log_start() && replica_.delete_before(std::min(start(), replica_.high_watermark()))
       && !replica_.has_flush_failed())
     replica_.delete_if_due();
-  if (auto end = std::min(context_.tier().end, head_end_); context_.tier().is_tiered() && std::exchange(tiered_end_, end) < end)
+  if (auto end = std::min(context_.tier().end, head_end_);
+      context_.tier().is_tiered() && std::exchange(tiered_end_, end) < end)
     replica_.check_retention(leads);
   replica_.publish_metrics();
 }

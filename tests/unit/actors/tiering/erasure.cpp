@@ -12,7 +12,9 @@ namespace {
 
 struct searched_cluster : test::whole_nodes {
   explicit searched_cluster(int nodes)
-      : whole_nodes(nodes, "object_store = 'file:///objects'\nremote_upload_interval_ms = 10000\nremote_deletion_delay_ms = 0\n"), count(nodes) {
+      : whole_nodes(
+          nodes, "object_store = 'file:///objects'\nremote_upload_interval_ms = 10000\nremote_deletion_delay_ms = 0\n"),
+        count(nodes) {
     start();
   }
 

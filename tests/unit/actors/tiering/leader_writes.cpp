@@ -20,7 +20,8 @@ CAF_TEST(only the leader changes objects and never those of a commit) {
   const auto state = tier::decode_head(tiers.topics.at("t").partitions.at(0).head.view()).value();
   const auto folder = state.manifest.substr(0, state.manifest.rfind('/') + 1);
   auto key_of = [&](metadata::writer_token writer, std::uint64_t number) {
-    return tier::object_key(folder, {state.sequence + 1, leader_epoch{0}, tier::nonce_of(writer, number << 32)}, tier::data_suffix);
+    return tier::object_key(folder, {state.sequence + 1, leader_epoch{0}, tier::nonce_of(writer, number << 32)},
+                            tier::data_suffix);
   };
   auto& bucket = cluster.runtime.store.bucket();
   const command::upkeep_choices choices;
