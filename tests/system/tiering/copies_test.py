@@ -372,8 +372,8 @@ def a_restore_keeps_the_retention_of_its_source_and_the_deletions_of_its_target(
         write(source, range(10), source.add_topic("events", {"remote.storage.enable": "true"}))
     with StoreCluster(source.store, log_retention_ms=1, log_retention_bytes=1, **secured) as target:
         check_contains(json.dumps(target.restore()), "events (retention.ms=-1)", "events (retention.bytes=-1)")
-        target.run("acl", "remove", "--user", "gone", "--topic", "events", "--operation", "read", "--yes")
-        target.run("user", "delete", "gone", "--yes")
+        target.run("acl", "remove", "--user", "gone", "--topic", "events", "--operation", "read")
+        target.run("user", "delete", "gone")
         check_contains(json.dumps(target.restore()), "user 'gone'", "an ACL of User:gone")
         for kind in ("user", "acl"):
             listed = target.run(kind, "list").out
