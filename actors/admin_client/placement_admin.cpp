@@ -1,6 +1,7 @@
 #include "actors/admin_client/placement_admin.hpp"
 
 #include "actors/admin_client/routing.hpp"
+#include "runtime/wire/describe_log_dirs.hpp"
 
 namespace troupe::command {
 
@@ -72,6 +73,14 @@ result<void> set_drained(admin_client& admin, const admin_client::broker_ids& br
   (drained ? request.drain : request.undrain) = brokers;
   request.validate_only = validate_only;
   return alter_placement(admin, std::move(request));
+}
+
+bool is_cordoned(admin_client& admin, std::int32_t broker) {
+  wire::describe_log_dirs_request request;
+  request.topics.emplace();
+  const auto response = admin.call_broker<wire::describe_log_dirs_response>(broker, request);
+  return response && !response->results.empty()
+         && std::ranges::all_of(response->results, [](auto& one) { return one.is_cordoned || one.error_code != 0; });
 }
 
 result<void> set_pins(admin_client& admin, std::vector<partition_pin> pins, bool validate_only) {

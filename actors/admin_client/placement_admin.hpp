@@ -13,6 +13,9 @@ result<wire::move_report> describe_moves(admin_client& admin);
 result<void> set_drained(admin_client& admin, const admin_client::broker_ids& brokers, bool drained,
                          bool validate_only = false);
 
+/// Whether all working data directories of a running broker are cordoned. False if the broker does not tell.
+bool is_cordoned(admin_client& admin, std::int32_t broker);
+
 using partition_pin = wire::alter_partition_reassignments_request::partition_pin;
 result<void> set_pins(admin_client& admin, std::vector<partition_pin> pins, bool validate_only = false);
 
