@@ -101,6 +101,8 @@ result<placement> plan(reassign_arguments arguments, const wire::move_report& ba
   auto brokers = targets(arguments, *view, *all);
   if (!brokers)
     return fail(std::move(brokers));
+  for (auto& broker : *brokers)
+    broker.is_cordoned = is_cordoned(client, broker.node.value());
   if (auto placed = place_anew(arguments, *brokers, *all); !placed)
     return fail(std::move(placed));
   return all;

@@ -88,6 +88,7 @@ struct cluster_state_reader {
       state.brokers[broker.id] = {broker.rack.value_or(""), !broker.is_fenced};
       if (broker.is_fenced)
         continue;
+      state.brokers[broker.id].is_cordoned = is_cordoned(admin, broker.id);
       if (auto read = read_sizes(broker.id).and_then([&] { return read_settings(broker.id); }); !read)
         return read;
     }

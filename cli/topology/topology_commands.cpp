@@ -69,6 +69,10 @@ public:
     else if (!steps_.empty())
       to_.err << "Plan for " << cluster_label(admin_) << ":\n";
     show_steps();
+    auto restarts = [](const auto& one) { return one.change.action == topology::change_action::restart; };
+    if (!arguments_.is_json && std::ranges::any_of(steps_, restarts))
+      to_.err << "A value that a node gets from --set or a TROUPE_* variable also differs after a restart: put it in "
+                 "the file.\n";
     if (!arguments_.is_json)
       to_.out << (steps_.empty() ? "No changes: the cluster matches the file.\n"
                                  : "Changes: " + std::to_string(steps_.size()) + '\n');

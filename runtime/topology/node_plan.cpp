@@ -33,7 +33,7 @@ public:
       if (!is_wanted_broker(desired, id) || broker.is_drained)
         continue;
       if (broker.is_live)
-        targets_.push_back({node_id{id}, broker.rack});
+        targets_.push_back({node_id{id}, broker.rack, broker.is_cordoned});
       else
         offline_.push_back(id);
     }

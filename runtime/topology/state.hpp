@@ -59,6 +59,7 @@ struct broker_state {
   bool is_live = true;
   config_map settings = {};
   bool is_drained = false;
+  bool is_cordoned = false;
 };
 
 /// Any running node that can host actors.

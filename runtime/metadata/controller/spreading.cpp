@@ -13,7 +13,14 @@ namespace {
 class spreading {
 public:
   spreading(const std::vector<spread_broker>& brokers, const std::vector<spread_partition>& partitions)
-      : layout_(brokers, partitions) {}
+      : brokers_(brokers), layout_(brokers, partitions) {}
+
+  std::size_t eligible_brokers(std::size_t partition) const {
+    auto count = layout_.brokers_of(partition).size();
+    for (std::size_t broker = 0; broker < layout_.broker_count(); ++broker)
+      count += may_get(partition, broker) ? 1 : 0;
+    return count;
+  }
 
   void resize(std::size_t partition, std::size_t wanted) {
     while (layout_.brokers_of(partition).size() > wanted)
@@ -53,6 +60,10 @@ public:
   }
 
 private:
+  bool may_get(std::size_t partition, std::size_t broker) const {
+    return !brokers_[broker].is_cordoned && !layout_.has(partition, broker);
+  }
+
   /// Of a replica on `broker`, in place of the one on `except`.
   std::tuple<std::int64_t, std::pair<std::int64_t, std::int64_t>> price(std::size_t partition, std::size_t broker,
                                                                         std::size_t except) const {
@@ -63,7 +74,7 @@ private:
     auto none = layout_.broker_count();
     auto best = none;
     for (std::size_t broker = 0; broker < layout_.broker_count(); ++broker)
-      if (!layout_.has(partition, broker)
+      if (may_get(partition, broker)
           && (best == none || price(partition, broker, broker) < price(partition, best, best)))
         best = broker;
     layout_.add(partition, best);
@@ -80,7 +91,7 @@ private:
     auto near = layout_.neighbours(partition, from, from);
     auto best = from;
     for (std::size_t to = 0; to < layout_.broker_count(); ++to) {
-      if (layout_.has(partition, to))
+      if (!may_get(partition, to))
         continue;
       auto then = layout_.neighbours(partition, to, from);
       auto is_better =
@@ -93,6 +104,7 @@ private:
     return best != from;
   }
 
+  const std::vector<spread_broker>& brokers_;
   replica_layout layout_;
 };
 
@@ -104,10 +116,10 @@ result<std::vector<std::vector<node_id>>> spread(const std::vector<spread_broker
   spreading all{brokers, partitions};
   for (std::size_t i = 0; i < partitions.size(); ++i) {
     auto wanted = replication_factor > 0 ? replication_factor : std::max<std::size_t>(partitions[i].replicas.size(), 1);
-    if (wanted > brokers.size())
+    if (auto eligible = all.eligible_brokers(i); wanted > eligible)
       return fail(errc::invalid_replication_factor, std::to_string(wanted)
                                                         + " replicas were requested, but there are only "
-                                                        + std::to_string(brokers.size()) + " eligible brokers");
+                                                        + std::to_string(eligible) + " eligible brokers");
     all.resize(i, wanted);
   }
   all.even_out_replicas();

@@ -14,7 +14,8 @@ namespace troupe::metadata {
 /// One that may have replicas.
 struct spread_broker {
   node_id node;
-  std::string rack; ///< those without one share the rack ""
+  std::string rack;         ///< those without one share the rack ""
+  bool is_cordoned = false; ///< spread() gives it no new replica
 };
 
 struct spread_partition {
