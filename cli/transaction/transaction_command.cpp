@@ -8,6 +8,7 @@
 #include "cli/topic/discard_prompt.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/wire/describe_transactions.hpp"
 
 #include <algorithm>
 
@@ -72,7 +73,7 @@ json transaction_as_json(const admin_client::transaction_info& one) {
   return line;
 }
 
-/// A transaction as a partition's leader sees it. Without an id it hangs: no coordinator is going to end it.
+/// A transaction as a partition's leader sees it. Without an id it hangs, or the user may not describe its id.
 struct partition_transaction {
   admin_client::producer_info writer;
   std::optional<std::string> id;
@@ -102,19 +103,36 @@ result<std::vector<partition_transaction>> open_transactions(const transaction_a
   return open;
 }
 
+/// A listing silently leaves out the ids that the user may not describe. Only a grant for all ids covers this one.
+bool has_hidden_transactional_ids(admin_client& client) {
+  const auto response =
+      client.call_any<wire::describe_transactions_response>(wire::describe_transactions_request{{"*"}});
+  return response && std::ranges::any_of(response->transaction_states, [](const auto& one) {
+           return one.error_code == wire::number(wire::error_code::transactional_id_authorization_failed);
+         });
+}
+
+constexpr auto hidden_ids_warning =
+    "Without Describe on all transactional ids, a healthy transaction cannot be told from a hanging one.";
+
 int list_transactions(const transaction_arguments& arguments, const streams& to, admin_client& client) {
+  json hangs_without_id = true;
   auto of_partition = [&](const partition_transaction& one) -> json {
     return {{"topic", arguments.topic},
             {"partition", one.writer.partition.value()},
             {"start_offset", one.writer.transaction_start.value()},
             {"producer_id", one.writer.producer.value()},
             {"transactional_id", one.id ? json(*one.id) : json()},
-            {"hanging", !one.id}};
+            {"hanging", one.id ? json(false) : hangs_without_id}};
   };
   if (!arguments.topic.empty()) {
     auto open = open_transactions(arguments, client);
     if (!open)
       return report(to, open.error());
+    if (std::ranges::any_of(*open, [](const auto& one) { return !one.id; }) && has_hidden_transactional_ids(client)) {
+      hangs_without_id = arguments.is_json ? json() : json("unknown");
+      to.err << "warning: " << hidden_ids_warning << '\n';
+    }
     print_transactions(arguments, to, json_array(*open, of_partition));
     return exit_done;
   }
@@ -158,6 +176,8 @@ int abort_transactions(const transaction_arguments& arguments, const streams& to
   if (arguments.ids.empty() && arguments.partitions.size() != 1)
     return report_usage(
         to, {errc::invalid_argument, "give a transactional id, or --topic, one --partition and --start-offset"});
+  if (arguments.ids.empty() && has_hidden_transactional_ids(client))
+    to.err << "warning: " << hidden_ids_warning << " Aborting a healthy one by offset can split it.\n";
   auto discards = [] { return discard_list{"An abort discards the transaction's records and offsets."}; };
   if (!discard_prompt{arguments.is_confirmed, arguments.is_dry_run, arguments.is_json}.allows(to, discards, &client))
     return exit_failed;

@@ -271,6 +271,21 @@ def a_hanging_transaction_is_found_and_aborted(broker):
         check_equal(read(other, "ledger", "--isolation=committed"), ["later"], "after the abort")
 
 
+@cases.case
+def a_hidden_transaction_is_not_called_hanging(broker):
+    acls = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true", "super_users": "User:root"}
+    with node.Node(broker.folder / "guarded", settings=broker.settings | acls) as other:
+        other.create_topic("ledger")
+        open_transaction(other, "healthy").kill()
+        listing = ("transaction", "list", "-t", "ledger")
+        check_equal([t["hanging"] for t in other.command(*listing)], [False], "with the permission")
+        other.run("acl", "add", "--user", "owner", "--transactional-id", "*", "--operation", "write")
+        process.wait_until(lambda: "unknown" in other.run(*listing).out, 30, "the effect of the ACL", 0.1)
+        check_equal([t["hanging"] for t in other.command(*listing)], [None], "without the permission")
+        shown = other.run("transaction", "abort", "-t", "ledger", "-p", 0, "--start-offset", 0, "--dry-run")
+        check("Without Describe" in shown.err, shown.err)
+
+
 if __name__ == "__main__":
     with node.Node(
         process.workdir("cli-records"), settings={"admin_listener": "off", "group_initial_rebalance_delay_ms": 0}
