@@ -1,6 +1,6 @@
 #include "actors/worker/state/rocksdb_backends.hpp"
 
-#include "actors/worker/state/rocksdb_library.hpp"
+#include "actors/worker/state/rocksdb_compactor.hpp"
 #include "runtime/base/limits.hpp"
 
 #include <algorithm>
@@ -36,8 +36,8 @@ std::optional<error> take_rocksdb_error(const rocksdb_library& rocks, char* mess
 
 class rocksdb_backend final : public state_backend {
 public:
-  rocksdb_backend(const rocksdb_library& rocks, rocksdb_t* database, std::function<void()> on_closed)
-      : rocks_(rocks), database_(database), on_closed_(std::move(on_closed)) {}
+  rocksdb_backend(const rocksdb_library& rocks, rocksdb_t* database, std::function<void(rocksdb_t*)> close_database)
+      : rocks_(rocks), database_(database), close_database_(std::move(close_database)) {}
   ~rocksdb_backend() override { close(); }
 
   std::optional<std::string> get(std::string_view key) override {
@@ -96,8 +96,7 @@ public:
     if (!database_)
       return;
     note({errc::shutting_down, "it is closed"});
-    rocks_.close(std::exchange(database_, nullptr));
-    on_closed_();
+    close_database_(std::exchange(database_, nullptr));
   }
 
 private:
@@ -121,7 +120,7 @@ private:
   const rocksdb_library rocks_;
   std::mutex mutex_;
   rocksdb_t* database_;
-  std::function<void()> on_closed_;
+  std::function<void(rocksdb_t*)> close_database_;
   rocksdb_ptr<rocksdb_readoptions_t> read_options_{rocks_.readoptions_create(), rocks_.readoptions_destroy};
   rocksdb_ptr<rocksdb_writeoptions_t> write_options_{rocks_.writeoptions_create(), rocks_.writeoptions_destroy};
   error failure_;
@@ -130,8 +129,8 @@ private:
 
 class rocksdb_backends final : public state_backends, public std::enable_shared_from_this<rocksdb_backends> {
 public:
-  rocksdb_backends(std::string directory, std::size_t cache_bytes)
-      : directory_(std::move(directory)), cache_bytes_(cache_bytes) {}
+  rocksdb_backends(std::string directory, std::size_t cache_bytes, std::chrono::milliseconds compaction_interval)
+      : directory_(std::move(directory)), cache_bytes_(cache_bytes), compaction_interval_(compaction_interval) {}
 
   result<std::shared_ptr<state_backend>> open(const instance_name& name) override {
     if (auto loaded = load(); !loaded)
@@ -144,9 +143,14 @@ public:
     silence_rocksdb(rocks_, memory_.get(), options.get());
     char* message = nullptr;
     auto* database = code ? nullptr : rocks_.open(options.get(), path_of(name).c_str(), &message);
-    if (database)
-      return std::make_shared<rocksdb_backend>(rocks_, database,
-                                               [self = shared_from_this(), name] { self->release(name); });
+    if (database) {
+      compactor_->add(database, path_of(name));
+      return std::make_shared<rocksdb_backend>(rocks_, database, [self = shared_from_this(), name](rocksdb_t* open) {
+        self->compactor_->remove(open);
+        self->rocks_.close(open);
+        self->release(name);
+      });
+    }
     release(name);
     return tl::unexpected{take_rocksdb_error(rocks_, message)
                               .value_or(error{errc::io_error, path_of(name).string() + ": " + code.message()})};
@@ -196,6 +200,7 @@ private:
     return load_rocksdb().map([this](const rocksdb_library& loaded) {
       rocks_ = loaded;
       configure();
+      compactor_.emplace(rocks_, compaction_interval_);
       memory_ = {rocks_.create_mem_env(), rocks_.env_destroy};
     });
   }
@@ -223,21 +228,25 @@ private:
     rocks_.options_set_level_compaction_dynamic_level_bytes(options, 1);
     rocks_.options_set_max_open_files(options, rocksdb_open_files_max);
     rocks_.options_set_max_background_jobs(options, 2);
+    rocks_.options_set_max_manifest_file_size(options, 1); // it would keep the keys of deleted files
   }
 
   const std::filesystem::path directory_;
   const std::size_t cache_bytes_;
+  const std::chrono::milliseconds compaction_interval_;
   std::mutex mutex_;
   std::set<instance_name> claimed_;
   rocksdb_library rocks_;
   rocksdb_ptr<rocksdb_options_t> options_{nullptr, nullptr};
   rocksdb_ptr<rocksdb_env_t> memory_{nullptr, nullptr};
+  std::optional<rocksdb_compactor> compactor_;
 };
 
 } // namespace
 
-std::shared_ptr<state_backends> make_rocksdb_backends(std::string directory, std::size_t cache_bytes) {
-  return std::make_shared<rocksdb_backends>(std::move(directory), cache_bytes);
+std::shared_ptr<state_backends> make_rocksdb_backends(std::string directory, std::size_t cache_bytes,
+                                                      std::chrono::milliseconds compaction_interval) {
+  return std::make_shared<rocksdb_backends>(std::move(directory), cache_bytes, compaction_interval);
 }
 
 } // namespace troupe::worker

@@ -4,9 +4,13 @@
 
 #include "runtime/worker/state/state_backend.hpp"
 
+#include <chrono>
+
 namespace troupe::worker {
 
 /// All instances share a block cache of `cache_bytes`. Each one that writes also has two buffers of a 16th of that.
-std::shared_ptr<state_backends> make_rocksdb_backends(std::string directory, std::size_t cache_bytes);
+std::shared_ptr<state_backends>
+make_rocksdb_backends(std::string directory, std::size_t cache_bytes,
+                      std::chrono::milliseconds compaction_interval = std::chrono::hours{1});
 
 } // namespace troupe::worker

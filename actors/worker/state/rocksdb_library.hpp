@@ -18,7 +18,9 @@
   X(readoptions_create) X(readoptions_destroy) X(readoptions_set_iterate_upper_bound) X(writeoptions_create) \
   X(writeoptions_destroy) X(get) X(write) X(writebatch_create) X(writebatch_destroy) X(writebatch_put) \
   X(writebatch_delete) X(create_iterator) X(iter_destroy) X(iter_seek) X(iter_next) X(iter_valid) X(iter_key) \
-  X(iter_value) X(iter_get_error)
+  X(iter_value) X(iter_get_error) X(options_set_max_manifest_file_size) X(get_latest_sequence_number) \
+  X(compactoptions_create) X(compactoptions_destroy) X(compactoptions_set_bottommost_level_compaction) \
+  X(compactoptions_set_exclusive_manual_compaction) X(compact_range_opt) X(set_options) X(cancel_all_background_work)
 // clang-format on
 
 namespace troupe::worker {

@@ -8,6 +8,8 @@
 
 #include <filesystem>
 #include <fstream>
+#include <sstream>
+#include <thread>
 
 using namespace troupe;
 using namespace troupe::test;
@@ -137,4 +139,34 @@ CAF_TEST(RocksDB keeps ordered rows and reports damage) {
   CAF_CHECK(backends->list_closed() == std::vector{name});
   backends->remove(name);
   CAF_CHECK(std::filesystem::remove(directory));
+}
+
+CAF_TEST(deleted keys and old values leave the files of an idle RocksDB) {
+  auto directory = (std::filesystem::temp_directory_path() / "troupe-state-XXXXXX").string();
+  CAF_REQUIRE(::mkdtemp(directory.data()));
+  auto files_with = [&](std::string_view word) {
+    std::string found;
+    for (const auto& file : std::filesystem::directory_iterator{directory + "/a.0"}) {
+      std::ostringstream content;
+      content << std::ifstream{file.path()}.rdbuf();
+      found += content.str().find(word) == std::string::npos ? "" : file.path().filename().string();
+    }
+    return found;
+  };
+  auto open = [&](auto interval) {
+    return worker::make_rocksdb_backends(directory, 1 << 20, interval)->open({"a", 0}).value();
+  };
+  open(1h)->write({{"alice", "her address"}, {"bob", "knows alice"}});
+  open(1h)->write({{"alice", std::nullopt}, {"bob", "alone"}});
+  CAF_CHECK(files_with("alice").find(".sst") != std::string::npos);
+  auto backend = open(10ms);
+  // A search can miss a file that is being replaced, so several in a row must find nothing.
+  for (int round = 0, clean = 0; round < 6'000 && clean < 5; ++round) {
+    std::this_thread::sleep_for(10ms);
+    clean = files_with("alice").empty() ? clean + 1 : 0;
+  }
+  CAF_CHECK_EQUAL(files_with("alice"), "");
+  CAF_CHECK(backend->get("bob") == "alone");
+  backend = nullptr;
+  std::filesystem::remove_all(directory);
 }
