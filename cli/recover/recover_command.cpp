@@ -119,6 +119,9 @@ int run_recover(const recover_arguments& arguments, const streams& to) {
     if (!search.rules_out_quorum(arguments, to))
       return exit_failed;
   }
+  if (!arguments.is_json && !node->object_store.empty() && !plan->dropped && arguments.keep == kept_history::undecided)
+    report(to, "warning: without --keep, tiered topics take the object store's newer records when the node starts; to "
+               "go back to these disks, add --keep disks");
   auto apply = [&](storage::file_system& files, const recovery::recovery_plan& confirmed) {
     return recovery::recover(files, confirmed).and_then([&] { return store_recovery_choice(*node, arguments.keep); });
   };
