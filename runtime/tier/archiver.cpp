@@ -319,7 +319,11 @@ bool archiver::is_restored() const { return !state_->manifest.empty() && !state_
 bool archiver::is_backup_usable() const { return !is_restored() && !is_manifest_lost_ && continues(log_, *state_); }
 
 bool archiver::needs_rewrite() const {
-  return state_->kind == tier_kind::backup && (log_.compacted_end() > manifest_->compacted_end || !is_backup_usable());
+  auto has_removed_tombstones = [this] {
+    return !manifest_->parts.empty() && manifest_->parts.front().uploaded_at < log_.recompacted_at();
+  };
+  return state_->kind == tier_kind::backup
+         && (log_.compacted_end() > manifest_->compacted_end || !is_backup_usable() || has_removed_tombstones());
 }
 
 // A restored or adopted manifest is copied at once: its writer may remove it.

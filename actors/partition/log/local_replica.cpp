@@ -290,11 +290,15 @@ void local_replica::compact_if_due() {
   replace_compacted(); // after a failure
   auto now = context_.expiry_wall();
   auto bounds = whole_ ? whole_->compactable() : whole_log::compaction_bounds{};
-  auto order = log_->next_compaction(now, std::min(high_watermark(), bounds.end), replicated_end_);
+  if (has_room())
+    send_order(log_->next_roll(now));
+  auto awaits_replicas = context_.expires_markers() && context_.is_replicated();
+  auto removable_end = awaits_replicas ? std::min(bounds.tombstones_end, replicated_end_) : bounds.tombstones_end;
+  auto order = log_->next_compaction(now, std::min(high_watermark(), bounds.end), replicated_end_, removable_end);
   if (!order)
     return;
   order->tombstones_end = std::min(order->tombstones_end, bounds.tombstones_end);
-  if (context_.expires_markers() && context_.is_replicated())
+  if (awaits_replicas)
     order->tombstones_needed_from = replicated_end_;
   if (auto manager = caf::actor_cast<compaction_sink>(context_.manager))
     context_.self->send(manager, compaction_wanted{std::move(*order), context_.self});

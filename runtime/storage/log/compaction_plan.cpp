@@ -11,9 +11,14 @@ constexpr std::int64_t marks_per_retention = 8;
 
 } // namespace
 
+bool exceeds_compaction_lag(const segment_info& segment, const log_options& options, timestamp_ms now) noexcept {
+  auto is_late = [&](timestamp_ms time) { return time > no_timestamp && now - time > options.compaction_lag_max_ms; };
+  return is_late(segment.first_timestamp) || is_late(segment.newest_time()) || is_late(segment.appended_at);
+}
+
 std::optional<compaction_plan> plan_compaction(std::span<const segment_info> segments,
                                                std::span<const compaction_mark> marks, offset stable_end,
-                                               const log_options& options, timestamp_ms now) {
+                                               const log_options& options, timestamp_ms now, offset removable_end) {
   compaction_plan plan;
   plan.dirty_from = std::max(compacted_end_of(marks), segments.empty() ? offset{0} : segments.front().base);
   std::uint64_t clean_bytes = 0;
@@ -26,11 +31,16 @@ std::optional<compaction_plan> plan_compaction(std::span<const segment_info> seg
     if (is_dirty && lag_min_ms > 0 && now - segment.newest_time() < lag_min_ms)
       break;
     (is_dirty ? dirty_bytes : clean_bytes) += segment.size_bytes;
-    is_late |= is_dirty && segment.first_timestamp != no_timestamp
-               && now - segment.first_timestamp > options.compaction_lag_max_ms;
+    is_late |= is_dirty && exceeds_compaction_lag(segment, options, now);
   }
   auto all_bytes = static_cast<double>(clean_bytes + dirty_bytes);
-  if (dirty_bytes == 0 || !(is_late || static_cast<double>(dirty_bytes) > options.dirty_ratio_min * all_bytes))
+  auto are_records_due =
+      dirty_bytes > 0 && (is_late || static_cast<double>(dirty_bytes) > options.dirty_ratio_min * all_bytes);
+  auto are_tombstones_due =
+      clean_bytes > 0 && !marks.empty() && !is_recompacted(marks)
+      && marks.back().end <= std::min(removable_end, segments[plan.segments].base)
+      && now - marks.back().at > std::max(options.delete_retention_ms, options.compaction_lag_max_ms);
+  if (!are_records_due && !are_tombstones_due)
     return std::nullopt;
   for (const auto& mark : marks)
     if (now - mark.at >= options.delete_retention_ms)

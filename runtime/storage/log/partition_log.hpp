@@ -235,7 +235,13 @@ public:
 
   /// What is to be compacted now, if it is worth it; only below the last stable offset. One at a time: until its last
   /// segment is in its place, or compaction_failed() was told. Every replica has the log below `replicated_end`.
-  std::optional<compaction_order> next_compaction(timestamp_ms now, offset high_watermark, offset replicated_end = {});
+  /// Tombstones from `removable_end` on are still needed, so they cause no run.
+  std::optional<compaction_order> next_compaction(timestamp_ms now, offset high_watermark, offset replicated_end = {},
+                                                  offset removable_end = {});
+  /// Begins an empty segment if the log is quiet and the active one exceeds max.compaction.lag.ms.
+  std::optional<flush_request> next_roll(timestamp_ms now);
+  /// The time of the last compaction if it has only removed tombstones, and otherwise no_timestamp.
+  timestamp_ms recompacted_at() const noexcept;
   /// A part of what was ordered is done.
   void add_compacted(compacted_segment part, timestamp_ms now);
   /// Of that round; 0: of any. There will be another one after a while.

@@ -15,12 +15,12 @@ constexpr std::int64_t pause_ms = 60'000;
 } // namespace
 
 std::optional<compaction_order> partition_log::next_compaction(timestamp_ms now, offset high_watermark,
-                                                               offset replicated_end) {
+                                                               offset replicated_end, offset removable_end) {
   auto is_busy = compaction_ || is_cutting_ || (outstanding_ && outstanding_->replaced_end > offset{0});
   if (!options_.compacts || is_busy || now < compaction_rests_until_)
     return std::nullopt;
   date_segments(now);
-  auto plan = plan_compaction(segments_, compacted_, last_stable(high_watermark), options_, now);
+  auto plan = plan_compaction(segments_, compacted_, last_stable(high_watermark), options_, now, removable_end);
   if (!plan)
     return std::nullopt;
   compaction_order order;
@@ -45,6 +45,31 @@ std::optional<compaction_order> partition_log::next_compaction(timestamp_ms now,
   order.index_interval_bytes = options_.index_interval_bytes;
   compaction_.emplace(compaction_state{});
   return order;
+}
+
+std::optional<flush_request> partition_log::next_roll(timestamp_ms now) {
+  if (!options_.compacts || segments_.empty() || flush_outstanding() || log_end_ != flushed_end_
+      || settled_end_ < flushed_end_)
+    return std::nullopt;
+  // A steady producer with old timestamps must not cause a roll at every check.
+  const auto& active = segments_.back();
+  if (active.size_bytes == 0 || now - active.appended_at < options_.flush_ms
+      || !exceeds_compaction_lag(active, options_, now))
+    return std::nullopt;
+  seal(active.name()); // an order that fails may leave the new file behind
+  flush_request order;
+  order.checkpoint.segments = segments_;
+  order.checkpoint.flushed_end = flushed_end_;
+  begin_segment(order, flushed_end_);
+  order.segment = flushed_end_;
+  order.creates_segment = true;
+  order.moves_log_start = true; // for a checkpoint at once: the journal does not know the new segment
+  return place_order(std::move(order), log_start_, 0, unflushed_since_);
+}
+
+timestamp_ms partition_log::recompacted_at() const noexcept {
+  auto has_lag_limit = options_.compaction_lag_max_ms < log_options{}.compaction_lag_max_ms;
+  return has_lag_limit && is_recompacted(compacted_) ? compacted_.back().at : no_timestamp;
 }
 
 void partition_log::add_compacted(compacted_segment part, timestamp_ms now) {

@@ -67,11 +67,7 @@ CAF_TEST(deleted records and keys leave a quiet node and its store within the st
   CAF_REQUIRE(one.admin().alter_configs({.name = "table"},
                                         {{"max.compaction.lag.ms", "60000"}, {"delete.retention.ms", "60000"}}));
   one.put("table", "alice", std::nullopt);
-  for (int round = 0; round < 2; ++round) {
-    one.runtime.advance(2min);
-    one.put("table", "unused-key", std::nullopt);
-  }
-  one.runtime.advance(7min);
+  one.runtime.advance(11min);
   CAF_CHECK_EQUAL(one.places_with("alice"), "");
   one.restart(1);
   CAF_CHECK(one.has_all_records("other") && !one.places_with("still a customer").empty());
@@ -94,4 +90,25 @@ CAF_TEST(a deleted topic leaves all nodes and what is set aside has its name and
   disk.set_free_bytes("data", static_cast<std::uint64_t>(three.node(3).options.journal_file_bytes) * 7 / 4);
   three.runtime.advance(1s);
   CAF_CHECK_EQUAL(three.places_with("alice"), "");
+}
+
+CAF_TEST(a quiet table keeps its tombstone for a replica that is down and then erases it everywhere) {
+  searched_cluster three{3};
+  three.create("table", {{1, 2, 3}},
+               {{"cleanup.policy", "compact"}, {"max.compaction.lag.ms", "5000"}, {"delete.retention.ms", "5000"}});
+  auto has = [&](int id, std::string_view word) {
+    return !searched_cluster::files_with(three.node(id).disk, "data/topics", word).empty();
+  };
+  three.put("table", "bob", "still a customer");
+  three.put("table", "alice", "her address");
+  three.runtime.advance(20s);
+  three.node(3).process.crash();
+  three.runtime.advance(10s);
+  three.put("table", "alice", std::nullopt);
+  three.runtime.advance(60s);
+  CAF_CHECK(!has(1, "her address") && has(1, "alice") && has(3, "her address"));
+  three.restart(3);
+  three.runtime.advance(60s);
+  for (int id : {1, 2, 3})
+    CAF_CHECK(!has(id, "alice") && has(id, "still a customer"));
 }

@@ -200,3 +200,29 @@ CAF_TEST(records without a timestamp keep their append time through compaction) 
   CAF_CHECK(!f.log.expire(f.now + 500, everything));
   CAF_CHECK(f.log.expire(f.now + 501, everything));
 }
+
+CAF_TEST(a quiet log rolls and is compacted twice and only under a maximum lag) {
+  auto options = compacting();
+  options.delete_retention_ms = 90'000;
+  compacted_log f{options};
+  f.fill(2);
+  f.log.settle(offset{2});
+  f.now = f.now + 60'001;
+  CAF_CHECK(!f.log.next_roll(f.now));
+  options.compaction_lag_max_ms = 60'000;
+  f.log.options(options);
+  auto roll = f.log.next_roll(f.now);
+  CAF_REQUIRE(roll);
+  f.log.on_flushed(flush_result{roll->partition, roll->checkpoint.flushed_end});
+  CAF_CHECK_EQUAL(f.due(), "0 dirty from 0");
+  f.compact();
+  CAF_CHECK(!f.log.next_compaction(f.now + 89'000, everything, {}, everything));
+  f.now = f.now + 90'001;
+  CAF_CHECK(!f.log.next_compaction(f.now, everything, {}, offset{1}));
+  f.last = f.log.next_compaction(f.now, everything, {}, everything).value();
+  CAF_CHECK(f.last.tombstones_end == offset{2});
+  f.compact();
+  CAF_CHECK(f.log.recompacted_at() == f.now);
+  f.now = f.now + 900'000;
+  CAF_CHECK(!f.log.next_roll(f.now) && !f.log.next_compaction(f.now, everything, {}, everything));
+}
