@@ -322,6 +322,8 @@ struct node_options {
 
   std::int32_t peer_connections = 0; ///< 0: depends on the CPUs
 
+  std::string existing_cluster_id{}; ///< empty: the node may form a new cluster
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }

@@ -127,7 +127,10 @@ result<metadata_actors> start_metadata_actors(caf::actor_system& system, supervi
 
 void log_awaited_nodes(const node_parts& parts) {
   auto voters = strings::join(parts.options.voters, ", ", [](const auto& voter) { return voter.node_id; });
-  if (voters.empty())
+  if (parts.watch.cluster->get().empty() && !parts.options.existing_cluster_id.empty())
+    spdlog::warn("node: not ready yet: waiting for cluster {}; to create a new cluster, remove existing_cluster_id",
+                 parts.options.existing_cluster_id);
+  else if (voters.empty())
     spdlog::info("node: not ready yet: waiting for a node of the cluster to join");
   else if (parts.watch.cluster->get().empty() && voters == std::to_string(parts.options.node_id))
     spdlog::warn("node: not ready yet: the data directory is new, but other nodes report an existing cluster: waiting "
@@ -150,6 +153,13 @@ std::string admission_error(const node_parts& parts, const peer::welcome& welcom
 /// The node belongs to this cluster from now on, whatever it is told later. By the epoch its controller tells an older
 /// copy of the directory; that of a node which is alone would be as old.
 result<void> meta_file_writer::join(const std::string& cluster_id, metadata::broker_epoch epoch) {
+  const auto& options = parts_->options;
+  if (auto checked = check_cluster_id(options, cluster_id); !checked)
+    return checked;
+  if (gate_ && options.existing_cluster_id.empty() && options.is_controller() && options.voters.size() < 2)
+    spdlog::info(
+        "node: with an empty disk, this node could form a second cluster: add existing_cluster_id = \"{}\" to its file",
+        cluster_lineage::parse(cluster_id).cluster_id);
   auto joined = storage::join_cluster(*parts_->ports.files, parts_->options.data_directory, cluster_id,
                                       gate_ ? epoch.value() : 0);
   if (!joined)

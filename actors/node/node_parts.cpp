@@ -102,6 +102,8 @@ result<void> open_directories(node_parts& parts, std::shared_ptr<storage::file_l
                                        node_id{options.node_id}, has_peers(options));
   };
   auto is_readable = before || before.error() == errc::not_found; // if not, opening it says why
+  if (auto checked = check_cluster_id(options, before ? before->cluster_id : ""); is_readable && !checked)
+    return checked;
   auto survey = is_readable ? survey_with(before ? &*before : nullptr) : storage::directory_survey{};
   if (!survey)
     return fail(std::move(survey));

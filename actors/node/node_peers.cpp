@@ -5,6 +5,7 @@
 #include "actors/node/node_listeners.hpp"
 #include "config/node/listener.hpp"
 #include "config/node/missing_listeners.hpp"
+#include "runtime/base/cluster_lineage.hpp"
 #include "runtime/metadata/commands.hpp"
 
 namespace troupe {
@@ -27,6 +28,7 @@ raft::config quorum_of(const config::node_options& options, std::uint64_t seed) 
   raft::config quorum;
   quorum.self = node_id{options.node_id};
   quorum.seed = seed;
+  quorum.group_exists = !options.existing_cluster_id.empty();
   for (auto& voter : options.voters)
     quorum.voters.push_back(node_id{voter.node_id});
   if (quorum.voters.empty() && !options.joins())
@@ -37,6 +39,17 @@ raft::config quorum_of(const config::node_options& options, std::uint64_t seed) 
   if (has_peers(options))
     quorum.founding_ticks = static_cast<int>(look_around_ms / raft_tick_ms);
   return quorum;
+}
+
+result<void> check_cluster_id(const config::node_options& options, const std::string& lineage) {
+  const auto& wanted = options.existing_cluster_id;
+  const auto found = cluster_lineage::parse(lineage).cluster_id;
+  if (wanted.empty() || wanted == found || (found.empty() && has_peers(options)))
+    return {};
+  return fail(errc::invalid_argument,
+              "existing_cluster_id is " + wanted + ", but " + options.data_directory
+                  + (found.empty() ? " is empty and this node has no peers" : " belongs to cluster " + found)
+                  + ": correct the option or the data directory, or remove the option to create a new cluster");
 }
 
 peer_book book_of(const config::node_options& options) {

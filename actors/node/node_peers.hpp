@@ -19,6 +19,9 @@ bool has_peers(const config::node_options& options);
 /// Who founds the metadata quorum, and how patient its members are.
 raft::config quorum_of(const config::node_options& options, std::uint64_t seed);
 
+/// Fails if existing_cluster_id rules out this cluster. `lineage` is empty for a new data directory.
+result<void> check_cluster_id(const config::node_options& options, const std::string& lineage);
+
 /// Where the other nodes are, as far as the options say.
 peer_book book_of(const config::node_options& options);
 

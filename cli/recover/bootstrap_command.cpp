@@ -16,6 +16,8 @@ result<void> check_may_bootstrap(const config::node_options& node) {
   if (std::ranges::count(node.voters, node.node_id, &config::peer_endpoint::node_id) == 0 || node.voters.size() < 3)
     return fail(errc::invalid_argument,
                 "node " + node.name + " is not one of three or more controllers of a cluster file: choose one that is");
+  if (!node.existing_cluster_id.empty())
+    return fail(errc::already_exists, "the file sets existing_cluster_id: remove it to create a new cluster");
   auto meta = storage::read_meta(storage::posix_file_system(), node.data_directory);
   if (!meta && meta.error() != errc::not_found)
     return fail(std::move(meta));

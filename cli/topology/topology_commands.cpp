@@ -64,6 +64,7 @@ public:
   int plan() {
     if (auto code = make_steps(); code != exit_done)
       return code;
+    warn_of_second_cluster();
     if (arguments_.is_json)
       cluster_id_ = cluster_id_of(admin_);
     else if (!steps_.empty())
@@ -109,6 +110,21 @@ private:
 
   bool needs_prune(const topology::change& what) const {
     return what.action == topology::change_action::remove && !arguments_.prunes;
+  }
+
+  /// Controllers that all start with empty disks form a cluster unless they reach a node of the existing one.
+  void warn_of_second_cluster() const {
+    auto may_found = [&](const config::node_options& node) {
+      return node.is_controller() && node.existing_cluster_id.empty()
+             && std::ranges::any_of(steps_, [&](const auto& one) {
+                  return one.change.action == topology::change_action::start && one.change.name == node.name;
+                });
+    };
+    const auto count = std::ranges::count_if(file_.nodes, may_found);
+    if (count > 0 && count == std::ranges::count_if(file_.nodes, &config::node_options::is_controller))
+      report(to_, "warning: the new controllers could form a second cluster; before you start them, add "
+                  "existing_cluster_id = \""
+                      + cluster_id_of(admin_) + "\" at the top of the file");
   }
 
   int make_steps() {

@@ -27,7 +27,7 @@ raft_core::raft_core(config options, restored from)
   heartbeat_elapsed_ = config_.heartbeat_ticks; // an observer asks at once
   reported_leadership_ = current();
   // Who has a term and no vote of its own has heard of a group, and waits until that takes it in.
-  auto may_found = state_.current == term{} || state_.vote == config_.self;
+  auto may_found = (state_.current == term{} && !config_.group_exists) || state_.vote == config_.self;
   if (members().empty() && config_.voters == std::vector{config_.self} && may_found) {
     founding_ticks_ = state_.current == term{} ? config_.founding_ticks : 0;
     if (founding_ticks_ == 0)

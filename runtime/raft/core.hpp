@@ -53,6 +53,7 @@ struct config {
   /// The configured nodes outside `voters`. They may belong to a group already, so blank voters ask them first, and
   /// wait up to `founding_ticks` for their responses.
   std::vector<node_id> other_nodes{};
+  bool group_exists = false; ///< so this node takes no part in founding one
 };
 
 /// What the driver read from its disk; all empty on a fresh node.

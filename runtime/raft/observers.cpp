@@ -75,7 +75,8 @@ void raft_core::met(node_id node) {
 }
 
 bool raft_core::is_blank() const {
-  return state_.current == term{} && log_.last_index() == log_index{} && config_.voters.size() > 1
+  return !config_.group_exists && state_.current == term{} && log_.last_index() == log_index{}
+         && config_.voters.size() > 1
          && std::find(config_.voters.begin(), config_.voters.end(), config_.self) != config_.voters.end();
 }
 
@@ -223,7 +224,7 @@ void raft_core::found(const membership& all) {
 quorum_outlook raft_core::outlook() const {
   quorum_outlook seen;
   seen.has_members = !members().empty();
-  seen.group_exists = heard_of_group_ || state_.current > term{};
+  seen.group_exists = config_.group_exists || heard_of_group_ || state_.current > term{};
   seen.is_confirmed = confirmed_ticks_.has_value();
   if (!seen.has_members)
     seen.voters = config_.voters;

@@ -51,6 +51,9 @@ constexpr node_row general_rows[] = {
     node_row{"join", text, &node_options::join, 0, 0, "",
              "Comma-separated peer listeners (HOST:PORT) of a running cluster for this broker to join. The existing "
              "nodes need no configuration change."},
+    node_row{"existing_cluster_id", text, &node_options::existing_cluster_id, 0, 0, "",
+             "The id of the running cluster that this file describes. A node with an empty disk then never forms a new "
+             "cluster, and no node starts in another one."},
     node_row{"broker_session_timeout_ms", duration, &node_options::broker_session_timeout_ms, 100, 60 * 60 * 1000, "",
              "A broker that sends no heartbeat for this long is fenced. Under overload the controller waits longer.",
              broker_view{.access = read_only, .least_in_code = 1}},

@@ -562,6 +562,25 @@ CAF_TEST(new controllers found no second group even if the first is slow and has
   CAF_CHECK_EQUAL(all.broken, "");
 }
 
+CAF_TEST(controllers that are told of a group wait for it however long it is out of reach) {
+  for (int count : {1, 3}) {
+    auto all = led_by_one(3);
+    all.common().other_nodes = std::exchange(all.common().voters, {node_id{4}, node_id{5}, node_id{6}});
+    all.common().voters.resize(static_cast<std::size_t>(count));
+    all.common().founding_ticks = 5;
+    all.common().group_exists = true;
+    all.cut_off = {1, 2, 3};
+    for (int i = 0; i < count; ++i)
+      all.join();
+    pass_time(all, 200);
+    CAF_CHECK(core(all, 4).members().empty());
+    all.cut_off.clear();
+    pass_time(all, 100);
+    CAF_CHECK(core(all, 4).members() == core(all, 3).members());
+    CAF_CHECK_EQUAL(all.broken, "");
+  }
+}
+
 CAF_TEST(a first start waits only for absent brokers and not for long) {
   config common;
   common.other_nodes = {node_id{4}};

@@ -1,0 +1,42 @@
+"""The nodes of a file with existing_cluster_id never form or join another cluster."""
+
+import re
+
+import cluster
+import process
+from commands import troupe
+from report import Cases, check_contains, check_equal, expect, main
+
+cases = Cases("one cluster")
+
+
+@cases.case
+def a_new_controller_waits_for_the_named_cluster():
+    with cluster.Cluster(process.workdir("named"), nodes=1) as made:
+        old, new = made.members[0], cluster.Member(made, "c2", 2)
+        old.lines, new.lines, made.controllers = ['roles = "broker"'], ['roles = "controller"'], [new]
+        made.write()
+        advised = re.search(r'existing_cluster_id = (".*?")', troupe("plan", made.file).err)[1]
+        made.settings["existing_cluster_id"] = advised
+        made.write()
+        check_equal(re.findall("second cluster|restart", troupe("plan", made.file).text), [], "further advice")
+        old.stop()
+        new.launch()
+        expect(lambda: "waiting for cluster" in new.log_text(), True, "that the new controller waits")
+        old.start()
+        expect(lambda: "[manual]" in troupe("plan", made.file, code=None).out, False, "manual steps")
+        expect((new.data / "meta").exists, True, "the new directory")
+        expect(lambda: advised.strip('"') in (new.data / "meta").read_text(), True, "that it has joined")
+        old.stop()
+        refusal = troupe(*old.argv()[1:], "--set", "existing_cluster_id=other", code=1).text
+        check_contains(refusal, "belongs to cluster " + advised.strip('"'))
+
+
+@cases.case
+def a_single_node_does_not_start_without_its_data():
+    made = cluster.Cluster(process.workdir("single"), nodes=1, peers=False, settings={"existing_cluster_id": '"a"'})
+    check_contains(troupe("node", made.file, code=1).text, "is empty and this node has no peers")
+
+
+if __name__ == "__main__":
+    main(cases)
