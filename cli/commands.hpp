@@ -18,6 +18,7 @@ void add_cluster_commands(CLI::App& app, invocation& chosen);
 void add_reassign_command(CLI::App& cluster, invocation& chosen); ///< one of these
 void add_upgrade_command(CLI::App& cluster, invocation& chosen);  ///< another
 void add_elect_command(CLI::App& cluster, invocation& chosen);
+void add_refill_command(CLI::App& cluster, invocation& chosen);
 void add_stop_command(CLI::App& cluster, invocation& chosen);
 void add_balance_commands(CLI::App& cluster, invocation& chosen);
 void add_broker_config_commands(CLI::App& cluster, invocation& chosen);

@@ -173,6 +173,7 @@ void add_cluster_commands(CLI::App& app, invocation& chosen) {
   cluster->require_subcommand(1);
   add_changes(*cluster, chosen);
   add_reassign_command(*cluster, chosen);
+  add_refill_command(*cluster, chosen);
   add_elect_command(*cluster, chosen);
   add_stop_command(*cluster, chosen);
   add_balance_commands(*cluster, chosen);

@@ -24,7 +24,7 @@ UNCHANGING = set(
 ELSEWHERE = (
     "!bootstrap, !recover, !restore, !log set-aside, !link repair, !link failback, !tier attach, !tier clean, !tier own, "
     "!tier repair, !cluster elect-leaders, cluster reassign, cluster upgrade, actor replay, group replay, "
-    "!actor cancel, user reset-password"
+    "!cluster refill, !actor cancel, user reset-password"
 ).split(", ")
 
 ACL = {"principal": "User:u", "permission": "allow", "operation": "read", "resource": "topic", "pattern": "literal"}

@@ -25,12 +25,13 @@ AFTER_DISASTERS = ["restore", "tier attach", "tier own", "tier repair", "link re
 # The broker validates these, or one node cannot make the change. Every other dry run succeeds for a viewer.
 WITHOUT_PREVIEW = re.compile(
     r"(acl|link|quota) .*|actor (pause|rename|restart|resume)|group config|topic (alter|create)"
-    r"|cluster (.*-controller|config|(un)?drain|(un)?pin|unregister|upgrade)"
+    r"|cluster (.*-controller|config|(un)?drain|(un)?pin|refill|unregister|upgrade)"
 )
 # The others that STEPS runs only to be refused, or not at all.
 CLUSTER_CHANGES = [
     "cluster reassign old --replication-factor 1",
     "cluster elect-leaders old",
+    "cluster refill old --partition 0 --node 1",
     "cluster upgrade",
     "actor restart a",
     "cluster drain 1",

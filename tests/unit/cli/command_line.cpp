@@ -76,6 +76,7 @@ constexpr const char* commands_with_help[] = {
     "help",
     "version",
     "cluster elect-leaders",
+    "cluster refill",
     "cluster ok-to-stop",
     "cluster drain",
     "cluster undrain",

@@ -58,7 +58,7 @@ CAF_TEST(options of the command and no other) {
   CAF_CHECK_EQUAL(candidates({"up", "--n"}), (words{"--nodes"}));
   CAF_CHECK_EQUAL(candidates({"cluster", ""}),
                   (words{"add-controller", "config", "drain", "elect-leaders", "moves", "ok-to-stop", "pin", "reassign",
-                         "remove-controller", "status", "undrain", "unpin", "unregister", "upgrade"}));
+                         "refill", "remove-controller", "status", "undrain", "unpin", "unregister", "upgrade"}));
   CAF_CHECK_EQUAL(candidates({"node", "x", "--na"}), (words{"--name"}));
   CAF_CHECK(!has({"produce", "--"}, "--until-end"));
   CAF_CHECK(has({"produce", "orders", "--"}, "--help"));
