@@ -65,6 +65,15 @@ int list_client_quotas(const quota_arguments& arguments, const streams& to, admi
   return print_quotas(arguments, to, selected);
 }
 
+/// Users with certificates or tokens are not stored, so an unknown name is no error.
+bool is_unknown_quota_user(admin_client& client, const std::string& name) {
+  const auto users = security_admin{client}.list_users();
+  if (!users || users->contains(name))
+    return false;
+  const auto clients = measure_client_traffic(client, 0);
+  return clients && std::ranges::count(*clients, name, &wire::client_counters::user) == 0;
+}
+
 int alter_client_quotas(const quota_arguments& arguments, const streams& to, admin_client& client) {
   auto entity = config::parse_quota_entity(arguments.entity);
   if (!entity)
@@ -92,6 +101,9 @@ int alter_client_quotas(const quota_arguments& arguments, const streams& to, adm
       changes.push_back({*entity, type});
   }
   auto altered = cluster.alter_quotas(changes, arguments.is_dry_run);
+  if (const auto user = entity->user.value_or("");
+      altered && !arguments.deletes && !user.empty() && is_unknown_quota_user(client, user))
+    to.err << "warning: no stored or connected user has this name; compare it with `troupe quota traffic`\n";
   return altered ? print_quotas(arguments, to, changes) : report(to, altered.error());
 }
 

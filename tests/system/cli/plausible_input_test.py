@@ -91,6 +91,14 @@ def the_output_format_does_not_change_a_selection(broker):
 
 
 @cases.case
+def a_quota_for_an_unknown_user_gets_a_warning(broker):
+    broker.run("user", "create", "shipping", "--password-env", "SECRET", env={"SECRET": "a long secret"})
+    for user, warns in ("shiping", True), ("shipping", False), ("ANONYMOUS", False), ("<default>", False):
+        done = broker.run("quota", "set", "--user", user, "producer_byte_rate=1MiB", "--dry-run")
+        check_equal("no stored or connected user" in done.err, warns, f"a warning for {user}")
+
+
+@cases.case
 def a_quota_for_a_principal_gets_a_warning(broker):
     quota = "producer_byte_rate=1MiB", "--dry-run"
     check_contains(broker.run("quota", "set", "--user", "User:billing", *quota).err, "without 'User:'")
