@@ -1,4 +1,5 @@
 // troupe recover: rebuilds the metadata quorum from a stopped node, or lets a fenced node rejoin.
+#include "actors/operations/number_text.hpp"
 #include "cli/commands.hpp"
 #include "cli/config/cluster_file.hpp"
 #include "cli/recover/node_directory.hpp"
@@ -104,6 +105,12 @@ int run_recover(const recover_arguments& arguments, const streams& to) {
     for (const auto& cause : running.unknown)
       report(to, "warning: the list of replicas may be incomplete: " + cause);
     auto changes = find_replica_changes(*node, *plan->own, plan->recovered, running.active.value_or(active_quorum{}));
+    // Room for a copy of one segment, above the level at which the node deletes what it has set aside.
+    const auto needed_bytes = static_cast<std::uint64_t>(node->log_segment_bytes + 2 * node->journal_file_bytes);
+    for (const auto& directory : changes.directories)
+      if (!arguments.is_json && fs.free_bytes(directory).value_or(needed_bytes) < needed_bytes)
+        report(to, "warning: " + directory + " has less than " + bytes_for_people(static_cast<double>(needed_bytes))
+                       + " free, so records that the node sets aside may be lost; free space before you start it");
     return carry_out(arguments, to, *plan, changes, recovery::rejoin);
   }
   auto* make_plan = arguments.drops_bad_entry ? recovery::plan_recovery_from_bad_entry : recovery::plan_recovery;

@@ -10,6 +10,7 @@ from cli import cases
 import cluster
 import node
 import process
+from commands import troupe
 from report import check, check_equal, main
 from small_disks import enter_mount_namespace, small_disk
 
@@ -122,6 +123,19 @@ def a_full_controller_steps_aside_and_a_full_cluster_frees_space(folder):
         process.wait_until(lambda: len(sick_brokers(three)) == 3, 30, "all to be sick", step_s=0.2)
         fill_journal(three, disks[full])
         read_describe_and_delete(three)
+
+
+@cases.case
+def a_rejoin_warns_of_too_little_room(folder):
+    with small_disk(folder / "rejoin-disk") as disk:
+        sizes = {"journal_file_bytes": '"8MiB"', "log_segment_bytes": '"8MiB"'}
+        with cluster.Cluster(folder / "rejoin", nodes=1, peers=False, settings=sizes, data=[disk / "n1"]) as made:
+            made.stop()
+        troupe("recover", made.file, "--yes")
+        for is_full in False, True:
+            shown = troupe("recover", made.file, "--rejoin", "--dry-run").err
+            check_equal("free space before" in shown, is_full, "the warning")
+            fill(disk)
 
 
 if __name__ == "__main__":
