@@ -324,6 +324,9 @@ struct node_options {
 
   std::string existing_cluster_id{}; ///< empty: the node may form a new cluster
 
+  // --- scripts: docs/scripts.md ---
+  bool allow_scripts = false;
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }

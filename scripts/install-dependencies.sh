@@ -1,7 +1,7 @@
 #!/bin/bash
 # Installs what a job needs from the packages of Debian 12 or 13, and only what is missing.
 #
-#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb dist dist-test arm64 image deploy ecosystem migration clients tiering dashboard faults fuzz sanitize compat compare profile format lint upgrade mutants hosts
+#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb dist dist-test arm64 image deploy ecosystem migration clients tiering dashboard faults fuzz sanitize compat compare profile format lint upgrade mutants hosts systemd
 #   scripts/install-dependencies.sh --list JOB...  only print the packages
 #
 # As root, or with sudo. DEBIAN_PACKAGES=skip makes it check instead of install: it names what is missing and fails.
@@ -11,7 +11,8 @@ set -euo pipefail
 compiler=(make g++ cmake ninja-build ccache)
 libraries=(libcaf-dev libboost-dev libboost-serialization-dev libspdlog-dev libisal-dev liblz4-dev libzstd-dev libsnappy-dev
   zlib1g-dev libssl-dev libexpected-dev libtomlplusplus-dev libcli11-dev nlohmann-json3-dev
-  libcurl4-openssl-dev libcpp-jwt-dev libre2-dev libpugixml-dev libprotobuf-dev libcctz-dev libsimdjson-dev libxxhash-dev)
+  libcurl4-openssl-dev libcpp-jwt-dev libre2-dev libpugixml-dev libprotobuf-dev libcctz-dev libsimdjson-dev libxxhash-dev
+  liblua5.4-dev)
 build=("${compiler[@]}" "${libraries[@]}" libjs-chart.js librocksdb-dev libprotoc-dev tzdata)
 # For configuring the tests and examples.
 tests=("${build[@]}" pkg-config librdkafka-dev python3 protobuf-compiler mold)
@@ -24,6 +25,7 @@ packages_of() {
     test) echo "${tests[@]}" kcat logrotate patch openssl python3-venv zsh ;;
     mutants) echo "$(packages_of test)" rsync ;;
     deb) echo "${tests[@]}" dpkg-dev binutils lintian systemd procps util-linux ;;
+    systemd) echo "$(packages_of deb)" qemu-system-x86 mmdebstrap e2fsprogs ;;
     dist) echo "${build[@]}" ca-certificates python3 ;;
     dist-test) echo "${tests[@]}" python3-venv iproute2 util-linux openssl debootstrap ;;
     arm64) echo "${tests[@]}" g++-aarch64-linux-gnu qemu-user ;;

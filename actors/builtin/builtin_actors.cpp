@@ -6,6 +6,7 @@
 #include "actors/builtin/file_source.hpp"
 #include "actors/builtin/http_actor.hpp"
 #include "actors/builtin/line_writer.hpp"
+#include "actors/builtin/lua/lua_actor.hpp"
 #include "runtime/metadata/own_type.hpp"
 
 #include <troupe/application.hpp>
@@ -69,6 +70,7 @@ using builtin::option_reader;
 
 enum class topic_use : std::uint8_t { none, optional, required };
 
+constexpr std::string_view script_type = "lua";
 constexpr auto first_actors_level = metadata::metadata_level::transactions;
 
 struct builtin_type {
@@ -94,7 +96,7 @@ void read_file_sink_options(option_reader& read, const metadata::actor_definitio
   read.text("key_separator");
 }
 
-const std::array<builtin_type, 6> builtin_types{{
+const std::array<builtin_type, 7> builtin_types{{
     {"copy", topic_use::required, topic_use::required, [](auto& read, const auto&) { builtin::copy_options{read}; },
      [](const auto&) { return builtin::copy_type(); }},
     {"aggregate", topic_use::required, topic_use::optional,
@@ -106,6 +108,8 @@ const std::array<builtin_type, 6> builtin_types{{
      builtin::http_type, metadata::metadata_level::release_0_6},
     {"delay", topic_use::required, topic_use::required, [](auto& read, const auto&) { builtin::delay_options{read}; },
      [](const auto&) { return builtin::delay_type(); }, metadata::metadata_level::release_0_7},
+    {script_type, topic_use::required, topic_use::optional, builtin::read_lua_options,
+     [](const auto&) { return builtin::lua_type(); }, metadata::metadata_level::release_0_7},
     {"file_source", topic_use::none, topic_use::required, read_file_source_options, file_actor<builtin::file_source>},
     {"file_sink", topic_use::required, topic_use::none, read_file_sink_options, file_actor<file_sink>},
 }};
@@ -125,10 +129,12 @@ config::mistakes check_against(const builtin_type& type, const config::actor_ent
        {std::tuple{"inputs", type.inputs, actor.inputs.empty()}, {"outputs", type.outputs, actor.outputs.empty()}})
     if (use == (is_empty ? topic_use::required : topic_use::none))
       add(key, actor.type + (is_empty ? " requires " : " takes no ") + key);
-  if (std::ranges::find_first_of(actor.inputs, actor.outputs) != actor.inputs.end())
+  // A script may tell its own keys.
+  if (type.name != script_type && std::ranges::find_first_of(actor.inputs, actor.outputs) != actor.inputs.end())
     add("outputs", actor.type + " would read its own output forever");
   auto needs_stores = [](const handler_traits& traits) { return traits.is_keyed() || traits.keeps_time; };
-  if (actor.is_queue() && needs_stores(type.make(node_permissions{config::node_options{}}).traits()))
+  if (actor.is_queue()
+      && needs_stores(type.make(node_permissions{config::node_options{}}).for_options(actor.options).traits()))
     add("mode", actor.type + " keeps state, so it cannot be a queue");
   type.read_options(read, actor);
   read.reject_unknown();
@@ -137,16 +143,26 @@ config::mistakes check_against(const builtin_type& type, const config::actor_ent
   return found;
 }
 
+bool may_host(const config::node_options& node, const metadata::actor_definition& actor) {
+  return (node.is_broker() || node.is_worker_only())
+         && (actor.nodes.empty() || std::ranges::count(actor.nodes, node.name) > 0);
+}
+
 /// Only a warning, because a node can also get the option from its environment.
 void warn_of_forbidden_url(config::topology& file, const config::actor_entry& entry) {
   const auto& actor = entry.definition;
   for (const auto& node : file.nodes)
-    if ((node.is_broker() || node.is_worker_only())
-        && (actor.nodes.empty() || std::ranges::count(actor.nodes, node.name) > 0)
-        && !node_permissions{node}.allows(actor.options.at("url")))
+    if (may_host(node, actor) && !node_permissions{node}.allows(actor.options.at("url")))
       return file.warnings.push_back({entry.places.of("options.url"),
                                       "actor '" + actor.name + "' cannot run on node " + node.name,
                                       "add its URL to the node's allowed_urls"});
+}
+
+void warn_of_forbidden_script(config::topology& file, const config::actor_entry& entry) {
+  const auto& actor = entry.definition;
+  if (std::ranges::none_of(file.nodes, [&](const auto& node) { return node.allow_scripts && may_host(node, actor); }))
+    file.warnings.push_back({entry.places.of("type"), "actor '" + actor.name + "' cannot run on any node",
+                             "set allow_scripts = true on the nodes that may run scripts"});
 }
 
 } // namespace
@@ -154,7 +170,7 @@ void warn_of_forbidden_url(config::topology& file, const config::actor_entry& en
 void add_builtin_actors(application& to, const config::node_options& options) {
   const node_permissions node{options};
   for (const auto& type : builtin_types)
-    if (!to.types().contains(type.name))
+    if (!to.types().contains(type.name) && (type.name != script_type || options.allow_scripts))
       to.add(std::string{type.name}, type.make(node));
 }
 
@@ -181,9 +197,14 @@ config::mistakes prepare_builtin_actor(config::topology& file, config::actor_ent
   const auto* type = find_builtin_type(actor.type);
   if (!type || program.types().contains(actor.type) || has_own_type(actor))
     return {};
-  option_reader read{actor.options, file.actor_lists[actor.name]};
-  if (auto found = check_against(*type, entry, read); !found.empty())
+  auto completed = entry;
+  if (actor.type == script_type)
+    if (auto found = builtin::complete_lua_actor(completed); !found.empty())
+      return found;
+  option_reader read{completed.definition.options, file.actor_lists[actor.name]};
+  if (auto found = check_against(*type, completed, read); !found.empty())
     return found;
+  actor = std::move(completed.definition);
   for (const auto& [key, message] : read.warnings())
     file.warnings.push_back(
         {entry.places.of("options." + key), "actor '" + actor.name + "' has an option without effect", message});
@@ -191,6 +212,8 @@ config::mistakes prepare_builtin_actor(config::topology& file, config::actor_ent
   file.builtin_actors.insert(actor.name);
   if (actor.type == "http" && file.declares_nodes && actor.options.contains("url"))
     warn_of_forbidden_url(file, entry);
+  if (actor.type == script_type && file.declares_nodes)
+    warn_of_forbidden_script(file, entry);
   return {};
 }
 

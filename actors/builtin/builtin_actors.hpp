@@ -1,4 +1,4 @@
-// The actor types that every node has: copy, aggregate, http, file_source and file_sink.
+// The actor types that every program has. Only a node with allow_scripts has the type lua.
 #pragma once
 
 #include "config/topology.hpp"

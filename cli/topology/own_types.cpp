@@ -24,13 +24,16 @@ bool is_own_in_cluster(const config::actor_entry& entry, const topology::cluster
 config::mistakes prepare_declared_actors(config::topology& file, const config::topology_request& request) {
   const auto has_peers = std::ranges::any_of(file.nodes, [](const auto& node) { return !node.peer_listener.empty(); });
   const auto has_workers = std::ranges::any_of(file.nodes, &config::node_options::is_worker_only);
+  // A node of a cluster starts even if its machine lacks the scripts' files.
+  const auto checks_scripts =
+      !request.selects_node && std::ranges::any_of(file.nodes, &config::node_options::allow_scripts);
   config::mistakes errors;
   for (auto& entry : file.actors) {
     const auto& actor = entry.definition;
     const auto has_other_programs =
         request.for_running_cluster || (request.selects_node && has_peers) || has_workers || !actor.nodes.empty();
     for (auto& mistake : prepare_builtin_actor(file, entry, program_types())) {
-      if (!has_other_programs || !may_be_own_type(actor.type)) {
+      if (!has_other_programs || !may_be_own_type(actor.type) || (actor.type == "lua" && checks_scripts)) {
         errors.push_back(std::move(mistake));
       } else if (!request.for_running_cluster) {
         mistake.hint +=

@@ -30,7 +30,9 @@ local_topology::local_topology(const std::vector<actor_definition>& actors, cons
   for (const auto& actor : actors) {
     if (!types.types().contains(actor.type))
       continue;
-    actors_.push_back({actor, testing::test_handler{types.types().at(actor.type), actor, options}, actor.outputs});
+    actors_.push_back({actor,
+                       testing::test_handler{types.types().at(actor.type).for_options(actor.options), actor, options},
+                       actor.outputs});
     if (!actor.dead_letter_topic.empty())
       actors_.back().outputs.push_back(actor.dead_letter_topic);
     for (const auto& topic : actors_.back().outputs)

@@ -2,12 +2,14 @@
 
 #include "actors/builtin/builtin_actors.hpp"
 #include "actors/builtin/file_source.hpp"
+#include "actors/builtin/lua/lua_actor.hpp"
 #include "cli/common/json.hpp"
 #include "cli/config/cluster_file.hpp"
 #include "cli/consume/record_format.hpp"
 #include "cli/produce/input_format.hpp"
 #include "cli/program.hpp"
 #include "cli/topology/file_arguments.hpp"
+#include "cli/topology/own_types.hpp"
 #include "cli/try/local_topology.hpp"
 #include "cli/try/sample_file.hpp"
 #include "runtime/base/clock.hpp"
@@ -23,13 +25,14 @@ namespace troupe::command {
 namespace {
 
 /// The built-in types that use nothing but topics and their own state.
-constexpr std::array<std::string_view, 3> types_without_io{"aggregate", "copy", "delay"};
+constexpr std::array<std::string_view, 4> types_without_io{"aggregate", "copy", "delay", "lua"};
 
 struct try_arguments {
   std::string file;
   config::topology_request request;
   std::vector<std::string> samples;
   std::string topic;
+  std::vector<std::string> tables; ///< each as TOPIC=FILE
   input_format format;
   std::int64_t limit = 10'000;
   bool is_json = false;
@@ -43,6 +46,7 @@ struct sample_target {
 
 application types_to_try(const config::topology& file) {
   application builtin_types;
+  builtin_types.add("lua", builtin::lua_trial_type());
   add_builtin_actors(builtin_types, file.nodes.front());
   application chosen;
   for (const auto& [name, type] : builtin_types.types())
@@ -57,7 +61,8 @@ result<sample_target> find_sample_target(const std::vector<actor_definition>& ac
   std::set<std::string> written;
   std::vector<sample_target> targets;
   for (const auto& actor : actors) {
-    written.insert(actor.outputs.begin(), actor.outputs.end());
+    std::ranges::copy_if(actor.outputs, std::inserter(written, written.end()),
+                         [&](const auto& output) { return std::ranges::count(actor.inputs, output) == 0; });
     written.insert(actor.dead_letter_topic);
     if (types.types().contains(actor.type))
       inputs.insert(actor.inputs.begin(), actor.inputs.end());
@@ -104,6 +109,17 @@ void write_sample(const try_arguments& arguments, const std::string& path, const
       actors.write(topic, *record, place);
     return true;
   });
+}
+
+void write_table(const try_arguments& arguments, const std::string& table,
+                 const std::vector<actor_definition>& definitions, local_topology& actors, const streams& to) {
+  const auto topic = table.substr(0, table.find('='));
+  if (topic == table
+      || std::ranges::none_of(definitions, [&](const auto& one) { return std::ranges::count(one.tables, topic) > 0; }))
+    throw std::invalid_argument{"--table takes TOPIC=FILE, with a topic from the `tables` of an actor"};
+  if (arguments.format.kind == input_kind::lines && arguments.format.key_separator.empty())
+    throw std::invalid_argument{"the rows of --table need keys: add --key-separator or --input-format json"};
+  write_sample(arguments, table.substr(topic.size() + 1), {{topic}}, actors, to);
 }
 
 std::string tried_entry_line(json line, const local_topology::entry& entry) {
@@ -163,8 +179,14 @@ int try_topology(const try_arguments& arguments, const streams& to) try {
   report_warnings(to, *file);
   const auto types = types_to_try(*file);
   std::vector<actor_definition> definitions;
-  for (const auto& actor : file->actors)
+  for (const auto& actor : file->actors) {
     definitions.push_back(actor.definition);
+    if (const auto found = deferred_mistakes(*file, actor);
+        !found.empty() && types.types().contains(actor.definition.type)) {
+      report(to, found);
+      return exit_usage;
+    }
+  }
   const auto target = find_sample_target(definitions, types, arguments.topic);
   if (!target)
     return report_usage(to, target.error());
@@ -177,6 +199,8 @@ int try_topology(const try_arguments& arguments, const streams& to) try {
   spdlog::set_default_logger(std::make_shared<spdlog::logger>("", std::make_shared<spdlog::sinks::stderr_sink_mt>()));
   spdlog::set_pattern("troupe: %l: %v");
   local_topology actors{definitions, types, system_clock{}.wall().value()};
+  for (const auto& table : arguments.tables)
+    write_table(arguments, table, definitions, actors, to);
   for (const auto& path : arguments.samples.empty() ? std::vector<std::string>{"-"} : arguments.samples)
     write_sample(arguments, path, *target, actors, to);
   actors.finish();
@@ -202,6 +226,9 @@ void add_try_command(CLI::App& app, invocation& chosen) {
   add_overlay_option(*command, arguments->request);
   command->add_option("--topic", arguments->topic, "The topic that gets the sample, if the topology has several inputs")
       ->type_name("TOPIC");
+  command->add_option("--table", arguments->tables, "Rows of a table, in the format of the sample; may be repeated")
+      ->allow_extra_args(false)
+      ->type_name("TOPIC=FILE");
   auto* format = add_choice(*command, "--input-format", arguments->format.kind, formats,
                             "lines, or json as `consume --json` prints it [lines]")
                      ->type_name("FORMAT");

@@ -88,12 +88,23 @@ option_lists option_lists_of(const toml::table& table) {
   return lists;
 }
 
+/// If the script is a multi-line string, its place becomes column 1 of its first line, so that errors can name a line.
+void place_script(const toml::table& table, entry_places& places) {
+  const auto* script = table["options"]["script"].as_string();
+  if (script == nullptr)
+    return;
+  const auto line_ends = static_cast<unsigned>(std::ranges::count(script->get(), '\n'));
+  if (const auto& written = script->source(); line_ends > 0 && written.end.line >= written.begin.line + line_ends)
+    places.keys["options_script"] = {places.of("options.script").source, written.end.line - line_ends, 1};
+}
+
 } // namespace
 
 void take_actor(section_context& context, const toml::table& table) {
   auto& found = context.found;
   auto errors_before = found.size();
   auto places = places_of(table, context.source);
+  place_script(table, places);
   metadata::actor_configs configs;
   for (auto& [key, node] : flatten(table, {}))
     if (key.str() != "name" && with_underscores(key.str()) != "renamed_from")

@@ -40,6 +40,7 @@ void reject_reply(const context& in);
 class byte_join;
 class byte_windows;
 class entity_rows;
+class script_access;
 
 } // namespace detail
 
@@ -222,6 +223,7 @@ private:
   friend class detail::byte_join;
   friend class detail::byte_windows;
   friend class detail::entity_rows;
+  friend class detail::script_access;
 
   detail::record_site site(std::string_view topic, bool is_key) const;
   std::string input_of(std::string_view actor) const;

@@ -483,7 +483,7 @@ public:
   /// For tasks that depend on the `options` of an actor. `add` calls add_task() whenever such an actor starts on a
   /// node.
   handler_type with_tasks(task_source add) const;
-  /// Likewise for ignores_order and closes_in_rounds. `adjust` must not throw.
+  /// Likewise for traits. `adjust` must not throw.
   handler_type with_traits(trait_source adjust) const;
   /// The type with those tasks and traits. If adding the tasks throws, so does the creation of each handler.
   handler_type for_options(const option_map& options) const;

@@ -1,5 +1,7 @@
 #include "runtime/topology/builtin_plan.hpp"
 
+#include "runtime/metadata/own_type.hpp"
+
 #include <algorithm>
 
 namespace troupe::topology {
@@ -19,7 +21,19 @@ std::string type_released_with(const std::string& type, const std::string& optio
 
 } // namespace
 
+bool is_stateless_script(const metadata::actor_definition& actor) {
+  const auto keeps_state = actor.options.find("keeps_state");
+  return actor.type == "lua" && !has_own_type(actor)
+         && (keeps_state == actor.options.end() || keeps_state->second != "true");
+}
+
 void note_unfit_state(const metadata::actor_definition& before, const metadata::actor_definition& after, change& what) {
+  if (is_stateless_script(after) && !is_stateless_script(before)) {
+    what.details.emplace_back(
+        "the script has no `state` parameter, so it abandons its state, its timers and the records "
+        "that wait in its repartition topic; keep that parameter to prevent this");
+    what.discards_data = true;
+  }
   auto shaping_options = [](config_map options) {
     for (const auto* key : {"grace", "idle", "late", "optional"})
       options.erase(key);

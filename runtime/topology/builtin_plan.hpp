@@ -5,7 +5,10 @@
 
 namespace troupe::topology {
 
-/// Marks a change of an aggregate's options that its stored results do not fit.
+/// Whether the actor is a script without state, although nodes report its type as one with keys.
+bool is_stateless_script(const metadata::actor_definition& actor);
+
+/// Marks a change of an aggregate's options or of a script that its stored state does not fit.
 void note_unfit_state(const metadata::actor_definition& before, const metadata::actor_definition& after, change& what);
 
 /// A node of an earlier release would ignore newer options, and copy a field that is to be dropped.

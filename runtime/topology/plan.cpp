@@ -4,6 +4,7 @@
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/topology/builtin_plan.hpp"
 #include "runtime/topology/checks.hpp"
+#include "runtime/topology/line_diff.hpp"
 #include "runtime/topology/node_plan.hpp"
 #include "runtime/worker/placement/report.hpp"
 
@@ -27,6 +28,24 @@ config_changes difference(const config_map& from, const config_map& to) {
     if (!to.contains(key))
       changes.emplace_back(key, std::nullopt);
   return changes;
+}
+
+/// `before` is empty for a new actor.
+std::vector<std::string> actor_details(const config_map& before, const config_changes& changes, bool is_builtin) {
+  std::vector<std::string> details;
+  for (const auto& [key, value] : changes) {
+    const std::string by_default{metadata::find_actor_option(key)->default_value};
+    const auto from = value_in(before, key, by_default);
+    const auto to = value.value_or(by_default);
+    if (is_builtin && key == "options.script") {
+      details.push_back(key + ':');
+      for (const auto& line : line_diff(from, to))
+        details.push_back("  " + line);
+    } else {
+      details.push_back(before.empty() ? key + ": " + to : transition(key, from, to));
+    }
+  }
+  return details;
 }
 
 bool is_former_name(const desired_state& desired, const std::string& actor) {
@@ -143,7 +162,7 @@ private:
 
   /// Whether the plan takes its state along to new instances.
   bool rescales(const metadata::actor_definition& actor) const {
-    return scope_ == plan_scope::everything && !actor.inputs.empty()
+    return scope_ == plan_scope::everything && !actor.inputs.empty() && !is_stateless_script(actor)
            && std::ranges::any_of(actual_.workers,
                                   [&](const auto& host) { return host.second.keyed_types.contains(actor.type); });
   }
@@ -226,6 +245,10 @@ private:
                                        actor.name,
                                        {"no running node can host it; start one with the type " + actor.type}},
                                       manual_step{}});
+    if (actor.type == "lua" && desired_.builtin_actors.contains(actor.name))
+      return plan_.problems.push_back({"actor", actor.name, "type",
+                                       "no running node may run the script of actor '" + actor.name + "'",
+                                       "set allow_scripts = true on a node, and restart it"});
     std::string known;
     for (auto& type : types)
       known += (known.empty() ? "; the actor's nodes have " : ", ") + type;
@@ -288,11 +311,7 @@ private:
       wanted.restart_epoch = existing->restart_epoch;
     }
     auto changes = difference(before, to_configs(wanted));
-    for (auto& [key, value] : changes) {
-      std::string by_default{metadata::find_actor_option(key)->default_value};
-      auto after = value.value_or(by_default);
-      what.details.push_back(existing ? transition(key, value_in(before, key, by_default), after) : key + ": " + after);
-    }
+    what.details = actor_details(before, changes, desired_.builtin_actors.contains(wanted.name));
     const auto& owner = existing ? *existing : wanted;
     if (!changes.empty() && !wanted.is_queue() && has_state(owner)) {
       auto changelog = metadata::changelog_topic(owner.name);

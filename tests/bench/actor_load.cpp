@@ -1,4 +1,4 @@
-// The actor types of actors.py, builtin_actors.py and keyed_count.py, and a client:
+// The actor types of actors.py, builtin_actors.py, keyed_count.py and scripts.py, and a client:
 //
 //     compare-actor-load MEASUREMENT SERVERS SECONDS
 #include "examples/transfers.hpp"
@@ -255,6 +255,25 @@ void measure_overload(const troupe::cluster& cluster, std::chrono::seconds time)
   std::cout << peak << ' ' << per_second << ' ' << drain_s << '\n';
 }
 
+void add_total(const troupe::message& input, troupe::context& context) {
+  auto order = nlohmann::ordered_json::parse(input.value());
+  order["total"] = order.at("count").get<std::int64_t>() * order.at("cents").get<std::int64_t>();
+  order.erase("email");
+  context.send("out", input.key(), order.dump());
+}
+
+struct spending {
+  std::int64_t cents = 0;
+
+  void operator()(const troupe::message& input, troupe::context& context);
+};
+TROUPE_JSON(spending, cents)
+
+void spending::operator()(const troupe::message& input, troupe::context& context) {
+  cents += nlohmann::json::parse(input.value()).at("cents").get<std::int64_t>();
+  context.send("out", input.key(), *this);
+}
+
 } // namespace
 
 int main(int argc, char** argv) {
@@ -282,6 +301,8 @@ int main(int argc, char** argv) {
       .add("join", join_name)
       .add("parse_request", parse_request)
       .add<sum_traffic>("sum_traffic")
+      .add("add_total", add_total)
+      .add_entity<spending>("spending")
       .add<hoarder>("hoarder")
       .run(argc, argv);
 }

@@ -30,6 +30,12 @@ if(EXISTS ${prefix}/include/troupe/cli/help/kafka_spellings.hpp)
   message(FATAL_ERROR "an internal header that no release had and no installed header includes was installed")
 endif()
 
+file(GLOB_RECURSE libraries ${prefix}/libtroupe_lua.a ${prefix}/libtroupe_actors_builtin.a)
+execute_process(COMMAND nm --extern-only ${libraries} OUTPUT_VARIABLE symbols COMMAND_ERROR_IS_FATAL ANY)
+if(symbols MATCHES " [A-Z] (_Z[0-9]+)?lua[A-Za-z_]+")
+  message(FATAL_ERROR "would clash with a program's own Lua:${CMAKE_MATCH_0}")
+endif()
+
 run(${CMAKE_COMMAND} -S ${SOURCE} -B ${build} -G ${GENERATOR} -DCMAKE_CXX_COMPILER=${COMPILER}
     -DCMAKE_PREFIX_PATH=${prefix} -DTROUPE_EXPECTED=${VERSION})
 run(${CMAKE_COMMAND} --build ${build})

@@ -313,6 +313,7 @@ const std::vector<refusals> free_options{
     {{"config", "check"}, "--overlay", {}},
     {{"actor", "skip"}, "--topic", {}},
     {{"try"}, "--topic", {}},
+    {{"try"}, "--table", {}},
     {{"try"}, "--key-separator", {}},
     {{"actor", "rescale"}, "--move", {}},
     {{"actor", "ask"}, "--type", {}},

@@ -65,7 +65,8 @@ export function ActorPage(props) {
     }),
     windowsCard(actor),
     columns(lagChart(`lag actor ${actor.name}`), card("Definition",
-      facts({ ...actor.configs, inputs: topicLinks(actor.inputs), outputs: topicLinks(actor.outputs), group: link("group", actor.name) }))),
+      facts({ ...actor.configs, ...(actor.configs["options.script"] ? { "options.script": h("pre", null, actor.configs["options.script"]) } : {}),
+        inputs: topicLinks(actor.inputs), outputs: topicLinks(actor.outputs), group: link("group", actor.name) }))),
     card("Instances", table("Instances", actor.instances, [
       { title: "Instance", width: 6, sort: "instance", cell: one => plain(one.instance) },
       { title: "Node", width: 8, sort: "node", cell: one => name(one.node || "–") },

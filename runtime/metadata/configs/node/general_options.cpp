@@ -20,6 +20,8 @@ constexpr node_row general_rows[] = {
              "Directories that file_source and file_sink may use on this node; none by default."},
     node_row{"allowed_urls", option_kind::list, &node_options::allowed_urls, 0, 0, "",
              "URLs that http actors may call from this node, each with the paths below it; none by default."},
+    node_row{"allow_scripts", boolean, &node_options::allow_scripts, 0, 0, "",
+             "Whether this node runs actors of the type lua. Their scripts run in its process."},
     node_row{"rack", text, &node_options::rack, 0, 0, "",
              "The node's rack. A partition's replicas are spread across racks."},
     node_row{"data_directory", text, &node_options::data_directory, 0, 0, "",

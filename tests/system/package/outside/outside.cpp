@@ -6,12 +6,14 @@
 #include <troupe/embedded_node.hpp>
 #include <troupe/producer.hpp>
 #include <troupe/remote_cluster.hpp>
+#include <troupe/test_cluster.hpp>
 #include <troupe/test_node.hpp>
 
 #include <cstdio>
 #include <filesystem>
 
 #include <caf/all.hpp>
+#include <lua5.4/lua.hpp>
 
 using namespace troupe;
 
@@ -67,12 +69,23 @@ bool says_what_is_wrong() {
   return cluster.wait(std::chrono::milliseconds{1}).error() == errc::invalid_argument;
 }
 
+bool runs_a_script_beside_its_own_lua() {
+  const std::unique_ptr<lua_State, decltype(&lua_close)> own{luaL_newstate(), lua_close};
+  testing::test_cluster cluster{{.topology = R"(
+    node = [{allow_scripts = true}]
+    topic = [{name = "in"}]
+    actor = [{name = "a", type = "lua", inputs = ["in"], options.script = "function handle(r, s) return {pcall(error)} end"}]
+  )"}};
+  return cluster.client().ask("a", "key", "").value_or("") == "[false]" && luaL_dostring(own.get(), "return 1") == 0;
+}
+
 } // namespace
 
 int main() {
   auto folder = std::filesystem::temp_directory_path() / "troupe-outside";
   std::filesystem::remove_all(folder);
-  auto passed = builds_records() && produces_and_consumes(folder) && tests_without_a_disk() && says_what_is_wrong();
+  auto passed = builds_records() && produces_and_consumes(folder) && tests_without_a_disk() && says_what_is_wrong()
+                && runs_a_script_beside_its_own_lua();
   std::filesystem::remove_all(folder);
   std::puts(passed ? "ok" : "failed");
   return passed ? 0 : 1;

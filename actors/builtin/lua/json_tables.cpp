@@ -1,0 +1,412 @@
+#include "actors/builtin/lua/json_tables.hpp"
+
+#include "actors/builtin/lua/read_only.hpp"
+#include "runtime/base/strings.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+namespace troupe::builtin::lua {
+
+namespace json = schema::json;
+
+namespace {
+
+/// Keys of a decoded table's metatable. The originals map a key to troupe.null or to the digits of a number.
+enum layout_key : int { is_array_key = 1, originals_key, first_name_key };
+
+constexpr auto null_type = "null";
+constexpr auto long_number_type = "long number";
+constexpr int table_depth_max = 128;
+constexpr int slots_per_level = 12;
+
+std::string_view literal_at(lua_State* vm, int index) {
+  return {static_cast<const char*>(lua_touserdata(vm, index)), static_cast<std::size_t>(lua_rawlen(vm, index))};
+}
+
+void push_literal(lua_State* vm, std::string_view text, const char* type) {
+  text.copy(static_cast<char*>(lua_newuserdatauv(vm, text.size(), 0)), text.size());
+  luaL_setmetatable(vm, type);
+}
+
+int literal_to_string(lua_State* vm) {
+  push_text(vm, literal_at(vm, 1));
+  return 1;
+}
+
+int literals_equal(lua_State* vm) {
+  lua_pushboolean(vm, literal_at(vm, 1) == literal_at(vm, 2));
+  return 1;
+}
+
+/// False if the number would be written with other digits.
+bool push_number(lua_State* vm, const std::string& digits) {
+  if (const auto integer = strings::to_number<lua_Integer>(digits)) {
+    lua_pushinteger(vm, *integer);
+  } else if (const auto real = strings::to_number<double>(digits); real && digits.find_first_of(".eE") != digits.npos) {
+    lua_pushnumber(vm, *real);
+    std::string shortest;
+    json::print_real(shortest, *real);
+    return shortest == digits;
+  } else {
+    push_literal(vm, digits, long_number_type);
+  }
+  return true;
+}
+
+/// Any assignment replaces a null field, even one of nil.
+int assign_absent_field(lua_State* vm) {
+  lua_getmetatable(vm, 1);
+  lua_rawgeti(vm, -1, originals_key);
+  lua_pushvalue(vm, 2);
+  lua_pushnil(vm);
+  lua_rawset(vm, -3);
+  lua_settop(vm, 3);
+  lua_rawset(vm, 1);
+  return 0;
+}
+
+/// The stack has the metatable, the item's key and its value on top.
+void note_original(lua_State* vm, const json::value& item) {
+  const auto layout = lua_absindex(vm, -3);
+  if (lua_rawgeti(vm, layout, originals_key) == LUA_TNIL) {
+    lua_pushcfunction(vm, assign_absent_field);
+    lua_setfield(vm, layout, "__newindex");
+    lua_newtable(vm);
+    lua_copy(vm, -1, -2);
+    lua_rawseti(vm, layout, originals_key);
+  }
+  lua_pushvalue(vm, layout + 1);
+  if (item.is(json::kind::null))
+    push_null(vm);
+  else
+    push_text(vm, item.text);
+  lua_rawset(vm, -3);
+  lua_pop(vm, 1);
+}
+
+/// Pushes a table and its future metatable.
+void push_empty_table(lua_State* vm, bool is_array, int size) {
+  luaL_checkstack(vm, slots_per_level, nullptr);
+  lua_createtable(vm, is_array ? size : 0, is_array ? 0 : size);
+  lua_createtable(vm, originals_key + (is_array ? 0 : size), 0);
+  lua_pushboolean(vm, is_array);
+  lua_rawseti(vm, -2, is_array_key);
+}
+
+void push_table(lua_State* vm, const json::value& value) {
+  const auto is_array = value.is(json::kind::array);
+  push_empty_table(vm, is_array, static_cast<int>(value.items.size()));
+  for (lua_Integer position = 0; const auto& item : value.items) {
+    if (is_array) {
+      lua_pushinteger(vm, ++position);
+    } else {
+      push_text(vm, item.key);
+      lua_pushvalue(vm, -1);
+      lua_rawseti(vm, -3, first_name_key + position++);
+    }
+    if (item.is(json::kind::null) && !is_array) {
+      lua_pushnil(vm);
+      note_original(vm, item);
+    } else if (!item.is(json::kind::number)) {
+      push_json(vm, item);
+    } else if (!push_number(vm, item.text)) {
+      note_original(vm, item);
+    }
+    lua_rawset(vm, -4);
+  }
+  lua_setmetatable(vm, -2);
+}
+
+/// Pushes the parts of a table. They stay on the stack until close().
+class open_table {
+public:
+  open_table(lua_State* vm, int index) : vm_(vm), contents_(lua_gettop(vm) + 1) {
+    index = lua_absindex(vm, index);
+    luaL_checkstack(vm, slots_per_level, nullptr);
+    push_contents(vm, index);
+    if (lua_getmetatable(vm, index) == 0)
+      return;
+    layout_ = lua_gettop(vm);
+    originals_ = lua_rawgeti(vm, layout_, originals_key) == LUA_TTABLE ? lua_gettop(vm) : 0;
+    lua_rawgeti(vm, layout_, is_array_key);
+    was_array_ = lua_toboolean(vm, -1) != 0;
+  }
+
+  struct key_lists {
+    std::vector<lua_Integer> positions;
+    std::vector<std::string_view> names;
+    bool has_other_types = false;
+  };
+
+  key_lists keys() const {
+    sandbox::of(vm_).check_time(vm_);
+    key_lists found;
+    found.names.reserve(usual_fields);
+    for (lua_pushnil(vm_); lua_next(vm_, contents_) != 0; lua_pop(vm_, 1))
+      if (lua_type(vm_, -2) == LUA_TSTRING)
+        found.names.push_back(text_at(vm_, -2));
+      else if (lua_isinteger(vm_, -2))
+        found.positions.push_back(lua_tointeger(vm_, -2));
+      else
+        found.has_other_types = true;
+    std::ranges::sort(found.positions);
+    if (layout_ != 0)
+      found.names = in_decoded_order(std::move(found.names));
+    else
+      std::ranges::sort(found.names);
+    return found;
+  }
+
+  /// Pushes the value for the key on top of the stack; troupe.null for a null field. False if there is no entry.
+  bool push_value() const {
+    lua_pushvalue(vm_, -1);
+    if (lua_rawget(vm_, contents_) != LUA_TNIL)
+      return true;
+    if (original() == null_type) {
+      lua_pop(vm_, 1);
+      push_null(vm_);
+    }
+    return false;
+  }
+
+  /// The noted JSON text for the key below the top of the stack, or nothing.
+  std::string_view original() const {
+    if (originals_ == 0)
+      return {};
+    lua_pushvalue(vm_, -2);
+    const auto text = lua_rawget(vm_, originals_) == LUA_TSTRING ? text_at(vm_, -1) : literal_at(vm_, -1);
+    lua_pop(vm_, 1);
+    return text;
+  }
+
+  int contents() const { return contents_; }
+  bool was_array() const { return was_array_; }
+  void close() const { lua_settop(vm_, contents_ - 1); }
+
+private:
+  static constexpr std::size_t usual_fields = 16;
+
+  std::vector<std::string_view> in_decoded_order(std::vector<std::string_view> present) const {
+    std::vector<std::string_view> ordered;
+    ordered.reserve(present.size());
+    auto added = present.size();
+    for (lua_Integer at = first_name_key; lua_rawgeti(vm_, layout_, at) != LUA_TNIL; ++at, lua_pop(vm_, 2)) {
+      added -= push_value() ? 1 : 0;
+      if (!lua_isnil(vm_, -1))
+        ordered.push_back(text_at(vm_, -2));
+    }
+    lua_pop(vm_, 1);
+    if (added > 0) {
+      auto decoded = ordered;
+      std::ranges::sort(decoded);
+      std::ranges::sort(present);
+      std::ranges::set_difference(present, decoded, std::back_inserter(ordered));
+    }
+    return ordered;
+  }
+
+  lua_State* vm_;
+  int contents_;
+  int layout_ = 0; ///< 0: it has none, and likewise below
+  int originals_ = 0;
+  bool was_array_ = false;
+};
+
+class table_printer {
+public:
+  table_printer(lua_State* vm, std::string_view name, std::string& out) : vm_(vm), name_(name), out_(out) {}
+
+  void print(int index) {
+    if (const auto type = lua_type(vm_, index); type == LUA_TTABLE)
+      print_table(index);
+    else if (type == LUA_TSTRING)
+      print_text(text_at(vm_, index));
+    else if (lua_isinteger(vm_, index))
+      out_ += std::to_string(lua_tointeger(vm_, index));
+    else if (type == LUA_TNUMBER && std::isfinite(lua_tonumber(vm_, index)))
+      json::print_real(out_, lua_tonumber(vm_, index));
+    else if (type == LUA_TBOOLEAN)
+      out_ += lua_toboolean(vm_, index) != 0 ? "true" : "false";
+    else if (type == LUA_TUSERDATA)
+      out_ += literal_at(vm_, index);
+    else if (lua_isnoneornil(vm_, index))
+      out_ += "null";
+    else
+      reject(type == LUA_TNUMBER ? "it is infinite or not a number" : "it is a function");
+    if (out_.size() > sandbox::of(vm_).limits().memory_bytes)
+      reject("the text would be larger than options.memory_limit");
+  }
+
+private:
+  void print_text(std::string_view text) {
+    if (!json::print_string(out_, text))
+      reject("it has text that is not UTF-8");
+  }
+
+  void print_table(int index) {
+    if (depth_ == table_depth_max)
+      reject("it contains itself, or has more than " + std::to_string(table_depth_max) + " levels");
+    const open_table table{vm_, index};
+    const auto [positions, names, has_other_types] = table.keys();
+    if (has_other_types
+        || (!positions.empty() && (!names.empty() || positions[0] != 1 || positions.back() != std::ssize(positions))))
+      reject("its keys must be all strings, or 1 to n without gaps; use tostring() for a key that is a number");
+    const auto is_array = !positions.empty() || (names.empty() && table.was_array());
+    out_ += is_array ? '[' : '{';
+    for (const auto position : positions) {
+      lua_pushinteger(vm_, position);
+      print_entry(table);
+    }
+    for (const auto name : names) {
+      print_text(name);
+      out_ += ':';
+      push_text(vm_, name);
+      print_entry(table);
+    }
+    if (out_.back() == ',')
+      out_.pop_back();
+    out_ += is_array ? ']' : '}';
+    table.close();
+  }
+
+  /// Pops the key.
+  void print_entry(const open_table& table) {
+    key_slots_[depth_++] = lua_gettop(vm_);
+    table.push_value();
+    const auto digits = lua_type(vm_, -1) == LUA_TNUMBER && !lua_isinteger(vm_, -1) ? table.original() : "";
+    if (!digits.empty() && strings::to_number<double>(digits) == lua_tonumber(vm_, -1))
+      out_ += digits;
+    else
+      print(-1);
+    out_ += ',';
+    --depth_;
+    lua_pop(vm_, 2);
+  }
+
+  [[noreturn]] void reject(const std::string& why) const {
+    constexpr int shown_levels = 6;
+    std::string path{name_};
+    for (int level = 0; level < std::min(depth_, shown_levels); ++level)
+      path.append(".").append(text_at(vm_, key_slots_[level]).substr(0, 40));
+    raise_error(vm_, "cannot write " + path + " as JSON: " + why);
+  }
+
+  lua_State* vm_;
+  std::string_view name_;
+  std::string& out_;
+  int depth_ = 0;
+  int key_slots_[table_depth_max] = {};
+};
+
+/// Its upvalues are the table, the list of its keys, and the position in that list.
+int next_listed_entry(lua_State* vm) {
+  const open_table table{vm, lua_upvalueindex(1)};
+  for (auto at = lua_tointeger(vm, lua_upvalueindex(3)); lua_geti(vm, lua_upvalueindex(2), ++at) != LUA_TNIL;) {
+    lua_pushinteger(vm, at);
+    lua_replace(vm, lua_upvalueindex(3));
+    if (table.push_value() || !lua_isnil(vm, -1))
+      return 2;
+    lua_pop(vm, 2);
+  }
+  return 1;
+}
+
+/// Lua's own order differs from one process to the next.
+int ordered_pairs(lua_State* vm) {
+  luaL_checktype(vm, 1, LUA_TTABLE);
+  const open_table table{vm, 1};
+  const auto keys = table.keys();
+  lua_pushvalue(vm, 1);
+  lua_createtable(vm, static_cast<int>(keys.positions.size() + keys.names.size()), 0);
+  lua_Integer count = 0;
+  for (const auto position : keys.positions) {
+    lua_pushinteger(vm, position);
+    lua_rawseti(vm, -2, ++count);
+  }
+  for (const auto name : keys.names) {
+    push_text(vm, name);
+    lua_rawseti(vm, -2, ++count);
+  }
+  if (keys.has_other_types)
+    for (lua_pushnil(vm); lua_next(vm, table.contents()) != 0; lua_pop(vm, 1))
+      if (lua_type(vm, -2) != LUA_TSTRING && !lua_isinteger(vm, -2)) {
+        lua_pushvalue(vm, -2);
+        lua_rawseti(vm, -4, ++count);
+      }
+  lua_pushinteger(vm, 0);
+  lua_pushcclosure(vm, next_listed_entry, 3);
+  return 1;
+}
+
+int next_of_contents(lua_State* vm) {
+  luaL_checktype(vm, 1, LUA_TTABLE);
+  lua_settop(vm, 2);
+  push_contents(vm, 1);
+  lua_replace(vm, 1);
+  if (lua_next(vm, 1) != 0)
+    return 2;
+  lua_pushnil(vm);
+  return 1;
+}
+
+int new_array(lua_State* vm) {
+  luaL_argcheck(vm, lua_gettop(vm) == 0, 1, "it takes no arguments");
+  push_empty_table(vm, true, 0);
+  lua_setmetatable(vm, -2);
+  return 1;
+}
+
+} // namespace
+
+void add_json_tables(lua_State* vm) {
+  for (const auto* type : {null_type, long_number_type}) {
+    luaL_newmetatable(vm, type);
+    add_function<literal_to_string>(vm, "__tostring");
+    add_function<literals_equal>(vm, "__eq");
+    lua_pop(vm, 1);
+  }
+  push_literal(vm, "null", null_type);
+  lua_pushvalue(vm, -1);
+  lua_rawsetp(vm, LUA_REGISTRYINDEX, &null_type);
+  lua_setfield(vm, -2, "null");
+  add_function<new_array>(vm, "array");
+  lua_register(vm, "pairs", guarded<ordered_pairs>);
+  lua_register(vm, "next", next_of_contents);
+}
+
+void push_null(lua_State* vm) { lua_rawgetp(vm, LUA_REGISTRYINDEX, &null_type); }
+
+bool is_null(lua_State* vm, int index) {
+  return lua_isnoneornil(vm, index) || luaL_testudata(vm, index, null_type) != nullptr;
+}
+
+void push_json(lua_State* vm, const json::value& value) {
+  if (value.is(json::kind::string))
+    push_text(vm, value.text);
+  else if (value.is(json::kind::number))
+    push_number(vm, value.text);
+  else if (value.is(json::kind::boolean))
+    lua_pushboolean(vm, value.is_true());
+  else if (value.is(json::kind::null))
+    push_null(vm);
+  else
+    push_table(vm, value);
+}
+
+std::string json_at(lua_State* vm, int index, std::string_view name) {
+  constexpr std::size_t usual_bytes = 240;
+  std::string text;
+  text.reserve(usual_bytes);
+  table_printer{vm, name, text}.print(index);
+  return text;
+}
+
+std::vector<std::string_view> field_names(lua_State* vm, int index) {
+  const open_table table{vm, index};
+  auto keys = table.keys();
+  table.close();
+  return std::move(keys.names);
+}
+
+} // namespace troupe::builtin::lua

@@ -1,0 +1,80 @@
+#include "actors/builtin/lua/pattern_syntax.hpp"
+
+#include "runtime/base/strings.hpp"
+
+#include <array>
+
+namespace troupe::builtin::lua {
+
+namespace {
+
+std::string regex_byte(char byte) { return "\\x" + strings::hex({&byte, 1}); }
+
+/// What follows a '%', as a member of a set.
+std::string regex_class(char letter) {
+  constexpr std::string_view letters = "acdglpsuwxACDGLPSUWX";
+  constexpr std::array names{"alpha", "cntrl", "digit", "graph", "lower", "punct", "space", "upper", "alnum", "xdigit"};
+  if (const auto at = letters.find(letter); at != letters.npos)
+    return std::string{at < names.size() ? "[:" : "[:^"} + names[at % names.size()] + ":]";
+  return regex_byte(letter);
+}
+
+char take_first(std::string_view& rest) {
+  const auto first = rest.front();
+  rest.remove_prefix(1);
+  return first;
+}
+
+bool skip_first(std::string_view& rest, char wanted) { return rest.starts_with(wanted) && take_first(rest) == wanted; }
+
+/// `rest` starts after the '['.
+result<std::string> take_set(std::string_view& rest) {
+  std::string set = skip_first(rest, '^') ? "[^" : "[";
+  do {
+    if (rest.size() < 2)
+      return fail(errc::invalid_argument, "a ']' is missing");
+    const auto first = take_first(rest);
+    set += first == '%' ? regex_class(take_first(rest)) : regex_byte(first);
+    if (first != '%' && rest.size() > 1 && rest[1] != ']' && skip_first(rest, '-'))
+      set += '-' + regex_byte(take_first(rest));
+  } while (!skip_first(rest, ']'));
+  return set + ']';
+}
+
+/// An item that matches one byte.
+result<std::string> take_item(std::string_view& rest) {
+  const auto first = take_first(rest);
+  if (first == '[')
+    return take_set(rest);
+  if (first != '%')
+    return first == '.' ? "(?s:.)" : regex_byte(first);
+  if (rest.empty())
+    return fail(errc::invalid_argument, "it ends with '%'");
+  if (std::string_view{"bf0123456789"}.find(rest.front()) != rest.npos)
+    return fail(errc::invalid_argument, "%b, %f and back references are not supported; troupe.regex has \\b");
+  return '[' + regex_class(take_first(rest)) + ']';
+}
+
+} // namespace
+
+result<std::string> pattern_to_regex(std::string_view pattern) {
+  std::string regex;
+  while (!pattern.empty()) {
+    if (skip_first(pattern, '(')) {
+      regex += pattern.starts_with(')') ? "(?P<at" + std::to_string(pattern.size()) + '>' : "(";
+    } else if (pattern.starts_with(')') || pattern == "$") {
+      regex += take_first(pattern);
+    } else if (auto item = take_item(pattern)) {
+      regex += *item;
+      if (skip_first(pattern, '-'))
+        regex += "*?";
+      else if (pattern.starts_with('*') || pattern.starts_with('+') || pattern.starts_with('?'))
+        regex += take_first(pattern);
+    } else {
+      return item;
+    }
+  }
+  return regex;
+}
+
+} // namespace troupe::builtin::lua

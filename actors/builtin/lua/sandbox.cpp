@@ -1,0 +1,220 @@
+#include "actors/builtin/lua/sandbox.hpp"
+
+#include "actors/builtin/lua/read_only.hpp"
+#include "runtime/base/check.hpp"
+#include "runtime/base/strings.hpp"
+
+#include <cstdlib>
+#include <ctime>
+#include <stdexcept>
+#include <utility>
+
+namespace troupe::builtin::lua {
+
+namespace {
+
+constexpr std::string_view chunk_name = "=script";
+constexpr std::string_view line_prefix = "script:";
+constexpr int instructions_per_check = 100;
+constexpr std::size_t error_max_bytes = 1'000;
+
+std::chrono::nanoseconds read_clock(clockid_t clock) {
+  timespec now{};
+  ::clock_gettime(clock, &now);
+  return std::chrono::seconds{now.tv_sec} + std::chrono::nanoseconds{now.tv_nsec};
+}
+
+int compare_in_time(lua_State* vm) {
+  sandbox::of(vm).check_time(vm);
+  lua_pushboolean(vm, lua_compare(vm, 1, 2, LUA_OPLT));
+  return 1;
+}
+
+lua_Number steps_of_rep(lua_State* vm) { return luaL_checknumber(vm, 2); }
+lua_Number steps_of_move(lua_State* vm) { return luaL_checknumber(vm, 3) - luaL_checknumber(vm, 2); }
+lua_Number steps_of_shift(lua_State* vm) { return static_cast<lua_Number>(lua_rawlen(vm, 1)); }
+
+lua_Number steps_of_sort(lua_State* vm) {
+  if (lua_isnoneornil(vm, 2)) {
+    lua_settop(vm, 1);
+    lua_pushcfunction(vm, compare_in_time);
+  }
+  return steps_of_shift(vm);
+}
+
+template <auto Steps>
+int call_bounded(lua_State* vm) {
+  auto& box = sandbox::of(vm);
+  box.check_time(vm);
+  if (Steps(vm) > static_cast<lua_Number>(box.limits().memory_bytes))
+    raise_error(vm, "the string or table would be larger than options.memory_limit");
+  return lua_tocfunction(vm, lua_upvalueindex(1))(vm);
+}
+
+/// For a function of Lua's library that can loop for long without allocating or running an instruction.
+template <auto Steps>
+void bound_function(lua_State* vm, const char* library, const char* name) {
+  lua_getglobal(vm, library);
+  lua_getfield(vm, -1, name);
+  lua_pushcclosure(vm, call_bounded<Steps>, 1);
+  lua_setfield(vm, -2, name);
+  lua_pop(vm, 1);
+}
+
+void open_library(lua_State* vm, const char* name, lua_CFunction open, std::initializer_list<const char*> removed) {
+  luaL_requiref(vm, name, open, 1);
+  for (const auto* function : removed) {
+    lua_pushnil(vm);
+    lua_setfield(vm, -2, function);
+  }
+  lua_pop(vm, 1);
+}
+
+void open_safe_libraries(lua_State* vm) {
+  open_library(vm, LUA_GNAME, luaopen_base,
+               {"collectgarbage", "dofile", "getmetatable", "load", "loadfile", "print", "rawget", "rawlen", "rawset",
+                "setmetatable", "warn", "xpcall"});
+  open_library(vm, "string", luaopen_string, {"dump", "find", "gmatch", "gsub", "match"}); // see patterns.hpp
+  open_library(vm, "math", luaopen_math, {"randomseed"});
+  open_library(vm, "table", luaopen_table, {});
+  open_library(vm, "utf8", luaopen_utf8, {});
+  bound_function<steps_of_rep>(vm, "string", "rep");
+  bound_function<steps_of_move>(vm, "table", "move");
+  bound_function<steps_of_shift>(vm, "table", "insert");
+  bound_function<steps_of_shift>(vm, "table", "remove");
+  bound_function<steps_of_sort>(vm, "table", "sort");
+  lua_getglobal(vm, "string");
+  reject_missing_fields(vm, "a string has no field '%s'; only a valid JSON object or array becomes a table");
+  lua_pushglobaltable(vm);
+  reject_missing_fields(vm, "'%s' is not defined");
+  lua_pop(vm, 2);
+}
+
+} // namespace
+
+std::string script_failure::to_string() const {
+  return std::string{line_prefix} + (line > 0 ? std::to_string(line) + ": " : " ") + message;
+}
+
+void raise_error(lua_State* vm, std::string_view message) {
+  push_text(vm, message);
+  lua_error(vm);
+  std::abort(); // lua_error() does not return
+}
+
+sandbox::sandbox(script_limits limits) : limits_(limits), main_(lua_newstate(allocate, this), lua_close) {
+  CHECK(main_ != nullptr, "the memory limit applies only during a call");
+  *static_cast<sandbox**>(lua_getextraspace(main_.get())) = this;
+  replace_thread();
+}
+
+void sandbox::replace_thread() {
+  lua_settop(main_.get(), 0);
+  thread_ = lua_newthread(main_.get());
+  const lua_Hook hook = [](lua_State* vm, lua_Debug*) { of(vm).check_time(vm); };
+  lua_sethook(thread_, hook, LUA_MASKCOUNT, instructions_per_check);
+}
+
+void* sandbox::allocate(void* self, void* block, std::size_t old_bytes, std::size_t new_bytes) {
+  auto& box = *static_cast<sandbox*>(self);
+  const auto total_bytes = box.used_bytes_ - (block != nullptr ? old_bytes : 0) + new_bytes;
+  if (box.running_ != nullptr && total_bytes > std::max(box.used_bytes_, box.limits_.memory_bytes))
+    return nullptr;
+  void* resized = nullptr;
+  if (new_bytes == 0)
+    std::free(block);
+  else if (resized = std::realloc(block, new_bytes); resized == nullptr)
+    return nullptr;
+  box.used_bytes_ = total_bytes;
+  return resized;
+}
+
+void sandbox::check_time(lua_State* vm) {
+  // Reading the CPU time is a system call, so it is done only once per tick of the coarse clock.
+  if (const auto now = read_clock(CLOCK_MONOTONIC_COARSE); std::exchange(checked_at_, now) == now)
+    return;
+  const auto used = read_clock(CLOCK_THREAD_CPUTIME_ID);
+  cpu_deadline_ = cpu_deadline_.value_or(used + limits_.cpu_time);
+  if (used <= *cpu_deadline_)
+    return;
+  const std::length_error cause{"the call took more than " + std::to_string(limits_.cpu_time.count())
+                                + " ms of CPU time; look for an endless loop, or raise options.time_limit"};
+  abort_call(vm, std::make_exception_ptr(cause), cause.what());
+}
+
+void sandbox::abort_call(lua_State* vm, std::exception_ptr cause, std::string_view message) {
+  abort_cause_ = std::move(cause);
+  raise_error(vm, message);
+}
+
+int sandbox::protected_call(lua_State* vm) {
+  luaL_checkany(vm, 1);
+  const auto status = lua_pcall(vm, lua_gettop(vm) - 1, LUA_MULTRET, 0);
+  if (status == LUA_ERRMEM || of(vm).abort_cause_)
+    return lua_error(vm);
+  luaL_checkstack(vm, 1, nullptr);
+  lua_pushboolean(vm, status == LUA_OK);
+  lua_insert(vm, 1);
+  return lua_gettop(vm);
+}
+
+std::optional<script_failure> sandbox::load(std::string_view script, const action& add_libraries) {
+  return run([&](lua_State* vm) {
+    open_safe_libraries(vm);
+    lua_register(vm, "pcall", protected_call);
+    add_libraries(vm);
+    if (luaL_loadbufferx(vm, script.data(), script.size(), chunk_name.data(), "t") != LUA_OK)
+      lua_error(vm);
+    lua_call(vm, 0, 0);
+    make_globals_read_only(vm);
+  });
+}
+
+std::optional<script_failure> sandbox::run(const action& body) {
+  struct entry {
+    static int call(lua_State* vm) {
+      (*of(vm).running_)(vm);
+      return 0;
+    }
+  };
+  checked_at_ = read_clock(CLOCK_MONOTONIC_COARSE);
+  cpu_deadline_.reset();
+  abort_cause_ = nullptr;
+  lua_pushcfunction(thread_, guarded<entry::call>);
+  int results = 0;
+  running_ = &body;
+  const auto status = lua_resume(thread_, nullptr, 0, &results);
+  running_ = nullptr;
+  std::optional<script_failure> failure;
+  if (const auto* changed = restore_top_level_variables(main_.get()))
+    failure = script_failure{0, "cannot change the top-level variable '" + std::string{changed} + "'" + read_only_hint};
+  if (status != LUA_OK) {
+    failure = describe_failure(status);
+    replace_thread();
+  }
+  if (status == LUA_ERRMEM || used_bytes_ > limits_.memory_bytes / 2)
+    lua_gc(main_.get(), LUA_GCCOLLECT);
+  return failure;
+}
+
+script_failure sandbox::describe_failure(int status) const {
+  script_failure failure{0, "error() was called without a message", abort_cause_};
+  lua_Debug frame{};
+  for (int level = 0; failure.line == 0 && lua_getstack(thread_, level, &frame) != 0; ++level)
+    if (lua_getinfo(thread_, "l", &frame) != 0 && frame.currentline > 0)
+      failure.line = static_cast<unsigned>(frame.currentline);
+  if (status == LUA_ERRMEM) {
+    failure.message = "the script needs more than " + std::to_string(limits_.memory_bytes >> 20)
+                      + " MiB of memory; look for an endless loop or recursion, or raise options.memory_limit";
+  } else if (lua_type(thread_, -1) == LUA_TSTRING) {
+    auto text = text_at(thread_, -1).substr(0, error_max_bytes);
+    if (const auto end = text.find(": ", line_prefix.size()); text.starts_with(line_prefix) && end != text.npos) {
+      failure.line = strings::to_number<unsigned>(text.substr(0, end).substr(line_prefix.size())).value_or(0);
+      text.remove_prefix(end + 2);
+    }
+    failure.message = text;
+  }
+  return failure;
+}
+
+} // namespace troupe::builtin::lua
