@@ -63,7 +63,7 @@ struct rekeyed_monitor : timed_monitor {
 };
 TROUPE_JSON(rekeyed_monitor, records)
 
-inline results monitored(const std::vector<event>& events) {
+inline results monitored(const std::vector<event>& events, bool has_event_time) {
   struct device {
     int records = 0;
     std::int64_t silent_at = INT64_MAX;
@@ -77,7 +77,7 @@ inline results monitored(const std::vector<event>& events) {
     for (; !open.empty() && open.begin()->first + size_ms + wait_ms <= one.at; open.erase(open.begin()))
       sent[one.device + " " + encoded(open.begin()->first)].push_back(encoded(open.begin()->second));
     sent[one.device].push_back(one.verb + " " + encoded(one.id) + " is number " + encoded(++records));
-    if (one.verb == "beat") {
+    if (one.verb == "beat" && has_event_time) {
       silent_at = one.at + silence_ms;
       ++open[one.at / size_ms * size_ms];
     } else if (one.verb == "delete") {

@@ -10,6 +10,7 @@
 #include "runtime/base/random.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "tests/integration/worker/topology_model.hpp"
+#include "tests/integration/worker/topology_script.hpp"
 #include "tests/support/seeds.hpp"
 
 #include <troupe/blocking.hpp>
@@ -35,7 +36,7 @@ void require(const result<T>& outcome) {
 
 struct scenario {
   scenario(std::uint64_t seed, random_source& random) : form(static_cast<shape>(seed % shape_names.size())) {
-    type = std::array{"monitor", "timed", "rekeyed"}[random.below(3)];
+    type = std::array{"monitor", "timed", "rekeyed", "lua"}[random.below(4)];
     has_table = form <= shape::chain && random.one_in(2);
     auto at = first_event_ms;
     for (std::int64_t id = 0; id < 30; ++id) {
@@ -55,7 +56,7 @@ struct scenario {
   results expected() const {
     if (has_aggregate())
       return counted(events, form == shape::rollup ? rollup_ms : size_ms);
-    return form == shape::calls ? called(events) : monitored(events);
+    return form == shape::calls ? called(events) : monitored(events, type != "lua");
   }
 
   std::vector<actor_definition> actors() const {
@@ -68,6 +69,8 @@ struct scenario {
                           .inputs = {"middle"},
                           .outputs = {"out", "replies"}};
     last.tables.assign(has_table ? 1 : 0, "prices");
+    if (last.type == "lua")
+      last.options = {{"script", std::string{numbering_script}}, {"keeps_state", "true"}};
     if (has_aggregate()) {
       last.type = "aggregate";
       last.options = {{"by", "device"}, {"time", "at"}, {"window", "10s"}, {"idle", "0s"}};
@@ -156,7 +159,7 @@ private:
     for (const std::string topic : {"a", "b", "middle", "prices"})
       story_ += ", {name = '" + topic + "', partitions = "
                 + encoded(partitions_[topic] = 1 + static_cast<std::int32_t>(random_.below(3))) + "}";
-    return "group_initial_rebalance_delay_ms = 0\n" + (story_ += "]");
+    return "allow_scripts = true\ngroup_initial_rebalance_delay_ms = 0\n" + (story_ += "]");
   }
 
   void start_actors() {
@@ -196,9 +199,10 @@ private:
     const auto value = encoded(one);
     const auto partition = partition_for(topic, key);
     note(topic + "-" + encoded(partition) + " " + value);
-    writer_.send(
-        topic,
-        {.key = key, .value = value, .timestamp = drawn_.type == "monitor" ? one.at : -1, .partition = partition});
+    writer_.send(topic, {.key = key,
+                         .value = value,
+                         .timestamp = drawn_.type == "monitor" || drawn_.type == "lua" ? one.at : -1,
+                         .partition = partition});
     if (form <= shape::chain && random_.one_in(8))
       writer_.send(topic, {.key = key, .value = value, .headers = {{"reply-to", "replies"}}, .partition = partition});
     require(writer_.flush());
