@@ -161,7 +161,11 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   status["letters_to_replay"] = is_unknown ? json() : json(letters);
   text_table configs;
   for (auto& [key, value] : to_configs(*actor))
-    configs.row({key, value});
+    if (key != "options.script" || actor->type != "lua")
+      configs.row({key, value});
+    else
+      for (std::string label = key; const auto line : strings::split(value, '\n'))
+        configs.row({std::exchange(label, {}), std::string{line}});
   if (arguments.is_json)
     to.out << to_line(status);
   else
