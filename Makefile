@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
-.PHONY: help build install run test test-rest test-slow test-all test-previous release-check timing demo tutorial-test deb deb-test dist dist-test arm64 deploy-test rollout object-stores tiering ecosystem migration clients dashboard screenshots faults failover hosts growth simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
+.PHONY: help build examples install run test test-rest test-slow test-all test-previous release-check timing demo tutorial-test deb deb-test systemd dist dist-test arm64 deploy-test rollout object-stores tiering ecosystem migration clients dashboard screenshots faults failover hosts growth simulate fuzz mutants reference kafka-listing compat compare sanitize tsan format format-check lint upgrade soak clean
 
 # No job may reach the cluster of the developer's current profile.
 export TROUPE_PROFILE := none
@@ -22,14 +22,21 @@ has_tests = $(if $(shell grep -s '^TROUPE_TESTS:BOOL=ON' build/release/CMakeCach
 build_minutes = $$(((20 + $(JOBS) - 1) / $(JOBS))) to $$(((44 + $(JOBS) - 1) / $(JOBS)))
 formatted = git ls-files '*.cpp' '*.hpp'
 
+### Build and run
+
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
+	@awk -F ':.*## ' '/^### / { printf "%s%s\n", (groups++ ? "\n" : ""), substr($$0, 5) } \
+	  /^[a-z0-9-]+:.*## / { printf "  make %-13s %s\n", $$1, $$2 }' Makefile
 
 build: ## build the release binary: build/release/troupe
 	@[ -e build/release/troupe ] || echo "A first build takes $(build_minutes) minutes with $(JOBS) job(s)."
 	@$(install) build
 	@$(call configure,release,$(has_tests))
 	@cmake --build --preset release -j $(JOBS) --target troupe
+
+examples: ## build the examples without the tests: build/release/examples
+	@$(install) test
+	@$(call programs,examples/all)
 
 PREFIX ?= /usr/local
 install: build ## install the headers, libraries and CMake package under PREFIX (/usr/local)
@@ -39,6 +46,17 @@ install: build ## install the headers, libraries and CMake package under PREFIX 
 
 run: build ## run a node in the foreground: Kafka on 127.0.0.1:9092, data in ./troupe-data
 	@exec build/release/troupe node
+
+demo: ## stream local text files through a three-node cluster and a pipeline of actors while killing, adding and losing nodes, then verify them
+	@$(install) demo
+	@$(MAKE) build
+	@scripts/demo.sh
+	@python3 -B tests/support/sandbox.py python3 -B tests/system/topology/log_pipeline_test.py
+
+clean: ## remove build/
+	@rm -rf build
+
+### Test
 
 test: ## run the quick tests: units, virtual time, code rules, a few seeds, and three nodes with kcat and an actor
 	@$(install) test
@@ -69,21 +87,39 @@ test-previous: ## run the previous release's system tests and guides against thi
 release-check: ## run the checks that CI leaves out because they seldom fail: test-slow, test-previous, the packages, the chart, S3 servers, other clients, the console and fuzzing
 	@.ci/run --release
 
-timing: ## check the tests' upper bounds on wall time; needs an idle machine
-	@$(install) test
-	@$(call programs,all)
-	@TROUPE_TEST_TIMING=1 ctest --preset release -L '^timing$$'
+soak: ## run the long form of every job that CI samples, and a sample of the sanitizers, mutants and compat; takes hours
+	@.ci/run --soak
 
-demo: ## stream local text files through a three-node cluster and a pipeline of actors while killing, adding and losing nodes, then verify them
-	@$(install) demo
-	@$(MAKE) build
-	@scripts/demo.sh
-	@python3 -B tests/support/sandbox.py python3 -B tests/system/topology/log_pipeline_test.py
+### Code and manual
+
+format: ## run clang-format on every C++ file
+	@$(install) format
+	@$(formatted) | xargs clang-format -i
+
+format-check: ## fail where clang-format would change something
+	@$(install) format
+	@$(formatted) | xargs clang-format --dry-run --Werror
+
+lint: ## run clang-tidy, ruff, mypy and shellcheck on the files added since the first release
+	@$(install) lint
+	@JOBS=$(JOBS) python3 -B scripts/lint.py
+
+reference: build ## rewrite docs/commands.md, docs/kafka-apis.md and docs/metrics.md from the code
+	@PYTHONPATH=tests/support python3 -B tests/system/manual/reference_test.py --write
+
+kafka-listing: ## rewrite the listing of Kafka's APIs and configs that the tests compare with; needs Java and Maven
+	@PYTHONPATH=tests/support python3 -B tests/system/manual/kafka_listing.py
+
+screenshots: build ## rewrite the manual's pictures of the console
+	@$(install) dashboard
+	@python3 tests/system/dashboard/screenshots.py
 
 tutorial-test: ## follow docs/tutorial.md with the last commit fetched by CMake; builds Troupe once more
 	@$(install) test
 	@python3 -B tests/system/package/tutorial.py build/fetched -DCMAKE_BUILD_TYPE=None \
 	  -DTROUPE_GIT_URL=file://$(CURDIR) -DTROUPE_GIT_TAG=$$(git rev-parse HEAD)
+
+### Packages
 
 deb: build ## build the Debian packages troupe, with a systemd service, and libtroupe-dev: build/deb/*.deb
 	@$(install) deb
@@ -94,6 +130,10 @@ deb: build ## build the Debian packages troupe, with a systemd service, and libt
 deb-test: deb ## install that package on this machine, use it, purge it
 	@tests/system/deb/run.sh
 	@tests/system/deb/dev.sh
+
+systemd: deb ## follow the manual with that package under real systemd, in a QEMU guest (as root)
+	@$(install) systemd
+	@PYTHONPATH=tests/support python3 -B tests/system/systemd/service.py
 
 dist: build ## build the archive for any Linux, the Python wheel and the Helm chart: build/dist
 	@$(install) dist
@@ -115,6 +155,8 @@ deploy-test: build ## test the image's files in namespaces (as root), the chart,
 rollout: build ## install and upgrade the chart under Kubernetes' own controller manager (as root, with micromamba)
 	@$(install) deploy
 	@tests/system/deploy/rollout.sh $(CASES)
+
+### Tests with other software
 
 object-stores: ## test the S3 client against MinIO, SeaweedFS and Garage (with micromamba); CASES=minio for one
 	@$(install) test
@@ -145,9 +187,11 @@ dashboard: build ## test the console in headless Chromium
 	@$(install) dashboard
 	@tests/system/dashboard/run.sh $(CASES)
 
-screenshots: build ## rewrite the manual's pictures of the console
-	@$(install) dashboard
-	@python3 tests/system/dashboard/screenshots.py
+compat: build ## run librdkafka's test suite; rewrites the table in tests/compatibility.md
+	@$(install) compat
+	@tests/system/compat/run.sh
+
+### Tests of failures
 
 faults: build ## test kill -9, power failures, corruption and full disks
 	@$(install) faults
@@ -166,18 +210,10 @@ failover: build ## test a cluster under crashes, pauses, power failures and netw
 	@$(call programs,tests/system/faults/all)
 	@tests/system/faults/run.sh $(or $(CASES),failover cluster)
 
-growth: ## measure a small load beside each kind of state at two sizes; CASES=groups for one, TROUPE_BIN for another binary
-	@$(install) test
-	@$(if $(TROUPE_BIN),,$(call programs,troupe example-count_orders example-shop))
-	@PYTHONPATH=tests/support python3 -B tests/support/sandbox.py python3 -B tests/system/growth/growth.py $(CASES)
-
 upgrade: build ## test a rolling upgrade from each release, back and forward again, under load; CASES=0.2.0 for one
 	@$(install) upgrade
 	@$(call programs,faults-writer faults-verifier example-count_orders example-event_sourcing)
 	@tests/system/upgrade/run.sh $(CASES)
-
-soak: ## run the long form of every job that CI samples, and a sample of the sanitizers, mutants and compat; takes hours
-	@.ci/run --soak
 
 # A sample of fewer seeds need not reach every pair of features.
 SEEDS ?= 1-1000
@@ -201,21 +237,6 @@ mutants: ## run mutation tests: find the seed that detects each planted bug; rew
 	@$(install) mutants
 	@JOBS=$(JOBS) scripts/mutants/all.sh $(ROOMS)
 
-reference: build ## rewrite docs/commands.md, docs/kafka-apis.md and docs/metrics.md from the code
-	@PYTHONPATH=tests/support python3 -B tests/system/manual/reference_test.py --write
-
-kafka-listing: ## rewrite the listing of Kafka's APIs and configs that the tests compare with; needs Java and Maven
-	@PYTHONPATH=tests/support python3 -B tests/system/manual/kafka_listing.py
-
-compat: build ## run librdkafka's test suite; rewrites the table in tests/compatibility.md
-	@$(install) compat
-	@tests/system/compat/run.sh
-
-compare: build ## benchmark against Apache Kafka; rewrites docs/performance.md
-	@$(install) compare
-	@$(call programs,tests/bench/all)
-	@tests/bench/run.sh
-
 # Builds and tests a preset. The second argument names test programs: 'net raft' stands for test-net and test-raft.
 sanitized = $(call configure,$(1)); \
   cmake --build --preset $(1) -j $(JOBS) $(if $(2),--target $(2:%=test-%)); \
@@ -237,17 +258,19 @@ ifneq ($(filter cluster,$(or $(CASES),cluster)),)
 	@tests/system/races/run.sh
 endif
 
-format: ## run clang-format on every C++ file
-	@$(install) format
-	@$(formatted) | xargs clang-format -i
+### Speed
 
-format-check: ## fail where clang-format would change something
-	@$(install) format
-	@$(formatted) | xargs clang-format --dry-run --Werror
+timing: ## check the tests' upper bounds on wall time; needs an idle machine
+	@$(install) test
+	@$(call programs,all)
+	@TROUPE_TEST_TIMING=1 ctest --preset release -L '^timing$$'
 
-lint: ## run clang-tidy, ruff, mypy and shellcheck on the files added since the first release
-	@$(install) lint
-	@JOBS=$(JOBS) python3 -B scripts/lint.py
+growth: ## measure a small load beside each kind of state at two sizes; CASES=groups for one, TROUPE_BIN for another binary
+	@$(install) test
+	@$(if $(TROUPE_BIN),,$(call programs,troupe example-count_orders example-shop))
+	@PYTHONPATH=tests/support python3 -B tests/support/sandbox.py python3 -B tests/system/growth/growth.py $(CASES)
 
-clean: ## remove build/
-	@rm -rf build
+compare: build ## benchmark against Apache Kafka; rewrites docs/performance.md
+	@$(install) compare
+	@$(call programs,tests/bench/all)
+	@tests/bench/run.sh

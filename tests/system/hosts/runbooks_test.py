@@ -18,6 +18,7 @@ cases = Cases("runbooks")
 PAGE = "docs/runbooks.md"
 TOOLS = pathlib.Path(__file__).resolve().with_name("runbook_tools.sh")
 PASSWORD = "billing-password"
+NODES_LOGIN = "troupe user list --command-config /etc/troupe/client.properties"
 # They can be repeated, and may be right only once the cluster has caught up.
 REPEATABLE = re.compile(r"curl|rsync|troupe (quota traffic|cluster status|status)")
 
@@ -171,13 +172,14 @@ def a_lost_admin_password():
         site.follow("Replacing a lost admin password")
         site.run("kcat -F cluster/kcat.conf -L -m 30")
         check_contains(site.troupe("user", "list", "--command-config", site.folder / "old")[1], "uthentication failed")
-        check_equal(site.hosts[0].shell("ss -Hltn sport = 9099"), "", "the temporary listener")
+        site.on_all_hosts(NODES_LOGIN)
 
 
 @cases.case
 def securing_an_open_cluster():
     def opened(text):
-        text = re.sub(r"(?m)^(security_|tls_|ssl_|authorizer_|super_|audit_|bootstrap_|client_|admin_l).*\n", "", text)
+        text = re.sub(r"(?m)^(security_|tls_|ssl_|authorizer_|super_|audit_|bootstrap_|client_).*\n", "", text)
+        text = text.replace(",tls", ",insecure")
         return "\nallow_insecure_peers = true\nallow_insecure_listeners = true\n" + text
 
     with Site(edit=opened) as site:
@@ -189,6 +191,8 @@ def securing_an_open_cluster():
         }
         site.follow("Securing an open cluster", after)
         check_equal([host.shell("ss -Hltn sport = 9092") for host in site.hosts], [""] * 3, "the open listeners")
+        site.run("mv cluster/certs elsewhere")  # the hosts can see the operator's files
+        site.on_all_hosts(NODES_LOGIN)
 
 
 @cases.case
@@ -223,6 +227,7 @@ def renaming_hosts():
 
         site.boot_with_application()
         site.follow("Renaming hosts", {1: add_names, 5: remove_names_and_reconnect})
+        site.run(f"ssh kafka2.example.com {NODES_LOGIN}")
 
 
 @cases.case
