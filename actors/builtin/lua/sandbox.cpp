@@ -180,7 +180,7 @@ std::optional<script_failure> sandbox::run(const action& body) {
   checked_at_ = read_clock(CLOCK_MONOTONIC_COARSE);
   cpu_deadline_.reset();
   abort_cause_ = nullptr;
-  lua_pushcfunction(thread_, guarded<entry::call>);
+  lua_pushcfunction(thread_, guarded<&entry::call>);
   int results = 0;
   running_ = &body;
   const auto status = lua_resume(thread_, nullptr, 0, &results);
