@@ -21,6 +21,7 @@ def terminal_in_a_built_clone():
         (folder / name).symlink_to(manual.ROOT / name)
     (folder / "build/release").mkdir(parents=True)
     (folder / "build/release/troupe").symlink_to(pathlib.Path(node.BINARY).resolve())
+    (folder / "bank.toml").write_text(re.search(r"^```toml\n(.*?)^```", README, re.S | re.M)[1])
     return manual.Terminal(folder, SKIP_BUILD)
 
 
@@ -41,10 +42,15 @@ def a_node_then_a_cluster():
     run, *clients, up = [command for command in manual.commands("README.md") if not is_ci_job(command.line)]
 
     server = terminal.start(run)
-    server.await_output(r"node: ready")
+    server.await_output("all nodes are ready")
     check_console()
-    outputs = [terminal.run(command) for command in clients]
-    check_equal(outputs[-2:], ["hello\n", "hello\n"], "what the two consumers print")
+    check(clients[-1].output, "the README shows no output")
+    for command in clients:
+        terminal.run(command)
+    server.interrupt()
+
+    server = terminal.start(manual.Command("make run"))
+    server.await_output(r"node: ready")
     for command in manual.commands("docs/concepts.md"):
         terminal.run(command)
     server.interrupt()
