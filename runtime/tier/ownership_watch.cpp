@@ -9,6 +9,20 @@ constexpr std::int64_t claims_resend_ms = 1'000;
 /// An original that is running needs this long to veto its clone.
 constexpr std::int64_t veto_patience_min_ms = 8'000;
 constexpr std::size_t reported_claims_max = 2 * metadata::store_ownership::claimants_max;
+/// Cold starts that follow each other hold back removals for at most so many deletion delays.
+constexpr std::int64_t held_delays_max = 7;
+
+/// How long ago the wait after a cold start has ended; negative while it lasts. `running_ms`: as the owner.
+std::int64_t time_past_wait_ms(const tier_ports& ports, const metadata::metadata_image& image,
+                               std::int64_t running_ms) {
+  const auto shortest_ms = std::max(ports.options.grace_ms(), veto_patience_min_ms);
+  const auto wait_ms = std::max(ports.options.deletion_delay_ms, shortest_ms);
+  const auto since = image.store_ownership().owned_since;
+  const auto held_ms = ports.clock.wall() - since;
+  if (image.level() < metadata::metadata_level::release_0_7 || since == timestamp_ms{0})
+    return std::max(held_ms, running_ms) - wait_ms;
+  return std::max(running_ms - wait_ms, std::min(held_ms - held_delays_max * wait_ms, running_ms - shortest_ms));
+}
 
 } // namespace
 
@@ -35,7 +49,8 @@ void ownership_watch::advance(metadata::image_ptr image, bool is_in_charge, bool
   if (has_changed && (own().is_detached() || (is_in_charge && !own().is_confirmed)))
     look_at_ms_ = 0;
   auto now_ms = ports_.now_ms();
-  if (before->store_ownership().owned_since != own().owned_since)
+  if (before->store_ownership().owned_since != own().owned_since || before->store_ownership().status != own().status
+      || before->store_writer() != image_->store_writer())
     owned_since_ms_ = now_ms;
   if (!is_in_charge || own().is_detached() || !(own().generation == 0 || (renews && own().is_confirmed))) {
     renew_at_ms_ = INT64_MAX;
@@ -71,7 +86,11 @@ void ownership_watch::review(const std::vector<metadata::store_claim>& claims, s
   look_at_ms_ = listed_ms + std::min(ports_.options.grace_ms() / 4, claims_pause_max_ms);
   if (is_contested ? !own().is_detached() : may_claim && !own().is_confirmed) {
     auto highest = std::span{claims}.last(std::min(claims.size(), reported_claims_max));
-    report_ = metadata::report_store{{highest.begin(), highest.end()}, ports_.clock.wall()};
+    // Time 0 tells the controller that the wait is over, and that the leaders have had the time to remove objects.
+    auto is_over =
+        own().status == metadata::store_status::owner
+        && time_past_wait_ms(ports_, *image_, ports_.now_ms() - owned_since_ms_) >= 2 * ports_.options.grace_ms();
+    report_ = metadata::report_store{{highest.begin(), highest.end()}, is_over ? timestamp_ms{0} : ports_.clock.wall()};
     look_at_ms_ = std::min(look_at_ms_, ports_.now_ms() + claims_resend_ms);
   }
   std::vector<std::string> lower;
@@ -89,8 +108,7 @@ void ownership_watch::write_claim(std::uint64_t generation) {
 
 // A fresh clone of a stopped cluster cannot be told from it. The wait gives the original time to come back.
 std::int64_t ownership_watch::may_remove_until_ms() const {
-  auto wait_ms = std::max({ports_.options.deletion_delay_ms, ports_.options.grace_ms(), veto_patience_min_ms});
-  auto has_waited = std::max(ports_.clock.wall() - own().owned_since, ports_.now_ms() - owned_since_ms_) >= wait_ms;
+  auto has_waited = time_past_wait_ms(ports_, *image_, ports_.now_ms() - owned_since_ms_) >= 0;
   return own().status == metadata::store_status::owner && has_waited ? uncontested_until_ms_ : 0;
 }
 

@@ -145,7 +145,9 @@ void note_restore_losses(const backup& source, restore_plan& plan) {
   note_lost_broker_settings(image, plan);
   for (const auto& actor : plan.actors)
     if (auto topic = metadata::repartition_topic(actor.name); image.find_topic(topic))
-      plan.notes.push_back("actor '" + actor.name + "' loses the records that were waiting in topic '" + topic + "'");
+      plan.notes.push_back("actor '" + actor.name + "' loses the records that were waiting in topic '" + topic
+                           + "': if it had a backlog, `troupe actor reset " + actor.name
+                           + "` rebuilds its state from the inputs");
   if (image.find_topic(metadata::transaction_topic_name))
     plan.notes.emplace_back("transactional ids are not restored: open transactions are lost, one that spans partitions "
                             "may come back in part, and transactional producers must be restarted");

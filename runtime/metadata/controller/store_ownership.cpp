@@ -23,7 +23,9 @@ void begin_generation(store_ownership& own, std::uint64_t generation, writer_tok
 }
 
 // An unconfirmed generation stays, so that restarts without the store cannot overtake another copy.
-store_ownership after_cold_start(store_ownership own, writer_token writer) {
+store_ownership after_cold_start(const metadata_image& image) {
+  auto own = image.store_ownership();
+  const auto writer = image.store_writer();
   if (own.is_confirmed)
     begin_generation(own, own.generation + 1, writer);
   else
@@ -31,7 +33,9 @@ store_ownership after_cold_start(store_ownership own, writer_token writer) {
   if (own.claimants.size() > store_ownership::claimants_max)
     own.claimants.erase(own.claimants.begin());
   own.status = own.is_detached() ? store_status::detached : store_status::starting;
-  own.owned_since = no_timestamp;
+  // While an earlier wait is unfinished, its time stays. The brokers bound the waits in a row by it.
+  if (own.owned_since == timestamp_ms{0} || image.level() < metadata_level::release_0_7)
+    own.owned_since = no_timestamp;
   return own;
 }
 
@@ -57,7 +61,8 @@ store_ownership after_store_report(const metadata_image& image, const report_sto
   if (std::ranges::count(what.claims, store_claim{own.generation, image.store_writer()}) > 0) {
     own.is_confirmed = true;
     own.status = store_status::owner;
-    own.owned_since = own.owned_since == no_timestamp ? what.listed_at : own.owned_since;
+    if (own.owned_since == no_timestamp || what.listed_at == timestamp_ms{0})
+      own.owned_since = what.listed_at;
   }
   if (what.used_generation == own.generation && (own.is_confirmed || own.generation == 0))
     begin_generation(own, own.generation + 1, image.store_writer());
@@ -71,7 +76,7 @@ void tier_control::draw_store_writer() {
     return;
   add({store_writer_record{writer_token{static_cast<std::uint32_t>(1 + into().random().below(UINT32_MAX))}}});
   if (image().store_ownership().generation > 0)
-    add({store_ownership_record{after_cold_start(image().store_ownership(), image().store_writer())}});
+    add({store_ownership_record{after_cold_start(image())}});
 }
 
 fencing_reply tier_control::decide(const report_store& what) {

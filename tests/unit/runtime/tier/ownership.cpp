@@ -86,6 +86,18 @@ CAF_TEST(removals wait for the deletion delay after a cold start) {
   CAF_CHECK(original->may_remove());
 }
 
+CAF_TEST(frequent cold starts hold back removals for seven delays and then protect again) {
+  options.deletion_delay_ms = 60'000;
+  original->commit({metadata::feature_level_record{"metadata.version", 13}});
+  for (int day = 0; day < 17; ++day) {
+    start(original, original->core.image());
+    CAF_CHECK(!original->may_remove());
+    pass(20'000);
+    CAF_CHECK_EQUAL(original->may_remove(), day % 8 == 7);
+    clock.advance_ms(36'700); // it is stopped
+  }
+}
+
 CAF_TEST(an older copy detaches and does not disturb the owner) {
   const auto disks = original->core.image();
   pass(3'000);
