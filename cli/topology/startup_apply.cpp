@@ -4,6 +4,7 @@
 #include "actors/operations/moment.hpp"
 #include "cli/common/session.hpp"
 #include "cli/topology/file_arguments.hpp"
+#include "runtime/metadata/deleted_names.hpp"
 
 #include <thread>
 

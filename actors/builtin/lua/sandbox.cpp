@@ -170,17 +170,16 @@ std::optional<script_failure> sandbox::load(std::string_view script, const actio
   });
 }
 
+int sandbox::enter(lua_State* vm) {
+  (*of(vm).running_)(vm);
+  return 0;
+}
+
 std::optional<script_failure> sandbox::run(const action& body) {
-  struct entry {
-    static int call(lua_State* vm) {
-      (*of(vm).running_)(vm);
-      return 0;
-    }
-  };
   checked_at_ = read_clock(CLOCK_MONOTONIC_COARSE);
   cpu_deadline_.reset();
   abort_cause_ = nullptr;
-  lua_pushcfunction(thread_, guarded<&entry::call>);
+  lua_pushcfunction(thread_, guarded<enter>);
   int results = 0;
   running_ = &body;
   const auto status = lua_resume(thread_, nullptr, 0, &results);

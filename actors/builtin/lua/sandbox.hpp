@@ -50,6 +50,7 @@ public:
   [[noreturn]] void abort_call(lua_State* vm, std::exception_ptr cause, std::string_view message);
 
 private:
+  static int enter(lua_State* vm);
   static void* allocate(void* self, void* block, std::size_t old_bytes, std::size_t new_bytes);
   static int protected_call(lua_State* vm);
   script_failure describe_failure(int status) const;
