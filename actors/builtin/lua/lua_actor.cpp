@@ -92,7 +92,7 @@ private:
   std::optional<lua::script> script_;
 };
 
-handler_type lua_type_for(bool is_trial) {
+handler_type script_type_for(bool is_trial) {
   return handler_type::from([is_trial] { return lua_actor{is_trial}; })
       .with_traits([](handler_traits& traits, const auto& options) {
         option_reader read{options};
@@ -118,8 +118,8 @@ config::mistakes read_script_file(config::actor_entry& entry) {
 
 } // namespace
 
-handler_type lua_type() { return lua_type_for(false); }
-handler_type lua_trial_type() { return lua_type_for(true); }
+handler_type script_type() { return script_type_for(false); }
+handler_type lua_trial_type() { return script_type_for(true); }
 
 void read_lua_options(option_reader& read, const metadata::actor_definition& actor) {
   script_options_of(read, actor.outputs);

@@ -7,7 +7,7 @@
 
 namespace troupe::builtin {
 
-handler_type lua_type();
+handler_type script_type();
 /// For `troupe try`: it has no schema registry, and must end although a timer sets itself again.
 handler_type lua_trial_type();
 

@@ -23,7 +23,7 @@ testing::test_handler scripted(const std::string& script, metadata::actor_config
   actor_definition definition{.name = "script", .inputs = {"in"}, .outputs = {"out"}};
   options["script"] = script;
   definition.options = std::move(options);
-  return testing::test_handler{builtin::lua_type(), definition};
+  return testing::test_handler{builtin::script_type(), definition};
 }
 
 /// The reply or the error.
