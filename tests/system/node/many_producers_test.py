@@ -47,5 +47,6 @@ def a_full_pool_throttles_and_names_the_user(broker):
 
 if __name__ == "__main__":
     settings = {"memory_bytes": "128MiB", "admin_listener": f"127.0.0.1:{process.free_port()}"}
+    settings["log_cleaner_dedupe_buffer_size"] = "16MiB"  # leaves the smallest pool
     with node.Node(process.workdir("many_producers"), settings=settings) as shared:
         main(cases, shared)
