@@ -67,6 +67,15 @@ std::optional<int> parameter_count(lua_State* vm, std::string_view name) {
   return function.nparams;
 }
 
+/// `state = {...}` would save nothing. Lua's compiler finds it in a copy of the script where the parameter is constant.
+void reject_assignment_to_state(lua_State* vm, std::string text) {
+  RE2::GlobalReplace(&text, R"(function\s+(?:handle|expired)\s*\(\s*\w+\s*,\s*(\w+)\s*\))", R"(\0 local \1 <const> = \1;)");
+  if (luaL_loadbufferx(vm, text.data(), text.size(), "=script", "t") != LUA_ERRSYNTAX)
+    return;
+  if (std::string error{text_at(vm, -1)}; RE2::Replace(&error, "attempt to assign to const variable", "cannot replace"))
+    raise_error(vm, error + ", which always is a table; set its fields, or call troupe.delete()");
+}
+
 } // namespace
 
 // --- calls of the script ---
@@ -78,6 +87,7 @@ std::optional<script_failure> script::load() {
     const auto parameters = parameter_count(vm, "handle");
     if (!parameters)
       raise_error(vm, "define `function handle(record)` or `function handle(record, state)`, without `local`");
+    reject_assignment_to_state(vm, options_.text);
     has_expired_ = parameter_count(vm, "expired").has_value();
     keeps_state_ = *parameters > 1 || has_expired_;
   });

@@ -46,6 +46,7 @@ def mistakes_name_their_line():
         ('options.script = "\\n\\nx =="', "line 5", "script:3:"),
         ("options.script = 'local function handle(r) end'", "without `local`"),
         ("options.script = 'while true do end'\noptions.time_limit = '10ms'", "endless loop"),
+        ("options.script = 'function handle(r, s) s = {} end'", "script:1: cannot replace 's'"),
         ("options.script_file = 'missing.lua'", "cannot read the script", "missing.lua"),
         ("", "options.script or options.script_file is required"),
         (valid + "options.time_limt = '1s'", "did you mean 'time_limit'"),
