@@ -143,26 +143,16 @@ config::mistakes check_against(const builtin_type& type, const config::actor_ent
   return found;
 }
 
-bool may_host(const config::node_options& node, const metadata::actor_definition& actor) {
-  return (node.is_broker() || node.is_worker_only())
-         && (actor.nodes.empty() || std::ranges::count(actor.nodes, node.name) > 0);
-}
-
 /// Only a warning, because a node can also get the option from its environment.
 void warn_of_forbidden_url(config::topology& file, const config::actor_entry& entry) {
   const auto& actor = entry.definition;
   for (const auto& node : file.nodes)
-    if (may_host(node, actor) && !node_permissions{node}.allows(actor.options.at("url")))
+    if ((node.is_broker() || node.is_worker_only())
+        && (actor.nodes.empty() || std::ranges::count(actor.nodes, node.name) > 0)
+        && !node_permissions{node}.allows(actor.options.at("url")))
       return file.warnings.push_back({entry.places.of("options.url"),
                                       "actor '" + actor.name + "' cannot run on node " + node.name,
                                       "add its URL to the node's allowed_urls"});
-}
-
-void warn_of_forbidden_script(config::topology& file, const config::actor_entry& entry) {
-  const auto& actor = entry.definition;
-  if (std::ranges::none_of(file.nodes, [&](const auto& node) { return node.allow_scripts && may_host(node, actor); }))
-    file.warnings.push_back({entry.places.of("type"), "actor '" + actor.name + "' cannot run on any node",
-                             "set allow_scripts = true on the nodes that may run scripts"});
 }
 
 } // namespace
@@ -212,8 +202,6 @@ config::mistakes prepare_builtin_actor(config::topology& file, config::actor_ent
   file.builtin_actors.insert(actor.name);
   if (actor.type == "http" && file.declares_nodes && actor.options.contains("url"))
     warn_of_forbidden_url(file, entry);
-  if (actor.type == script_type && file.declares_nodes)
-    warn_of_forbidden_script(file, entry);
   return {};
 }
 

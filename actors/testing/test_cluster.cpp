@@ -37,11 +37,13 @@ config::topology read_topology(const test_cluster_options& options) {
   if (const auto mistakes = prepare_builtin_actors(*read, options.actors); !mistakes.empty())
     throw std::runtime_error{mistakes.front().message()};
   auto types = options.actors;
-  add_builtin_actors(types, read->nodes.front());
+  for (const auto& node : read->nodes)
+    add_builtin_actors(types, node);
   for (const auto& [actor, places, former_name] : read->actors)
     if (!types.types().contains(actor.type))
       throw std::runtime_error{config::mistake{places.of("type"), "unknown actor type '" + actor.type + "'",
-                                               "add it to test_cluster_options::actors"}
+                                               actor.type == "lua" ? "set allow_scripts = true on a node"
+                                                                   : "add it to test_cluster_options::actors"}
                                    .message()};
   return std::move(*read);
 }

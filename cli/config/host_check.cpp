@@ -66,14 +66,14 @@ host_findings check_on_this_host(const config::topology& file) {
 }
 
 config::mistakes check_actors_before_start(const config::topology& file) {
-  auto program = program_types();
-  add_builtin_actors(program, {});
   topology::cluster_state expected;
   auto has_data = false;
   for (auto& node : file.nodes) {
     std::error_code missing;
     has_data |= !std::filesystem::is_empty(node.data_directory, missing) && !missing;
     auto& host = expected.workers[node.node_id] = {node.name};
+    auto program = program_types();
+    add_builtin_actors(program, node);
     for (auto& [name, type] : program.types())
       host.types.insert(name);
   }

@@ -247,8 +247,8 @@ private:
                                       manual_step{}});
     if (actor.type == "lua" && desired_.builtin_actors.contains(actor.name))
       return plan_.problems.push_back({"actor", actor.name, "type",
-                                       "no running node may run the script of actor '" + actor.name + "'",
-                                       "set allow_scripts = true on a node, and restart it"});
+                                       "no node may run the script of actor '" + actor.name + "'",
+                                       "start a node with allow_scripts = true"});
     std::string known;
     for (auto& type : types)
       known += (known.empty() ? "; the actor's nodes have " : ", ") + type;

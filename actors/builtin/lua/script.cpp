@@ -69,7 +69,8 @@ std::optional<int> parameter_count(lua_State* vm, std::string_view name) {
 
 /// `state = {...}` would save nothing. Lua's compiler finds it in a copy of the script where the parameter is constant.
 void reject_assignment_to_state(lua_State* vm, std::string text) {
-  RE2::GlobalReplace(&text, R"(function\s+(?:handle|expired)\s*\(\s*\w+\s*,\s*(\w+)\s*\))", R"(\0 local \1 <const> = \1;)");
+  RE2::GlobalReplace(&text, R"(function\s+(?:handle|expired)\s*\(\s*\w+\s*,\s*(\w+)\s*\))",
+                     R"(\0 local \1 <const> = \1;)");
   if (luaL_loadbufferx(vm, text.data(), text.size(), "=script", "t") != LUA_ERRSYNTAX)
     return;
   if (std::string error{text_at(vm, -1)}; RE2::Replace(&error, "attempt to assign to const variable", "cannot replace"))
