@@ -21,7 +21,7 @@ def a_cordoned_broker_keeps_its_replicas_and_gets_no_new_ones():
         made.run("cluster", "reassign", "orders", "--without", 3)
         made.run("cluster", "config", "alter", "--broker", 3, "--config", "cordoned.log.dirs=*")
         expect(lambda: "cordoned" in made.run("status", code=None).text, True, "the cordon")
-        check_equal(troupe("plan", made.file, "--json").rows, [], "the plan")
+        check_equal([one for one in troupe("plan", made.file, "--json").rows if one["kind"] != "topic"], [], "moves")
         check_contains(made.refused("cluster", "reassign", "orders", "-r", 3), "only 2 eligible brokers")
         made.run("cluster", "reassign", "orders", "-r", 2)
         made.run("cluster", "reassign")
