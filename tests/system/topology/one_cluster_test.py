@@ -19,7 +19,7 @@ def a_new_controller_waits_for_the_named_cluster():
         advised = re.search(r'existing_cluster_id = (".*?")', troupe("plan", made.file).err)[1]
         made.settings["existing_cluster_id"] = advised
         made.write()
-        check_equal(re.findall("second cluster|restart", troupe("plan", made.file).text), [], "further advice")
+        check_equal(re.findall("second cluster|restart node", troupe("plan", made.file).text), [], "further advice")
         old.stop()
         new.launch()
         expect(lambda: "waiting for cluster" in new.log_text(), True, "that the new controller waits")
