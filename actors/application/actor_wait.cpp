@@ -21,23 +21,27 @@ constexpr int cycle_passes_max = 20;
 using work_by_instance = std::map<std::string, worker::pending_work>;
 
 /// Only what was pending at `first` counts, so that new input does not prolong the wait.
-result<void> check_work_is_done(const work_by_instance& first, const work_by_instance& current) {
+result<void> check_sources_and_calls(const work_by_instance& first, const work_by_instance& current) {
+  for (const auto& [instance, work] : current) {
+    if (work.source_ms < first.at(instance).now_ms)
+      return fail(errc::busy, "it has not reached the end of its source");
+    if (work.call_ms <= first.at(instance).now_ms)
+      return fail(errc::busy, "it has open calls");
+  }
+  return {};
+}
+
+result<void> check_due_events(const work_by_instance& first, const work_by_instance& current) {
   auto event_ms = [](const work_by_instance& all, const std::string& instance) {
     auto latest_ms = all.at(instance).event_ms;
     for (const auto& [other, work] : all)
       latest_ms = all.at(instance).shared != 0 ? std::max(latest_ms, work.event_ms) : latest_ms;
     return latest_ms;
   };
-  for (const auto& [instance, work] : current) {
-    const auto began_ms = first.at(instance).now_ms;
-    if (work.source_ms < began_ms)
-      return fail(errc::busy, "it has not reached the end of its source");
-    if (work.call_ms <= began_ms)
-      return fail(errc::busy, "it has open calls");
+  for (const auto& [instance, work] : current)
     if (work.event_due_ms <= std::min(event_ms(first, instance), event_ms(current, instance))
-        || work.idle_due_ms <= began_ms + idle_horizon_ms)
+        || work.idle_due_ms <= first.at(instance).now_ms + idle_horizon_ms)
       return fail(errc::busy, "it has windows or event timers that are due");
-  }
   return {};
 }
 
@@ -59,7 +63,10 @@ public:
     for (const auto& topic : topics)
       if (auto done = poll([&] { return check_handled(topic, passed[topic]); }); !done)
         return done;
-    return poll([this] { return check_pending_work(); });
+    return poll([this] { return check_pending_work(check_sources_and_calls); }).and_then([this] {
+      first_work_.clear(); // results are events too
+      return poll([this] { return check_pending_work(check_due_events); });
+    });
   }
 
 private:
@@ -108,7 +115,8 @@ private:
     return lag > 0 ? fail(errc::busy, "its lag in topic '" + topic + "' is " + std::to_string(lag)) : result<void>{};
   }
 
-  result<void> check_pending_work() {
+  template <class Check>
+  result<void> check_pending_work(const Check& check) {
     auto rows = actor_calls{admin_.access()}.scan(
         actor_.name, {}, {}, {.store = std::string{worker::pending_work_store}, .timeout = std::chrono::seconds{2}});
     if (!rows) // a stateless actor refuses, as does an older node
@@ -116,7 +124,7 @@ private:
     work_by_instance current;
     for (const auto& [instance, row] : *rows)
       first_work_.try_emplace(instance, current[instance] = worker::decode_pending_work(row));
-    return check_work_is_done(first_work_, current);
+    return check(first_work_, current);
   }
 
   admin_client& admin_;

@@ -18,11 +18,14 @@ wire::read_actor_response read_pending_work(call_state& state, const instance_st
   auto& times = state.times;
   const auto has_started = state.progress.calls > 0;
   const auto oldest_call_ms = status.open_calls > 0 ? status.oldest_call_ms : INT64_MAX;
+  // The time at which idleness closes a window is known only once the watermark has reached the latest event.
+  const auto due_ms = times.event_due_ms();
+  const auto next_ms = due_ms ? std::min(*due_ms, times.watermark().value_or(0) + 1) : INT64_MAX;
   const pending_work work{.now_ms = state.wall_ms(),
                           .source_ms = has_started && state.reached_ms == 0 ? INT64_MAX : state.reached_ms,
                           .call_ms = times.has_result() ? 0 : oldest_call_ms,
                           .event_ms = std::max(times.input.latest_ms, times.input.leap_ms),
-                          .event_due_ms = times.event_due_ms().value_or(INT64_MAX),
+                          .event_due_ms = next_ms,
                           .idle_due_ms = times.idle_due_ms().value_or(INT64_MAX),
                           .shared = state.shares_watermark ? 1 : 0};
   return {

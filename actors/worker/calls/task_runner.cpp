@@ -90,6 +90,7 @@ void task_runner::restore(state_store& stores) {
       state_.call_ids.sequence = std::max(state_.call_ids.sequence, sequence_of_call(split_sized(row_key).rest));
   for (const auto position : instance_.history->crashes.judge_calls(ids))
     schedule_.give_up_crashing(row_keys[position]);
+  instance_.history->status->update([this](instance_status& status) { schedule_.describe(status); });
 }
 
 void task_runner::note_change(std::string_view table, std::string_view row_key, std::optional<std::string_view> row) {

@@ -16,7 +16,7 @@ struct pending_work {
   std::int64_t source_ms = 0;    ///< by context::report_progress()
   std::int64_t call_ms = 0;      ///< when the oldest call was made whose result is not handled
   std::int64_t event_ms = 0;     ///< the latest event time, which the watermark will reach; 0: none
-  std::int64_t event_due_ms = 0; ///< of the first window or event timer
+  std::int64_t event_due_ms = 0; ///< no window or event timer is due before this
   std::int64_t idle_due_ms = 0;  ///< when idleness closes that
   std::int64_t shared = 0;       ///< 1: the event times of all instances move its watermark
 };
