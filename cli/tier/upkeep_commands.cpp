@@ -27,10 +27,11 @@ struct upkeep_command : upkeep {
   const streams& to;
 };
 
-/// The exit status, unless the command is to go on.
-std::optional<int> end_before_change(const upkeep_command& run, int code, bool is_empty = false) {
+/// The exit status, unless the command is to go on. Without `alters_cluster`, the change is only in the store.
+std::optional<int> end_before_change(const upkeep_command& run, int code, bool alters_cluster, bool is_empty = false) {
   run.to.out << std::flush;
-  if (auto allowed = run.given.is_dry_run && !is_empty ? check_may_alter_cluster(run.admin) : result<void>{}; !allowed)
+  if (auto allowed = run.given.is_dry_run && alters_cluster ? check_may_alter_cluster(run.admin) : result<void>{};
+      !allowed)
     return report(run.to, allowed.error());
   if (run.given.is_dry_run || is_empty) {
     run.to.out << "Nothing was changed.\n";
@@ -136,7 +137,7 @@ int run_store_repair(const upkeep_command& run, json& summary) {
     run.to.out << repair_text(one);
   if (!cluster->claim.empty())
     run.to.out << "The cluster's claim on the store is missing, and will be written again.\n";
-  if (auto early = end_before_change(run, code))
+  if (auto early = end_before_change(run, code, !repairs->empty()))
     return *early;
   std::size_t count = 0;
   for (const auto& one : *repairs)
@@ -165,7 +166,7 @@ int run_store_cleanup(const upkeep_command& run, json& summary) {
   for (const auto& refusal : plan->refusals)
     report(run.to, refusal);
   auto code = plan->refusals.empty() ? exit_done : exit_failed;
-  if (auto early = plan->items.empty() ? code : end_before_change(run, code))
+  if (auto early = plan->items.empty() ? code : end_before_change(run, code, false))
     return *early;
   std::size_t count = 0;
   auto done = carry_out_cleanup(run, *plan, count);
@@ -193,7 +194,7 @@ int run_attachment(const upkeep_command& run, json& summary) {
     code = report(run.to, blocker);
   if (code != exit_done && keep != kept_history::additions)
     return code;
-  if (auto early = end_before_change(run, code))
+  if (auto early = end_before_change(run, code, true))
     return *early;
   auto done = [&] {
     progress shown{run.to.err, false};
@@ -234,7 +235,7 @@ int run_ownership(const upkeep_command& run, json& summary) {
   auto code = int{exit_done};
   for (const auto& refusal : plan->refusals)
     code = report(run.to, refusal);
-  if (auto early = end_before_change(run, code, plan->accepted.empty()))
+  if (auto early = end_before_change(run, code, !plan->accepted.empty(), plan->accepted.empty()))
     return *early;
   if (auto now = run.given.is_confirmed ? plan : plan_ownership(run, run.given.is_forced);
       !now || now->accepted != plan->accepted)

@@ -400,6 +400,11 @@ def dry_runs_need_alter_on_the_cluster():
         write(second, range(10), second.add_topic("later", TIERED))
         min(second.folder_of("later").glob("*.data")).unlink()
         second.run(*deny)
+        stray = second.store / second.cluster_id() / "writers/1-0-0-0"
+        stray.parent.mkdir(exist_ok=True)
+        stray.write_text("troupe\n")
+        upkeep(second, "clean", "--yes")
+        check(not stray.exists(), "tier clean works without Alter")
         check_contains(upkeep(second, "own", "--force", "--dry-run", "--check-permissions", code=1), denial)
         check_contains(upkeep(second, "repair", "--dry-run", "--check-permissions", code=1), denial)
         check_contains(
