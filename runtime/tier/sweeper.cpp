@@ -34,6 +34,7 @@ struct sweeper::search {
   };
   /// What the state leads to, sorted before the listing.
   std::vector<reference> referenced{};
+  bool has_successor = false; ///< a later leader has written objects, and may have removed those of this state
 
   void add(const std::string& key, offset end) {
     referenced.push_back({hash_of_key(key), state.has_records() && end > state.start && key.starts_with(folders[0])});
@@ -177,7 +178,7 @@ void sweeper::remove_due() {
 
 void sweeper::list_folder(const std::shared_ptr<search>& current, std::size_t index) {
   if (index == current->folders.size()) {
-    if (!is_search_outdated_)
+    if (!is_search_outdated_ && !current->has_successor)
       missing_objects_ = std::ranges::count(current->referenced, true, &search::reference::is_missing);
     if (missing_objects_ > 0) {
       ports_.board.damaged_reads.add();
@@ -195,6 +196,10 @@ void sweeper::list_folder(const std::shared_ptr<search>& current, std::size_t in
     return matches.empty();
   };
   auto take = search_step<listing>([this, current, index](const listing& found) {
+    current->has_successor |= std::ranges::any_of(found, [&](const objects::listed_object& one) {
+      auto id = id_of(folder_, one.key);
+      return id && id->epoch > epoch_ && !is_unknown(folder_, current->state, current->state.history.writer(), one.key);
+    });
     for (const auto& one : found)
       if (!may_remove_)
         has_spared_orphans_ = true;
