@@ -25,7 +25,9 @@ class Guest:
         own_end.settimeout(600)
         machine = "-accel kvm -accel tcg -m 1024 -nodefaults -nic none -display none -no-reboot"
         ports = "-serial file:console.log -chardev socket,id=shell,fd=0 -serial chardev:shell"
-        disks = " ".join(f"-drive file={name},format=raw,if=virtio,cache=unsafe" for name in ("root.img", "package.tar"))
+        disks = " ".join(
+            f"-drive file={name},format=raw,if=virtio,cache=unsafe" for name in ("root.img", "package.tar")
+        )
         kernel = ["-kernel", self.image / "vmlinuz", "-initrd", self.image / "initrd.img"]
         kernel += ["-append", "console=ttyS0 quiet panic=-1 mitigations=off no_timer_check cryptomgr.notests"]
         argv = ["qemu-system-x86_64", *f"{machine} {ports} {disks}".split(), *kernel]

@@ -46,7 +46,9 @@ def check_records(guest, count):
 @cases.case
 def the_package_starts_a_node_as_its_user(guest):
     guest.run(f"tar -xf /dev/vdb; dpkg -i troupe.deb; cp {CONFIG} packaged.toml")
-    check_equal(guest.run(f"stat -c %U /proc/{unit(guest, 'MainPID')} /var/lib/troupe/meta"), "troupe\ntroupe", "owners")
+    check_equal(
+        guest.run(f"stat -c %U /proc/{unit(guest, 'MainPID')} /var/lib/troupe/meta"), "troupe\ntroupe", "owners"
+    )
     check(guest.run("id -u troupe") != "0", "the node runs as root")
     await_journal(guest, "info", "node: ready")
 
