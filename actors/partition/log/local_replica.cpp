@@ -10,8 +10,8 @@ namespace troupe {
 
 namespace {
 
-/// Of the producer pool, and below its warning. No client retries a mirror's batches, so its producers go first.
-constexpr double mirrors_evict_from = 0.5;
+/// Of the producer pool, and below its warning. No client writes to a reserved partition, so its producers go first.
+constexpr double reserved_evict_from = 0.5;
 /// Of each partition that this node does not lead.
 constexpr std::uint64_t follower_cache_bytes = 4 * limits::mib;
 /// What a batch in memory costs beyond its size: its entry in the tail, and the headers of its request and allocation.
@@ -96,7 +96,7 @@ void local_replica::append_exposed(bytes&& batch, const storage::batch_facts& fa
   }
   account_for_unflushed();
   account_for_producers();
-  if (pooled_producers_ > next_eviction_at_) // a mirror that catches up adds them faster than housekeeping comes
+  if (pooled_producers_ > next_eviction_at_) // a replica that catches up adds them faster than housekeeping comes
     evict_producers();
 }
 
@@ -388,7 +388,7 @@ void local_replica::evict_producers() {
   auto idle_ms = std::exchange(idle_limit_ms_, INT64_MAX);
   if (const auto& pool = context_.environment.producers; pool && decides_on_producers()) {
     idle_ms = std::min(idle_ms, pool->idle_limit_ms().value_or(INT64_MAX));
-    if (!context_.why_reserved().empty() && (idle_ms < INT64_MAX || pool->fill() >= mirrors_evict_from))
+    if (!context_.why_reserved().empty() && (idle_ms < INT64_MAX || pool->fill() >= reserved_evict_from))
       idle_ms = INT64_MIN;
     if (idle_ms < INT64_MAX)
       pool->evictions += expire_producers(idle_ms);
