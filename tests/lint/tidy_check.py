@@ -37,7 +37,7 @@ BANNED = [
 ]
 UNORDERED = re.compile(r"\bunordered_(?:multi)?(?:map|set)\s*<.*>\s*&?\s*(\w+)\s*(?:;|\{|=|\)|,)")
 FIRST_FOLDERS = {"usr", "etc", "var", "tmp", "proc", "sys", "dev", "bin", "sbin", "lib", "opt", "run", "root", "home",
-                 "data", "mnt", "nonexistent", "config", "logs", "disk", "some", "path", "bitnami",
+                 "data", "mnt", "srv", "nonexistent", "config", "logs", "disk", "some", "path", "bitnami",
                  # of URLs
                  "api", "health", "metrics", "json", "subjects", "schemas", "compatibility", "mode", "associations", "internal",
                  "versions"}

@@ -288,8 +288,7 @@ void replica_workshop::start(int id) {
   broker.endpoints = {{"kafka", "127.0.0.1", 9092}};
   broker.fenced = true;
   broker.storage_kept = std::exchange(n.was_kept, true);
-  auto* before = core_.image()->find_broker(node_id{id});
-  if (before && !before->fenced)
+  if (auto* before = core_.image()->find_broker(node_id{id}); before && !before->fenced)
     fence(id);
   n.life = decide<metadata::register_broker_reply>(broker).epoch;
   settings.plays_from = version_;
