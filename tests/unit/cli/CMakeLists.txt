@@ -3,3 +3,5 @@ find_package(nlohmann_json REQUIRED)
 troupe_test(cli
   ROOMS cli config runtime/metadata runtime/record runtime/simulated runtime/wire
   LINK nlohmann_json::nlohmann_json)
+# The commands use this file, and the library's copy would bring the real node with it.
+target_sources(test-cli PRIVATE ${PROJECT_SOURCE_DIR}/actors/node/temporary_storage.cpp)

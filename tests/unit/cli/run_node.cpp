@@ -3,7 +3,6 @@
 #include "actors/node/node_check.hpp"
 #include "actors/node/password_reset.hpp"
 #include "actors/node/run_node.hpp"
-#include "actors/node/temporary_storage.hpp"
 
 std::optional<troupe::config::node_options> latest_node_options;
 
@@ -17,7 +16,6 @@ int run_node_process(const config::node_options& options, const application* typ
 
 result<void> check_node_credentials(config::node_options) { return {}; }
 std::vector<std::string> certificate_warnings(const config::node_options&) { return {}; }
-result<std::string> check_temporary_storage(const config::node_options&) { return ""; }
 result<void> request_password_reset(const std::string&, const password_reset&) {
   return fail(errc::not_found, "no node runs");
 }
