@@ -17,9 +17,6 @@ namespace {
 constexpr int rocksdb_open_files_max = 256;
 constexpr double rocksdb_bloom_bits = 10;
 
-template <class T>
-using rocksdb_ptr = std::unique_ptr<T, void (*)(T*)>;
-
 /// Frees the message, which is null after a success.
 std::optional<error> take_rocksdb_error(const rocksdb_library& rocks, char* message) {
   if (!message)

@@ -51,19 +51,19 @@ void rocksdb_compactor::compact(rocksdb_t* database, entry& known) const {
   if (std::filesystem::space(known.folder, failed).available < 2 * size_bytes)
     return spdlog::warn("worker: too little disk space to compact {}, so deleted values stay in it",
                         known.folder.string());
-  constexpr unsigned char force_optimized = 3; // of rocksdb::BottommostLevelCompaction
   auto* options = rocks_.compactoptions_create();
-  rocks_.compactoptions_set_bottommost_level_compaction(options, force_optimized);
+  rocks_.compactoptions_set_bottommost_level_compaction(options, 3); // kForceOptimized
   rocks_.compactoptions_set_exclusive_manual_compaction(options, 0);
   rocks_.compact_range_opt(database, options, nullptr, 0, nullptr, 0);
-  rocks_.compactoptions_destroy(options);
-  // The manifest still has the first and last key of the old files. Setting any option starts a new one.
-  const char* name = "disable_auto_compactions";
-  const char* value = "false";
+  // The manifest keeps the first and last key of the old files until the next flush. No state has the empty key.
+  const rocksdb_ptr<rocksdb_writebatch_t> batch{rocks_.writebatch_create(), rocks_.writebatch_destroy};
+  const rocksdb_ptr<rocksdb_writeoptions_t> unsynced{rocks_.writeoptions_create(), rocks_.writeoptions_destroy};
   char* problem = nullptr;
-  rocks_.set_options(database, 1, &name, &value, &problem);
-  if (!problem)
-    known.compacted_sequence = sequence;
+  rocks_.writebatch_delete(batch.get(), "", 0);
+  rocks_.write(database, unsynced.get(), batch.get(), &problem);
+  rocks_.compact_range_opt(database, options, "", 0, "", 0);
+  rocks_.compactoptions_destroy(options);
+  known.compacted_sequence = problem ? 0 : sequence + 1;
   rocks_.free(problem);
 }
 

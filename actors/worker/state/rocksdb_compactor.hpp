@@ -1,5 +1,4 @@
-// Compacts a node's open databases in turn, so that deleted and overwritten values leave their files. RocksDB's own
-// compactions, also the periodic ones, start only after enough writes.
+// Compacts a node's open databases in turn, so that old values leave their files even without further writes.
 #pragma once
 
 #include "actors/worker/state/rocksdb_library.hpp"

@@ -3,6 +3,7 @@
 
 #include "runtime/base/error.hpp"
 
+#include <memory>
 #include <rocksdb/c.h>
 
 // clang-format off
@@ -20,10 +21,13 @@
   X(writebatch_delete) X(create_iterator) X(iter_destroy) X(iter_seek) X(iter_next) X(iter_valid) X(iter_key) \
   X(iter_value) X(iter_get_error) X(options_set_max_manifest_file_size) X(get_latest_sequence_number) \
   X(compactoptions_create) X(compactoptions_destroy) X(compactoptions_set_bottommost_level_compaction) \
-  X(compactoptions_set_exclusive_manual_compaction) X(compact_range_opt) X(set_options) X(cancel_all_background_work)
+  X(compactoptions_set_exclusive_manual_compaction) X(compact_range_opt) X(cancel_all_background_work)
 // clang-format on
 
 namespace troupe::worker {
+
+template <class T>
+using rocksdb_ptr = std::unique_ptr<T, void (*)(T*)>;
 
 struct rocksdb_library {
 #define TROUPE_ROCKSDB_MEMBER(name) decltype(&rocksdb_##name) name = nullptr;
