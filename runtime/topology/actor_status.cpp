@@ -92,7 +92,10 @@ std::vector<std::string> actor_problems(const std::vector<worker::node_report>& 
     }
   for (const auto& [name, actor] : actors)
     if (auto reason = missing_host(actor, workers); !reason.empty() && !actor.paused)
-      by_actor.emplace(name, reason + "; start a program that has it, without --no-actors");
+      by_actor.emplace(name, reason
+                                 + (actor.type == "lua" && !metadata::has_own_type(actor)
+                                        ? "; start a node with allow_scripts = true"
+                                        : "; start a program that has it, without --no-actors"));
   by_actor.merge(gaps);
   std::vector<std::string> problems;
   for (const auto& [actor, text] : by_actor)

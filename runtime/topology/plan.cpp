@@ -239,16 +239,16 @@ private:
         types.insert(host.types.begin(), host.types.end());
     if (types.contains(actor.type))
       return;
+    const auto is_script = actor.type == "lua" && desired_.builtin_actors.contains(actor.name);
+    const std::string needed = is_script ? "allow_scripts = true" : "the type " + actor.type;
     if (is_placed)
-      return plan_.changes.push_back({{change_action::start,
-                                       "actor",
-                                       actor.name,
-                                       {"no running node can host it; start one with the type " + actor.type}},
-                                      manual_step{}});
-    if (actor.type == "lua" && desired_.builtin_actors.contains(actor.name))
+      return plan_.changes.push_back(
+          {{change_action::start, "actor", actor.name, {"no running node can host it; start one with " + needed}},
+           manual_step{}});
+    if (is_script)
       return plan_.problems.push_back({"actor", actor.name, "type",
                                        "no node may run the script of actor '" + actor.name + "'",
-                                       "start a node with allow_scripts = true"});
+                                       "start a node with " + needed});
     std::string known;
     for (auto& type : types)
       known += (known.empty() ? "; the actor's nodes have " : ", ") + type;

@@ -117,6 +117,11 @@ def a_script_needs_permission_and_waits_for_its_fix():
         fixed = "function handle(r, s) s.n = (s.n or 6) + 1 troupe.send('out', nil, s.n) end"
         site.run("apply", topology(site.folder, fixed))
         expect(lambda: values(site, "out"), ["2", "7", "8"], "the outputs")
+        site.stop()
+        site.settings["allow_scripts"] = "false"
+        site.start()
+        expect(lambda: "allow_scripts" in site.run("status", code=None).text, True, "the advice of status")
+        check_contains(site.run("plan", path, code=None).text, "start one with allow_scripts = true")
 
 
 @cases.background
