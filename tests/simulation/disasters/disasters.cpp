@@ -52,6 +52,17 @@ conservation::selection left_in_other_histories(const command::restore_plan& pla
   };
 }
 
+/// The offsets above the end at which the restore says that a damaged partition comes back.
+conservation::selection left_behind_damage(const command::restore_plan& plan) {
+  std::map<place, std::int64_t> ends;
+  for (const auto& topic : plan.topics)
+    for (std::size_t i = 0; i < topic.partitions.size(); ++i)
+      for (const auto& note : plan.notes)
+        if (note.starts_with(command::partition_label(topic.name, i) + " is damaged and comes back"))
+          ends[{original_of(topic.name), static_cast<std::int32_t>(i)}] = topic.partitions[i].state.end.value();
+  return [ends](const place& where, std::int64_t offset) { return ends.contains(where) && offset >= ends.at(where); };
+}
+
 void delete_advised_group(driver& runs, site& at, const command::restore_plan& plan) {
   if (strings::join(plan.notes, " ").find("`troupe group delete " + std::string{actor_name}) != std::string::npos)
     runs.await_admin(at, "the deletion of the actor's group", [](admin_client& admin) {
@@ -232,6 +243,7 @@ void disaster_course::restore(site& next) {
       records.listed(next.drawn.name,
                      [&](const place& where, std::int64_t) { return where.topic == original_of(topic.name); });
   });
+  records.listed(next.drawn.name, left_behind_damage(plan));
   records.listed(next.drawn.name, left_in_other_histories(plan, true));
   records.listed(next.drawn.name, left_in_other_histories(plan, false), loss::late_upload);
   for (const auto& one : topics) // so the snapshot has the link
