@@ -112,7 +112,9 @@ public:
 
   /// Calls `find` for each batch of the block that ends above `from`, until `take` accepts what it has found.
   void search_block(const part& object, const block& which, offset from, auto find, auto take) {
-    auto data = data_of(object, which);
+    // Each attempt renews the hold on its first block, so a second one that waited for room could wait for ever.
+    auto how = std::exchange(holds_block_, true) ? download_cache::urgency::always : download_cache::urgency::wanted;
+    auto data = value_of<bytes>(start_block(object, which, how));
     for (record::batch_cursor batches{data ? data->view() : ""}; auto batch = batches.next();) {
       if (batch->next_offset() <= from)
         continue;
@@ -122,6 +124,30 @@ public:
       if (*found && take(remote_record{(*found)->offset, (*found)->timestamp, batch->partition_leader_epoch()}))
         return;
     }
+  }
+
+  attempt<remote_record> find_by_time(timestamp_ms timestamp, offset from, offset limit) {
+    remote_record found;
+    auto find = [&](const record::batch_view& batch) -> result<std::optional<record::record_position>> {
+      record::decompression_budget budget;
+      return batch.max_timestamp() < timestamp ? std::nullopt : record::find_by_time(batch, timestamp, from, budget);
+    };
+    auto take = [&](const remote_record& first) {
+      found = first;
+      return true;
+    };
+    auto is_over = [&] { return is_stopped() || found.at != no_offset; };
+    for (auto next = from; !is_over();) {
+      auto object = object_from(next, limit, timestamp);
+      auto listed = object ? footer_of(*object) : nullptr;
+      if (!listed)
+        break;
+      for (const auto& which : blocks_from(*listed, from))
+        if (!is_over() && which.base < limit && which.max_timestamp >= timestamp)
+          search_block(*object, which, from, find, take);
+      next = object->end;
+    }
+    return outcome(found);
   }
 
   bool is_stopped() const { return is_stopped_; }
@@ -171,6 +197,7 @@ private:
   remote_reader& owner_;
   const remote_log& log_;
   bool is_stopped_ = false;
+  bool holds_block_ = false;
   error failure_;
   manifest_ptr manifest_;
 };
@@ -235,28 +262,7 @@ attempt<remote_batches> remote_reader::read(const remote_log& log, const remote_
 
 attempt<remote_record> remote_reader::find_by_time(const remote_log& log, timestamp_ms timestamp, offset from,
                                                    offset limit) {
-  walk through{*this, log};
-  remote_record found;
-  auto find = [&](const record::batch_view& batch) -> result<std::optional<record::record_position>> {
-    record::decompression_budget budget;
-    return batch.max_timestamp() < timestamp ? std::nullopt : record::find_by_time(batch, timestamp, from, budget);
-  };
-  auto take = [&](const remote_record& first) {
-    found = first;
-    return true;
-  };
-  auto is_over = [&] { return through.is_stopped() || found.at != no_offset; };
-  for (auto next = from; !is_over();) {
-    auto object = through.object_from(next, limit, timestamp);
-    auto index = object ? through.footer_of(*object) : nullptr;
-    if (!index)
-      break;
-    for (const auto& which : blocks_from(*index, from))
-      if (!is_over() && which.base < limit && which.max_timestamp >= timestamp)
-        through.search_block(*object, which, from, find, take);
-    next = object->end;
-  }
-  return through.outcome(found);
+  return walk{*this, log}.find_by_time(timestamp, from, limit);
 }
 
 // Only the block with the start can have deleted records, so the indexes give the maximum of everything else.
@@ -284,7 +290,7 @@ attempt<remote_record> remote_reader::find_max_timestamp(const remote_log& log) 
     });
   if (through.is_stopped() || best.timestamp >= later)
     return through.outcome(best);
-  return find_by_time(log, later, blocks.front().end, log.state->end);
+  return through.find_by_time(later, blocks.front().end, log.state->end);
 }
 
 } // namespace troupe::tier

@@ -75,6 +75,20 @@ CAF_TEST(many readers share a cache that holds two blocks) {
   CAF_CHECK(positions.empty());
 }
 
+CAF_TEST(a search by time ends although its two blocks do not fit into the cache together) {
+  write(1, 900); // deleted, but its block still has that timestamp
+  write(10, 100);
+  write(1, 500);
+  settle();
+  goal.start = offset{2};
+  settle();
+  open_reader(1'000);
+  auto by_time = finish([&] { return reader->find_by_time(remote(), timestamp_ms{500}, state().start, state().end); });
+  CAF_CHECK(by_time.value().at == offset{22});
+  open_reader(1'000);
+  CAF_CHECK(finish([&] { return reader->find_max_timestamp(remote()); }).value().at == offset{23});
+}
+
 CAF_TEST(a replay hides the latency of the store) {
   write(2'000);
   settle();
