@@ -45,7 +45,9 @@ CAF_TEST(an attachment warns of the offsets that it cannot save) {
   store.objects = std::make_unique<objects::simulated_object_store>(bucket);
   command::live_store live;
   live.cluster_id = "c";
-  CAF_CHECK(command::save_group_offsets({{}, store, admin}, live, *this).has_value());
+  // Only a broker writes to the store, so the step after the warning fails too.
+  const auto saved = command::save_group_offsets({{}, store, admin}, live, *this);
+  CAF_CHECK(!saved && is_unavailable(saved.error()));
   CAF_CHECK(warnings.starts_with("cannot read the current group offsets"));
 }
 
