@@ -1,6 +1,7 @@
 #define CAF_SUITE failed_lookups
 #include "caf/test/unit_test.hpp"
 
+#include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "actors/operations/tier/attached_offsets.hpp"
 #include "actors/operations/topic_changes.hpp"
