@@ -193,7 +193,7 @@ CAF_TEST(a repair outlasts the removal of an orphan that it has used) {
     rig.leaders.pop_front();
     rig.pass(delay_ms);
     CAF_CHECK(rig.repair().lost.empty());
-    rig.bucket.drop(tier::object_key(rig.folder(), twin, tier::data_suffix)); // as a removal in flight would
+    rig.bucket.erase(tier::object_key(rig.folder(), twin, tier::data_suffix)); // as a removal in flight would
     CAF_CHECK(!rig.plan());
   }
 }
