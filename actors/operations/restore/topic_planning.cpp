@@ -139,8 +139,6 @@ struct topic_remarks {
     const auto had = metadata::topic_defaults{}.resolve(configs);
     if (topic.kind == tier_kind::none || !had.cleanup_delete)
       return;
-    if (!configs.contains("retention.ms"))
-      default_retention.push_back(topic.name);
     auto keep = [&](const std::string& key, std::int64_t value, std::uint64_t limit) {
       if (defaults.contains(key) && static_cast<std::uint64_t>(value) > limit
           && topic.configs.emplace(key, std::to_string(value)).second)
@@ -148,6 +146,9 @@ struct topic_remarks {
     };
     keep("retention.ms", had.retention_ms, target.retention_ms);
     keep("retention.bytes", had.retention_bytes, target.retention_bytes);
+    if (topic.kind == tier_kind::tiered && !topic.configs.contains("retention.ms")
+        && !source.broker_configs(metadata::every_broker).contains("log.retention.ms"))
+      default_retention.push_back(topic.name);
   }
 
   void add(const topic_plan& topic) {
