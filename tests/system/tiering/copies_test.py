@@ -452,7 +452,14 @@ def repair_covers_what_verify_reports():
             for folder in folders:
                 flip_byte(max(folder.glob(pattern)), position)
             repair_and_verify(brokers, *flags)
-        (brokers.store / brokers.cluster_id()).rename(brokers.store.with_name("expired"))
+        own = brokers.store / brokers.cluster_id()
+        own.rename(brokers.store.with_name("expired"))
+
+        def lacks_claim():
+            shutil.rmtree(own / "claims", ignore_errors=True)  # the next claim may have been in flight
+            return "claim is missing" in brokers.run("status", "--admin", "none", code=None).text
+
+        process.wait_until(lacks_claim, 60, "the missing claim", step_s=0.2)
         await_status(brokers, 1, "claim is missing")
         repair_and_verify(brokers)
     with StoreCluster(brokers.store) as restored:
