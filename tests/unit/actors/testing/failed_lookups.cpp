@@ -48,7 +48,7 @@ CAF_TEST(an attachment warns of the offsets that it cannot save) {
   live.cluster_id = "c";
   // Only a broker writes to the store, so the step after the warning fails too.
   const auto saved = command::save_group_offsets({{}, store, admin}, live, *this);
-  CAF_CHECK(!saved && is_unavailable(saved.error()));
+  CAF_CHECK(!saved && command::is_unavailable(saved.error()));
   CAF_CHECK(warnings.starts_with("cannot read the current group offsets"));
 }
 
