@@ -456,11 +456,12 @@ def repair_covers_what_verify_reports():
         own.rename(brokers.store.with_name("expired"))
 
         def lacks_claim():
-            shutil.rmtree(own / "claims", ignore_errors=True)  # the next claim may have been in flight
+            shutil.rmtree(own, ignore_errors=True)  # the next claim or snapshot may have been in flight
             return "claim is missing" in brokers.run("status", "--admin", "none", code=None).text
 
         process.wait_until(lacks_claim, 60, "the missing claim", step_s=0.2)
         await_status(brokers, 1, "claim is missing")
+        shutil.rmtree(own, ignore_errors=True)  # the brokers write no more snapshots from here on
         repair_and_verify(brokers)
     with StoreCluster(brokers.store) as restored:
         restored.restore()
