@@ -16,6 +16,9 @@ namespace {
 constexpr std::size_t encrypt_max_bytes = 128 * limits::kib;
 /// Smaller parts are copied together instead of getting a TLS record each.
 constexpr std::size_t own_record_min_bytes = 2 * limits::kib;
+constexpr std::size_t large_room_bytes = 64 * limits::kib;
+/// Enough for the size and the header of the next message.
+constexpr std::size_t peek_bytes = 4 * limits::kib;
 
 result<std::size_t> transferred(ssize_t size) {
   if (size >= 0)
@@ -49,20 +52,32 @@ void stream::close_output() {
   ::shutdown(socket_.get(), SHUT_WR);
 }
 
-result<std::size_t> stream::read(const std::function<void(std::string_view)>& deliver, std::size_t max_bytes) {
+result<std::size_t> stream::read(const std::function<void(std::string_view)>& deliver, std::size_t max_bytes,
+                                 std::span<char> room) {
   // One buffer per thread, so that an idle connection holds none.
   thread_local std::vector<char> buffer(read_max_bytes);
-  auto received = ::recv(socket_.get(), buffer.data(), std::min(max_bytes, buffer.size()), 0);
+  room = room.first(tls_ ? 0 : std::min(room.size(), max_bytes));
+  // After a large message, the next one is probably large too, and should not pass through the buffer either.
+  auto rest_bytes = std::min(max_bytes - room.size(), room.size() < large_room_bytes ? buffer.size() : peek_bytes);
+  std::array<iovec, 2> vectors{{{room.data(), room.size()}, {buffer.data(), rest_bytes}}};
+  msghdr message{};
+  message.msg_iov = vectors.data();
+  message.msg_iovlen = vectors.size();
+  auto received = room.empty() ? ::recv(socket_.get(), buffer.data(), rest_bytes, 0) //
+                               : ::recvmsg(socket_.get(), &message, 0);
   if (received == 0)
     return fail(errc::end_of_input, "it closed the connection");
   if (received < 0)
     return transferred(received);
-  const std::string_view data{buffer.data(), static_cast<std::size_t>(received)};
-  if (!tls_)
-    deliver(data);
-  else if (auto decrypted = tls_->receive(data, deliver); !decrypted)
-    return fail(std::move(decrypted));
-  return data.size();
+  const auto size = static_cast<std::size_t>(received);
+  const std::string_view placed{room.data(), std::min(size, room.size())};
+  const std::string_view data{buffer.data(), size - placed.size()};
+  if (tls_)
+    return tls_->receive(data, deliver).map([size] { return size; });
+  for (auto part : {placed, data})
+    if (!part.empty())
+      deliver(part);
+  return size;
 }
 
 result<std::size_t> stream::write(std::span<const std::string_view> parts) {

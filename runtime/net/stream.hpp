@@ -25,8 +25,9 @@ public:
 
   /// Reads the socket once and passes the plaintext to `deliver`. Returns the bytes read, 0 if none were ready.
   /// Errors: end_of_input if the connection is closed or lost, permission_denied if TLS fails.
-  result<std::size_t> read(const std::function<void(std::string_view)>& deliver,
-                           std::size_t max_bytes = read_max_bytes);
+  /// Without TLS, the first bytes are read into `room`, and delivered from there.
+  result<std::size_t> read(const std::function<void(std::string_view)>& deliver, std::size_t max_bytes = read_max_bytes,
+                           std::span<char> room = {});
 
   /// Sends what is buffered, then a prefix of `parts`, and returns the size of that prefix. Errors: end_of_input.
   result<std::size_t> write(std::span<const std::string_view> parts);

@@ -25,7 +25,8 @@ result<std::optional<bytes>> frame_reader::next(std::string_view& data) {
   auto count = std::min(data.size(), size_ - filled_);
   if (count > 0) {
     grow(filled_ + count);
-    std::memcpy(frame_.mutable_data() + filled_, data.data(), count);
+    if (data.data() != room().data())
+      std::memcpy(room().data(), data.data(), count);
     data.remove_prefix(count);
     filled_ += count;
   }

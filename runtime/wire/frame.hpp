@@ -7,6 +7,7 @@
 #include "runtime/base/limits.hpp"
 
 #include <optional>
+#include <span>
 #include <string_view>
 
 namespace troupe::wire {
@@ -34,6 +35,8 @@ public:
   std::size_t missing_bytes() const noexcept { return size_ - filled_; }
   /// The memory held for the frame that is not complete.
   std::size_t held_bytes() const noexcept { return frame_.size(); }
+  /// The unfilled part of that memory. The next bytes may be read straight into it; next() then does not copy them.
+  std::span<char> room() noexcept { return std::span{frame_.mutable_data(), frame_.size()}.subspan(filled_); }
 
 private:
   result<bool> take_size(std::string_view& data);

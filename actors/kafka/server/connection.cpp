@@ -169,7 +169,7 @@ private:
     awaits_readable_ = false;
     for (std::size_t total = 0; total < turn_bytes && may_read();) {
       auto size = stream_.read([this](std::string_view data) { receive(data); },
-                               is_logging_in() ? login_read_bytes : session_.read_limit());
+                               is_logging_in() ? login_read_bytes : session_.read_limit(), session_.input_room());
       if (!size) {
         size.error() == errc::end_of_input ? close(size.error().detail) : reject(size.error().detail);
         return;

@@ -139,6 +139,8 @@ public:
   // --- input ---
   /// Bytes from the client.
   void receive(std::string_view data);
+  /// Where the next bytes can be read to, so that receive() need not copy them. May be empty.
+  std::span<char> input_room() noexcept { return held_input_.empty() ? frames_.room() : std::span<char>{}; }
   /// A newer view of topics and partitions.
   void on(const view_update& update);
   /// Whether a request may be waiting for any change to the metadata, and not only for a partition or a group.

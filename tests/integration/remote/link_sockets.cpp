@@ -158,3 +158,31 @@ CAF_TEST(links to one broker share a thread that is not kept without them) {
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
+
+CAF_TEST(a large frame is read into its own memory) {
+  auto listener = net::listen_at(net::address{"127.0.0.1", 0}).value();
+  auto address = net::resolve({"127.0.0.1", net::port_of(listener.get())}, true).value().front();
+  net::stream sender{net::unique_socket{net::begin_connect(address).value()}, nullptr};
+  pollfd connected{listener.get(), POLLIN, 0};
+  CAF_REQUIRE_EQUAL(::poll(&connected, 1, 20'000), 1);
+  net::stream receiver{std::move(net::accept_from(listener.get()).value()->socket), nullptr};
+  std::string body(limits::mib, 0), sent;
+  for (std::size_t i = 0; i < body.size(); ++i)
+    body[i] = static_cast<char>(i % 251);
+  for (int i = 0; i < 4; ++i)
+    sent += std::string{"\0\x10\0\0", 4} + body;
+  wire::frame_reader frames;
+  std::size_t whole = 0, in_place_bytes = 0;
+  auto deliver = [&](std::string_view data) {
+    in_place_bytes += data.data() == frames.room().data() ? data.size() : 0;
+    while (!data.empty())
+      if (auto frame = frames.next(data).value())
+        whole += frame->view() == body ? 1 : 100;
+  };
+  for (std::string_view rest = sent; whole < 4;) {
+    rest.remove_prefix(sender.write({&rest, rest.empty() ? 0u : 1u}).value());
+    CAF_REQUIRE(receiver.read(deliver, net::stream::read_max_bytes, frames.room()));
+  }
+  CAF_CHECK_EQUAL(whole, 4u);
+  CAF_CHECK_GREATER(in_place_bytes, sent.size() / 2);
+}
