@@ -327,6 +327,8 @@ struct node_options {
   // --- scripts: docs/scripts.md ---
   bool allow_scripts = false;
 
+  std::string journal_directory{}; ///< empty: each journal is in its data directory
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }

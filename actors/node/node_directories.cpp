@@ -120,7 +120,8 @@ node_sizes directory_share_of(node_sizes sizes, const config::node_options& opti
   if (!scheduler)
     return sizes;
   sizes.segments.scheduler = sizes.reading.scheduler = sizes.compaction.scheduler = scheduler;
-  sizes.log.prefers_bypass = [scheduler] { return scheduler->prefers_bypass(); };
+  if (options.journal_directory.empty()) // on two volumes, the second write costs no bandwidth
+    sizes.log.prefers_bypass = [scheduler] { return scheduler->prefers_bypass(); };
   // These syncs run concurrently, whereas syncfs also waits for the dirty pages of other processes.
   sizes.segments.sync_each_max = std::min<std::size_t>(64, sizes.segments.open_files_max);
   return sizes;
@@ -143,6 +144,9 @@ storage::data_directory_options directory_options(const node_parts& parts, std::
   wanted.segments = sizes.segments;
   // Records never fill the disk: what deletes them is written before it frees anything.
   wanted.journal.disk_reserve_bytes = wanted.segments.disk_reserve_bytes = wanted.journal.file_size_bytes / 2;
+  wanted.journal_volume = options.journal_directory;
+  if (index < parts.ports.disks.size())
+    wanted.when_journal_placed = [disk = parts.ports.disks[index]](const auto& folder) { disk->watch_journal(folder); };
   wanted.is_extra = index > 0;
   if (wanted.is_extra) // older releases must refuse it
     wanted.metadata_level = static_cast<std::int16_t>(metadata::metadata_level::release_0_3);
@@ -161,6 +165,8 @@ storage_metrics_ptr report_recovery(const storage::data_directory& directory, co
     spdlog::warn("storage: {}; the checkpoint is restored from its copy", report.damaged_checkpoint);
   if (!report.direct)
     spdlog::warn("storage: the file system of {} has no direct I/O: writes go through the page cache, synced", path);
+  if (const auto& journal = directory.journal->options(); journal.anchor)
+    spdlog::info("storage: the journal of {} is in {}", path, journal.directory);
   spdlog::info("storage: {}: {} batches from {} MiB of journal", path, report.replayed_batches,
                report.journal_bytes / limits::mib);
   auto metrics = std::make_shared<storage_metrics>();

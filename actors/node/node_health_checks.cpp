@@ -10,6 +10,7 @@
 #include "runtime/metrics/warning_board.hpp"
 #include "runtime/security/authorizer.hpp"
 #include "runtime/storage/directories/set_aside.hpp"
+#include "runtime/storage/journal/journal_anchor.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -28,7 +29,7 @@ struct disk_prober_state {
   std::shared_ptr<storage::watched_disk> disk;
   std::function<bool()> is_online;
   std::shared_ptr<const directory_board> directories;
-  std::function<void()> tend_set_aside;
+  std::function<void()> upkeep;
 };
 
 using disk_prober_actor = caf::stateful_actor<disk_prober_state>;
@@ -42,14 +43,14 @@ void probe_disk(disk_prober_actor* self) {
   if (std::ranges::any_of(self->state.directories->summaries(), is_sick_sibling))
     self->state.disk->probe_write();
   auto pause = self->state.disk->probe() ? probe_interval_while_slow : probe_interval;
-  self->state.tend_set_aside();
+  self->state.upkeep();
   supervision::run_after(self, pause, [self] { probe_disk(self); });
 }
 
 caf::behavior disk_prober(disk_prober_actor* self, std::shared_ptr<storage::watched_disk> disk,
                           std::function<bool()> is_online, std::shared_ptr<const directory_board> directories,
-                          std::function<void()> tend_set_aside) {
-  self->state.tend_set_aside = std::move(tend_set_aside);
+                          std::function<void()> upkeep) {
+  self->state.upkeep = std::move(upkeep);
   self->state.directories = std::move(directories);
   self->state.is_online = std::move(is_online);
   self->state.disk = std::move(disk);
@@ -101,6 +102,15 @@ std::function<void()> set_aside_upkeep(const node_parts& parts, std::size_t inde
         }
         board->lock()->condition(index).set_aside_bytes = size_bytes;
       };
+}
+
+std::function<void()> directory_upkeep(const node_parts& parts, std::size_t index) {
+  const auto& journal = index == 0 ? parts.journal : parts.extra_directories[index - 1].journal;
+  return [anchor = journal ? journal->options().anchor : nullptr, tend_set_aside = set_aside_upkeep(parts, index)] {
+    if (anchor)
+      anchor->tend();
+    tend_set_aside();
+  };
 }
 
 std::function<void()> certificate_check(const node_parts& parts, const node_shared& shared) {
@@ -189,7 +199,7 @@ void start_health_checks(caf::actor_system& system, supervision::supervisor& roo
     monitored.wait = (i == 0 ? parts.storage_metrics : parts.extra_directories[i - 1].metrics)->wait;
     monitored.is_online = is_online;
     auto start = [&system, own_thread = parts.ports.own_threads, lock = parts.lock, disk, board = parts.directories,
-                  check = presence_check(parts, i), tend = set_aside_upkeep(parts, i)]() -> result<caf::actor> {
+                  check = presence_check(parts, i), tend = directory_upkeep(parts, i)]() -> result<caf::actor> {
       return spawn_for_disk(system, own_thread, lock, [disk, check, board, tend](disk_prober_actor* self) {
         return disk_prober(self, disk, check, board, tend);
       });

@@ -79,6 +79,7 @@ result<std::string> check_temporary_storage(const config::node_options& options)
   for (const auto& path : config::data_directories_of(options))
     if (!options.is_worker_only() && is_temporary("the data directory", path))
       is_refused |= !has_used_data_directory(options, path);
+  is_refused |= !options.is_worker_only() && is_temporary("the journal directory", options.journal_directory);
   if (options.is_broker() && is_temporary("the object store", config::store_directory_of(options).value_or("")))
     is_refused |= read_input_file(options.data_directory + "/object_store").value_or("") != options.object_store;
   is_temporary("the audit log", options.audit_log_file);

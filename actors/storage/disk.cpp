@@ -4,6 +4,7 @@
 #include "actors/scheduler/actor_callback.hpp"
 #include "actors/scheduler/blocking_section.hpp"
 #include "actors/scheduler/loop_jobs.hpp"
+#include "runtime/storage/journal/journal_anchor.hpp"
 #include "runtime/storage/journal/journal_format.hpp"
 #include "runtime/storage/log/partition_recovery.hpp"
 #include "runtime/storage/segment/segment_store.hpp"
@@ -189,6 +190,7 @@ void disk_state::commit() {
   auto size_bytes = entries > 0 ? journal_->pending_bytes() : 0;
   auto begin = self_->clock().now();
   auto batch_bytes = journal_->pending_batch_bytes();
+  metrics_->scheduler->journal_write_planned(batch_bytes > 0 ? group_.size() : 0);
   metrics_->scheduler->journal_write_started();
   auto done = wait_for_disk([this] { return write_cuts().and_then([this] { return journal_->commit(); }); });
   metrics_->scheduler->journal_write_finished(done ? batch_bytes : 0);
@@ -283,7 +285,10 @@ void disk_state::erase() {
   erasure_timer_->set(is_erasing_ ? erasure_timer_->now_ms() + pause_ms : erase_at_ms_);
 }
 
-void disk_state::count_files() { metrics_->journal_files.set(static_cast<std::int64_t>(journal_->ledger().files())); }
+void disk_state::count_files() {
+  metrics_->journal_files.set(static_cast<std::int64_t>(journal_->ledger().files()));
+  metrics_->scheduler->set_journal_filling(journal_->pressure());
+}
 
 void disk_state::wake_when_idle() {
   if (!std::exchange(idle_armed_, true))
@@ -450,6 +455,9 @@ void disk_state::stop(const caf::error& reason) {
   if (done)
     if (auto sealed = journal_->seal(); !sealed)
       done = tl::unexpected<error>(std::move(sealed.error()));
+  if (const auto& anchor = journal_->options().anchor)
+    if (auto stored = anchor->store(); !stored)
+      spdlog::error("disk: failed to note the journal's end in the data directory: {}", stored.error().message());
   if (!done)
     spdlog::error("disk: failed to write the journal during shutdown: {}", done.error().message());
   self_->quit(reason);

@@ -1,6 +1,7 @@
 #include "actors/storage/disk_scheduler.hpp"
 
 #include "runtime/base/io_threads.hpp"
+#include "runtime/storage/fs/write_parts.hpp"
 #include "runtime/storage/scheduling/background_window.hpp"
 #include "runtime/storage/scheduling/bypass_policy.hpp"
 
@@ -16,6 +17,8 @@ namespace {
 
 /// One operation that hangs must not stop all others.
 constexpr auto window_wait_max = std::chrono::milliseconds{100};
+/// A volume limits operations too, so a sync or a small write takes this much of the window.
+constexpr std::size_t operation_bytes = 64 * limits::kib;
 
 class disk_scheduler final : public storage::io_scheduler {
 public:
@@ -25,6 +28,17 @@ public:
 
   void run_all(std::size_t count, const std::function<void(std::size_t)>& task) override {
     threads_.run_all(count, task);
+  }
+
+  void journal_write_planned(std::size_t partitions) override {
+    std::lock_guard lock{mutex_};
+    usage_.partitions += static_cast<std::int64_t>(partitions);
+  }
+
+  void set_journal_filling(bool is_filling) override {
+    std::lock_guard lock{mutex_};
+    window_.set_journal_filling(is_filling);
+    wake_next();
   }
 
   void journal_write_started() override {
@@ -141,13 +155,16 @@ public:
       : scheduler_(scheduler), plain_(std::move(plain)) {}
 
   result<void> write_at(std::uint64_t position, std::string_view data) override {
-    for (std::size_t done = 0; done < data.size();) {
-      slice next{scheduler_, scheduler_.acquire(data.size() - done)};
-      if (auto written = plain_->write_at(position + done, data.substr(done, next.size)); !written)
-        return written;
-      done += next.size;
-    }
-    return {};
+    return write_slices(data.size(), [&](std::size_t done, std::size_t size) {
+      return plain_->write_at(position + done, data.substr(done, size));
+    });
+  }
+
+  result<void> write_parts_at(std::uint64_t position, std::span<const std::string_view> parts) override {
+    storage::write_parts rest{parts};
+    return write_slices(rest.left_bytes(), [&](std::size_t done, std::size_t size) {
+      return plain_->write_parts_at(position + done, rest.take(size));
+    });
   }
 
   result<std::size_t> read_at(std::uint64_t position, char* to, std::size_t size) const override {
@@ -172,7 +189,11 @@ public:
     }
   }
 
-  result<void> sync() override { return plain_->sync(); }
+  result<void> sync() override {
+    const slice held{scheduler_, scheduler_.acquire(operation_bytes)};
+    return plain_->sync();
+  }
+
   result<void> allocate(std::uint64_t size) override { return plain_->allocate(size); }
   result<void> truncate(std::uint64_t size) override { return plain_->truncate(size); }
   result<std::uint64_t> size() const override { return plain_->size(); }
@@ -185,6 +206,17 @@ private:
     std::size_t size;
     ~slice() { scheduler.release(size); }
   };
+
+  template <class Write>
+  result<void> write_slices(std::size_t size, Write write) {
+    for (std::size_t done = 0; done < size;) {
+      const slice next{scheduler_, scheduler_.acquire(std::max(size - done, operation_bytes))};
+      if (auto written = write(done, next.size); !written)
+        return written;
+      done += next.size;
+    }
+    return {};
+  }
 
   disk_scheduler& scheduler_;
   std::unique_ptr<file> plain_;

@@ -251,9 +251,10 @@ void derive_members(std::vector<member_reading>& members, const cluster_options&
     if (!member.node.has("name"))
       options.name = "n" + std::to_string(options.node_id);
     if (member.has_own("count"))
-      for (auto* text : {&member.own.host, &member.own.listen, &options.peer_listener, &options.admin_listener,
-                         &options.schema_registry_listener, &options.data_directory, &options.extra_data_directories,
-                         &options.cordoned_log_dirs, &options.rack, &options.advertised_peer_listener})
+      for (auto* text :
+           {&member.own.host, &member.own.listen, &options.peer_listener, &options.admin_listener,
+            &options.schema_registry_listener, &options.data_directory, &options.extra_data_directories,
+            &options.cordoned_log_dirs, &options.rack, &options.advertised_peer_listener, &options.journal_directory})
         fill_in(*text, options);
     if (!data_base.empty() || !member.node.has("data_directory"))
       options.data_directory = (data_base.empty() ? options.data_directory : data_base) + "/" + options.name;

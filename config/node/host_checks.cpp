@@ -102,6 +102,9 @@ mistakes check_local_files(const node_options& node) {
   for (const auto& directory : data_directories_of(node))
     if (!is_writable(directory))
       found.push_back({{}, "this user cannot write to the data directory " + directory, std::strerror(errno)});
+  if (!node.journal_directory.empty() && !is_writable(node.journal_directory))
+    found.push_back(
+        {{}, "this user cannot write to the journal directory " + node.journal_directory, std::strerror(errno)});
   if (auto store = store_directory_of(node);
       store && node.is_broker() && objects::is_responsive(*store) && !is_writable(*store))
     found.push_back({{}, "this user cannot write to the object store " + *store, std::strerror(errno)});

@@ -192,6 +192,8 @@ void node_reading::check() {
     found.push_back({where("max_connections_per_ip_overrides"),
                      "'max_connections_per_ip_overrides' is " + quoted_value(options.max_connections_per_ip_overrides),
                      "write IP:COUNT, such as 10.0.0.7:200, or a list of them"});
+  if (auto problem = journal_directory_problem(options))
+    found.push_back({where("journal_directory"), std::move(*problem), "name a directory on the journal's volume"});
   if (options.journal_file_bytes % static_cast<std::int64_t>(limits::block_size_bytes) != 0)
     found.push_back({where("journal_file_bytes"), "'journal_file_bytes' is not a multiple of the disk block size",
                      "it must be a multiple of 4KiB"});

@@ -2,7 +2,9 @@
 
 #include "runtime/storage/checkpoint_fields.hpp"
 #include "runtime/storage/checkpoint_writer.hpp"
+#include "runtime/storage/journal/journal_anchor.hpp"
 #include "runtime/storage/journal/journal_replay.hpp"
+#include "runtime/storage/journal/journal_volume.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 #include "runtime/storage/segment/segment_scan.hpp"
 
@@ -42,6 +44,29 @@ result<directory_meta> adopt_meta(file_system& fs, const data_directory_options&
 
 std::string damage_path(const std::string& directory) { return directory + "/damage"; }
 
+struct lock_pair final : file_lock {
+  std::shared_ptr<file_lock> directory;
+  std::shared_ptr<file_lock> journal;
+};
+
+/// Completes `options.journal`, and adds the lock of a journal on another volume to the directory's.
+result<void> prepare_journal(file_system& fs, data_directory_options& options, bool was_locked, data_directory& out) {
+  options.journal.directory = options.path + "/journal";
+  options.journal.directory_id = out.meta.directory_id;
+  auto placed = place_journal(fs, options.journal, {options.journal_volume, options.fresh_directory_id, !was_locked});
+  if (!placed)
+    return fail(std::move(placed));
+  options.journal = std::move(placed->options);
+  if (options.journal.anchor && options.when_journal_placed)
+    options.when_journal_placed(options.journal.directory);
+  if (placed->lock) {
+    auto both = std::make_shared<lock_pair>();
+    both->journal = std::move(placed->lock);
+    both->directory = std::exchange(out.lock, both);
+  }
+  return {};
+}
+
 class recovery {
 public:
   recovery(file_system& fs, const data_directory_options& options, data_directory& out)
@@ -50,6 +75,8 @@ public:
   result<void> run() {
     if (auto loaded = find_checkpoint(); !loaded)
       return loaded;
+    if (auto noted = note_lost_journal(); !noted)
+      return noted;
     partitions_.reserve(known_.partitions.size());
     for (auto& [name, state] : known_.partitions)
       partitions_[name].checkpoint = &state;
@@ -159,17 +186,19 @@ private:
     return {};
   }
 
-  journal_options options_of_journal() const {
-    auto options = options_.journal;
-    options.directory = options_.path + "/journal";
-    options.directory_id = out_.meta.directory_id;
-    return options;
+  /// A directory that was in use has had a journal. Opening it would make a new one, and so hide the loss.
+  result<void> note_lost_journal() {
+    auto has_files = has_journal_files(fs_, options_.journal.directory);
+    if (!has_files || *has_files || (out_.meta.broker_epoch == 0 && known_.partitions.empty()))
+      return has_files.map([](bool) {});
+    report("the journal of " + options_.path + " is gone, with the records that were not in segments yet");
+    return note_damage();
   }
 
   /// The lowest offset of each partition from which on the journal is needed, since the segments may be wrong.
   result<std::map<topic_partition, offset>> find_journal_starts() {
     std::map<topic_partition, offset> starts, ends;
-    auto seen = journal::inspect(fs_, options_of_journal(), [&](const journal_entry& entry) {
+    auto seen = journal::inspect(fs_, options_.journal, [&](const journal_entry& entry) {
       auto known = starts.find(entry.partition);
       auto end = std::exchange(ends[entry.partition], entry.next_offset);
       if (entry.is_truncation() && entry.base_offset > end) // the log has come back from another directory
@@ -187,7 +216,7 @@ private:
   }
 
   result<void> replay_journal() {
-    auto opened = journal::open(fs_, options_of_journal(), [this](const journal_entry& entry) { replay(entry); });
+    auto opened = journal::open(fs_, options_.journal, [this](const journal_entry& entry) { replay(entry); });
     if (!opened)
       return fail(std::move(opened));
     out_.journal = std::move(opened->log);
@@ -327,6 +356,7 @@ result<data_directory> open_data_directory(file_system& fs, data_directory_optio
     return fail(std::move(made));
   data_directory out;
   out.path = options.path;
+  const auto was_locked = options.lock != nullptr;
   out.lock = std::move(options.lock);
   if (!out.lock) {
     auto lock = fs.lock(options.path + "/lock");
@@ -338,10 +368,15 @@ result<data_directory> open_data_directory(file_system& fs, data_directory_optio
   if (!meta)
     return fail(std::move(meta));
   out.meta = std::move(*meta);
+  if (auto prepared = prepare_journal(fs, options, was_locked, out); !prepared)
+    return fail(std::move(prepared));
   if (options.when_owned)
     options.when_owned();
   if (auto recovered = recovery{fs, options, out}.run(); !recovered)
     return fail(std::move(recovered));
+  if (auto stored = options.journal.anchor ? options.journal.anchor->store() : result<void>{};
+      !stored && !may_pass(stored.error()))
+    return fail(std::move(stored));
   return out;
 }
 

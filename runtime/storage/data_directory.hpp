@@ -4,7 +4,7 @@
 //   lock              held while a process uses the directory
 //   meta              format version, cluster, node, directory id, the broker's epoch
 //   checkpoint        see checkpoint.hpp
-//   journal/          see journal.hpp
+//   journal/          see journal.hpp and journal_volume.hpp
 //   topics/           see segment_files.hpp
 #pragma once
 
@@ -49,6 +49,10 @@ struct data_directory_options {
   /// Of a new directory: see directory_meta.
   std::int16_t metadata_level = 0;
   bool is_extra = false;
+  /// The directory of another volume below which the journal is to be; empty: in `path`. It is moved if it is not.
+  std::string journal_volume = {};
+  /// Called with the journal's folder on that volume, before the journal is opened.
+  std::function<void(const std::string&)> when_journal_placed = {};
 };
 
 /// The meta file.

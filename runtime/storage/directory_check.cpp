@@ -2,6 +2,7 @@
 
 #include "runtime/storage/checkpoint.hpp"
 #include "runtime/storage/journal/journal_replay.hpp"
+#include "runtime/storage/journal/journal_volume.hpp"
 #include "runtime/storage/raft_store/durable_log.hpp"
 #include "runtime/storage/segment/index_file.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
@@ -53,6 +54,10 @@ result<journal_report> inspect_journal(file_system& fs, const std::string& direc
   journal_options options;
   options.directory = directory + "/journal";
   options.directory_id = meta->directory_id;
+  auto folder = find_journal(fs, options);
+  if (!folder)
+    return fail(std::move(folder));
+  options.directory = std::move(*folder);
   auto seen = journal::inspect(fs, options, replay);
   if (!seen && seen.error().code == errc::not_found)
     return journal_report{};
@@ -340,6 +345,8 @@ result<directory_totals> verify_directory(file_system& fs, const std::string& di
   if (!journal)
     return fail(std::move(journal));
   check.finish();
+  if (auto matches = check_journal_volume(fs, {directory + "/journal"}); !matches)
+    counted({"journal", 0, matches.error().detail});
   totals.journal_groups = journal->groups;
   totals.journal_entries = journal->entries;
   return totals;

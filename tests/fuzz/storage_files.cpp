@@ -7,6 +7,7 @@
 #include "runtime/storage/checkpoint.hpp"
 #include "runtime/storage/checkpoint_fields.hpp"
 #include "runtime/storage/data_directory.hpp"
+#include "runtime/storage/journal/journal_anchor.hpp"
 #include "runtime/storage/journal/journal_format.hpp"
 #include "runtime/storage/scan/scan_state.hpp"
 #include "runtime/storage/segment/index_search.hpp"
@@ -128,7 +129,17 @@ void check_spool_descriptor(std::string_view data) {
   CHECK(found && decode_spool_descriptor({encode(*found).data(), spool_descriptor_bytes}) == found);
 }
 
+void check_anchor(std::string_view data) {
+  static_cast<void>(decode_anchor(data));
+  std::string slot{data};
+  slot.resize(block_size_bytes);
+  store_checksum_trailer(slot.data(), slot.size());
+  if (auto found = decode_anchor(std::string(block_size_bytes, '\0') + slot))
+    CHECK(decode_anchor(encode_anchor(*found, {}).value()) == found);
+}
+
 void check_journal_headers(std::string_view data) {
+  check_anchor(data);
   std::string block{data};
   block.resize(block_size_bytes);
   if (auto header = decode_journal_file_header(block)) {

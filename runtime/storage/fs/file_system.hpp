@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -54,6 +55,8 @@ public:
   virtual const std::string& path() const noexcept = 0;
   /// Loads a range into the page cache without copying it, and waits for the device. Errors are left to later reads.
   virtual void prefetch(std::uint64_t /*position*/, std::size_t /*size*/) const {}
+  /// As write_at() with the parts joined. They may have any addresses and sizes, also with direct I/O.
+  virtual result<void> write_parts_at(std::uint64_t position, std::span<const std::string_view> parts);
 };
 
 /// Holds a lock on a file until destroyed.

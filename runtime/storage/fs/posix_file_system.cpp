@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <climits>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
@@ -112,6 +113,29 @@ public:
         return failure(EIO, "write", path_, position);
       data.remove_prefix(static_cast<std::size_t>(n));
       position += static_cast<std::uint64_t>(n);
+    }
+    return writes_through_ ? write_back(begin, static_cast<off_t>(position)) : result<void>{};
+  }
+
+  result<void> write_parts_at(std::uint64_t position, std::span<const std::string_view> parts) override {
+    if (direct_)
+      return file::write_parts_at(position, parts);
+    const auto begin = static_cast<off_t>(position);
+    std::vector<iovec> vectors;
+    for (auto part : parts)
+      if (!part.empty())
+        vectors.push_back({const_cast<char*>(part.data()), part.size()});
+    for (std::span left{vectors}; !left.empty();) {
+      auto count = static_cast<int>(std::min<std::size_t>(left.size(), IOV_MAX));
+      auto n = uninterrupted([&] { return ::pwritev(fd_.get(), left.data(), count, static_cast<off_t>(position)); });
+      if (n <= 0)
+        return failure(n < 0 ? errno : EIO, "write", path_, position);
+      auto written = static_cast<std::size_t>(n);
+      position += written;
+      for (; !left.empty() && written >= left.front().iov_len; left = left.subspan(1))
+        written -= left.front().iov_len;
+      if (written > 0)
+        left.front() = {static_cast<char*>(left.front().iov_base) + written, left.front().iov_len - written};
     }
     return writes_through_ ? write_back(begin, static_cast<off_t>(position)) : result<void>{};
   }

@@ -92,6 +92,16 @@ result<void> watched_disk::check_presence() {
   return {};
 }
 
+void watched_disk::watch_journal(std::string folder) {
+  const std::lock_guard lock{mutex_};
+  journal_folder_ = std::move(folder);
+}
+
+bool watched_disk::is_on_journal_volume(std::string_view path) {
+  const std::lock_guard lock{mutex_};
+  return !journal_folder_.empty() && path.starts_with(journal_folder_);
+}
+
 result<void> watched_disk::refill() {
   return files_.open(reserve_path(), {.create = true, .write = true})
       .and_then([this](const std::unique_ptr<file>& reserve) { return reserve->allocate(options_.reserve_bytes); })

@@ -67,6 +67,10 @@ public:
   /// still succeed then, and new files would land in the mount point. Blocks.
   result<void> check_presence();
 
+  /// The directory's journal is in this folder of another volume. Its operations count as this disk's.
+  void watch_journal(std::string folder);
+  bool is_on_journal_volume(std::string_view path);
+
   void note_refusal() { was_refused_ = true; }
   /// Gives up that much of the reserve, or the rest. False if none is left.
   bool release(std::uint64_t size_bytes);
@@ -97,6 +101,7 @@ private:
   std::uint64_t last_id_ = 0;
   bool last_was_slow_ = false; ///< of the synced writes
   bool any_was_slow_ = false;  ///< since the previous sample
+  std::string journal_folder_; ///< empty: it is in the directory
 };
 
 } // namespace troupe::storage

@@ -1,6 +1,7 @@
 #include "runtime/storage/fs/watched_file_system.hpp"
 
 #include "runtime/base/limits.hpp"
+#include "runtime/storage/fs/write_parts.hpp"
 
 #include <type_traits>
 
@@ -17,6 +18,7 @@ constexpr int releases_per_write_max = 3;
 struct watched_place {
   watched_disk* disk = nullptr; ///< null: outside the data directories
   bool holds_records = false;
+  bool has_reserve = true; ///< false on a journal volume
 
   template <class Work>
   std::invoke_result_t<Work> timed(Work work, bool is_synced_write = false, std::size_t size_bytes = 0) const {
@@ -44,7 +46,7 @@ struct watched_place {
   template <class Work>
   std::invoke_result_t<Work> creating(Work work) const {
     auto present = disk ? disk->check_presence() : result<void>{};
-    return present.and_then([&] { return watched_place{disk}.growing(work); });
+    return present.and_then([&] { return watched_place{disk, !has_reserve}.growing(work); });
   }
 };
 
@@ -55,6 +57,10 @@ public:
 
   result<void> write_at(std::uint64_t position, std::string_view data) override {
     return place_.growing([&] { return plain_->write_at(position, data); }, is_synced_, data.size());
+  }
+  result<void> write_parts_at(std::uint64_t position, std::span<const std::string_view> parts) override {
+    return place_.growing([&] { return plain_->write_parts_at(position, parts); }, is_synced_,
+                          write_parts{parts}.left_bytes());
   }
   result<std::size_t> read_at(std::uint64_t position, char* to, std::size_t size) const override {
     return place_.timed([&] { return plain_->read_at(position, to, size); }, false, size);
@@ -134,8 +140,8 @@ public:
   }
   /// The reserve is part of the space that records leave free.
   result<std::uint64_t> free_bytes(const std::string& path) const override {
-    auto* disk = place_of(path).disk;
-    auto reserved = disk ? disk->reserved_bytes() : 0;
+    auto place = place_of(path);
+    auto reserved = place.disk && place.has_reserve ? place.disk->reserved_bytes() : 0;
     return plain_.free_bytes(path).map([&](std::uint64_t free) { return std::max(free, free + reserved); });
   }
   timestamp_ms modified_at(const std::string& path) const override { return plain_.modified_at(path); }
@@ -147,6 +153,8 @@ public:
 private:
   watched_place place_of(std::string_view path) const {
     for (const auto& disk : disks_) {
+      if (disk->is_on_journal_volume(path))
+        return {disk.get(), true, false};
       const auto& directory = disk->options().directory;
       if (!path.starts_with(directory))
         continue;

@@ -2,6 +2,7 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/base/crc32c.hpp"
+#include "runtime/storage/journal/journal_anchor.hpp"
 #include "runtime/storage/journal/journal_format.hpp"
 #include "runtime/storage/journal/journal_scan.hpp"
 
@@ -220,6 +221,8 @@ result<void> journal::mark_up_to(std::uint64_t end) {
 
 result<void> journal::write_group(aligned_buffer& group, journal_group_kind kind, std::uint32_t entries,
                                   std::uint32_t crc) {
+  if (auto healthy = options_.anchor ? options_.anchor->health() : result<void>{}; !healthy)
+    return broken(std::move(healthy).error());
   if (auto marked = mark_up_to(position_ + whole_blocks(group.size())); !marked)
     return marked;
   auto size = group.size();
@@ -255,6 +258,9 @@ result<void> journal::write_group(aligned_buffer& group, journal_group_kind kind
   has_entries_ |= !sealed_;
   if (!sealed_)
     last_with_entries_ = current_.number;
+  // Not a seal's own number: nothing is lost with a seal, so one that rots must not make the journal stale.
+  if (options_.anchor)
+    options_.anchor->note(journal_sequence{header.sequence - (sealed_ ? 1 : 0)});
   return {};
 }
 

@@ -26,6 +26,7 @@
 
 namespace troupe::storage {
 
+class journal_anchor;
 struct journal_entry_header;
 struct journal_scan;
 enum class journal_group_kind : std::uint8_t;
@@ -41,6 +42,8 @@ struct journal_options {
   std::size_t files_max = limits::journal_files_max;
   std::size_t group_max_bytes = limits::journal_group_max_bytes;
   std::uint64_t disk_reserve_bytes = 0; ///< left free on the disk
+  /// Is told of each group. Null unless the journal has its own volume.
+  std::shared_ptr<journal_anchor> anchor = {};
 };
 
 /// One batch of one partition, or its truncation, or the news that it was flushed without having been here. `batch`

@@ -37,7 +37,8 @@ std::string journal_file_name(journal_file_number number) {
 
 std::optional<journal_file_number> parse_journal_file_name(std::string_view name) {
   journal_file_number number{strings::to_number<std::uint64_t>(name.substr(0, name.find('.'))).value_or(0)};
-  return number.value() != 0 && journal_file_name(number) == name ? std::optional{number} : std::nullopt;
+  auto is_file = number.value() != 0 && number != journal_anchor_number;
+  return is_file && journal_file_name(number) == name ? std::optional{number} : std::nullopt;
 }
 
 std::string journal_mark_path(const std::string& directory) { return directory + "/mark"; }

@@ -20,6 +20,8 @@ constexpr std::uint16_t journal_format_version = 1;
 constexpr std::size_t journal_group_header_size_bytes = 64;
 constexpr std::size_t journal_entry_header_size_bytes = 44;
 constexpr std::size_t journal_flushed_size_bytes = 16;
+/// In the name of the anchor, which is no file of the journal: see journal_anchor.hpp.
+constexpr journal_file_number journal_anchor_number{9'999'999'999'999'999};
 
 using directory_identity = std::array<std::uint8_t, 16>;
 

@@ -12,8 +12,10 @@ namespace {
 constexpr std::int64_t window_applies_ns = 100 * ns_per_ms;
 /// Background I/O may add this much to a journal write, or double its time on a slower disk.
 constexpr std::int64_t tolerated_delay_ns = 2 * ns_per_ms;
-/// Flushing must keep up with the journal, so the window holds at least this many groups.
-constexpr std::uint64_t groups_per_window = 4;
+
+/// A disk serves one window for each journal write, so this paces the flushes at one and a half times the journal's
+/// rate. With much more, each group would wait longer than the last one, and so be larger too.
+std::uint64_t paced_bytes(std::uint64_t group_bytes) { return group_bytes + group_bytes / 2; }
 
 } // namespace
 
@@ -31,14 +33,14 @@ void background_window::journal_written(std::int64_t begin_ns, std::int64_t end_
   baseline_ns_ = std::min(baseline_ns_, took_ns);
   if (took_ns > baseline_ns_ + std::max(baseline_ns_, tolerated_delay_ns))
     size_bytes_ = std::max(min_bytes, size_bytes_ - size_bytes_ / 4);
-  else if (background == load::throttled && size_bytes_ >= groups_per_window * batch_bytes)
+  else if (background == load::throttled && size_bytes_ >= paced_bytes(batch_bytes))
     size_bytes_ = std::min(max_bytes, size_bytes_ + size_bytes_ / 32);
 }
 
 std::uint64_t background_window::size_bytes(std::int64_t now_ns) const {
-  if (now_ns >= applies_until_ns_)
+  if (is_journal_filling_ || now_ns >= applies_until_ns_)
     return max_bytes;
-  return whole_blocks(std::clamp(groups_per_window * group_bytes_, size_bytes_, max_bytes));
+  return whole_blocks(std::clamp(paced_bytes(group_bytes_), size_bytes_, max_bytes));
 }
 
 } // namespace troupe::storage

@@ -37,12 +37,16 @@ bool is_bandwidth_bound(const disk_usage& usage) {
          && usage.journal_ns >= usage.journal_writes * std::max(3 * usage.latency_ns, ns_per_ms);
 }
 
+/// Bypassing takes a write and a sync for each partition of a group. That pays only if the journal spends longer on one
+/// partition's bytes than the disk takes for an operation.
+bool predicts_gain(const disk_usage& usage) { return usage.journal_ns >= usage.partitions * usage.latency_ns; }
+
 } // namespace
 
 void bypass_policy::observe(const disk_usage& usage) {
   if (!prefers_bypass()) {
     backoff_left_ns_ -= usage.duration_ns;
-    if (backoff_left_ns_ <= 0 && is_bandwidth_bound(usage)) {
+    if (backoff_left_ns_ <= 0 && is_bandwidth_bound(usage) && predicts_gain(usage)) {
       journal_rate_ = sustained_rate(usage);
       trial_left_ns_ = trial_max_ns;
       losses_ = 0;

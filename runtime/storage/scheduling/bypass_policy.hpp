@@ -1,5 +1,5 @@
-// Decides whether small batches bypass the journal. That halves the bytes written but takes more operations, and which
-// is faster depends on the disk and the clients. So a saturated disk gets a trial, which continues while it wins. Pure.
+// Decides whether small batches bypass the journal. That halves the bytes written but takes more operations. A
+// saturated disk gets a trial if the bytes for each partition predict a gain, and it continues while it wins. Pure.
 #pragma once
 
 #include <cstdint>
@@ -16,6 +16,7 @@ struct disk_usage {
   std::uint64_t journaled_bytes = 0;
   std::uint64_t flushed_bytes = 0;
   std::uint64_t bypassed_bytes = 0; ///< part of flushed_bytes
+  std::int64_t partitions = 0;      ///< the sum over the journal writes
 };
 
 class bypass_policy {

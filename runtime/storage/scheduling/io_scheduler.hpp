@@ -33,6 +33,10 @@ public:
   virtual void flush_finished(std::uint64_t /*size_bytes*/, std::uint64_t /*bypassed_bytes*/) {}
   /// Whether the disk limits throughput, so that small batches should bypass the journal too.
   virtual bool prefers_bypass() const { return false; }
+  /// The next journal write has batches of so many partitions.
+  virtual void journal_write_planned(std::size_t /*partitions*/) {}
+  /// While the journal is filling up, flushes need not yield to it.
+  virtual void set_journal_filling(bool /*is_filling*/) {}
 };
 
 using io_scheduler_ptr = std::shared_ptr<io_scheduler>;

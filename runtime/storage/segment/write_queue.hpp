@@ -1,5 +1,5 @@
-// Collects writes to several files and submits them together. Each file's data is copied and written by one of the
-// scheduler's threads, so the copies use several cores and overlap with the disk's work.
+// Collects writes to several files and submits them together. Each file is written by one of the scheduler's
+// threads, so the kernel's copies use several cores and overlap with the disk's work.
 #pragma once
 
 #include "runtime/base/bytes.hpp"
@@ -30,12 +30,11 @@ private:
     std::vector<bytes> parts;
     result<void>* outcome;
 
-    void run(aligned_buffer& buffer, std::size_t max_bytes);
+    void run(std::size_t max_bytes) const;
   };
 
   io_scheduler& scheduler_;
   std::size_t capacity_;
-  aligned_buffer buffer_; ///< for a file that is written alone
   std::vector<queued_write> writes_;
 };
 

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 #include <string>
+#include <sys/uio.h>
 #include <unistd.h>
 
 namespace {
@@ -42,4 +43,15 @@ extern "C" ssize_t pread(int fd, void* data, size_t size, off_t at) { return tra
 
 extern "C" ssize_t pwrite(int fd, const void* data, size_t size, off_t at) {
   return transfer("pwrite", fd, data, size, at);
+}
+
+extern "C" ssize_t pwritev(int fd, const iovec* parts, int count, off_t at) {
+  size_t size = 0;
+  for (int i = 0; i < count; ++i)
+    size += parts[i].iov_len;
+  if (hits_bad_sector(fd, at, size, true)) {
+    errno = EIO;
+    return -1;
+  }
+  return reinterpret_cast<decltype(&pwritev)>(dlsym(RTLD_NEXT, "pwritev"))(fd, parts, count, at);
 }

@@ -8,7 +8,7 @@ import load
 import node
 import process
 from powercut import LoopDisk
-from report import Cases, check
+from report import Cases, Skip, check
 
 cases = Cases("crash")
 SEED = int(os.environ.get("SEED") or random.randrange(1 << 32))
@@ -88,6 +88,36 @@ def power_cuts(cycles):
             broker.create_topic(load.TOPIC, 8)
             os.sync()
             writers, note = cycles_under_load(broker, folder / "journals", cycles["cut"], die, random.Random(SEED + 1))
+            return judged(broker, writers, note)
+        finally:
+            broker.kill()
+
+
+@cases.case
+def power_cuts_with_a_journal_volume(cycles):
+    """CUTS (50) times: one of two file systems loses its power first. Every third start moves the journal, and may die in that."""
+    if node.PEER == "kafka":
+        raise Skip("Kafka has no journal")
+    folder, dice = pathlib.Path(process.workdir("two")), random.Random(SEED + 2)
+    with LoopDisk(folder / "data", 2048) as data, LoopDisk(folder / "journal", 512) as journal:
+        volume = journal.mountpoint / "troupe"
+        broker = node.Node(folder / "node", data=data.mountpoint / "data",
+                           settings=SETTINGS | {"journal_file_bytes": "16MiB", "journal_directory": volume})
+
+        def die():
+            disks = dice.sample([data, journal], 2)
+            for disk in disks:
+                disk.cut()
+            broker.kill()
+            for disk in disks:
+                disk.remount()
+            if dice.random() < 1 / 3:
+                broker.settings["journal_directory"] = "" if broker.settings["journal_directory"] else volume
+        try:
+            broker.start()
+            broker.create_topic(load.TOPIC, 8)
+            os.sync()
+            writers, note = cycles_under_load(broker, folder / "journals", cycles["cut"], die, dice)
             return judged(broker, writers, note)
         finally:
             broker.kill()

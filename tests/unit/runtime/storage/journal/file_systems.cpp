@@ -48,6 +48,23 @@ errc code(const result<T>& r) {
 
 } // namespace
 
+CAF_TEST(a gather write equals one write of its parts) {
+  on_both([](file_system& fs, const std::string& dir) {
+    std::string whole(16 * block_size_bytes, 0);
+    for (std::size_t i = 0; i < whole.size(); ++i)
+      whole[i] = static_cast<char>(i % 251);
+    std::vector<std::string_view> parts; // more than one system call takes, and some are empty
+    for (std::size_t at = 0; at < whole.size(); at += parts.back().size())
+      parts.push_back(std::string_view{whole}.substr(at, parts.size() % 40));
+    for (auto direct : {false, true}) {
+      auto path = dir + (direct ? "/direct" : "/plain");
+      auto to = fs.open(path, {.create = true, .write = true, .direct = direct}).value();
+      CAF_CHECK(to->write_parts_at(block_size_bytes, parts));
+      CAF_CHECK(read_file(fs, path, limits::mib).value() == std::string(block_size_bytes, 0) + whole);
+    }
+  });
+}
+
 CAF_TEST(reading writing and resizing) {
   on_both([](file_system& fs, const std::string& dir) {
     auto opened = fs.open(dir + "/a", {.create = true, .write = true});

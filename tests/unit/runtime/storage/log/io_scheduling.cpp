@@ -76,8 +76,35 @@ CAF_TEST(the window applies only beside journaled batches and keeps up with them
   window.journal_written(0, 1, 1000, background_window::load::running);
   CAF_CHECK_EQUAL(window.size_bytes(1), background_window::min_bytes);
   window.journal_written(0, 1, limits::mib - 1, background_window::load::running);
-  CAF_CHECK_EQUAL(window.size_bytes(1), 4 * limits::mib);
+  CAF_CHECK_EQUAL(window.size_bytes(1), 3 * limits::mib / 2);
+  window.set_journal_filling(true);
+  CAF_CHECK_EQUAL(window.size_bytes(1), background_window::max_bytes);
+  window.set_journal_filling(false);
   CAF_CHECK_EQUAL(window.size_bytes(101 * ns_per_ms), background_window::max_bytes);
+}
+
+CAF_TEST(journal writes stay short while a burst of flushes lasts) {
+  constexpr std::int64_t ns_per_byte = 8; // 125 MB/s, of which the journal takes 40
+  background_window window;
+  window.journal_written(0, ns_per_ms, 40'000, background_window::load::idle);
+  std::int64_t took_ns = ns_per_ms;
+  for (int i = 0; i < 1000; ++i) {
+    auto group_bytes = static_cast<std::uint64_t>(took_ns * 40 / 1000);
+    took_ns = ns_per_ms + static_cast<std::int64_t>(window.size_bytes(0) + group_bytes) * ns_per_byte;
+    window.journal_written(0, took_ns, group_bytes, background_window::load::throttled);
+    CAF_REQUIRE_LESS(took_ns, 6 * ns_per_ms);
+    CAF_REQUIRE_GREATER(window.size_bytes(0), group_bytes);
+  }
+}
+
+CAF_TEST(a load with few bytes for each partition gets no trial) {
+  auto usage = saturated_usage;
+  for (auto [partitions, is_tried] : {std::pair{12, true}, std::pair{60, false}}) {
+    usage.partitions = partitions * usage.journal_writes;
+    bypass_policy policy;
+    policy.observe(usage);
+    CAF_CHECK_EQUAL(policy.prefers_bypass(), is_tried);
+  }
 }
 
 CAF_TEST(bypassing continues while it wins and is rarely tried while it loses) {

@@ -111,7 +111,10 @@ std::uint64_t small_node::unflushed_bytes() const {
 }
 
 bool small_node::start() {
-  auto opened = open_data_directory(disk_, directory_options());
+  auto wanted = directory_options();
+  if (moves_journal)
+    wanted.journal_volume = std::array{"", "/wal", "/other"}[random_.below(3)];
+  auto opened = open_data_directory(disk_, wanted);
   if (!opened)
     return survives(opened.error(), "start", true);
   directory_ = std::move(*opened);

@@ -79,6 +79,7 @@ public:
   int steps_until_upgrade = -1;    ///< to incremental checkpoints; -1: never
   bool deletes = true;             ///< records are deleted now and then
   bool truncates = false;          ///< as a follower does: what is not settled is cut off now and then
+  bool moves_journal = false;      ///< each start draws the journal's volume
   bool may_fail = false;           ///< the disk is full or fails: that is no problem then
   std::vector<std::string> damage; ///< what readers reported
 

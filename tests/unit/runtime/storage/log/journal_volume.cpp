@@ -1,0 +1,255 @@
+#define CAF_SUITE journal_volume
+#include "caf/test/unit_test.hpp"
+
+#include "runtime/storage/directory_check.hpp"
+#include "runtime/storage/journal/journal_anchor.hpp"
+#include "runtime/storage/journal/journal_format.hpp"
+#include "runtime/storage/journal/journal_volume.hpp"
+#include "tests/unit/runtime/storage/log/log_workshop.hpp"
+
+using namespace troupe;
+using namespace troupe::storage;
+using namespace troupe::test;
+
+namespace {
+
+using folder_content = std::map<std::string, std::string>;
+
+/// A data directory with one partition, whose records are only in the journal.
+struct volume_node {
+  explicit volume_node(std::uint64_t seed = 1) : disk(seed), random(seed) {}
+
+  /// Returns why it does not open.
+  std::string open(const std::string& volume, const std::string& path = "data") {
+    close();
+    data_directory_options options{path, "cluster", node_id{1}};
+    options.fresh_directory_id = {1, static_cast<std::uint8_t>(++starts)};
+    options.journal.file_size_bytes = 16 * block_size_bytes;
+    options.journal.group_max_bytes = 4 * block_size_bytes;
+    options.journal_volume = volume;
+    auto opened = open_data_directory(disk, options);
+    if (!opened)
+      return opened.error().message();
+    directory = std::move(*opened);
+    return join_cluster(disk, path, "cluster", 7) ? "" : "cannot register";
+  }
+
+  void close() { directory.reset(); }
+
+  result<journal_sequence> try_write() {
+    auto batch = make_batch({.base = written});
+    directory->journal->append(log_partition(0), batch.facts.base, batch.facts.end(), batch.data.view());
+    auto done = directory->journal->commit();
+    written += done ? batch.facts.end() - batch.facts.base : 0;
+    return done;
+  }
+
+  /// As a node does, which tends its anchor twice a second.
+  void write(int batches) {
+    for (int i = 0; i < batches; ++i)
+      CHECK(try_write().has_value());
+    if (const auto& anchor = directory->journal->options().anchor)
+      anchor->tend();
+  }
+
+  bool is_whole() {
+    const auto& tail = directory->partitions[log_partition(0)].tail;
+    return directory->report.damage.empty() && !directory->report.damage_untold && !tail.empty()
+           && tail.front().facts.base == offset{0} && tail.back().facts.end() == offset{written};
+  }
+
+  std::string folder() const { return directory->journal->options().directory; }
+  std::vector<std::string> names_in(const std::string& path) {
+    return disk.list(path).value_or(std::vector<std::string>{});
+  }
+
+  folder_content save(const std::string& path) {
+    folder_content saved;
+    for (const auto& name : names_in(path))
+      saved[name] = disk.content(path + '/' + name).value();
+    return saved;
+  }
+
+  void put(const std::string& path, const folder_content& content) {
+    CHECK(disk.remove_all(path) && disk.make_directories(path));
+    for (const auto& [name, data] : content)
+      disk.plant_file(path + '/' + name, data);
+  }
+
+  /// Also without the option, and at another volume: neither may hide the loss.
+  bool refuses(const std::string& word) {
+    return std::ranges::all_of(std::array{"/wal", "", "/other"}, [&](const char* volume) {
+      auto why = open(volume);
+      CAF_MESSAGE(why);
+      return why.find("the journal volume /wal is " + word) != std::string::npos;
+    });
+  }
+
+  simulated_file_system disk;
+  random_source random;
+  std::optional<data_directory> directory;
+  std::int64_t written = 0;
+  int starts = 0;
+};
+
+struct node_on_volume : volume_node {
+  node_on_volume() {
+    CHECK(open("/wal").empty());
+    write(20);
+    place = folder();
+  }
+
+  std::string place;
+};
+
+} // namespace
+
+CAF_TEST(a move survives a crash at each of its steps and leaves one journal) {
+  const std::array<std::string, 3> volumes{"", "/wal", "/other"};
+  for (const auto& from : volumes)
+    for (const auto& to : volumes)
+      for (std::uint64_t step = 0, has_finished = from == to; !has_finished; ++step) {
+        volume_node node{step};
+        CAF_REQUIRE_EQUAL(node.open(from), "");
+        node.write(20);
+        node.disk.crash_after(step);
+        has_finished = node.open(to).empty() && !node.disk.is_off();
+        node.close();
+        if (step % 3 != 0)
+          node.disk.power_cut(node.random);
+        node.disk.restart();
+        const auto& last = volumes[node.random.below(volumes.size())];
+        CAF_REQUIRE_EQUAL(node.open(last), "");
+        CAF_REQUIRE(node.is_whole());
+        CAF_REQUIRE(node.folder().starts_with(last.empty() ? "data/journal" : last));
+        for (const auto& volume : {"/wal", "/other"})
+          CAF_REQUIRE_EQUAL(node.names_in(volume).size(), volume == last ? 1u : 0u);
+        CAF_REQUIRE_EQUAL(node.disk.exists(anchor_path("data/journal")).value(), !last.empty());
+        CAF_REQUIRE_EQUAL(has_journal_files(node.disk, "data/journal").value(), last.empty());
+      }
+}
+
+CAF_TEST(a move to a volume without room fails and loses nothing) {
+  volume_node node;
+  CAF_REQUIRE_EQUAL(node.open(""), "");
+  node.write(20);
+  node.disk.fail_always("write", "/wal/", errc::no_space);
+  CAF_CHECK(node.open("/wal").find("cannot move the journal from data/journal to /wal/") != std::string::npos);
+  CAF_REQUIRE_EQUAL(node.open(""), "");
+  CAF_CHECK(node.is_whole());
+  CAF_CHECK(node.names_in("/wal").empty());
+}
+
+CAF_TEST(a directory whose own journal is gone is damaged) {
+  volume_node node;
+  CAF_REQUIRE_EQUAL(node.open(""), "");
+  node.write(1);
+  node.close();
+  CAF_REQUIRE(node.disk.remove_all("data/journal"));
+  CAF_REQUIRE_EQUAL(node.open(""), "");
+  CAF_CHECK_EQUAL(node.directory->report.damage.size(), 1u);
+  CAF_REQUIRE_EQUAL(node.open(""), "");
+  CAF_CHECK(node.directory->report.damage_untold);
+}
+
+CAF_TEST_FIXTURE_SCOPE(bad_volumes, node_on_volume)
+
+CAF_TEST(a missing or empty or foreign volume is named and the right one still opens) {
+  close();
+  auto saved = save(place);
+  put(place, {});
+  CAF_CHECK(refuses("empty"));
+  CAF_REQUIRE(disk.remove_all("/wal"));
+  CAF_CHECK(refuses("missing"));
+  CAF_REQUIRE(disk.make_directories("/wal") && disk.make_directory(std::string{"/wal"} + "/lost+found"));
+  CAF_CHECK(refuses("empty"));
+  CAF_REQUIRE_EQUAL(open("/wal", "another"), "");
+  auto foreign = save(folder());
+  CAF_CHECK(refuses("foreign"));
+  put(place, foreign);
+  CAF_CHECK(open("/wal").find("belongs to another data directory") != std::string::npos);
+  put(place, saved);
+  CAF_REQUIRE_EQUAL(open("/wal"), "");
+  CAF_CHECK(is_whole());
+}
+
+CAF_TEST(a volume that lacks one group is stale) {
+  for (int round = 0; round < 3; ++round) { // each slot of the anchor, and a restart between
+    auto older = save(place);
+    write(1);
+    close();
+    auto current = save(place);
+    put(place, older);
+    CAF_CHECK(refuses("stale"));
+    CAF_CHECK_EQUAL(verify_directory(disk, "data", [](const finding&) {}).value().findings, 1u);
+    put(place, current);
+    CAF_REQUIRE_EQUAL(open("/wal"), "");
+    CAF_CHECK(is_whole());
+  }
+}
+
+CAF_TEST(a backup of the data directory alone does not pass with the later journal) {
+  close();
+  auto backup = save("data/journal");
+  CAF_REQUIRE_EQUAL(open("/wal"), "");
+  close();
+  put("data/journal", backup);
+  CAF_CHECK(refuses("newer"));
+}
+
+CAF_TEST(a journal that was given up is kept and never passes for the next one) {
+  close();
+  auto saved = save(place);
+  CAF_REQUIRE(disk.remove(anchor_path("data/journal")));
+  CAF_REQUIRE_EQUAL(open("/wal"), "");
+  CAF_CHECK_EQUAL(directory->report.damage.size(), 1u);
+  CAF_CHECK(directory->partitions.empty());
+  CAF_CHECK(save(place) == saved);
+  auto next = folder();
+  close();
+  CAF_REQUIRE(disk.remove_all(next));
+  CAF_CHECK(refuses("stale"));
+}
+
+CAF_TEST(a volume may be mounted at another path) {
+  close();
+  CAF_REQUIRE(disk.rename("/wal", "/moved"));
+  CAF_REQUIRE_EQUAL(open("/moved/"), "");
+  CAF_CHECK(is_whole());
+  CAF_CHECK_EQUAL(folder(), "/moved" + place.substr(4));
+}
+
+CAF_TEST(one corrupt block of the anchor loses nothing) {
+  auto path = anchor_path("data/journal");
+  for (std::uint64_t block = 0; block < 3; ++block) {
+    close();
+    disk.flip_bit(path, block * block_size_bytes + 20, 1);
+    CAF_REQUIRE_EQUAL(open("/wal"), "");
+    CAF_CHECK(is_whole());
+  }
+  close();
+  disk.plant_file(path, std::string(3 * block_size_bytes, 'x'));
+  CAF_CHECK(open("/wal").find("should say where the journal is") != std::string::npos);
+}
+
+CAF_TEST(nothing is acknowledged once the volume has vanished) {
+  CAF_REQUIRE(disk.rename("/wal", "/unmounted"));
+  directory->journal->options().anchor->tend();
+  auto done = try_write();
+  CAF_CHECK(!done && done.error() == errc::io_error);
+}
+
+CAF_TEST(the offline tools read the journal on its volume) {
+  close();
+  auto totals = verify_directory(disk, "data", [](const finding& one) { CAF_FAIL(one.sentence); });
+  CAF_CHECK_EQUAL(totals.value().journal_entries, 20u);
+  CAF_REQUIRE(disk.remove_all("/wal"));
+  CAF_CHECK(!verify_directory(disk, "data", [](const finding&) {}));
+}
+
+CAF_TEST(older releases take the anchor for a journal file of another format) {
+  auto header = decode_journal_file_header(disk.content(anchor_path("data/journal")).value());
+  CAF_CHECK(header && header->version != journal_format_version);
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
