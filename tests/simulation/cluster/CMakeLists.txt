@@ -1,7 +1,7 @@
 find_package(CLI11 REQUIRED)
 add_executable(simulation-cluster
-  abandoned_changes.cpp admin.cpp auditor.cpp blocking_jobs.cpp client.cpp consumer.cpp driver.cpp faults.cpp features.cpp janitor.cpp main.cpp member.cpp
-  observer.cpp operator_steps.cpp peer_words.cpp plan.cpp producer.cpp run_plan.cpp site.cpp stage.cpp stored.cpp synced_logs.cpp
+  abandoned_changes.cpp admin.cpp auditor.cpp blocking_jobs.cpp client.cpp consumer.cpp driver.cpp faults.cpp features.cpp janitor.cpp
+  journal_volumes.cpp main.cpp member.cpp observer.cpp operator_steps.cpp peer_words.cpp plan.cpp producer.cpp run_plan.cpp site.cpp stage.cpp stored.cpp synced_logs.cpp
   tail_reader.cpp workloads.cpp world.cpp)
 add_library(simulation-workloads OBJECT
   ../applications/applications.cpp ../queues/queue_clients.cpp ../queues/queue_workload.cpp ../tiering/store_outages.cpp

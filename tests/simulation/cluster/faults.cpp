@@ -291,7 +291,7 @@ void faults::rot(int node) {
 // Damage in the last group of all passes for a write that was cut short.
 std::string faults::corrupt_journal(ledger& known) {
   crash(0, random_.one_in(2), 1);
-  auto groups = groups_in_journal(at(0).disk(), at(0).options().data_directory + "/journal");
+  auto groups = groups_in_journal(at(0).disk(), journal_folder(at(0).disk(), at(0).options().data_directory));
   if (!groups.empty())
     groups.pop_back();
   std::erase_if(groups, [&](const journal_group& group) {
@@ -309,7 +309,7 @@ std::string faults::corrupt_journal(ledger& known) {
   for (auto entry = chosen.entries.rbegin(); entry != chosen.entries.rend(); ++entry)
     known.may_lack(entry->partition, entry->base_offset.value(), entry->next_offset.value());
   start(0);
-  return chosen.file;
+  return plan_.moves_journals ? chosen.file.substr(chosen.file.rfind('/')) : chosen.file; // the start may move it
 }
 
 // --- full and failing disks ---

@@ -3,6 +3,7 @@
 #include "actors/kafka/server/session.hpp"
 #include "actors/node/node_memory.hpp"
 #include "runtime/memory/producer_pool.hpp"
+#include "runtime/storage/journal/journal_format.hpp"
 #include "runtime/worker/state/simulated_backends.hpp"
 
 #include <algorithm>
@@ -31,6 +32,7 @@ member::member(const member_parts& parts, int number, observations watched)
     : parts_(parts), number_(number), watched_(std::move(watched)),
       random_(parts.drawn.seed * seeds_per_run + static_cast<std::uint64_t>(number) * seeds_per_node),
       clock_(parts.clock, up_for_ms(random_), draw_drift_ppm(parts.drawn, random_)),
+      journal_volumes_(parts.drawn.seed * seeds_per_node + static_cast<std::uint64_t>(number)),
       process_(parts.jobs, process_number_, parts.drawn.standalone ? nullptr : &parts.network) {
   wipe();
 }
@@ -42,6 +44,7 @@ void member::wipe(std::unique_ptr<test::simulated_file_system> copy) {
     note(copy ? "gets a copy of a disk" : "gets an empty disk");
     watched_.wiped(copy == nullptr);
   }
+  journal_volumes_.forget_snapshot();
   disk_ = copy ? std::move(copy) : std::make_unique<test::simulated_file_system>(random_.next());
   disk_->set_direct(parts_.drawn.direct_disk);
   disk_->on_operation = [this](std::string_view kind, const std::string& path) {
@@ -49,12 +52,29 @@ void member::wipe(std::unique_ptr<test::simulated_file_system> copy) {
   };
   disk_->on_failed_write = [this](const std::string& path, std::string_view data) {
     if (path.find("/journal/") != std::string::npos)
-      watched_.journal_write_failed(path, data);
+      watched_.journal_write_failed(journal_volumes::path_at_home(*disk_, options(), path), data);
   };
   disk_->on_durable_write = [this](const std::string& path, std::string_view data) {
-    if (path.find("/journal/") != std::string::npos)
-      watched_.journal_written(path, data);
+    if (path.find("/journal/") == std::string::npos)
+      return;
+    auto at_home = journal_volumes::path_at_home(*disk_, options(), path);
+    if (auto header = storage::decode_journal_group_header(data);
+        header && header->entry_count > 0 && at_home.starts_with(options().data_directory + '/'))
+      journal_volumes_.written();
+    watched_.journal_written(at_home, data);
   };
+}
+
+config::node_options member::options_for_start() {
+  auto wanted = options();
+  if (!parts_.drawn.moves_journals)
+    return wanted;
+  if (auto problem = journal_volumes_.try_bad_volume(*disk_, wanted); !problem.empty())
+    parts_.report.fail(outcome::correctness, "node " + std::to_string(id().value()) + ": " + problem);
+  journal_volumes_.forget_snapshot();
+  wanted.journal_directory = journal_volumes_.draw(*disk_);
+  note(wanted.journal_directory.empty() ? "has its journal in the data directory" : "has a journal volume");
+  return wanted;
 }
 
 bool member::start() {
@@ -63,7 +83,7 @@ bool member::start() {
   if (pools)
     pools->clients->producers = std::make_shared<memory::producer_pool>(parts_.drawn.producer_pool_bytes);
   pools_ = pools;
-  auto opened = process_.start(options(), *disk_,
+  auto opened = process_.start(options_for_start(), *disk_,
                                {.clock = &clock_,
                                 .seed = random_.next(),
                                 .sizes = parts_.drawn.sizes,
@@ -78,6 +98,8 @@ bool member::start() {
     return false;
   }
   note("life " + std::to_string(lives_) + " begins");
+  if (parts_.drawn.moves_journals && !parts_.drawn.failing_disks)
+    journal_volumes_.started(*disk_);
   if (const auto& caching = parts_.drawn.caching; caching && caching->disk_ms > 0 && !is_disk_healed_)
     parts_.blocking.slow_down(process_number_, [takes_ms = caching->disk_ms](std::string_view kind,
                                                                              const std::string& path) {
@@ -173,6 +195,8 @@ void member::with_child(const std::string& name, const std::function<void(const 
 void member::crash(bool power_cut) {
   note(power_cut ? "power cut" : "crash");
   auto has_failed = !has_ended() || !process_.end_reason()->empty();
+  if (has_failed)
+    journal_volumes_.forget_snapshot();
   end_front();
   caf::anon_send_exit(std::exchange(observer_, nullptr), caf::exit_reason::user_shutdown);
   was_ready_ = false;

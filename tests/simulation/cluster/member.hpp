@@ -5,6 +5,7 @@
 #include "actors/testing/simulated_process.hpp"
 #include "actors/testing/virtual_store.hpp"
 #include "tests/simulation/cluster/blocking_jobs.hpp"
+#include "tests/simulation/cluster/journal_volumes.hpp"
 #include "tests/simulation/cluster/node_clock.hpp"
 #include "tests/simulation/cluster/observer.hpp"
 #include "tests/simulation/cluster/plan.hpp"
@@ -86,6 +87,7 @@ public:
 private:
   void with_child(const std::string& name, const std::function<void(const caf::actor&)>& use);
   bool has_lost_writes();
+  config::node_options options_for_start();
   void note(const std::string& line);
   void end_front();
   void observe();
@@ -96,6 +98,7 @@ private:
   observations watched_;
   random_source random_;
   node_clock clock_;
+  journal_volumes journal_volumes_;
   std::unique_ptr<test::simulated_file_system> disk_;
   std::shared_ptr<objects::simulated_object_store> store_ = parts_.store.open();
   testing::simulated_process process_;

@@ -15,6 +15,8 @@ constexpr std::uint16_t kafka_port = 9'000;
 constexpr std::uint16_t peer_port = 7'000;
 constexpr int controllers_from = 100; ///< ids of nodes that are only controllers
 
+bool moves_journals(std::uint64_t seed) { return seed % 4 == 3; }
+
 void draw_sizes(plan& drawn, config::node_options& node, random_source& random) {
   auto& sizes = drawn.sizes;
   auto group_blocks = between(random, 2, 8);
@@ -246,6 +248,7 @@ plan draw_standalone_plan(std::uint64_t seed, std::int64_t fault_time_ms) {
   plan drawn;
   drawn.seed = seed;
   drawn.standalone = true;
+  drawn.moves_journals = moves_journals(seed);
   drawn.fault_time_ms = fault_time_ms / 2 + between(random, 0, fault_time_ms);
   drawn.nodes = {draw_standalone_node(drawn, random)};
   draw_topics(drawn, random);
@@ -275,6 +278,7 @@ plan draw_plan(std::uint64_t seed, std::int64_t fault_time_ms, const cluster_sha
   plan drawn;
   drawn.seed = seed;
   drawn.features = features;
+  drawn.moves_journals = moves_journals(seed);
   drawn.fault_time_ms = fault_time_ms / 2 + between(random, 0, fault_time_ms);
   draw_nodes(drawn, random, shape);
   (shape.is_redundant ? draw_redundant_topics : draw_topics)(drawn, random);

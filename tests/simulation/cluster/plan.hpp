@@ -115,8 +115,9 @@ struct plan {
   /// One node without peers. It has no stale leaders or replicas, so every response must reflect all earlier ones.
   bool standalone = false;
   bool direct_disk = true;
-  bool topic_changes = false; ///< standalone only: topics are created and deleted throughout the run
-  bool journal_rot = false;   ///< standalone only: at the end, the journal is corrupted while the node is down
+  bool moves_journals = false; ///< a start may put the journals on a volume of their own, or take them back
+  bool topic_changes = false;  ///< standalone only: topics are created and deleted throughout the run
+  bool journal_rot = false;    ///< standalone only: at the end, the journal is corrupted while the node is down
 
   bool removes_markers = false;           ///< compaction does so within the run
   std::int64_t marker_retention_ms = 500; ///< if it does

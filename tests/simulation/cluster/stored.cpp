@@ -43,7 +43,7 @@ durable_logs(test::simulated_file_system& disk, const std::string& directory,
     replayed(entry.partition, entry.batch.view());
   };
   storage::journal_options options;
-  options.directory = directory + "/journal";
+  options.directory = journal_folder(disk, directory);
   static_cast<void>(storage::journal::inspect(disk, options, replay));
   // As a node does when it starts: what is in segments comes first.
   for (auto& [name, all] : in_journal) {
