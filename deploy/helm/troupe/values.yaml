@@ -15,6 +15,10 @@ storage: # of each broker; fixed at installation
   size: 20Gi
   className: ""
 
+journal: # a second volume for each broker's journal; fixed at installation
+  size: "" # such as 4Gi; empty keeps the journal on the first volume
+  className: ""
+
 resources: # the memory limit sets a node's memory budget
   requests: {cpu: 500m, memory: 2Gi}
   limits: {memory: 2Gi}

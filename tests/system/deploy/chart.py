@@ -15,6 +15,7 @@ CLOUD = {
     **helm.SECURE,
     "imagePullSecrets": ["registry"],
     "storage": {"size": "1Ti", "className": "fast"},
+    "journal": {"size": "4Gi", "className": "quick"},
     "resources": {"limits": {"cpu": 4, "memory": "8Gi"}},
     "nodeSelector": {"disk": "nvme"},
     "tolerations": [{"key": "kafka", "operator": "Exists"}],
@@ -53,6 +54,9 @@ def all_values_give_valid_objects():
     check_contains(
         str(objects["StatefulSet/events"]), "nodeAff", "podAntiAff", "mesh", "proxy", "sources", "/etc/links"
     )
+    check_contains(str(objects["StatefulSet/events"]), "4Gi", "quick", "/var/lib/troupe-journal")
+    check_contains(objects["ConfigMap/events"]["data"]["troupe.toml"], 'journal_directory = "/var/lib/troupe-journal"')
+    check_equal(str(objects["StatefulSet/events-worker"]).count("journal"), 0, "a worker's journal volumes")
     check_contains(str(objects["Service/events"]), "shop", "PreferDualStack")
     check_contains(str(objects["StatefulSet/events-worker"]), "localhost/shop:1", "5Gi", "events-certificates")
     file = pathlib.Path(process.workdir("chart")) / "objects.yaml"
@@ -95,6 +99,7 @@ def mistakes_are_named():
         ({"replica": 5}, "'replica'"),
         ({"tls": {"secretname": "server"}}, "'secretname'"),
         ({"storage": {"size": "20GB"}}, "storage/size"),
+        ({"journal": {"className": "quick"}}, "needs journal.size"),
         ({"replicas": 2}, "controllers is 3"),
         ({"external": {"host": "{name}.test"}}, "external access needs tls.secretName"),
         ({"external": {"host": "kafka.test", "insecure": True}}, "must contain {name}"),

@@ -7,6 +7,11 @@
 {{- if and .Values.tls.secretName (or .Values.sasl.secretName .Values.tls.requireClientCertificate) }}true{{ end }}
 {{- end }}
 
+{{/* Not empty if the brokers have one. An upgrade with --reuse-values may lack the whole value. */}}
+{{- define "troupe.hasJournalVolume" -}}
+{{- if (.Values.journal | default dict).size }}true{{ end }}
+{{- end }}
+
 {{/* The top of troupe.toml. */}}
 {{- define "troupe.options" -}}
 {{- $v := .Values }}
@@ -62,6 +67,9 @@ count = {{ .count }}
 roles = "{{ .roles }}"
 host = "{name}"
 {{- if ne .roles "worker" }}
+{{- if include "troupe.hasJournalVolume" .root }}
+journal_directory = "/var/lib/troupe-journal"
+{{- end }}
 {{- if $v.external.host }}
 {{- $pod := print .set "-" .id }}
 {{- $port := eq $v.external.type "NodePort" | ternary (add $v.external.firstNodePort .id) 9094 }}

@@ -6,6 +6,13 @@
 {{- if lt (int $v.replicas) (int $v.controllers) }}
   {{- fail (printf "replicas is %v, but controllers is %v: each controller is one of the replicas" $v.replicas $v.controllers) }}
 {{- end }}
+{{- if include "troupe.hasJournalVolume" . }}
+  {{- if hasKey ($v.options | default dict) "journal_directory" }}
+    {{- fail "options.journal_directory cannot be set beside journal.size" }}
+  {{- end }}
+{{- else if ($v.journal | default dict).className }}
+  {{- fail "journal.className needs journal.size" }}
+{{- end }}
 {{- if and $v.tls.requireClientCertificate (not $v.tls.secretName) }}
   {{- fail "tls.requireClientCertificate needs tls.secretName" }}
 {{- end }}

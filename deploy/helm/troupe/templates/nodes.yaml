@@ -7,6 +7,9 @@
 {{- with $v.sasl.secretName }}{{ $_ := set $secrets "sasl" . }}{{ end }}
 {{- range $name, $pool := $pools }}
 {{- $isBroker := eq $name (include "troupe.name" $) }}
+{{- $claims := dict "data" $pool.storage }}
+{{- $journal := and $isBroker (include "troupe.hasJournalVolume" $) }}
+{{- if $journal }}{{ $_ := set $claims "journal" $v.journal }}{{ end }}
 ---
 apiVersion: v1
 kind: Service
@@ -164,6 +167,9 @@ spec:
               drop: [ALL]
           volumeMounts:
             - {name: data, mountPath: /var/lib/troupe}
+            {{- if $journal }}
+            - {name: journal, mountPath: /var/lib/troupe-journal}
+            {{- end }}
             - {name: config, mountPath: /etc/troupe/config, readOnly: true}
             {{- range $volume, $_ := $secrets }}
             - {name: {{ $volume }}, mountPath: /etc/troupe/{{ replace "certificates" "certs" $volume }}, readOnly: true}
@@ -182,15 +188,17 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
   volumeClaimTemplates:
+    {{- range $volume, $claim := $claims }}
     - metadata:
-        name: data
+        name: {{ $volume }}
       spec:
         accessModes: [ReadWriteOnce]
-        {{- with $pool.storage.className }}
+        {{- with $claim.className }}
         storageClassName: {{ quote . }}
         {{- end }}
         resources:
-          requests: {storage: {{ $pool.storage.size }}}
+          requests: {storage: {{ $claim.size }}}
+    {{- end }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
