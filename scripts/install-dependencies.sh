@@ -45,7 +45,7 @@ packages_of() {
     fuzz) echo "${tests[@]}" clang-19 libclang-rt-19-dev ;;
     sanitize) echo "$(packages_of test) $(packages_of fuzz)" llvm-19 python3-venv ;;
     compat) echo "${tests[@]}" dpkg-dev rapidjson-dev npm default-jdk-headless maven openssl ;;
-    compare) echo "${tests[@]}" default-jdk-headless maven gnuplot-nox kcat wrk ;;
+    compare) echo "${tests[@]}" default-jdk-headless maven gnuplot-nox kcat wrk openssl xfsprogs ;;
     profile) echo "${tests[@]}" linux-perf ;;
     format) echo clang-format ;;
     *) echo "unknown job: $1 (see the head of $0)" >&2; return 2 ;;

@@ -23,3 +23,5 @@ target_link_libraries(compare-lean-load
   PRIVATE troupe_flags troupe_runtime_net troupe_runtime_record troupe_runtime_wire PkgConfig::RDKAFKA)
 add_executable(compare-delay delay.cpp)
 target_link_libraries(compare-delay PRIVATE troupe_flags Threads::Threads)
+add_executable(compare-volume volume.cpp)
+target_link_libraries(compare-volume PRIVATE troupe_flags PkgConfig::RDKAFKA)

@@ -5,6 +5,7 @@ import cluster
 import loads
 import node
 import process
+import tls_files
 
 NODES = 3
 BASELINE = os.environ.get("BASELINE")  # Another build of Troupe to compare with.
@@ -110,6 +111,36 @@ def delay_replication(several, round_trip_ms, cap_mb_s=0):
             member.cluster.write()
         routes.append(f"{delayed}:{member.peer_port}")
     return process.launch([loads.PROGRAMS / "compare-delay", round_trip_ms // 2, cap_mb_s, *routes], several.folder / "delay.log")
+
+
+def add_kafka_listener(kafka, protocol, port, certificate):
+    plain, listener = kafka.properties(), f",{protocol}://127.0.0.1:{port}"
+    kafka.settings = kafka.settings | {
+        "listeners": plain["listeners"] + listener, "advertised.listeners": plain["advertised.listeners"] + listener,
+        "listener.security.protocol.map": f"{plain['listener.security.protocol.map']},{protocol}:{protocol}",
+        "ssl.keystore.type": "PEM", "ssl.keystore.location": certificate}
+
+
+def add_tls(broker):
+    """Before the start of a single node."""
+    authority = tls_files.Authority()
+    broker.tls_port, broker.ca_file, certificate = process.free_port(), authority.file, authority.issue("server")
+    if isinstance(broker, node.Kafka):
+        add_kafka_listener(broker, "SSL", broker.tls_port, certificate)
+    else:
+        broker.settings["ssl_certificate_file"] = certificate
+        argv = broker.argv
+        broker.argv = lambda: [*argv(), f"--listen=SSL://127.0.0.1:{broker.tls_port}"]
+
+
+def place_on(broker, volumes):
+    """Before the start of a single node. Kafka spreads its partitions over two volumes, and Troupe moves its journal."""
+    first, *others = (volume / broker.folder.name for volume in volumes)
+    broker.data = first
+    if others and isinstance(broker, node.Kafka):
+        broker.settings["log.dirs"] = f"{first},{others[0]}"
+    elif others and broker.binary != BASELINE:
+        broker.settings["journal_directory"] = others[0]
 
 
 def make(system, folder, nodes=NODES):

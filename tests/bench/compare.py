@@ -1,6 +1,6 @@
 """Troupe beside Apache Kafka and a broker that keeps nothing, under the same loads on the same machine.
 
-The systems take turns run by run, after a warm-up. Results go to build/compare/results.json. A complete run also
+The systems take turns after a warm-up. Results go to build/compare/results.json. A complete run also
 replaces the tables and the chart in the manual; a run of selected rows or systems only prints its table.
 BASELINE=PROGRAM adds another build of Troupe, whose figures are only printed.
 """
@@ -29,6 +29,7 @@ import table  # noqa: E402
 from variants import VARIANTS, Configured  # noqa: E402
 
 RESULTS = node.ROOT / "build/compare/results.json"
+LEAD_IN_MAX_S = 120
 
 
 class NullBroker(node.Broker):
@@ -47,23 +48,18 @@ class NullBroker(node.Broker):
 
 
 @contextlib.contextmanager
-def running(system, row, options):
+def running(system, row, options, volumes):
     folder = pathlib.Path(process.workdir(f"compare-{system}"))
     broker = NullBroker(folder) if system == "null" else clusters.make(system, folder, row.nodes)
     relay = clusters.delay_replication(broker, row.round_trip_ms) if row.round_trip_ms is not None else None
     try:
-        if row.cloud:
-            broker.env |= cloud_volume.environment()
+        if volumes:
+            clusters.place_on(broker, volumes)
+        elif system != "null" and row.nodes == 1 and not row.cold:
+            clusters.add_tls(broker)
         broker.start()
         if system != "null" and not row.cold:
-            loads.past_producers(broker)
-        warm_at = time.monotonic() + options.warm_up * row.nodes
-        warm_up_loads = itertools.cycle([rows.SHORT_QUEUE, rows.LEAN.once])
-        while system == "kafka" and not row.cold and time.monotonic() < warm_at:
-            run_once(Configured(broker, VARIANTS[system]), next(warm_up_loads), options)
-        # Kafka answers one request of a connection in each round trip, so it would take minutes for each period.
-        if system == "kafka" and not row.cold and not row.round_trip_ms:
-            steady_loads.warm_up(broker)
+            warm_up(Configured(broker, VARIANTS[system]), row, options)
         yield broker
     finally:
         if relay:
@@ -72,34 +68,73 @@ def running(system, row, options):
         shutil.rmtree(folder, ignore_errors=True)
 
 
-def run_once(broker, load, options):
-    """Deletes the run's topic afterwards, which returns its disk space and page cache."""
+def warm_up(broker, row, options):
+    loads.past_producers(broker)
+    warm_at = time.monotonic() + options.warm_up * row.nodes
+    warm_up_loads = itertools.cycle([rows.SHORT_QUEUE, rows.LEAN.once])
+    while time.monotonic() < warm_at:
+        with new_topic(broker) as topic:
+            next(warm_up_loads)(broker, topic, options)
+    # Kafka answers one request of a connection in each round trip, so it would take minutes for each period.
+    if not row.round_trip_ms:
+        steady_loads.warm_up(broker)
+
+
+@contextlib.contextmanager
+def new_topic(broker):
+    """A name for a load's topic. Deletes the topic afterwards, which returns its disk space and page cache."""
     topic = f"load-{time.monotonic_ns()}"
     disk.wait_until_quiet(broker.folder, quiet_s=0.2)
-    figures = load(broker, topic, options)
+    yield topic
     if broker.alive() and broker.variant.system != "null":
         with broker.connect(120) as connection:
             connection.delete_topic(topic)
-        process.wait_until(lambda: not any(name.startswith(topic) for _, names, _ in os.walk(broker.folder) for name in names),
+        places = [broker.folder, *str(getattr(broker, "settings", {}).get("log.dirs", getattr(broker, "data", ""))).split(",")]
+        process.wait_until(lambda: not any(name.startswith(topic) for place in places for _, names, _ in os.walk(place) for name in names),
                            120, "the topic's files to be deleted", 0.1)
-    return figures
+
+
+def lead_in(row, broker, topic, options):
+    """Runs the load until its rate has stopped rising, and the disk gets as much as the broker does."""
+    period, best_mb_s, began = argparse.Namespace(**vars(options) | {"seconds": 2}), 0, time.monotonic()
+    while time.monotonic() < began + LEAD_IN_MAX_S:
+        before_mb = disk.unwritten_mb()
+        figures = row.once(broker, topic, period)
+        reaches_disk = disk.unwritten_mb() - before_mb < figures["mb_s"] * figures["seconds"] * row.nodes / 10
+        if reaches_disk and figures["mb_s"] < 1.1 * best_mb_s:
+            print(f"  {broker.variant.title}: steady after {time.monotonic() - began:.0f} s", flush=True)
+            return
+        best_mb_s = max(best_mb_s, figures["mb_s"])
+    raise AssertionError(f"{broker.variant.title} is not steady after {LEAD_IN_MAX_S} s")
+
+
+def runs_of(row, brokers, options):
+    """Yields the variant and the figures of each counted run."""
+    runs = range(row.runs or options.runs)
+    if row.sustained:
+        for name, broker in brokers.items():
+            with new_topic(broker) as topic:
+                lead_in(row, broker, topic, options)
+                yield from ((name, row.once(broker, topic, options)) for _ in runs)
+        return
+    if row.warm_up and not row.cold:
+        for broker in {broker.variant.system: broker for name, broker in brokers.items() if name != "null"}.values():
+            with new_topic(broker) as topic:
+                row.once(broker, topic, argparse.Namespace(**vars(options) | {"seconds": 1}))
+    for _, (name, broker) in itertools.product(runs, brokers.items()):
+        with new_topic(broker) as topic:
+            yield name, row.once(broker, topic, options)
 
 
 def measure(row, brokers, options):
-    """The values of each shown figure and of those that reveal a limit in the client, by variant. Run 0 is the warm-up."""
+    """The values of each shown figure and of those that reveal a limit in the client, by variant."""
     values = {name: {} for name in brokers if row.runs_on(name)}
-    warm_up_options = argparse.Namespace(**vars(options) | {"seconds": 1})
-    warmed = {VARIANTS[name].system: name for name in values if name != "null"}.values()
-    runs = row.runs or options.runs
-    for run, name in itertools.product(range(int(row.cold or not row.warm_up), runs + 1), values):
-        if run == 0 and name not in warmed:
-            continue
-        figures = run_once(brokers[name], row.once, options if run else warm_up_options)
+    for name, figures in runs_of(row, {name: brokers[name] for name in values}, options):
         kept = {key: figures[key] for key in row.shown}
         if "mb_s" in kept:
             kept |= {key: figures[key] for key in ("client_cores", "lean_mb_s") if key in figures}
-        print(f"  {name:13} {row.name} run {run}/{runs}: " + ", ".join(f"{k} {v:.4g}" for k, v in kept.items()), flush=True)
-        for key, value in kept.items() if run else ():
+        print(f"  {name:13} {row.name}: " + ", ".join(f"{k} {v:.4g}" for k, v in kept.items()), flush=True)
+        for key, value in kept.items():
             values[name].setdefault(key, []).append(value)
     return values
 
@@ -108,11 +143,12 @@ def start_variants(sharing: list[rows.Row], options: argparse.Namespace, stack: 
     """The variants of one system share its processes."""
     wanted = {name: variant for name, variant in VARIANTS.items()
               if name in options.variants and variant.system in options.systems and any(row.runs_on(name) for row in sharing)}
-    systems = {system: stack.enter_context(running(system, sharing[0], options))
+    volumes = [stack.enter_context(cloud_volume.mounted()) for _ in range(sharing[0].volumes)]
+    systems = {system: stack.enter_context(running(system, sharing[0], options, volumes))
                for system in dict.fromkeys(variant.system for variant in wanted.values())}
     brokers = {name: Configured(systems[variant.system], variant) for name, variant in wanted.items()}
     for broker in brokers.values():
-        if sharing[0].cloud and broker.variant.syncs:
+        if volumes and broker.variant.syncs:
             cloud_volume.check_delay(broker)
     return brokers
 
@@ -121,7 +157,7 @@ def measure_all(selected, options):
     folder = pathlib.Path(process.workdir("compare-disk"))
     results = {"machine": table.machine(), "runs": options.runs, "seconds": options.seconds, "steady_seconds": options.steady_seconds,
                "disk": [], "rows": {}}
-    for _, group in itertools.groupby(selected, lambda row: row.name if row.cold else (row.nodes, row.cloud, row.round_trip_ms)):
+    for _, group in itertools.groupby(selected, lambda row: row.name if row.cold else (row.nodes, row.volumes, row.round_trip_ms)):
         sharing = list(group)
         disk.wait_until_quiet(folder)
         results["disk"].append(disk.limits(folder))
@@ -147,7 +183,7 @@ def arguments():
     parser.add_argument("--runs", type=int, default=int(os.environ.get("RUNS") or 3))
     parser.add_argument("--seconds", type=int, default=int(os.environ.get("RUN_SECONDS") or 3), help="of load in each run")
     parser.add_argument("--steady-seconds", type=int, default=10, help="of each run at a fixed rate with a consumer group")
-    parser.add_argument("--warm-up", type=int, default=15, help="seconds of load per Kafka node before the first row")
+    parser.add_argument("--warm-up", type=int, default=8, help="seconds of load per node before the first row")
     parser.add_argument("--fetch-mb", type=int, default=1200)
     parser.add_argument("--table-only", action="store_true", help="only write the table again")
     options = parser.parse_args()

@@ -24,6 +24,12 @@ def wait_until_quiet(folder, quiet_s=0.5, within_s=60):
         print(f"  the disk is still busy after {within_s} s, which may affect the next run", flush=True)
 
 
+def unwritten_mb():
+    """What the page cache holds that no disk has yet."""
+    with open("/proc/meminfo") as info:
+        return sum(int(line.split()[1]) for line in info if line.startswith(("Dirty:", "Writeback:"))) * 1024 / 1e6
+
+
 def timed(call, *args):
     began = time.monotonic()
     call(*args)

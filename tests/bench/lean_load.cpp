@@ -3,7 +3,7 @@
 //
 //   compare-lean-load produce --broker HOST:PORT[,...] --topic T [--connections 16] [--in-flight 5] [--batches 1]
 //                             [--records 16] [--size 1024] [--seconds 10 | --messages N] [--pid BROKER[,...]]
-//                             [--schema-id N]
+//                             [--schema-id N] [--rate REQUESTS_PER_S]
 //   compare-lean-load consume --broker HOST:PORT[,...] --topic T [--readers 1] [--fetch-bytes 1048576]
 //                             [--pid BROKER[,...]]
 //
@@ -14,8 +14,8 @@
 // consume: reads every partition from offset 0 to its end --readers times at once, each time on its own connection.
 //   The rate includes the framing of the records.
 //
-// Latency is per request and closed-loop. --pid adds the CPU time of those processes. Nothing is retried: an error code
-// ends the run with status 1, any other failure with 2.
+// Latency is per request. It is closed-loop, or with --rate counts from when the request was due. --pid adds the CPU
+// time of those processes. Nothing is retried: an error code ends the run with status 1, any other failure with 2.
 
 #include "runtime/base/clock.hpp"
 #include "runtime/record/batch_view.hpp"
@@ -110,10 +110,11 @@ public:
     for (auto& one : sessions_)
       send(one);
     std::vector<epoll_event> events(sessions_.size());
-    while (unanswered_ > 0 && errors_.empty()) {
-      const auto count =
-          ::epoll_wait(poller.get(), events.data(), static_cast<int>(events.size()), response_timeout_ms);
-      if (count == 0)
+    for (auto pause_us = send_due(); (unanswered_ > 0 || pause_us) && errors_.empty(); pause_us = send_due()) {
+      const auto wait_us = pause_us.value_or(response_timeout_ms * 1000);
+      const timespec wait{wait_us / 1'000'000, wait_us % 1'000'000 * 1000};
+      const auto count = ::epoll_pwait2(poller.get(), events.data(), static_cast<int>(events.size()), &wait, nullptr);
+      if (count == 0 && !pause_us)
         give_up(std::to_string(unanswered_) + " requests got no response in time");
       for (int i = 0; i < count; ++i)
         serve(*static_cast<session*>(events[i].data.ptr));
@@ -128,7 +129,8 @@ public:
 protected:
   load(const char* mode, const options& given, size_t in_flight)
       : topic_(given.text("topic", "load")), leaders_(find_leaders(given, topic_)), result_{mode},
-        pids_(given.text("pid", "")), in_flight_(in_flight) {}
+        pids_(given.text("pid", "")), in_flight_(in_flight), rate_(given.has("rate") ? positive(given, "rate", 0) : 0) {
+  }
 
   /// Null if this connection has sent its last request.
   virtual const std::vector<char>* next_request(session& from) = 0;
@@ -166,13 +168,36 @@ private:
     send(one);
   }
 
+  bool has_room(const session& one) const { return one.sent_at_us.size() < in_flight_; }
+
+  bool enqueue(session& one, int64_t at_us) {
+    const auto* frame = next_request(one);
+    if (!frame)
+      return false;
+    one.connection.enqueue(*frame);
+    one.sent_at_us.push_back(at_us);
+    ++unanswered_;
+    return true;
+  }
+
   void send(session& one) {
-    while (const auto* frame = one.sent_at_us.size() < in_flight_ ? next_request(one) : nullptr) {
-      one.connection.enqueue(*frame);
-      one.sent_at_us.push_back(now_us());
-      ++unanswered_;
+    while (rate_ == 0 && has_room(one) && enqueue(one, now_us())) {
     }
     one.connection.flush();
+  }
+
+  /// The connections take turns. Returns the time until the next request, unless only a response can be next.
+  std::optional<int64_t> send_due() {
+    for (; rate_ > 0; ++paced_) {
+      auto& one = sessions_[static_cast<size_t>(paced_) % sessions_.size()];
+      const auto due_us = start_us_ + paced_ * 1'000'000 / rate_;
+      if (const auto pause_us = due_us - now_us(); pause_us > 0)
+        return pause_us;
+      if (!has_room(one) || !enqueue(one, due_us))
+        break;
+      one.connection.flush();
+    }
+    return std::nullopt;
   }
 
   double broker_cpu_seconds() const {
@@ -185,6 +210,8 @@ private:
 
   const std::string pids_;
   const size_t in_flight_;
+  const int64_t rate_; ///< 0: as fast as the responses arrive
+  int64_t paced_ = 0;
   size_t unanswered_ = 0;
   std::vector<uint32_t> latency_us_;
   std::map<std::string, uint64_t> errors_;

@@ -35,13 +35,15 @@ def slow_disk_environment(model: str) -> dict[str, str]:
     return {"LD_PRELOAD": str((PROGRAMS / "compare-slow-disk.so").resolve(strict=True)), "SLOW_DISK": model}
 
 
-def load(broker, mode, topic, partitions, deadline_s=180, program="compare-load", properties=None, **given):
+def load(broker, mode, topic, partitions, deadline_s=180, program="compare-load", properties=None, tls=False, **given):
     """One run of the load program; its figures. The broker must live on."""
+    if tls:
+        properties = (properties or {}) | {"security.protocol": "SSL", "ssl.ca.location": broker.ca_file}
     args = [
         str(PROGRAMS / program),
         mode,
         "--broker",
-        broker.address,
+        f"127.0.0.1:{broker.tls_port}" if tls else broker.address,
         "--topic",
         topic,
         "--partitions",
@@ -103,7 +105,8 @@ def flood(partitions, **given):
 
 
 def paced(rate, partitions=1, **given):
-    return flood(partitions, rate=rate, linger_ms=0, **given)
+    """With unlimited requests in flight, a broker that falls behind would get one for each record, and never catch up."""
+    return flood(partitions, rate=rate, linger_ms=0, properties={"max.in.flight": 5}, **given)
 
 
 def lean(partitions: int, **given: int) -> Load:
@@ -193,20 +196,29 @@ def fetch_cached(broker, topic, options):
     ) | lean_ceiling(broker, topic, 1)
 
 
-def fan_out(broker, topic, options):
-    found = load(
-        broker,
-        "fan-out",
-        topic,
-        12,
-        program="compare-group-load",
-        messages=fill(broker, topic, 12, options.fetch_mb // 2),
-    )
-    return found | lean_ceiling(broker, topic, 12, readers=5)
+def warm_read(broker: node.Broker, mode: str, topic: str, **given: object) -> Figures:
+    """Reads 12 partitions, and fails if more than a hundredth of the data came from the disk."""
+    before = disk_mb(broker, "read_bytes")
+    found = load(broker, mode, topic, 12, **given)
+    from_disk = disk_mb(broker, "read_bytes") - before
+    check(from_disk <= found["mb_s"] * found["seconds"] / 100, f"a warm read took {from_disk:.0f} MB from the disk")
+    return found
 
 
-def replay(broker, topic, options):
-    return load(broker, "consume", topic, 12, messages=lean_fill(broker, topic, options.fetch_mb))
+def fan_out(groups: int) -> Load:
+    def once(broker: node.Broker, topic: str, options: argparse.Namespace) -> Figures:
+        records = int(lean_fill(broker, topic, options.fetch_mb // 3))
+        found = warm_read(broker, "fan-out", topic, program="compare-group-load", messages=records, groups=groups)
+        return found | lean_ceiling(broker, topic, 12, readers=groups)
+
+    return once
+
+
+def replay(tls: bool = False) -> Load:
+    def once(broker: node.Broker, topic: str, options: argparse.Namespace) -> Figures:
+        return warm_read(broker, "consume", topic, messages=lean_fill(broker, topic, options.fetch_mb), tls=tls)
+
+    return once
 
 
 def lean_fill(broker: node.Broker, topic: str, megabytes: int) -> float:
@@ -230,7 +242,9 @@ def lean_fetch(readers: int = 1, cold: bool = False) -> Load:
         written = lean_fill(broker, topic, options.fetch_mb)
         if cold:
             evict_segments(broker)
-        found = load(broker, "consume", topic, 12, program=LEAN, readers=readers)
+            found = load(broker, "consume", topic, 12, program=LEAN, readers=readers)
+        else:
+            found = warm_read(broker, "consume", topic, program=LEAN, readers=readers)
         check(found["messages"] == readers * written, f"{readers} readers got {found['messages']} of {written} records")
         return found
 
@@ -241,8 +255,12 @@ def peak_memory(broker, topic, options):
     return {"rss_mb": process.rss_bytes(broker.pid, "VmHWM") / 1e6}
 
 
+def disk_mb(broker: node.Broker, counter: str) -> float:
+    return int(re.search(rf"^{counter}: (\d+)", pathlib.Path(f"/proc/{broker.pid}/io").read_text(), re.M)[1]) / 1e6
+
+
 def written_mb(broker: node.Broker) -> float:
-    return int(re.search(r"^write_bytes: (\d+)", pathlib.Path(f"/proc/{broker.pid}/io").read_text(), re.M)[1]) / 1e6
+    return disk_mb(broker, "write_bytes")
 
 
 def settled_written_mb(broker: node.Broker) -> float:

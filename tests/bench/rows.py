@@ -22,7 +22,8 @@ class Row:
     variants: tuple[str, ...] = PAIRS
     nodes: int = 1
     cold: bool = False  # Gets new brokers and no warm-up. The other rows share theirs.
-    cloud: bool = False  # Runs on the simulated cloud volume.
+    volumes: int = 0  # Runs on so many simulated cloud volumes.
+    sustained: bool = False  # A variant's runs follow each other on one topic, once its writes reach the disk.
     warm_up: bool = True  # Starts with an uncounted run on each system.
     runs: int | None = None  # Replaces --runs, for a figure that hardly varies.
     round_trip_ms: int | None = None  # The brokers reach each other through a relay that adds this.
@@ -31,24 +32,28 @@ class Row:
         return ("troupe" if variant == "baseline" else variant) in self.variants
 
 
-LEAN = Row("lean", "Lean client, 16 KB batches, 16 connections", RATE, lean(12))
+LEAN = Row("lean", "Lean client, 16 KB batches, 16 connections", RATE, lean(12), sustained=True)
 SHORT_QUEUE = flood(12, properties=SMALL_BATCHES_SHORT_QUEUE)
-SMALL = Row("small-batches", "One idempotent producer, 16 KB batches", RATE, SHORT_QUEUE)
+SMALL = Row("small-batches", "One idempotent producer, 16 KB batches", RATE, SHORT_QUEUE, sustained=True)
 JAVA = Row("java-defaults", "Java producer with all defaults", RATE, loads.java_defaults, warm_up=False)
 LATENCY = Row("latency-1k", "1,000 records/s, 1 partition", DELAY, paced(1000, settle_ms=500))
 
 
 def on_cloud_volume(row: Row, **changes: object) -> Row:
-    row = dataclasses.replace(row, name=f"cloud-{row.name}", variants=PAIRS, cloud=True, **changes)
+    row = dataclasses.replace(row, name=f"cloud-{row.name}", volumes=1, **changes)
     return dataclasses.replace(row, title=f"{row.title}, cloud volume")
+
+
+def produce(name: str, title: str, once: loads.Load, **more: int) -> Row:
+    return Row(name, title, RATE, once, DEFAULTS, sustained=True, **more)
 
 
 def steady(name: str, title: str, once: loads.Load, shown: tuple[str, ...] = END_TO_END, **more: int) -> Row:
     return Row(name, title, shown, once, DEFAULTS, warm_up=False, **more)
 
 
-def replay(name: str, title: str, once: loads.Load) -> Row:
-    return Row(name, title, RATE, once, DEFAULTS, warm_up=False)
+def replay(name: str, title: str, once: loads.Load, warm_up: bool = True) -> Row:
+    return Row(name, title, RATE, once, DEFAULTS, warm_up=warm_up)
 
 
 def across_zones(round_trip_ms: int) -> list[Row]:
@@ -56,7 +61,7 @@ def across_zones(round_trip_ms: int) -> list[Row]:
     where = {"nodes": 3, "round_trip_ms": round_trip_ms}
     return [
         Row(f"{name}-latency", f"{title}: 200 records/s", DELAY, paced(200, 3), DEFAULTS, warm_up=False, **where),
-        Row(f"{name}-produce", f"{title}: produce", RATE, lean(12, records=1000), DEFAULTS, **where),
+        produce(f"{name}-produce", f"{title}: produce", lean(12, records=1000), **where),
     ]
 
 
@@ -67,14 +72,21 @@ ROWS = [
     steady("steady-100", "5,000 records/s to a Java group, 100 partitions", steady_loads.java(5000, 100)),
     LEAN,
     SMALL,
-    Row("produce-1k", "Produce, 1 partition", RATE, flood(1), DEFAULTS),
+    produce("produce-1k", "Produce, 1 partition", flood(1)),
+    produce("produce-100b", "Produce 100 B records, 1 partition", flood(1, size=100)),
+    produce("produce-1000-partitions", "Produce, 1,000 partitions", flood(1000)),
     replay("replay", "Lean client, warm replay", loads.lean_fetch()),
-    replay("cold-replay", "Lean client, cold replay", loads.lean_fetch(cold=True)),
-    replay("librdkafka-replay", "Warm replay", loads.replay),
-    Row("produce-1000-partitions", "Produce, 1,000 partitions", RATE, flood(1000), DEFAULTS, warm_up=False),
+    replay("cold-replay", "Lean client, cold replay", loads.lean_fetch(cold=True), warm_up=False),
+    replay("librdkafka-replay", "Warm replay", loads.replay(), warm_up=False),
+    replay("fan-out", "Warm replay by three groups, in total", loads.fan_out(3)),
+    produce("tls-produce", "Produce with TLS", flood(12, tls=True)),
+    replay("tls-replay", "Warm replay with TLS", loads.replay(tls=True)),
     Row("memory", "Peak memory after these loads", ("rss_mb",), loads.peak_memory, DEFAULTS, warm_up=False),
     on_cloud_volume(LATENCY, once=paced(200, settle_ms=500), title="200 records/s, 1 partition"),
     on_cloud_volume(SMALL),
+    on_cloud_volume(Row("paced", "40 MB/s on 100 partitions", DELAY, lean(100, rate=2441), DEFAULTS, sustained=True)),
+    on_cloud_volume(produce("wide", "Lean client, 100 partitions", lean(100))),
+    produce("two-volumes", "Lean client, 100 partitions, two cloud volumes", lean(100), volumes=2),
     *across_zones(0),
     across_zones(30)[1],
     Row("start", "Startup, empty", ("start_ms", "rss_mb"), loads.start_empty, DEFAULTS, cold=True),
@@ -127,8 +139,6 @@ MORE_ROWS = [
         warm_up=False,
     ),
     Row("produce-1k-8", "Produce, 8 partitions, 2 producers", RATE, flood(8, producers=2), PAIRS_AND_NULL),
-    Row("produce-100b", "Produce 100 B records, 1 partition", RATE, flood(1, size=100), PAIRS_AND_NULL),
-    Row("fan-out", "Fetch by five groups, in total", RATE, loads.fan_out, DEFAULTS),
     Row("latency-100k", "100,000 records/s", DELAY, paced(100000), PAIRS_AND_NULL),
     Row("after-burst", "1,000 records/s right after a burst", DELAY, loads.after_burst),
     Row("produce-9000-partitions", "Produce, 9,000 partitions", RATE, flood(9000), DEFAULTS_AND_NULL),

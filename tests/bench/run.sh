@@ -10,4 +10,6 @@ for program in java mvn; do
 done
 [ -x "$build/tests/bench/compare-load" ] || { echo "compare: $build is not built: run make build" >&2; exit 2; }
 export TROUPE_COMPARE_PROGRAMS="$build/tests/bench" TROUPE_BIN="${TROUPE_BIN:-$build/troupe}"
+# The cloud volume's mounts then end with the run.
+((EUID != 0)) || exec unshare --mount python3 tests/bench/compare.py "$@"
 exec python3 tests/bench/compare.py "$@"

@@ -16,6 +16,7 @@ import time
 import types
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import clusters
 import loads
 import node
 import process
@@ -28,15 +29,8 @@ QUOTA_BYTES = 2_000_000
 def kafka_like(troupe):
     """With Troupe's certificate, user and SASL_SSL port."""
     kafka = node.Kafka(process.workdir("kafka"))
-    plain, listener = kafka.properties(), f",SASL_SSL://127.0.0.1:{troupe.ports['SASL_SSL']}"
-    kafka.settings = {
-        "listeners": plain["listeners"] + listener,
-        "advertised.listeners": plain["advertised.listeners"] + listener,
-        "listener.security.protocol.map": plain["listener.security.protocol.map"] + ",SASL_SSL:SASL_SSL",
-        "ssl.keystore.type": "PEM",
-        "ssl.keystore.location": troupe.certificate,
-        "sasl.enabled.mechanisms": "PLAIN",
-    }
+    clusters.add_kafka_listener(kafka, "SASL_SSL", troupe.ports["SASL_SSL"], troupe.certificate)
+    kafka.settings["sasl.enabled.mechanisms"] = "PLAIN"
     login = f'org.apache.kafka.common.security.plain.PlainLoginModule required user_{secure_node.USER}="{secure_node.PASSWORD}";'
     kafka.properties = {**kafka.properties(), "listener.name.sasl_ssl.plain.sasl.jaas.config": login}.copy
     return kafka

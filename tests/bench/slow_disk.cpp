@@ -15,6 +15,7 @@
 #include <fcntl.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 namespace {
@@ -63,6 +64,8 @@ long delayed(long size_bytes, int round_trips, long call, Arguments... arguments
 
 int delayed_sync(long call, int fd) { return static_cast<int>(delayed(4096, modelled.latencies_per_sync(), call, fd)); }
 
+int round_trips_of_write(int fd) { return (::fcntl(fd, F_GETFL) & (O_DIRECT | O_DSYNC)) != 0 ? 1 : 0; }
+
 long bytes_read_from_disk() {
   rusage usage{};
   ::getrusage(RUSAGE_THREAD, &usage);
@@ -72,8 +75,14 @@ long bytes_read_from_disk() {
 } // namespace
 
 extern "C" ssize_t pwrite(int fd, const void* data, size_t size, off_t at) {
-  auto waits = (::fcntl(fd, F_GETFL) & (O_DIRECT | O_DSYNC)) != 0;
-  return delayed(static_cast<long>(size), waits ? 1 : 0, SYS_pwrite64, fd, data, size, at);
+  return delayed(static_cast<long>(size), round_trips_of_write(fd), SYS_pwrite64, fd, data, size, at);
+}
+
+extern "C" ssize_t pwritev(int fd, const iovec* parts, int count, off_t at) {
+  long size = 0;
+  for (int i = 0; i < count; ++i)
+    size += static_cast<long>(parts[i].iov_len);
+  return delayed(size, round_trips_of_write(fd), SYS_pwritev, fd, parts, count, at, 0);
 }
 
 /// Also pays for what the thread has prefetched, since a prefetch ends with a read.

@@ -19,10 +19,8 @@ UNITS = {"mb_s": "MB/s", "broker_cpu_s_per_gb": "CPU s/GB", "p50_ms": "p50 ms", 
          "drain_s": "s to drain", "ack_p99_ms": "producer, p99 ms",
          "start_ms": "ms", "restart_ms": "ms", "rss_mb": "MB", "cpu_percent": "% CPU"}
 GLANCE_BEGIN, GLANCE_END = "<!-- at a glance: written by `make compare` -->", "<!-- end of at a glance -->"
-# The README shows these figures, and those of the rows where Troupe's default loses most.
-HEADLINES = {("lean", "mb_s"), ("produce-1k", "mb_s"), ("produce-1000-partitions", "mb_s"), ("replay", "mb_s"),
-             ("steady-100", "p99_ms"), ("zones-30-produce", "mb_s"), ("cloud-small-batches", "mb_s"), ("start", "start_ms")}
-WORST_ROWS = 3
+# Of each section, the README shows so many rows where Troupe's default does best, and as many where it does worst.
+EXTREME_ROWS = 2
 # A column is a variant, or the ratio of two.
 COLUMNS = [("kafka",), ("troupe",), ("troupe", "kafka"), ("troupe-cached",), ("kafka-synced",), ("null",)]
 BASELINE_COLUMNS = [("baseline",), ("troupe", "baseline")]
@@ -83,16 +81,21 @@ def markdown(lines: list[tuple[Row, str]], columns: list[tuple[str, ...]], measu
 def sections(rows: list[Row]) -> dict[str, list[Row]]:
     found: dict[str, list[Row]] = {}
     for row in rows:
-        found.setdefault("Three nodes" if row.nodes > 1 else "A simulated cloud volume" if row.cloud else "One node", []).append(row)
+        found.setdefault("Three nodes" if row.nodes > 1 else "A simulated cloud volume" if row.volumes else "One node", []).append(row)
     return found
 
 
 def headlines(rows: list[Row], measured: dict[str, Entries]) -> list[tuple[Row, str]]:
-    def loss(line: tuple[str, str]) -> float:
-        return ratio(measured[line[0]], line[1]) ** (-1 if line[1] == "mb_s" else 1)
+    """A row counts with its rate or its p99."""
+    def loss(line: tuple[Row, str]) -> float:
+        return ratio(measured[line[0].name], line[1]) ** (-1 if line[1] == "mb_s" else 1)
 
-    worst = sorted((max(((row.name, key) for key in row.shown), key=loss) for row in rows), key=loss)[-WORST_ROWS:]
-    return [(row, key) for row in rows for key in row.shown if (row.name, key) in HEADLINES.union(worst)]
+    shown = []
+    for members in sections(rows).values():
+        lines = [(row, key) for row in members for key in row.shown if key in ("mb_s", "p99_ms")]
+        middle = sorted(lines, key=loss)[EXTREME_ROWS:-EXTREME_ROWS]
+        shown += [line for line in lines if line not in middle]
+    return shown
 
 
 def said_by(*command):

@@ -29,9 +29,13 @@ class Configured:
 
     def __init__(self, broker: Any, variant: Variant) -> None:
         self.broker, self.variant = broker, variant
+        self.topics: set[str] = set()
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self.broker, name)
 
     def create_topic(self, name: str, partitions: int = 1, configs: dict[str, str] | None = None) -> str:
-        return self.broker.create_topic(name, partitions, self.variant.topic_configs | (configs or {}))
+        """Successive runs may share a topic."""
+        if name not in self.topics:
+            self.topics.add(self.broker.create_topic(name, partitions, self.variant.topic_configs | (configs or {})))
+        return name
