@@ -433,11 +433,13 @@ def a_lost_object_is_named_and_skipped():
         troupe("tier", "verify", "--from", brokers.url, "--full")
 
 
+def verify_exit_code(brokers):
+    return troupe("tier", "verify", "--from", brokers.url, "--full", code=None).returncode
+
+
 def repair_and_verify(brokers, *flags):
-    verify = ("tier", "verify", "--from", brokers.url, "--full")
-    troupe(*verify, code=1)
     check_contains(upkeep(brokers, "repair", "--yes", *flags), "No record is lost")
-    process.wait_until(lambda: troupe(*verify, code=None).returncode == 0, 30, "a whole store", step_s=0.2)
+    process.wait_until(lambda: verify_exit_code(brokers) == 0, 30, "a whole store", step_s=0.2)
     await_status(brokers, 0, "ok", "tier", "status")
     brokers.await_backup("events", "prices")
 
@@ -451,17 +453,22 @@ def repair_covers_what_verify_reports():
         for pattern, position, flags in (("*.data", DATA_BYTE, ["--full"]), ("*.list", -1, []), ("*/*.head", -1, [])):
             for folder in folders:
                 flip_byte(max(folder.glob(pattern)), position)
+            check_equal(verify_exit_code(brokers), 1, f"verify after a flipped byte in {pattern}")
             repair_and_verify(brokers, *flags)
         own = brokers.store / brokers.cluster_id()
         own.rename(brokers.store.with_name("expired"))
 
         def lacks_claim():
-            shutil.rmtree(own, ignore_errors=True)  # the next claim or snapshot may have been in flight
+            shutil.rmtree(own / "claims", ignore_errors=True)  # the next claim may have been in flight
             return "claim is missing" in brokers.run("status", "--admin", "none", code=None).text
+
+        def lacks_snapshot():
+            shutil.rmtree(own / "cluster", ignore_errors=True)  # the lost claim may still allow one more snapshot
+            return verify_exit_code(brokers) == 1
 
         process.wait_until(lacks_claim, 60, "the missing claim", step_s=0.2)
         await_status(brokers, 1, "claim is missing")
-        shutil.rmtree(own, ignore_errors=True)  # the brokers write no more snapshots from here on
+        process.wait_until(lacks_snapshot, 30, "a failure of verify", step_s=0.2)
         repair_and_verify(brokers)
     with StoreCluster(brokers.store) as restored:
         restored.restore()
