@@ -216,6 +216,7 @@ void start_health_checks(caf::actor_system& system, supervision::supervisor& roo
   settings.directories = parts.directories;
   settings.check_producers = producer_check(parts, shared);
   settings.check_options = option_check_of(parts);
+  settings.check_options(*metadata::metadata_image::empty()); // what the options alone show is said before "ready"
   settings.check_certificates = certificate_check(parts, shared);
   if (cluster.gate) {
     settings.check_listeners = listener_check(parts);

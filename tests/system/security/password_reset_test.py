@@ -72,6 +72,12 @@ def a_request_ends_with_its_command():
 
 
 @cases.case
+def a_node_with_logins_warns_of_an_anonymous_super_user_before_it_is_ready():
+    with SecureNode(authorizer_enable="true", super_users="User:ANONYMOUS") as broker:
+        check_contains(broker.log_text().split("node: ready")[0], WARNING)
+
+
+@cases.case
 def a_controller_resets_too_and_status_warns_once_there_are_logins():
     settings = {"authorizer_enable": "true", "super_users": '"User:ANONYMOUS"', "journal_file_bytes": '"8MiB"'}
     with cluster.Cluster(process.workdir("open"), 1, settings, controllers=1, admin=True) as nodes:
