@@ -196,6 +196,12 @@ void topic_purge::read_users(const job_ptr& work) {
       self_contained_.insert(folder);
       return next({});
     }
+    // Otherwise its pages do not matter, and one that its original has removed must not hold up this purge.
+    auto may_be_purged = [&](const std::string& key) {
+      return key.starts_with(work->folder) || !key.starts_with(cluster_folder(image_->cluster_id()));
+    };
+    if (!may_be_purged(user.manifest) && std::ranges::none_of(loaded->folders, may_be_purged))
+      return next({});
     auto listed = std::make_shared<const manifest>(std::move(*loaded));
     load_all_parts(ports_.store, listed, [=](const result<part_list>& parts) {
       if (!parts)

@@ -190,6 +190,24 @@ CAF_TEST(a copy that owns its source removes nothing of a live topic) {
   CAF_CHECK(keys({}, source) == source_keys);
 }
 
+CAF_TEST(a page that a copy has lost does not hold up the purge of another topic) {
+  write(1'200);
+  pass(20'000);
+  const auto page = *keys(".page").begin();
+  const auto head = state();
+  for (const auto* topic : {"copy", "other"}) {
+    leaders.clear();
+    restore_as(topic, head);
+    pass(20'000);
+  }
+  leaders.clear();
+  bucket.drop(page); // as the original's retention does
+  CAF_REQUIRE(!keys().empty());
+  delete_topic("other");
+  settle();
+  CAF_CHECK(keys().empty());
+}
+
 CAF_TEST(the last snapshot of a topic that the metadata have lost is kept) {
   write(10);
   pass(20'000);
