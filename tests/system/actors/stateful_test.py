@@ -152,8 +152,10 @@ def fill_state_disk(member):
 def instances_leave_a_node_without_room_for_their_state():
     with Application(process.workdir("leaving"), PROGRAM) as app:
         give_small_state_disk(app.members[0])
-        fill_state_disk(app.members[0])
         app.apply(TOPICS.replace('"in"', '"in"\npartitions = 3') + ACTOR)
+        app.await_spread("a")  # no instance moves to a node whose disk is full already
+        fill_state_disk(app.members[0])
+        app.produce("in", [(f"k{i}", f"add{i:0>1000}") for i in range(50)])
         process.wait_until(lambda: "moving the instances" in app.members[0].log_text(), 60, "the warning", 0.2)
         check_equal({app.ask_actor("a", str(key), "add1") for key in range(9)}, {"1"}, "the replies")
 

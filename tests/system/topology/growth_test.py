@@ -29,6 +29,8 @@ def load(made):
 
     threading.Thread(target=write, daemon=True).start()
     try:
+        # The command gives up if its first connection fails, so no node may restart before that.
+        process.wait_until(lambda: made.consume("orders").out, 60, "the first record", 0.1)
         yield
     finally:
         is_over.set()
