@@ -13,6 +13,8 @@ namespace troupe {
 
 namespace {
 
+constinit thread_local const caf::resumable* job_of_thread = nullptr;
+
 class stop_worker_job final : public caf::resumable {
 public:
   resume_result resume(caf::execution_unit*, std::size_t) override { return shutdown_execution_unit; }
@@ -91,9 +93,12 @@ void standby_sharing::coordinator_data::sleep(worker_data& worker) {
 }
 
 caf::resumable* standby_sharing::coordinator_data::dequeue(worker_data& worker) {
+  job_of_thread = nullptr;
   for (;; sleep(worker))
-    if (auto* job = worker.works && working_ <= working_max_ ? try_take(worker) : nullptr)
+    if (auto* job = worker.works && working_ <= working_max_ ? try_take(worker) : nullptr) {
+      job_of_thread = job;
       return job;
+    }
 }
 
 void standby_sharing::coordinator_data::rest() {
@@ -146,5 +151,12 @@ bool set_worker_count(caf::actor_system& system, std::size_t workers) {
   auto* scheduler = dynamic_cast<standby_coordinator*>(&system.scheduler());
   return scheduler && scheduler->data().resize(workers);
 }
+
+void replace_stuck_worker(caf::actor_system& system) {
+  if (auto* scheduler = dynamic_cast<standby_coordinator*>(&system.scheduler()))
+    scheduler->data().rest();
+}
+
+const caf::resumable* running_job() noexcept { return job_of_thread; }
 
 } // namespace troupe

@@ -1,4 +1,4 @@
-// Changes the number of the scheduler's workers at run time.
+// Changes the number of the scheduler's workers at run time, and tells what a worker runs.
 #pragma once
 
 #include <cstddef>
@@ -10,5 +10,11 @@ namespace troupe {
 /// Lets that many workers run at a time; 0 restores the initial number. Surplus threads sleep. Thread-safe.
 /// False if `system` has another scheduler than standby_sharing, or if a thread cannot start.
 bool set_worker_count(caf::actor_system& system, std::size_t workers);
+
+/// Lets a standby thread work instead of a worker that will never finish its job. Thread-safe.
+void replace_stuck_worker(caf::actor_system& system);
+
+/// The job of the calling thread, or null if that is not a worker of standby_sharing. Async-signal-safe.
+const caf::resumable* running_job() noexcept;
 
 } // namespace troupe

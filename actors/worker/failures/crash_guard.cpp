@@ -1,13 +1,18 @@
 #include "actors/worker/failures/crash_guard.hpp"
 
+#include "actors/scheduler/worker_count.hpp"
 #include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
 
 #include <atomic>
 #include <csignal>
 #include <mutex>
+#include <set>
 #include <thread>
 
+#include <caf/actor.hpp>
+#include <caf/actor_cast.hpp>
+#include <caf/resumable.hpp>
 #include <poll.h>
 #include <semaphore.h>
 #include <sys/prctl.h>
@@ -17,8 +22,27 @@ namespace troupe::worker {
 
 struct crash_guard::thread_state {
   std::function<void(const crash_report&)> on_crash;
+  const caf::resumable* job = nullptr; ///< of a scheduler's worker, which has no guard of its own
   fatal_signal caught{};
   thread_state* next_crashed = nullptr;
+};
+
+struct guarded_actors {
+  std::mutex lock;
+  std::set<const actor_crash_guard*> guards;
+
+  /// Never destroyed, because actors may outlive main().
+  static guarded_actors& all() {
+    static auto* const one = new guarded_actors;
+    return *one;
+  }
+
+  void notify(const caf::resumable* job, const crash_report& report) {
+    const std::lock_guard held{lock};
+    for (const auto* guard : guards)
+      if (guard->job_ == job)
+        guard->on_crash_(report);
+  }
 };
 
 namespace {
@@ -29,12 +53,17 @@ constexpr int crash_poll_ms = 10;
 thread_local crash_guard::thread_state* guarded_thread = nullptr;
 std::atomic<crash_guard::thread_state*> crashed_threads{nullptr};
 std::atomic<int> unrecorded_crashes{0};
+std::atomic<int> actor_guards{0};
 sem_t crash_posted;
 
 /// Async-signal-safe.
 void on_fatal_signal(int signal, siginfo_t* info, void*) {
   auto is_own = info->si_code > 0 || info->si_pid == ::getpid(); // not sent by another process
-  if (auto* thread = guarded_thread; thread && is_own) {
+  crash_guard::thread_state worker{.on_crash = {}, .job = actor_guards > 0 ? running_job() : nullptr};
+  auto* thread = guarded_thread;
+  if (thread == nullptr && worker.job != nullptr)
+    thread = &worker;
+  if (thread != nullptr && is_own) {
     thread->caught.signal = signal;
     ++unrecorded_crashes;
     thread->next_crashed = crashed_threads.load();
@@ -52,8 +81,14 @@ void on_fatal_signal(int signal, siginfo_t* info, void*) {
   ::prctl(PR_SET_NAME, "crash_guard");
   for (;;) {
     ::sem_wait(&crash_posted);
-    for (auto* thread = crashed_threads.exchange(nullptr); thread; thread = thread->next_crashed)
-      thread->on_crash({&thread->caught, [](const fatal_signal*) { --unrecorded_crashes; }});
+    for (auto* next = crashed_threads.exchange(nullptr); next != nullptr;) {
+      auto& thread = *std::exchange(next, next->next_crashed);
+      const crash_report report{&thread.caught, [](const fatal_signal*) { --unrecorded_crashes; }};
+      if (thread.job != nullptr)
+        guarded_actors::all().notify(thread.job, report);
+      else
+        thread.on_crash(report);
+    }
   }
 }
 
@@ -68,6 +103,11 @@ void catch_fatal_signals() {
     action.sa_flags = SA_SIGINFO | SA_ONSTACK;
     ::sigaction(signal, &action, nullptr);
   }
+}
+
+void catch_fatal_signals_once() {
+  static std::once_flag once;
+  std::call_once(once, catch_fatal_signals);
 }
 
 /// Lets a thread handle the signal of a stack overflow.
@@ -96,12 +136,26 @@ private:
 
 crash_guard::crash_guard(std::function<void(const crash_report&)> on_crash)
     : state_(std::make_unique<thread_state>(thread_state{std::move(on_crash)})) {
-  static std::once_flag once;
-  std::call_once(once, catch_fatal_signals);
+  catch_fatal_signals_once();
   thread_local const signal_stack stack;
   guarded_thread = state_.get();
 }
 
 crash_guard::~crash_guard() { guarded_thread = nullptr; }
+
+actor_crash_guard::actor_crash_guard(const caf::actor& actor, std::function<void(const crash_report&)> on_crash)
+    : job_(dynamic_cast<const caf::resumable*>(caf::actor_cast<caf::abstract_actor*>(actor))),
+      on_crash_(std::move(on_crash)) {
+  catch_fatal_signals_once();
+  const std::lock_guard held{guarded_actors::all().lock};
+  guarded_actors::all().guards.insert(this);
+  ++actor_guards;
+}
+
+actor_crash_guard::~actor_crash_guard() {
+  const std::lock_guard held{guarded_actors::all().lock};
+  guarded_actors::all().guards.erase(this);
+  --actor_guards;
+}
 
 } // namespace troupe::worker

@@ -7,6 +7,8 @@
 #include <functional>
 #include <memory>
 
+#include <caf/fwd.hpp>
+
 namespace troupe::worker {
 
 /// The longest that a crashed process lives on, to commit and for other crashed nodes to restart. Its memory may be
@@ -32,6 +34,22 @@ public:
 
 private:
   std::unique_ptr<thread_state> state_;
+};
+
+/// Guards whichever worker of a node's scheduler runs `actor`.
+class actor_crash_guard {
+public:
+  /// `on_crash` is called on another thread, which the destructor waits for.
+  actor_crash_guard(const caf::actor& actor, std::function<void(const crash_report&)> on_crash);
+  ~actor_crash_guard();
+  actor_crash_guard(const actor_crash_guard&) = delete;
+  actor_crash_guard& operator=(const actor_crash_guard&) = delete;
+
+private:
+  friend struct guarded_actors;
+
+  const caf::resumable* job_;
+  std::function<void(const crash_report&)> on_crash_;
 };
 
 } // namespace troupe::worker

@@ -3,6 +3,7 @@
 #include "actors/scheduler/actor_callback.hpp"
 #include "actors/scheduler/direct_request.hpp"
 #include "actors/scheduler/shared_element.hpp"
+#include "actors/scheduler/worker_count.hpp"
 #include "actors/worker/handler/registry_link.hpp"
 
 namespace troupe::worker {
@@ -81,6 +82,13 @@ void caf_handler::spawn() {
     throw std::logic_error{"the handler's factory returned a null actor"};
   host_.self->monitor(actor_);
   actor_->attach_functor([kept = contexts_] {});
+  if (host_.on_crash)
+    guard_.emplace(actor_, [this](const crash_report& report) {
+      if (state_.progress.is_between_turns)
+        return;
+      replace_stuck_worker(host_.self->system());
+      host_.on_crash(report);
+    });
 }
 
 void caf_handler::start(context& in) {

@@ -1,6 +1,7 @@
 // Makes a CAF actor look like any other handler to its host. Each call is a request, and lasts for a caf_turn.
 #pragma once
 
+#include "actors/worker/failures/crash_guard.hpp"
 #include "actors/worker/handler/caf_turn.hpp"
 
 #include <troupe/actor_handler.hpp>
@@ -19,6 +20,8 @@ public:
     caf::actor processor;
     /// The response has arrived. finish_call() must follow.
     std::function<void()> resume;
+    /// The actor has crashed the process during a call. It is called on another thread, and may be empty.
+    std::function<void(const crash_report&)> on_crash;
   };
 
   caf_handler(host owner, call_state& state, std::function<caf::actor(caf::actor_system&)> spawn);
@@ -74,6 +77,7 @@ private:
   std::uint64_t refusals_before_ = 0; ///< schema_refusals() at the start of the call
   bool is_awaited_ = false;
   bool is_starting_ = false;
+  std::optional<actor_crash_guard> guard_;
 };
 
 } // namespace troupe::worker

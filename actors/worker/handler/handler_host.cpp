@@ -189,8 +189,10 @@ private:
   void create_handler() {
     handler_ = settings_.type.create();
     if (const auto* spawning = dynamic_cast<troupe::detail::spawning_handler*>(handler_.get())) {
-      const auto adapter = std::make_shared<caf_handler>(
-          caf_handler::host{self_, settings_.processor, [this] { resume(); }}, state_, spawning->spawn);
+      caf_handler::host host{self_, settings_.processor, [this] { resume(); }, {}};
+      if (settings_.has_own_thread)
+        host.on_crash = [this](const crash_report& report) { on_crash(report); };
+      const auto adapter = std::make_shared<caf_handler>(std::move(host), state_, spawning->spawn);
       actor_ = adapter.get();
       handler_ = adapter;
     }

@@ -3,6 +3,7 @@
 import collections
 import itertools
 import pathlib
+import re
 import resource
 import signal
 import time
@@ -150,6 +151,20 @@ def crashing_records():
         await_crash(app)
         process.wait_until(lambda: ("x", "boom") in app.records("dead"), 60, "the dead letter", 0.5)
         check_equal(len(app.alive()), 3, "the running nodes")
+
+
+@cases.case
+def crashing_caf_actor():
+    with Application(process.workdir("caf"), UNRULY, 1, peers=False) as app:
+        app.apply(TOPOLOGY.replace('"unruly"', '"fragile_actor"') + "max_attempts = 2\n")
+        app.await_actor("counter", "the start")
+        app.produce("in", [("x", value) for value in ("a", "boom", "b")])
+        for _ in range(2):
+            process.wait_until(lambda: not app.alive(), 60, "a crash", 0.1)
+            check(re.search(r"with signal 6 at in-\d offset 1", app.members[0].log_text()), "the record is not logged")
+            app.members[0].start()
+        app.await_actor("counter", "all input")
+        check_equal((app.records("dead"), app.records("out")[-1]), ([("x", "boom")], ("x", "b")), "the results")
 
 
 @cases.case

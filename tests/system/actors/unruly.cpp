@@ -1,4 +1,5 @@
 // An application whose counter misbehaves on request. `unruly job SERVERS` runs it as a client, exactly once.
+#include <troupe/actor_handler.hpp>
 #include <troupe/troupe.hpp>
 
 #include <csignal>
@@ -10,6 +11,20 @@
 void crash_on_request(const troupe::message& input) {
   if (input.value() == "boom")
     std::abort();
+}
+
+/// Crashes in a continuation, on one of the scheduler's threads.
+caf::behavior fragile_actor(caf::event_based_actor* self) {
+  const auto echo = self->spawn<caf::linked>([]() -> caf::behavior { return {[](int number) { return number; }}; });
+  return {[self, echo](const troupe::message& input, troupe::context& context) {
+    auto done = self->make_response_promise();
+    self->request(echo, caf::infinite, 1).then([input, done, &context](int /*number*/) mutable {
+      crash_on_request(input);
+      context.send("out", input.key(), input.value());
+      done.deliver(caf::unit);
+    });
+    return done;
+  }};
 }
 
 struct unruly_counter {
@@ -82,6 +97,7 @@ int main(int argc, char** argv) {
     return troupe::application{}
         .add<unruly_counter>("unruly")
         .add("fragile", crash_on_request)
+        .add("fragile_actor", troupe::actor_handler(fragile_actor))
         .add("caller", call_fragile_task)
         .add_task("fragile", fragile_task)
         .run(argc, argv);
