@@ -25,20 +25,24 @@ bool is_of_letter(const message_header& header) {
 }
 
 /// For each instance, an input that takes its timers and windows. In a compacted one, they would replace a record.
+/// The last instances may have none, and then have an empty name.
 result<std::vector<std::string>> inputs_for_timers(admin_client& admin, const metadata::actor_definition& actor) {
   std::vector<std::string> inputs;
+  std::size_t instances = 0;
   for (const auto& input : actor.inputs) {
     auto topic = admin.describe_topic(input);
     auto configs = topic.and_then([&](const auto&) { return admin.describe_configs({.name = input}); });
     if (!configs)
       return fail(std::move(configs));
+    instances = std::max(instances, topic->partitions.size());
     if (std::ranges::any_of(*configs,
                             [](const auto& one) { return one.name == "cleanup.policy" && one.value == "delete"; }))
       inputs.resize(std::max(inputs.size(), topic->partitions.size()), input);
   }
+  inputs.resize(instances);
   // An earlier release would take the copy of a timer or a window for a record.
   return has_metadata_level(admin, metadata::metadata_level::release_0_6).map([&](bool can) {
-    return can ? inputs : std::vector<std::string>{};
+    return can ? inputs : std::vector<std::string>(instances);
   });
 }
 
@@ -66,12 +70,13 @@ letter_copy copy_for_actor(const replay_target& to, const client::received_recor
       strings::to_number<std::int32_t>(last[topic.empty() ? "troupe.origin.instance" : "troupe.origin.partition"])
           .value_or(-1);
   const auto instance = static_cast<std::size_t>(std::max(partition, 0));
-  if (topic.empty() && instance < to.timer_inputs.size()
-      && (last.contains("troupe.origin.timer") || last.contains("troupe.origin.window")))
+  const auto is_timer =
+      topic.empty() && (last.contains("troupe.origin.timer") || last.contains("troupe.origin.window"));
+  if (is_timer && instance < to.timer_inputs.size())
     topic = to.timer_inputs[instance];
   if (topic == metadata::repartition_topic(author))
     topic = metadata::repartition_topic(actor.name);
-  if (std::ranges::count(actor.inputs, topic) == 0 && topic != metadata::repartition_topic(actor.name))
+  if (!is_timer && std::ranges::count(actor.inputs, topic) == 0 && topic != metadata::repartition_topic(actor.name))
     return {.skipped_as = topic.empty() ? &replay_report::timers : nullptr};
   if (worker::ask_id_of(last[worker::ask_header], author))
     return {.skipped_as = &replay_report::asks};
@@ -86,9 +91,9 @@ letter_copy copy_for_actor(const replay_target& to, const client::received_recor
       headers.push_back({name, value});
   const auto target = worker::replay_header_value(actor.name, topic, to.now_ms);
   headers.push_back({worker::replay_header, target});
-  return {topic, worker::to_record({letter.key, letter.value, headers,
-                                    strings::to_number<std::int64_t>(last["troupe.origin.timestamp"]).value_or(-1),
-                                    partition})};
+  const auto time_ms = strings::to_number<std::int64_t>(last["troupe.origin.timestamp"]).value_or(-1);
+  return {topic, worker::to_record({letter.key, letter.value, headers, time_ms, partition}),
+          topic.empty() ? &replay_report::timers : nullptr, is_timer ? std::optional{instance} : std::nullopt};
 }
 
 result<replay_report> replay_letters(admin_client& admin, const metadata::actor_definition& actor,
@@ -104,7 +109,10 @@ result<replay_report> replay_letters(admin_client& admin, const metadata::actor_
       return tl::unexpected{inputs.error()};
     return made;
   };
-  return send_letters(admin, {actor.dead_letter_topic, actor.name + "-replay", actor.name, copy, records_max}, options);
+  letter_source source{actor.dead_letter_topic, actor.name + "-replay", actor.name, copy, records_max};
+  if (const auto lacking = std::ranges::find(timer_inputs, ""); lacking != timer_inputs.end())
+    source.timer_instances = static_cast<std::size_t>(lacking - timer_inputs.begin());
+  return send_letters(admin, source, options);
 }
 
 struct queue_replay {

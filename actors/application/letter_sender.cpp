@@ -22,18 +22,22 @@ constexpr std::size_t replay_selections_max_bytes = 2'000;
 struct letter_selection {
   std::optional<std::string> key;
   std::vector<schema_client::field_condition> conditions;
+  std::size_t timer_instances = SIZE_MAX;
 
-  bool matches(const client::new_record& record) const {
+  bool matches(const letter_copy& copy) const {
+    const auto& record = copy.record;
     auto view = [](const std::optional<bytes>& data) { return data ? std::optional{data->view()} : std::nullopt; };
-    return (!key || view(record.key) == key)
+    return (!copy.timer_instance || *copy.timer_instance < timer_instances) && (!key || view(record.key) == key)
            && schema_client::meets_all(conditions, view(record.key), view(record.value));
   }
 };
 
-std::string selection_terms(const replay_options& options) {
+std::string selection_terms(const letter_source& source, const replay_options& options) {
   auto terms = options.key ? ",k" + security::to_base64(*options.key) : "";
   for (const auto& condition : options.conditions)
     terms += ",w" + security::to_base64(condition);
+  if (source.timer_instances)
+    terms += ",t" + security::to_base64(std::to_string(*source.timer_instances));
   return terms;
 }
 
@@ -45,6 +49,8 @@ result<letter_selection> selection_of(std::string_view terms) {
     const auto text = security::from_base64(term.substr(1)).value_or("");
     if (term.front() == 'k')
       selection.key = text;
+    else if (term.front() == 't')
+      selection.timer_instances = strings::to_number<std::size_t>(text).value_or(0);
     else if (auto condition = schema_client::field_condition::parse(text))
       selection.conditions.push_back(std::move(*condition));
     else
@@ -58,7 +64,7 @@ struct replay_run {
   admin_client& admin;
   const letter_source& source;
   const replay_options& options;
-  std::string terms = selection_terms(options);
+  std::string terms = selection_terms(source, options);
   replay_report report{};
   std::size_t sent = 0;
 
@@ -78,7 +84,7 @@ public:
         return fail(std::move(selection));
       selections_[terms] = std::move(*selection);
     }
-    if (!run_.terms.empty()
+    if ((run_.options.key || !run_.options.conditions.empty())
         && to_words(worker::replay_progress{progress_.sent, {}}).size() > replay_selections_max_bytes)
       return fail(errc::invalid_argument, "too many different selections are stored for " + letters_.to_string()
                                               + "; first send the older letters back, without --key and --where");
@@ -114,8 +120,9 @@ private:
   }
 
   void consider(offset at, letter_copy copy) {
+    const auto is_never_sent = copy.topic.empty() && !copy.timer_instance;
     auto has_handled = [&](const auto& earlier) {
-      return at.value() < earlier.second && (copy.topic.empty() || selections_.at(earlier.first).matches(copy.record));
+      return at.value() < earlier.second && (is_never_sent || selections_.at(earlier.first).matches(copy));
     };
     if (copy.topic.empty() && !copy.skipped_as)
       return;
@@ -123,8 +130,9 @@ private:
       has_passed_letters_ |= at < first_unsent_;
     } else if (copy.topic.empty()) {
       ++(run_.report.*copy.skipped_as);
-      has_passed_letters_ = true;
-    } else if (selections_.at(run_.terms).matches(copy.record)) {
+      has_passed_letters_ |= is_never_sent;
+      first_unsent_ = is_never_sent ? first_unsent_ : std::min(first_unsent_, at);
+    } else if (selections_.at(run_.terms).matches(copy)) {
       pending_bytes_ += sizeof copy + client::credit_cost_bytes(copy.record);
       pending_.emplace_back(at, std::move(copy));
     } else {

@@ -12,6 +12,7 @@ struct letter_copy {
   std::string topic{}; ///< empty: the letter is not sent back
   client::new_record record{};
   std::size_t replay_report::*skipped_as = nullptr; ///< null for a letter of another actor or group
+  std::optional<std::size_t> timer_instance{};      ///< for a timer or a window, which waits while it has no topic
 };
 
 struct letter_source {
@@ -21,6 +22,8 @@ struct letter_source {
   /// Also gets the mark of the committed position in the letter's partition.
   std::function<result<letter_copy>(const client::received_record&, const worker::crash_mark&)> copy;
   std::int64_t records_max = INT64_MAX; ///< to read in each partition
+  /// Only the instances below this number have an input that takes timers and windows. Nothing: all have one.
+  std::optional<std::size_t> timer_instances{};
 };
 
 result<replay_report> send_letters(admin_client& admin, const letter_source& source, const replay_options& options);

@@ -2,7 +2,7 @@
 // the selections of earlier replays, so its size does not depend on how many letters they matched. Pure.
 //
 //     metadata = *(' sent=' offset *(',' term) | ' refused=' offset)
-//     term     = ('k' | 'w') base64          a key or a condition
+//     term     = ('k' | 'w' | 't') base64    a key, a condition, or the number of instances whose timers were sent
 //
 // Other words are those of crash_mark.hpp.
 #pragma once

@@ -52,6 +52,25 @@ CAF_TEST(every kind of letter is replayed once across renames) {
   }
 }
 
+CAF_TEST(letters of timers wait for an input that can take them) {
+  metering cluster;
+  make_letters(cluster, "throws");
+  cluster.set_trouble("none");
+  auto replay_with = [&](const std::string& policy) {
+    CAF_REQUIRE(cluster.admin.alter_configs({.name = "in"}, {{"cleanup.policy", policy}}));
+    auto report = command::replay_dead_letters(cluster.admin, "a").value();
+    cluster.advance(15s);
+    return std::vector{report.records["in"], report.timers};
+  };
+  using counts = std::vector<std::size_t>;
+  CAF_CHECK_EQUAL(replay_with("compact"), (counts{2, 3}));
+  CAF_CHECK_EQUAL(replay_with("compact"), (counts{0, 3}));
+  CAF_CHECK_EQUAL(command::count_waiting_letters(cluster.admin, cluster.actor).value(), 3U);
+  CAF_CHECK_EQUAL(replay_with("delete"), (counts{3, 0}));
+  CAF_CHECK_EQUAL(replay_with("delete"), (counts{0, 0}));
+  CAF_CHECK_EQUAL(cluster.deliveries("bad"), 5);
+}
+
 CAF_TEST(nothing revives a deleted entity) {
   metering cluster;
   make_letters(cluster, "throws");
