@@ -1,5 +1,6 @@
 #include "cli/link/link_export.hpp"
 
+#include "actors/operations/link/cut_transactions.hpp"
 #include "cli/consume/record_format.hpp"
 #include "cli/consume/record_reader.hpp"
 
@@ -16,6 +17,32 @@ namespace {
 
 using export_stream = std::unique_ptr<std::FILE, int (*)(std::FILE*)>;
 
+constexpr std::int32_t export_fetch_bytes = 1 << 20;
+
+/// It may begin before the loss, and there has only the records of the transactions that the loss cuts.
+struct exported_range : links::loss {
+  offset cut{0};
+  std::vector<transactional_batch> before_cut{};
+
+  bool includes(offset at) const {
+    const auto batch = std::ranges::upper_bound(before_cut, at, {}, &transactional_batch::until);
+    return at >= cut || (batch != before_cut.end() && batch->from <= at);
+  }
+};
+
+result<exported_range> with_whole_transactions(admin_client& admin, const links::loss& loss) {
+  const auto batches = admin.describe_topic(loss.topic).and_then([&](const auto& topic) {
+    cluster_log_reader log{admin, single_partition(topic, static_cast<std::size_t>(loss.partition)),
+                           export_fetch_bytes};
+    return batches_before_cut(log, offset{loss.from});
+  });
+  return batches.map([&](const auto& found) {
+    exported_range range{loss, offset{loss.from}, found};
+    range.from = found.empty() ? loss.from : found.front().from.value();
+    return range;
+  });
+}
+
 result<void> export_failure(const std::string& path) {
   return fail(errc::io_error, "cannot write " + path + ": " + std::strerror(errno));
 }
@@ -29,12 +56,12 @@ result<void> sync_export_directory(const std::string& path) {
   return synced;
 }
 
-result<void> export_range(admin_client& admin, const links::loss& range, std::FILE* out, exported_file& file) {
+result<void> export_range(admin_client& admin, const exported_range& range, std::FILE* out, exported_file& file) {
   result<void> written;
   auto write = [&](const client::record_batch& batch, offset end) {
     std::string text;
     for (const auto& record : batch)
-      if (record.offset < end) {
+      if (record.offset < end && range.includes(record.offset)) {
         append_json({batch.topic(), batch.partition(), record.offset, record.timestamp, record.key, record.value,
                      record.headers()},
                     text);
@@ -57,7 +84,7 @@ result<void> export_range(admin_client& admin, const links::loss& range, std::FI
 }
 
 /// An incomplete file is removed.
-result<void> export_ranges(admin_client& admin, const std::vector<links::loss>& ranges, exported_file& file) {
+result<void> export_ranges(admin_client& admin, const std::vector<exported_range>& ranges, exported_file& file) {
   const export_stream out{std::fopen(file.path.c_str(), "wxe"), &std::fclose};
   if (!out && errno == EEXIST)
     return fail(errc::already_exists, file.path + " exists, so nothing was changed; export to another directory");
@@ -79,7 +106,7 @@ result<void> export_ranges(admin_client& admin, const std::vector<links::loss>& 
 result<std::vector<exported_file>> export_losses(admin_client& admin, const std::vector<links::loss>& losses,
                                                  const std::string& directory) {
   std::map<std::string, admin_client::partition_offsets> stable;
-  std::map<std::pair<std::string, bool>, std::vector<links::loss>> by_file;
+  std::map<std::pair<std::string, bool>, std::vector<exported_range>> by_file;
   for (const auto& loss : losses) {
     if (!loss.is_discarded)
       continue;
@@ -89,10 +116,13 @@ result<std::vector<exported_file>> export_losses(admin_client& admin, const std:
         return fail(std::move(offsets));
       stable[loss.topic] = std::move(*offsets);
     }
-    auto decided = loss;
-    auto undecided = loss;
+    auto whole = with_whole_transactions(admin, loss);
+    if (!whole)
+      return fail(std::move(whole));
+    auto decided = *whole;
+    auto undecided = *whole;
     decided.until = undecided.from =
-        std::clamp(stable[loss.topic][partition_id{loss.partition}].value(), loss.from, loss.until);
+        std::clamp(stable[loss.topic][partition_id{loss.partition}].value(), whole->from, loss.until);
     if (decided.from < decided.until)
       by_file[{loss.topic, false}].push_back(decided);
     if (undecided.from < undecided.until)

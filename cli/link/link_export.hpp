@@ -15,8 +15,9 @@ struct exported_file {
   bool is_undecided = false;
 };
 
-/// Writes DIRECTORY/TOPIC.jsonl as `troupe consume --json` would, without aborted records, and syncs it. Undecided
-/// records go to TOPIC.undecided.json. Never replaces a file.
+/// Writes DIRECTORY/TOPIC.jsonl as `troupe consume --json` would, without aborted records, and syncs it. It has
+/// whole transactions, so it may begin before a loss. Undecided records go to TOPIC.undecided.json. Never replaces a
+/// file.
 result<std::vector<exported_file>> export_losses(admin_client& admin, const std::vector<links::loss>& losses,
                                                  const std::string& directory);
 

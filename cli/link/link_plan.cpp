@@ -5,6 +5,7 @@
 #include "runtime/metadata/link_settings.hpp"
 #include "runtime/mirror/acl_plan.hpp"
 #include "runtime/mirror/descriptions.hpp"
+#include "runtime/mirror/report/losses.hpp"
 #include "runtime/topology/node_plan.hpp"
 
 #include <iostream>
@@ -49,6 +50,8 @@ step link_removal(admin_client& admin, const links::link_status& status) {
   topology::change what{topology::change_action::remove, "link", status.link.name};
   if (auto mirrors = std::ranges::count_if(status.topics, &links::topic_status::is_mirror); mirrors > 0)
     what.details.push_back("fails while it has " + counted(mirrors, "mirror") + ": promote or delete them first");
+  if (auto advice = links::pruning_advice(status); !advice.empty())
+    what.details.push_back(std::move(advice));
   return {std::move(what), [&admin, name = status.link.name] {
             return alter_link(admin, metadata::link_action::remove, {.name = name});
           }};

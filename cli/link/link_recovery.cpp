@@ -149,7 +149,10 @@ int fail_back_link(const link_arguments& arguments, const streams& to, admin_cli
 }
 
 int delete_link(const link_arguments& arguments, const streams& to, admin_client& admin) {
-  return run_link_change(arguments, to, admin, plan_link_deletion(admin, arguments.link(), arguments.deletes_mirrors));
+  auto change = plan_link_deletion(admin, arguments.link(), arguments.deletes_mirrors);
+  if (change && !change->remark.empty())
+    report(to, "warning: " + std::exchange(change->remark, {}));
+  return run_link_change(arguments, to, admin, change);
 }
 
 } // namespace troupe::command

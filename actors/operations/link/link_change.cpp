@@ -129,7 +129,8 @@ result<link_change> plan_link_restart(admin_client& admin, const link_selection&
 }
 
 result<link_change> plan_link_deletion(admin_client& admin, const link_selection& link, bool deletes_mirrors) {
-  auto losses = read_link(admin, link).map(links::plan_deletion);
+  const auto status = read_link(admin, link);
+  auto losses = status.map(links::plan_deletion);
   if (!losses)
     return fail(std::move(losses));
   auto mirrors = counted(losses->topics.size(), "mirror");
@@ -143,6 +144,7 @@ result<link_change> plan_link_deletion(admin_client& admin, const link_selection
     mirrors += " with an unknown number of records";
   link_change change{metadata::link_action::remove, link, measured.value_or(*losses),
                      losses->topics.empty() ? "" : "deletes " + mirrors};
+  change.remark = links::pruning_advice(*status);
   change.groups = plan_group_changes(admin, change.losses, true).value_or(group_changes{});
   change.verdict = send_link_deletion(admin, change, true);
   return change;

@@ -12,14 +12,22 @@ namespace {
 constexpr wire::api_version fetch_by_name_version = 12;
 constexpr std::int32_t fetch_wait_ms = 500;
 
-bool has_transactional_batch(const std::vector<bytes>& slices) {
+transactional_batch::role role_of(const record::batch_view& batch) {
+  using enum transactional_batch::role;
+  if (const auto marker = record::marker_of(batch))
+    return marker->commits ? commit : abort;
+  return batch.base_sequence() == 0 ? first_of_epoch : records;
+}
+
+std::vector<transactional_batch> transactional_batches(const std::vector<bytes>& slices) {
+  std::vector<transactional_batch> found;
   for (const auto& slice : slices) {
     record::batch_cursor batches{slice.view()};
     for (auto batch = batches.next(); batch; batch = batches.next())
       if (batch->is_transactional())
-        return true;
+        found.push_back({batch->producer_id(), role_of(*batch), batch->base_offset(), batch->next_offset()});
   }
-  return false;
+  return found;
 }
 
 result<log_chunk> open_fetched(const std::string& topic, const wire::fetch_response::partition_data& fetched,
@@ -32,7 +40,8 @@ result<log_chunk> open_fetched(const std::string& topic, const wire::fetch_respo
   auto slices = fetched.records.value_or(wire::record_slices{}).slices;
   log_chunk chunk{.next = from,
                   .readable_end = offset{read_committed ? fetched.last_stable_offset : fetched.high_watermark},
-                  .has_transactions = has_transactional_batch(slices)};
+                  .transactional = transactional_batches(slices)};
+  chunk.has_transactions = !chunk.transactional.empty();
   auto opened = client::open_batches(topic, partition, from, std::move(slices), true, std::move(aborted));
   chunk.batches = std::move(opened.batches);
   auto where = "offset " + std::to_string(from.value()) + " of partition " + std::to_string(partition.value());
@@ -45,6 +54,7 @@ result<log_chunk> open_fetched(const std::string& topic, const wire::fetch_respo
     return fail(errc::corrupt, "cannot read " + where + ": " + opened.why.message());
   else if (from < chunk.readable_end)
     return fail(errc::busy, "the broker returned no records at " + where);
+  std::erase_if(chunk.transactional, [&](const auto& one) { return one.from < from || one.from >= chunk.next; });
   return chunk;
 }
 

@@ -15,11 +15,22 @@ struct log_bounds {
   bool operator==(const log_bounds&) const = default;
 };
 
+/// A stored batch of a transaction.
+struct transactional_batch {
+  enum class role : std::uint8_t { first_of_epoch, records, commit, abort };
+
+  producer_id producer;
+  role what = role::records;
+  offset from{0};
+  offset until{0};
+};
+
 struct log_chunk {
   std::vector<client::record_batch> batches{};
   offset next{0};         ///< where to continue; above the fetch offset unless that is the readable end
   offset readable_end{0}; ///< at the time of the fetch
   bool has_transactions = false;
+  std::vector<transactional_batch> transactional{}; ///< those that begin from the fetch offset up to `next`
 };
 
 class log_reader {

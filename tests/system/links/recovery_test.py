@@ -179,6 +179,27 @@ def an_export_sets_undecided_records_apart(primary, standby):
 
 
 @cases.case
+def an_export_has_whole_transactions(primary, standby):
+    primary.create_topic("cut")
+    producer = transaction_wire.Producer(primary, "cut")
+    producer.run(True)
+    check_equal((producer.add(), producer.produce(b"first")), (0, 0), "the transaction's beginning")
+    primary.produce("cut", ["copied"] * 6000)
+    check_equal(producer.produce(b"second"), 0, "its second record")
+    link = Link(standby, "cut").create(primary, "cut")
+    link.until(
+        lambda status: any(one["local_end"] == 6004 for topic in status["topics"] for one in topic["partitions"])
+    )
+    link("failover", "--yes")
+    check_equal((producer.produce(b"third"), producer.end(True)), (0, 0), "its end")
+    primary.produce("cut", ["plain"])
+    process.wait_until(lambda: "plain" in values(primary, "cut"), 60, "the marker", 0.2)
+    Link(primary, "cut").create(standby, "cut")("failback", "--export", primary.folder / "cut", "--yes")
+    check_equal(exported(primary.folder / "cut/cut.jsonl"), ["first", "second", "third", "plain"], "the export")
+    check_contains(link("delete"), "add the link's former mirrors to it, or the next `troupe apply --prune`")
+
+
+@cases.case
 def a_failback_warns_of_older_records_on_one_side(primary, standby):
     primary.create_topic("kept")
     primary.produce("kept", ["a", "b", "c"])
