@@ -74,7 +74,7 @@ public:
 
 private:
   static constexpr std::int64_t poll_ms = 200;
-  static constexpr std::int64_t flush_wait_ms = 1'000;
+  static constexpr std::int64_t notice_wait_ms = 1'000;
 
   tl::unexpected<error> refuse(const std::string& why) const {
     return fail(errc::invalid_request, "cannot refill " + arguments_.topic + "-" + std::to_string(arguments_.partition)
@@ -130,13 +130,13 @@ private:
     return interrupted.has_come() ? result<void>{refuse("the command was interrupted")} : result<void>{};
   }
 
-  /// A broker that misses its removal keeps its log. One that has seen it first lets a running flush end.
+  /// A broker that misses its removal keeps its log. Its partition hears of it a moment after the broker does.
   result<void> empty() {
     if (auto removed = assign(others_); !removed)
       return removed;
     for (const poll_timer timer{client_}; timer.pause(poll_ms);)
       if (!log_on(arguments_.broker) && client_.describe_log_directories(arguments_.broker)) {
-        timer.pause(flush_wait_ms);
+        timer.pause(notice_wait_ms);
         return {};
       }
     return refuse("that broker did not give up its replica");

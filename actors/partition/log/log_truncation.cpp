@@ -27,8 +27,7 @@ void log_truncation::start(cutting cut) {
 void log_truncation::empty_former_replica() {
   was_replica_ |= context_.is_replica();
   auto is_empty = log().log_start() == log().log_end();
-  if (context_.is_replica() || !context_.role.has_leader || cutting_ || log().flush_outstanding()
-      || (is_empty && is_clean()))
+  if (context_.is_replica() || !context_.role.has_leader || cutting_ || (is_empty && is_clean()))
     return;
   if (!is_empty)
     context_.log_event(partition_event::replica_removed,
@@ -39,9 +38,7 @@ void log_truncation::empty_former_replica() {
   if (state.unclean_epoch > log().last_record_epoch()
       || (!was_replica_ && metadata::skipped_epochs(log().last_record_epoch(), state.leader_epoch) > 0))
     set_aside_from(log().log_start(), "this broker is no longer a replica after a recovery or an unclean election");
-  replica_.set_high_watermark(log().log_start());
-  replica_.abandon_writes();
-  begin(log().log_start(), false);
+  start({.at = log().log_start(), .abandons_writes = true});
 }
 
 /// Whether segments end, or are empty, where the log starts.
@@ -52,6 +49,10 @@ bool log_truncation::is_clean() const { return log().flushed_end() == log().log_
 log_truncation::progress log_truncation::advance() {
   auto& cut = *cutting_;
   if (cut.where == cutting::step::waits) {
+    if (!log().flush_outstanding() && std::exchange(cut.abandons_writes, false)) {
+      replica_.set_high_watermark(log().log_start());
+      replica_.abandon_writes();
+    }
     replica_.sync();
     if (log().flush_outstanding() || log().durable_end() < log().log_end())
       return progress::running;

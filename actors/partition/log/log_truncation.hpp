@@ -29,8 +29,7 @@ public:
   void set_aside_from(offset from, const char* why) { aside_ = {from, why}; }
   /// Keeps a copy of the records below `end`, ahead of any later order to the flusher. Needs no truncation.
   void set_aside_below(offset end, const char* why) { order_aside(log().log_start(), end, why, {}); }
-  /// Begins to remove all records if this node is no longer a replica, the partition has a leader, and no flush is in
-  /// flight.
+  /// Begins to remove all records if this node is no longer a replica and the partition has a leader.
   void empty_former_replica();
 
   // Only while active():
@@ -53,6 +52,7 @@ private:
     enum class step { waits, setting_aside, in_journal, in_segments } where = step::waits;
     std::optional<storage::segment_cut> order = {}; ///< for the flusher, once the journal has it
     offset journal_end = {};
+    bool abandons_writes = false; ///< as soon as no flush is in flight
   };
 
   void start(cutting cut);

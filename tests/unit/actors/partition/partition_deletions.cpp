@@ -149,6 +149,24 @@ CAF_TEST(a former replica waits for its cut and not for its batches) {
   CAF_CHECK_EQUAL(find(list_offset::latest).found.value(), 0);
 }
 
+CAF_TEST(a replica that returns during a slow flush is emptied all the same) {
+  start();
+  write({.times = {1, 2, 3}});
+  caf::anon_send(one, flush_now{});
+  auto removed = role(4);
+  removed.state.replicas = removed.state.isr = {node_id{2}};
+  removed.state.leader = node_id{2};
+  removed.has_leader = true;
+  caf::anon_send(one, removed);
+  caf::anon_send(one, role(5));
+  run();
+  CAF_REQUIRE_EQUAL(box.flushes.size(), 1U);
+  CAF_CHECK(box.appends.empty() || !box.appends.back().is_cut());
+  flushed();
+  CAF_REQUIRE(!box.appends.empty());
+  CAF_CHECK(box.appends.back().is_cut() && box.appends.back().next_offset == offset{0});
+}
+
 CAF_TEST(a flush that finds no space still records the high watermark) {
   recovered.checkpoint.flushed_end = offset{5};
   recovered.checkpoint.settled = offset{3};
