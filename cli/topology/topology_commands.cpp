@@ -62,6 +62,8 @@ public:
   }
 
   int plan() {
+    if (auto named = check_named_cluster(); !named)
+      return report(to_, named.error());
     if (auto code = make_steps(); code != exit_done)
       return code;
     warn_of_second_cluster();
@@ -110,6 +112,21 @@ private:
 
   bool needs_prune(const topology::change& what) const {
     return what.action == topology::change_action::remove && !arguments_.prunes;
+  }
+
+  result<void> check_named_cluster() const {
+    for (const auto& node : file_.nodes) {
+      if (node.existing_cluster_id.empty())
+        continue;
+      auto found = admin_.describe_cluster();
+      if (!found)
+        return fail(std::move(found));
+      if (found->id != node.existing_cluster_id)
+        return fail(errc::invalid_request, "the file's existing_cluster_id is " + node.existing_cluster_id
+                                               + ", but this is " + cluster_label(admin_)
+                                               + ": choose the right cluster with --server, or correct the file");
+    }
+    return {};
   }
 
   /// Controllers that all start with empty disks form a cluster unless they reach a node of the existing one.

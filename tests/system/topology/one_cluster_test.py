@@ -20,6 +20,11 @@ def a_new_controller_waits_for_the_named_cluster():
         made.settings["existing_cluster_id"] = advised
         made.write()
         check_equal(re.findall("second cluster|restart node", troupe("plan", made.file).text), [], "further advice")
+        made.create_topic("kept", replicas=1)
+        other = made.folder / "other.toml"
+        other.write_text('existing_cluster_id = "other"\n[[topic]]\nname = "t"\n')
+        check_contains(made.run("apply", other, "--prune", "--yes", code=1).err, "existing_cluster_id is other")
+        check_equal(re.findall(r"^(kept|t)\s", made.run("topic", "list").out, re.M), ["kept"], "the topics")
         old.stop()
         new.launch()
         expect(lambda: "waiting for cluster" in new.log_text(), True, "that the new controller waits")
