@@ -22,6 +22,8 @@ constexpr std::int64_t successor_silence_max_ms = 300;
 metadata::sickness sickness_of_disk(const monitored_disk& one) {
   const auto& options = one.disk->options();
   metadata::sickness what{one.detector.state().cause(), options.directory};
+  if (!one.journal_volume.empty() && !(what.cause == sickness_cause::full_disk && one.disk->is_low()))
+    what.detail = "the journal volume " + one.journal_volume + " or " + what.detail;
   if (what.cause == sickness_cause::full_disk)
     what.detail += fmt::format(" (records need more than {} MiB of free space)", options.free_min_bytes / limits::mib);
   else if (what.cause == sickness_cause::slow_disk)

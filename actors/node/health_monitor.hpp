@@ -23,7 +23,8 @@ struct monitored_disk {
   std::atomic<metadata::sickness_cause> cause{}; ///< for the metrics
   /// A failed directory has no replicas to serve, so it does not make the node sick.
   std::function<bool()> is_online = [] { return true; };
-  std::size_t index = 0; ///< its directory number
+  std::size_t index = 0;        ///< its directory number
+  std::string journal_volume{}; ///< empty: the journal is in the directory
 };
 
 using monitored_disks = std::deque<monitored_disk>;

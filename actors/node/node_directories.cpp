@@ -6,6 +6,7 @@
 #include "config/node/data_directories.hpp"
 #include "runtime/base/cluster_lineage.hpp"
 #include "runtime/base/random.hpp"
+#include "runtime/storage/journal/journal_volume.hpp"
 
 #include <filesystem>
 #include <future>
@@ -185,6 +186,11 @@ result<void> open_extra_directories(node_parts& parts, storage::data_directory& 
   std::vector<storage::data_directory*> opened{&first};
   for (std::size_t i = 1; i < extras->size(); ++i)
     opened.push_back((*extras)[i] ? &*(*extras)[i] : nullptr);
+  if (const auto& volume = parts.options.journal_directory; !volume.empty())
+    for (const auto& folder : storage::orphaned_journals(*parts.ports.files, volume))
+      spdlog::warn("storage: no data directory uses the journal {}: check that the right data volumes are mounted, and "
+                   "otherwise delete it",
+                   folder);
   if (survey.has_older_copy)
     spdlog::warn("storage: an extra data directory is an older copy than the one that this node last used");
   parts.storage_kept &= !survey.has_older_copy;

@@ -104,11 +104,26 @@ std::function<void()> set_aside_upkeep(const node_parts& parts, std::size_t inde
       };
 }
 
+/// The journal reuses its files, so writes stop only when it needs another one.
+std::function<void()> journal_volume_check(const node_parts& parts) {
+  return [volume = parts.options.journal_directory, files = parts.ports.files, board = parts.watch.warnings,
+          clock = parts.ports.clock, file_bytes = static_cast<std::uint64_t>(parts.options.journal_file_bytes)] {
+    if (files->free_bytes(volume).value_or(UINT64_MAX) >= file_bytes + file_bytes / 2)
+      return;
+    const auto text = "the journal volume " + volume + " has no room for another journal file, so writes may stop";
+    if (board->post("journal", text, clock->monotonic_ns() / ns_per_ms))
+      spdlog::warn("disk_prober: {}", text);
+  };
+}
+
 std::function<void()> directory_upkeep(const node_parts& parts, std::size_t index) {
   const auto& journal = index == 0 ? parts.journal : parts.extra_directories[index - 1].journal;
-  return [anchor = journal ? journal->options().anchor : nullptr, tend_set_aside = set_aside_upkeep(parts, index)] {
-    if (anchor)
+  return [anchor = journal ? journal->options().anchor : nullptr, check_volume = journal_volume_check(parts),
+          tend_set_aside = set_aside_upkeep(parts, index)] {
+    if (anchor) {
       anchor->tend();
+      check_volume();
+    }
     tend_set_aside();
   };
 }
@@ -196,6 +211,7 @@ void start_health_checks(caf::actor_system& system, supervision::supervisor& roo
     auto& monitored = disks->emplace_back();
     monitored.disk = disk;
     monitored.index = i;
+    monitored.journal_volume = parts.options.journal_directory;
     monitored.wait = (i == 0 ? parts.storage_metrics : parts.extra_directories[i - 1].metrics)->wait;
     monitored.is_online = is_online;
     auto start = [&system, own_thread = parts.ports.own_threads, lock = parts.lock, disk, board = parts.directories,

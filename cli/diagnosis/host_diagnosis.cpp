@@ -10,6 +10,7 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/memory/process_limits.hpp"
 #include "runtime/net/socket.hpp"
+#include "runtime/storage/journal/journal_volume.hpp"
 
 #include <cstring>
 #include <filesystem>
@@ -87,8 +88,14 @@ public:
   std::vector<diagnosis> run(const std::vector<config::node_options>& nodes) && {
     for (const auto& node : nodes) {
       check_files(node);
-      for (const auto& directory : config::data_directories_of(node))
+      for (const auto& directory : config::data_directories_of(node)) {
         check_disk(directory, node.slow_disk_ms);
+        if (auto found = storage::find_journal(storage::posix_file_system(), {directory + "/journal"});
+            !found && found.error() == errc::invalid_argument)
+          add("disk", level::warning, found.error().detail);
+      }
+      if (!node.journal_directory.empty() && !node.is_worker_only())
+        check_disk(node.journal_directory, node.slow_disk_ms);
       check_limits(node);
       check_ports(node);
       for (const auto& voter : node.voters)

@@ -8,6 +8,7 @@
 #include "cli/tier/upkeep_commands.hpp"
 #include "config/node/data_directories.hpp"
 #include "runtime/base/clock.hpp"
+#include "runtime/storage/journal/journal_volume.hpp"
 
 #include <ostream>
 
@@ -97,6 +98,10 @@ int run_recover(const recover_arguments& arguments, const streams& to) {
   if (arguments.keep != kept_history::undecided && node->object_store.empty())
     return report_usage(to, error{errc::invalid_argument, "--keep needs an object_store in the node's configuration"});
   auto& fs = storage::posix_file_system();
+  for (const auto& directory : config::data_directories_of(*node))
+    if (auto found = storage::check_journal_volume(fs, {directory + "/journal"});
+        !found && found.error() == errc::invalid_argument)
+      report(to, "warning: " + directory + " lacks its newest records: " + found.error().detail);
   if (arguments.rejoins) {
     auto plan = recovery::plan_rejoin(fs, node->data_directory, node_id{node->node_id});
     if (!plan)

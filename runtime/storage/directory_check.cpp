@@ -347,6 +347,11 @@ result<directory_totals> verify_directory(file_system& fs, const std::string& di
   check.finish();
   if (auto matches = check_journal_volume(fs, {directory + "/journal"}); !matches)
     counted({"journal", 0, matches.error().detail});
+  const auto has_files = find_journal(fs, {directory + "/journal"}).and_then([&](const std::string& folder) {
+    return has_journal_files(fs, folder);
+  });
+  if (!has_files.value_or(true) && totals.partitions > 0)
+    counted({"journal", 0, "the journal is gone, with the records that were not in segments yet"});
   totals.journal_groups = journal->groups;
   totals.journal_entries = journal->entries;
   return totals;

@@ -14,8 +14,28 @@ namespace {
 
 constexpr std::string_view folder_prefix = "journal-";
 constexpr std::size_t journal_copy_step_bytes = limits::mib;
+constexpr std::size_t owner_max_bytes = 8 * limits::kib;
 
 std::string volume_of(const std::string& folder) { return std::filesystem::path{folder}.parent_path().string(); }
+
+std::string name_of_folder(const std::string& folder) { return std::filesystem::path{folder}.filename().string(); }
+std::string owner_path(const std::string& folder) { return folder + "/owner"; }
+
+std::string absolute_home(const std::string& home) {
+  std::error_code ignored;
+  return directories::normal_path(std::filesystem::absolute(home, ignored).string());
+}
+
+/// `journal/` in the data directory that has last opened the folder; empty if that is not known.
+std::string owner_of(file_system& fs, const std::string& folder) {
+  return read_file(fs, owner_path(folder), owner_max_bytes).value_or("");
+}
+
+/// An anchor that cannot be read may name it too.
+bool is_named_by(file_system& fs, const std::string& home, const std::string& folder) {
+  const auto place = read_anchor(fs, home);
+  return !place || name_of_folder(place->folder) == name_of_folder(folder);
+}
 
 /// What the names of all folders of one data directory begin with.
 std::string own_prefix(const journal_options& options) {
@@ -23,9 +43,11 @@ std::string own_prefix(const journal_options& options) {
 }
 
 tl::unexpected<error> refuse_volume(const journal_options& options, const std::string& folder, const std::string& why) {
-  return fail(errc::invalid_argument,
-              "the journal volume " + volume_of(folder) + " is " + why + ". Mount the volume that has the matching "
-                  + folder + "; to give up the journal's records instead, delete " + anchor_path(options.directory));
+  const auto advice =
+      why.starts_with("newer") ? "Restore the data directory that matches " : "Mount the volume that has the matching ";
+  return fail(errc::invalid_argument, "the journal volume " + volume_of(folder) + " is " + why + ". " + advice + folder
+                                          + "; to give up the journal's records instead, delete "
+                                          + anchor_path(options.directory));
 }
 
 /// Says why the folder is not there.
@@ -38,7 +60,7 @@ tl::unexpected<error> refuse_absent(const file_system& fs, const journal_options
   auto has = [&](std::string_view prefix) {
     return std::ranges::any_of(*names, [&](const std::string& name) { return name.starts_with(prefix); });
   };
-  if (has(own_prefix(options)))
+  if (const auto name = name_of_folder(folder); has(name.substr(0, name.find('.') + 1)))
     return refuse_volume(options, folder, "stale: it has only an earlier journal of this data directory");
   return refuse_volume(options, folder,
                        has(folder_prefix) ? "foreign: it has only other data directories' journals" : "empty");
@@ -87,7 +109,8 @@ class journal_placer {
 public:
   journal_placer(file_system& fs, journal_options options, const journal_wish& wish)
       : fs_(fs), options_(std::move(options)), wish_(wish),
-        volume_(wish.volume.empty() ? "" : directories::normal_path(wish.volume)) {}
+        volume_(wish.volume.empty() ? "" : directories::normal_path(wish.volume)),
+        home_(absolute_home(options_.directory)) {}
 
   result<placed_journal> run() {
     auto stored = read_anchor(fs_, options_.directory);
@@ -99,8 +122,10 @@ public:
       done = check();
     if (done && place_ != journal_place{})
       done = remove_leftover();
-    if (done && volume_ != (is_inside() ? "" : volume_of(place_.folder)))
+    if (done && (volume_ != (is_inside() ? "" : volume_of(place_.folder)) || has_other_owner(place_.folder)))
       done = move().and_then([this] { return remove_leftover(); });
+    if (done && !is_inside() && owner_of(fs_, place_.folder) != home_)
+      done = write_file_atomically(fs_, owner_path(place_.folder), home_);
     if (done && !is_inside()) {
       options_.anchor = std::make_shared<journal_anchor>(fs_, options_.directory, place_);
       done = options_.anchor->begin_session(last_session_ + 1);
@@ -117,11 +142,17 @@ private:
     return folder == journal_place::inside ? options_.directory : folder;
   }
 
+  /// This data directory is then a copy, which must leave the original's journal as it is.
+  bool has_other_owner(const std::string& folder) const {
+    const auto owner = folder == journal_place::inside ? "" : owner_of(fs_, folder);
+    return !owner.empty() && owner != home_ && is_named_by(fs_, owner, folder);
+  }
+
   /// The volume may have been mounted at another path, which the option then names.
   result<void> follow_volume() {
     auto there = fs_.exists(place_.folder);
     if (there && !*there && !volume_.empty()) {
-      auto moved = (std::filesystem::path{volume_} / std::filesystem::path{place_.folder}.filename()).string();
+      auto moved = (std::filesystem::path{volume_} / name_of_folder(place_.folder)).string();
       there = fs_.exists(moved);
       if (there.value_or(false))
         place_.folder = std::move(moved);
@@ -183,7 +214,7 @@ private:
     auto leftover = std::exchange(place_.leftover, "");
     if (done && leftover == journal_place::inside)
       done = empty_home();
-    else if (done && !leftover.empty() && fs_.exists(leftover).value_or(false))
+    else if (done && !leftover.empty() && fs_.exists(leftover).value_or(false) && !has_other_owner(leftover))
       done = fs_.remove_all(leftover).and_then([&] { return fs_.sync_directory(volume_of(leftover)); });
     return done.and_then([this] { return store(); });
   }
@@ -214,8 +245,10 @@ private:
       done = copy_journal_file(fs_, from + '/' + (*names)[i], to + '/' + (*names)[i]);
     if (done)
       done = fs_.sync_directory(to);
-    if (!done)
+    if (!done) {
+      static_cast<void>(remove_leftover()); // or else the next start does
       return fail(done.error().code, "cannot move the journal from " + from + " to " + to + ": " + done.error().detail);
+    }
     std::swap(place_.folder, place_.leftover);
     if (is_inside())
       place_ = {place_.folder, place_.leftover};
@@ -226,6 +259,7 @@ private:
   journal_options options_;
   const journal_wish& wish_;
   const std::string volume_;
+  const std::string home_;
   journal_place place_;
   journal_place stored_; ///< what the anchor says
   std::uint32_t last_session_ = 0;
@@ -249,10 +283,23 @@ result<std::string> find_journal(file_system& fs, const journal_options& options
 }
 
 result<void> check_journal_volume(file_system& fs, const journal_options& options) {
-  return read_anchor(fs, options.directory).and_then([&](const journal_place& place) {
+  const auto found =
+      find_journal(fs, options).and_then([&](const auto&) { return read_anchor(fs, options.directory); });
+  return found.and_then([&](const journal_place& place) {
     return place.folder == journal_place::inside ? result<void>{}
                                                  : scan_matching(fs, options, place).map([](const journal_scan&) {});
   });
+}
+
+std::vector<std::string> orphaned_journals(file_system& fs, const std::string& volume) {
+  std::vector<std::string> orphans;
+  for (const auto& name : fs.list(volume).value_or(std::vector<std::string>{})) {
+    const auto folder = (std::filesystem::path{volume} / name).string();
+    const auto owner = name.starts_with(folder_prefix) ? owner_of(fs, folder) : "";
+    if (!owner.empty() && !is_named_by(fs, owner, folder))
+      orphans.push_back(folder);
+  }
+  return orphans;
 }
 
 result<bool> has_journal_files(const file_system& fs, const std::string& folder) {

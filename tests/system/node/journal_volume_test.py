@@ -1,5 +1,6 @@
 """A node whose journal is on a volume of its own: moves, kills, and volumes that are not the right one."""
 
+import os
 import pathlib
 import re
 import shutil
@@ -7,7 +8,7 @@ import shutil
 import node
 import process
 from commands import troupe
-from report import Cases, check, check_contains, check_equal, main
+from report import Cases, Skip, check, check_contains, check_equal, expect, main
 
 cases = Cases("a journal volume")
 
@@ -66,6 +67,8 @@ def a_wrong_volume_is_named_and_giving_it_up_is_explicit():
         broker.stop()
         broker.volume.rename(current)
         check_contains(broker.refusal(), f"the journal volume {broker.volume} is missing")
+        for command in ("doctor",), ("recover", "--dry-run"):
+            check_contains(troupe(*command, "--data", broker.data, code=None).text, f"{broker.volume} is missing")
         broker.volume.mkdir()
         check_contains(broker.refusal(), "is empty")
         snapshot.replace(broker.volume)
@@ -77,7 +80,31 @@ def a_wrong_volume_is_named_and_giving_it_up_is_explicit():
         check_equal(broker.start().read(), broker.written, "the records on the right volume")
         broker.kill()
         anchor.unlink()
-        check_contains(broker.start().log_text(), "is gone, with the records that were not in segments yet")
+        check_contains(troupe("log", "verify", broker.data, code=1).text, "the journal is gone")
+        check_contains(
+            broker.start().log_text(),
+            "is gone, with the records that were not in segments yet",
+            "no data directory uses the journal",
+        )
+
+
+@cases.case
+def a_full_volume_is_named():
+    if os.geteuid() != 0:
+        raise Skip("mounting needs root")
+    admin = f"127.0.0.1:{process.free_port()}"
+    broker = VolumeNode(journal_file_bytes="2MiB", admin_listener=admin)
+    broker.volume.mkdir()
+    broker.settings["journal_directory"] = broker.volume
+    argv, script = broker.argv, 'mount -t tmpfs -o size=16m test "$0" && exec "$@"'
+    broker.argv = lambda: ["unshare", "--mount", "sh", "-c", script, broker.volume, *argv()]
+    with broker:
+        broker.create_topic("events")
+        broker.write(10)
+        check("journal volume" not in broker.run("status", "--admin", admin).text, "a warning on an ordinary day")
+        process.run(["dd", "if=/dev/zero", f"of=/proc/{broker.pid}/root{broker.volume}/foreign", "bs=4k"])
+        warning = f"the journal volume {broker.volume} has no room"
+        expect(lambda: warning in broker.run("status", "--admin", admin, code=None).text, True, "the warning")
 
 
 @cases.case

@@ -140,6 +140,26 @@ CAF_TEST(a move to a volume without room fails and loses nothing) {
   CAF_CHECK(node.names_in("/wal").empty());
 }
 
+CAF_TEST(a copy of a data directory leaves the journal of the original alone) {
+  for (const auto* volume : {"", "/wal", "/other"}) {
+    volume_node node;
+    CAF_REQUIRE_EQUAL(node.open("/wal", "/data"), "");
+    node.write(20);
+    node.close();
+    node.put("/copy/journal", node.save("/data/journal"));
+    node.disk.plant_file("/copy/meta", node.disk.content("/data/meta").value());
+    CAF_REQUIRE_EQUAL(node.open(volume, "/copy"), "");
+    CAF_CHECK(node.is_whole());
+    CAF_REQUIRE_EQUAL(node.open("/wal", "/data"), "");
+    CAF_CHECK(node.is_whole());
+    CAF_CHECK(orphaned_journals(node.disk, "/wal").empty());
+    const auto original = node.folder();
+    node.close();
+    CAF_REQUIRE(node.disk.remove_all("/data"));
+    CAF_CHECK_EQUAL(orphaned_journals(node.disk, "/wal"), std::vector{original});
+  }
+}
+
 CAF_TEST(a directory whose own journal is gone is damaged) {
   volume_node node;
   CAF_REQUIRE_EQUAL(node.open(""), "");
