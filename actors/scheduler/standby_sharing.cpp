@@ -6,6 +6,7 @@
 #include <system_error>
 #include <utility>
 
+#include <caf/actor_cast.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 
@@ -157,6 +158,10 @@ void replace_stuck_worker(caf::actor_system& system) {
     scheduler->data().rest();
 }
 
-const caf::resumable* running_job() noexcept { return job_of_thread; }
+const void* running_job() noexcept { return job_of_thread; }
+
+const void* job_of(const caf::actor& actor) {
+  return dynamic_cast<const caf::resumable*>(caf::actor_cast<caf::abstract_actor*>(actor));
+}
 
 } // namespace troupe

@@ -14,7 +14,9 @@ bool set_worker_count(caf::actor_system& system, std::size_t workers);
 /// Lets a standby thread work instead of a worker that will never finish its job. Thread-safe.
 void replace_stuck_worker(caf::actor_system& system);
 
-/// The job of the calling thread, or null if that is not a worker of standby_sharing. Async-signal-safe.
-const caf::resumable* running_job() noexcept;
+/// Identifies the job of the calling thread; null if that is not a worker of standby_sharing. Async-signal-safe.
+const void* running_job() noexcept;
+/// What running_job() returns while a worker runs this actor.
+const void* job_of(const caf::actor& actor);
 
 } // namespace troupe

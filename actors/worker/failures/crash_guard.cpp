@@ -10,9 +10,6 @@
 #include <set>
 #include <thread>
 
-#include <caf/actor.hpp>
-#include <caf/actor_cast.hpp>
-#include <caf/resumable.hpp>
 #include <poll.h>
 #include <semaphore.h>
 #include <sys/prctl.h>
@@ -22,7 +19,7 @@ namespace troupe::worker {
 
 struct crash_guard::thread_state {
   std::function<void(const crash_report&)> on_crash;
-  const caf::resumable* job = nullptr; ///< of a scheduler's worker, which has no guard of its own
+  const void* job = nullptr; ///< of a scheduler's worker, which has no guard of its own
   fatal_signal caught{};
   thread_state* next_crashed = nullptr;
 };
@@ -37,7 +34,7 @@ struct guarded_actors {
     return *one;
   }
 
-  void notify(const caf::resumable* job, const crash_report& report) {
+  void notify(const void* job, const crash_report& report) {
     const std::lock_guard held{lock};
     for (const auto* guard : guards)
       if (guard->job_ == job)
@@ -144,8 +141,7 @@ crash_guard::crash_guard(std::function<void(const crash_report&)> on_crash)
 crash_guard::~crash_guard() { guarded_thread = nullptr; }
 
 actor_crash_guard::actor_crash_guard(const caf::actor& actor, std::function<void(const crash_report&)> on_crash)
-    : job_(dynamic_cast<const caf::resumable*>(caf::actor_cast<caf::abstract_actor*>(actor))),
-      on_crash_(std::move(on_crash)) {
+    : job_(job_of(actor)), on_crash_(std::move(on_crash)) {
   catch_fatal_signals_once();
   const std::lock_guard held{guarded_actors::all().lock};
   guarded_actors::all().guards.insert(this);

@@ -48,7 +48,7 @@ public:
 private:
   friend struct guarded_actors;
 
-  const caf::resumable* job_;
+  const void* job_;
   std::function<void(const crash_report&)> on_crash_;
 };
 

@@ -146,9 +146,10 @@ CAF_TEST(a copy of a data directory leaves the journal of the original alone) {
     CAF_REQUIRE_EQUAL(node.open("/wal", "/data"), "");
     node.write(20);
     node.close();
-    node.put("/copy/journal", node.save("/data/journal"));
-    node.disk.plant_file("/copy/meta", node.disk.content("/data/meta").value());
-    CAF_REQUIRE_EQUAL(node.open(volume, "/copy"), "");
+    const std::string copy = "/copy";
+    node.put(copy + "/journal", node.save("/data/journal"));
+    node.disk.plant_file(copy + "/meta", node.disk.content("/data/meta").value());
+    CAF_REQUIRE_EQUAL(node.open(volume, copy), "");
     CAF_CHECK(node.is_whole());
     CAF_REQUIRE_EQUAL(node.open("/wal", "/data"), "");
     CAF_CHECK(node.is_whole());
