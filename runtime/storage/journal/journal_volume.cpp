@@ -26,9 +26,10 @@ std::string absolute_home(const std::string& home) {
   return directories::normal_path(std::filesystem::absolute(home, ignored).string());
 }
 
-/// `journal/` in the data directory that has last opened the folder; empty if that is not known.
-std::string owner_of(file_system& fs, const std::string& folder) {
-  return read_file(fs, owner_path(folder), owner_max_bytes).value_or("");
+/// `journal/` in the data directory that has last opened the folder; empty if none has.
+result<std::string> owner_of(file_system& fs, const std::string& folder) {
+  auto owner = read_file(fs, owner_path(folder), owner_max_bytes);
+  return !owner && owner.error() == errc::not_found ? "" : owner;
 }
 
 /// An anchor that cannot be read may name it too.
@@ -42,9 +43,8 @@ std::string own_prefix(const journal_options& options) {
   return std::string{folder_prefix} + topic_id{options.directory_id}.to_string() + '.';
 }
 
-tl::unexpected<error> refuse_volume(const journal_options& options, const std::string& folder, const std::string& why) {
-  const auto advice =
-      why.starts_with("newer") ? "Restore the data directory that matches " : "Mount the volume that has the matching ";
+tl::unexpected<error> refuse_volume(const journal_options& options, const std::string& folder, const std::string& why,
+                                    const char* advice = "Mount the volume that has the matching ") {
   return fail(errc::invalid_argument, "the journal volume " + volume_of(folder) + " is " + why + ". " + advice + folder
                                           + "; to give up the journal's records instead, delete "
                                           + anchor_path(options.directory));
@@ -73,7 +73,8 @@ result<journal_scan> scan_matching(file_system& fs, const journal_options& optio
     there.directory = place.folder;
   auto found = scan_journal(fs, there, [](journal_file_number, const journal_entry&) {});
   if (found && place.session != 0 && found->last_session > place.session)
-    return refuse_volume(options, place.folder, "newer than the data directory, which must be an older copy");
+    return refuse_volume(options, place.folder, "newer than the data directory, which must be an older copy",
+                         "Restore the data directory that matches ");
   if (!found || found->last_sequence >= place.sequence)
     return found;
   if (found->files.empty())
@@ -118,13 +119,15 @@ public:
       return fail(std::move(stored));
     place_ = stored_ = std::move(*stored);
     auto done = is_inside() ? result<void>{} : follow_volume();
+    if (done && !is_inside())
+      done = owner_of(fs_, place_.folder).map([](const auto&) {});
     if (done && !(is_inside() && volume_.empty()))
       done = check();
     if (done && place_ != journal_place{})
       done = remove_leftover();
     if (done && (volume_ != (is_inside() ? "" : volume_of(place_.folder)) || has_other_owner(place_.folder)))
       done = move().and_then([this] { return remove_leftover(); });
-    if (done && !is_inside() && owner_of(fs_, place_.folder) != home_)
+    if (done && !is_inside() && owner_of(fs_, place_.folder).value_or("") != home_)
       done = write_file_atomically(fs_, owner_path(place_.folder), home_);
     if (done && !is_inside()) {
       options_.anchor = std::make_shared<journal_anchor>(fs_, options_.directory, place_);
@@ -145,7 +148,7 @@ private:
   /// This data directory is then a copy, which must leave the original's journal as it is.
   bool has_other_owner(const std::string& folder) const {
     const auto owner = folder == journal_place::inside ? "" : owner_of(fs_, folder);
-    return !owner.empty() && owner != home_ && is_named_by(fs_, owner, folder);
+    return !owner || (!owner->empty() && *owner != home_ && is_named_by(fs_, *owner, folder));
   }
 
   /// The volume may have been mounted at another path, which the option then names.
@@ -295,7 +298,7 @@ std::vector<std::string> orphaned_journals(file_system& fs, const std::string& v
   std::vector<std::string> orphans;
   for (const auto& name : fs.list(volume).value_or(std::vector<std::string>{})) {
     const auto folder = (std::filesystem::path{volume} / name).string();
-    const auto owner = name.starts_with(folder_prefix) ? owner_of(fs, folder) : "";
+    const auto owner = name.starts_with(folder_prefix) ? owner_of(fs, folder).value_or("") : "";
     if (!owner.empty() && !is_named_by(fs, owner, folder))
       orphans.push_back(folder);
   }

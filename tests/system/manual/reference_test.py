@@ -149,7 +149,9 @@ def metrics(brokers: MonitoredCluster) -> None:
 
     admin = f"127.0.0.1:{process.free_port()}"
     with SecureNode(
-        admin_listener=admin, schema_registry_listener=f"127.0.0.1:{process.free_port()}"
+        admin_listener=admin,
+        schema_registry_listener=f"127.0.0.1:{process.free_port()}",
+        journal_directory=process.workdir("journal"),
     ) as one:  # what the cluster lacks
         scrape(one.admin_port)
     try:

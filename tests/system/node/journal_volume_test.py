@@ -5,6 +5,7 @@ import pathlib
 import re
 import shutil
 
+import admin_http
 import node
 import process
 from commands import troupe
@@ -89,10 +90,25 @@ def a_wrong_volume_is_named_and_giving_it_up_is_explicit():
 
 
 @cases.case
+def a_data_directory_that_was_restored_alone_is_named():
+    with VolumeNode() as broker:
+        broker.restart(broker.volume)
+        broker.create_topic("events")
+        broker.stop()
+        backup = shutil.copytree(broker.data, broker.folder / "backup")
+        broker.start().write(10)
+        broker.stop()
+        shutil.rmtree(broker.data)
+        backup.rename(broker.data)
+        check_contains(broker.refusal(), "is newer than the data directory", "Restore the data directory that matches")
+
+
+@cases.case
 def a_full_volume_is_named():
     if os.geteuid() != 0:
         raise Skip("mounting needs root")
-    admin = f"127.0.0.1:{process.free_port()}"
+    port = process.free_port()
+    admin = f"127.0.0.1:{port}"
     broker = VolumeNode(journal_file_bytes="2MiB", admin_listener=admin)
     broker.volume.mkdir()
     broker.settings["journal_directory"] = broker.volume
@@ -105,6 +121,7 @@ def a_full_volume_is_named():
         process.run(["dd", "if=/dev/zero", f"of=/proc/{broker.pid}/root{broker.volume}/foreign", "bs=4k"])
         warning = f"the journal volume {broker.volume} has no room"
         expect(lambda: warning in broker.run("status", "--admin", admin, code=None).text, True, "the warning")
+        check_contains(admin_http.get(port, "/metrics")[2].decode(), "\ntroupe_journal_volume_available_bytes 0\n")
 
 
 @cases.case

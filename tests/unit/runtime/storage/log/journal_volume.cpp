@@ -22,7 +22,10 @@ struct volume_node {
   /// Returns why it does not open.
   std::string open(const std::string& volume, const std::string& path = "data") {
     close();
-    data_directory_options options{path, "cluster", node_id{1}};
+    data_directory_options options;
+    options.path = path;
+    options.cluster_id = "cluster";
+    options.node = node_id{1};
     options.fresh_directory_id = {1, static_cast<std::uint8_t>(++starts)};
     options.journal.file_size_bytes = 16 * block_size_bytes;
     options.journal.group_max_bytes = 4 * block_size_bytes;
@@ -158,6 +161,23 @@ CAF_TEST(a copy of a data directory leaves the journal of the original alone) {
     node.close();
     CAF_REQUIRE(node.disk.remove_all("/data"));
     CAF_CHECK_EQUAL(orphaned_journals(node.disk, "/wal"), std::vector{original});
+  }
+}
+
+CAF_TEST(a journal whose owner cannot be read is not moved) {
+  for (const auto* volume : {"", "/wal", "/other"}) {
+    volume_node node;
+    CAF_REQUIRE_EQUAL(node.open("/wal", "/data"), "");
+    node.write(20);
+    node.close();
+    const std::string copy = "/copy";
+    node.put(copy + "/journal", node.save("/data/journal"));
+    node.disk.plant_file(copy + "/meta", node.disk.content("/data/meta").value());
+    node.disk.fail_always("read", "owner", errc::io_error);
+    CAF_CHECK(node.open(volume, copy).find("owner") != std::string::npos);
+    node.disk.clear_failures();
+    CAF_REQUIRE_EQUAL(node.open("/wal", "/data"), "");
+    CAF_CHECK(node.is_whole());
   }
 }
 
