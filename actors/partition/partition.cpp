@@ -38,6 +38,7 @@ void partition_state::start(partition_environment environment, partition_start f
 void partition_state::play(const partition_role& role) {
   if (!has_log()) {
     next_role_ = role;
+    truncation_.on_next_role(role);
     return;
   }
   if (role.state.leader_epoch < context_.role.state.leader_epoch)

@@ -29,7 +29,15 @@ void log_truncation::empty_former_replica() {
   auto is_empty = log().log_start() == log().log_end();
   if (context_.is_replica() || !context_.role.has_leader || cutting_ || (is_empty && is_clean()))
     return;
-  if (!is_empty)
+  start({.at = log().log_start(), .abandons_writes = true});
+}
+
+void log_truncation::on_next_role(const partition_role& next) {
+  cutting_->is_withdrawn = !next.has_leader || next.state.leader == context_.environment.self;
+}
+
+void log_truncation::abandon_former_replica() {
+  if (log().log_start() != log().log_end())
     context_.log_event(partition_event::replica_removed,
                        fmt::format("this broker is no longer a replica; deleting the local log up to offset {}",
                                    log().log_end().value()));
@@ -38,7 +46,8 @@ void log_truncation::empty_former_replica() {
   if (state.unclean_epoch > log().last_record_epoch()
       || (!was_replica_ && metadata::skipped_epochs(log().last_record_epoch(), state.leader_epoch) > 0))
     set_aside_from(log().log_start(), "this broker is no longer a replica after a recovery or an unclean election");
-  start({.at = log().log_start(), .abandons_writes = true});
+  replica_.set_high_watermark(log().log_start());
+  replica_.abandon_writes();
 }
 
 /// Whether segments end, or are empty, where the log starts.
@@ -50,8 +59,9 @@ log_truncation::progress log_truncation::advance() {
   auto& cut = *cutting_;
   if (cut.where == cutting::step::waits) {
     if (!log().flush_outstanding() && std::exchange(cut.abandons_writes, false)) {
-      replica_.set_high_watermark(log().log_start());
-      replica_.abandon_writes();
+      if (cut.is_withdrawn)
+        return finish();
+      abandon_former_replica();
     }
     replica_.sync();
     if (log().flush_outstanding() || log().durable_end() < log().log_end())

@@ -37,6 +37,8 @@ public:
   bool is_outdated(const journal_durable& message) const {
     return !awaits_log() && message.end != cutting_->journal_end;
   }
+  /// The role that follows it. A former replica that has deleted nothing yet keeps what may now be the last copy.
+  void on_next_role(const partition_role& next);
   [[nodiscard]] progress on_durable() { return advance(); }
   [[nodiscard]] progress on_flushed(const flush_done& message);
   [[nodiscard]] progress on_cut(const cut_done& message);
@@ -53,10 +55,12 @@ private:
     std::optional<storage::segment_cut> order = {}; ///< for the flusher, once the journal has it
     offset journal_end = {};
     bool abandons_writes = false; ///< as soon as no flush is in flight
+    bool is_withdrawn = false;    ///< counts only until then
   };
 
   void start(cutting cut);
   progress advance();
+  void abandon_former_replica();
   bool begin_setting_aside();
   void order_aside(offset from, offset end, const char* why, partition_internal reply_to);
   progress finish();

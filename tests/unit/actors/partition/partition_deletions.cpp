@@ -5,6 +5,31 @@
 
 using namespace troupe;
 
+namespace {
+
+/// As the partition manager tells it to a former replica.
+partition_role without_this_node(partition_role role) {
+  role.state.replicas = role.state.isr = {node_id{2}};
+  role.state.leader = metadata::no_leader;
+  return role;
+}
+
+/// The replica is removed, and gets the role `next`, while a flush is in flight.
+bool is_emptied_after_slow_flush(partition_workshop& at, const partition_role& next) {
+  at.start();
+  at.write({.times = {1, 2, 3}});
+  caf::anon_send(at.one, flush_now{});
+  caf::anon_send(at.one, without_this_node(at.role(4)));
+  caf::anon_send(at.one, next);
+  at.run();
+  auto has_cut = [&] { return !at.box.appends.empty() && at.box.appends.back().is_cut(); };
+  CAF_REQUIRE(at.box.flushes.size() == 1 && !has_cut());
+  at.flushed();
+  return has_cut();
+}
+
+} // namespace
+
 CAF_TEST_FIXTURE_SCOPE(partition_deletions_tests, partition_workshop)
 
 CAF_TEST(a deletion is answered and seen only once it is durable) {
@@ -150,21 +175,26 @@ CAF_TEST(a former replica waits for its cut and not for its batches) {
 }
 
 CAF_TEST(a replica that returns during a slow flush is emptied all the same) {
-  start();
-  write({.times = {1, 2, 3}});
-  caf::anon_send(one, flush_now{});
-  auto removed = role(4);
-  removed.state.replicas = removed.state.isr = {node_id{2}};
-  removed.state.leader = node_id{2};
-  removed.has_leader = true;
-  caf::anon_send(one, removed);
-  caf::anon_send(one, role(5));
+  auto returned = role(5);
+  returned.state.replicas = {node_id{2}, node_id{1}};
+  returned.state.isr = {node_id{2}};
+  returned.state.leader = node_id{2};
+  CAF_REQUIRE(is_emptied_after_slow_flush(*this, returned));
+  CAF_CHECK(box.appends.back().next_offset == offset{0});
+}
+
+CAF_TEST(a former replica keeps its log if the leader is lost during a slow flush) {
+  auto leaderless = without_this_node(role(5));
+  leaderless.has_leader = false;
+  CAF_REQUIRE(!is_emptied_after_slow_flush(*this, leaderless));
+  caf::anon_send(one, without_this_node(role(6)));
   run();
-  CAF_REQUIRE_EQUAL(box.flushes.size(), 1U);
-  CAF_CHECK(box.appends.empty() || !box.appends.back().is_cut());
-  flushed();
-  CAF_REQUIRE(!box.appends.empty());
-  CAF_CHECK(box.appends.back().is_cut() && box.appends.back().next_offset == offset{0});
+  CAF_CHECK(!box.appends.empty() && box.appends.back().is_cut());
+}
+
+CAF_TEST(a former replica keeps its log if it is elected during a slow flush) {
+  CAF_REQUIRE(!is_emptied_after_slow_flush(*this, role(5)));
+  CAF_CHECK_EQUAL(find(list_offset::latest).found.value(), 3);
 }
 
 CAF_TEST(a flush that finds no space still records the high watermark) {
