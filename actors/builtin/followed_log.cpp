@@ -21,6 +21,9 @@ constexpr std::int64_t record_quiet_ms = 1'000;
 constexpr std::int64_t deleted_quiet_ms = 5'000;
 /// A last line without a line end is reported after this time without a write.
 constexpr std::int64_t unfinished_line_quiet_ms = 10'000;
+/// Other programs' files with a log's stem may change all the time, so this many listings in a row are the most to
+/// repeat.
+constexpr int changed_listings_max = 20;
 
 std::string log_sample(const user_file& file) { return file.read(first_written_byte(file), log_sample_bytes); }
 
@@ -30,6 +33,11 @@ file_mark first_line_end(const user_file& file) {
 }
 
 bool has_compressed_name(const std::string& name) { return without_compression(name) != name; }
+
+/// While the original exists, the compression may not have finished.
+bool has_plain_original(const log_listing& listing, const std::string& name) {
+  return has_compressed_name(name) && listing.files().contains(std::string{without_compression(name)});
+}
 
 std::string describe_damage(const std::string& path) {
   return "lines of " + path + " may be missing: the gzip file is incomplete or corrupt";
@@ -46,6 +54,14 @@ followed_log::followed_log(log_listing& listing, std::string name, const log_pos
 }
 
 log_position followed_log::position() const { return {{files_.begin(), files_.end()}, since_ns_}; }
+
+/// A listing during a rotation may lack a file under both of its names.
+void followed_log::require_same_relatives() {
+  if (changed_listings_ < changed_listings_max && listing_.have_relatives_changed(name_)) {
+    ++changed_listings_;
+    throw outdated_listing{};
+  }
+}
 
 // --- known files ---
 
@@ -75,6 +91,9 @@ void followed_log::find_by_inode() {
       if (!S_ISREG(stamp.mode) || !listing_.is_unclaimed(name) || (name == log_name_ && !file.is_latest))
         continue;
       if (has_compressed_name(name) && stamp != file.seen) {
+        if (name != name_ && has_plain_original(listing_, name)
+            && file.is_in(listing_.open(std::string{without_compression(name)})))
+          continue;
         // Compression frees inodes, and the next log's compressed file often gets one of them.
         const auto has_same_time = stamp.modified_ns == file.next.modified_ns;
         if (!has_same_time && name != name_ && std::ranges::count(listing_.relatives_of(name_), name) == 0)
@@ -91,12 +110,10 @@ void followed_log::find_by_inode() {
 }
 
 bool followed_log::find_copy(log_file& file) {
-  listing_.add_directories_beside(name_);
   auto names = listing_.relatives_of(name_);
   auto age_ns = [&](const std::string& name) { return file.next.modified_ns - listing_.files().at(name).modified_ns; };
   std::erase_if(names, [&](const std::string& name) {
-    return age_ns(name) > copy_age_max_ns || (name == name_ && !file.is_latest)
-           || (has_compressed_name(name) && listing_.files().contains(std::string{without_compression(name)}))
+    return age_ns(name) > copy_age_max_ns || (name == name_ && !file.is_latest) || has_plain_original(listing_, name)
            || (!name.starts_with(name_) && !is_numbered_name(name_, name) && listing_.matches().contains(name));
   });
   std::ranges::sort(names, {}, [&](const std::string& name) {
@@ -123,6 +140,8 @@ bool followed_log::find_copy(log_file& file) {
 }
 
 bool followed_log::keeps_missing(log_file& file, std::int64_t now_ms) {
+  listing_.add_directories_beside(name_);
+  require_same_relatives();
   const auto is_open = file.handle && file.is_in(*file.handle);
   if (is_open && file_stamp::of(file.handle->status()) != file.seen)
     file.is_drained = false;
@@ -133,7 +152,6 @@ bool followed_log::keeps_missing(log_file& file, std::int64_t now_ms) {
   }
   if (file.head.offset + file.next.offset > 0 && find_copy(file))
     return true;
-  listing_.require_current();
   if (is_open)
     return file.handle->status().st_nlink > 0 || now_ms - file.changed_at_ms < deleted_quiet_ms;
   // It is no gap if a log that has been read to its end is deleted for good while it is watched.
@@ -216,6 +234,8 @@ void followed_log::examine(const std::string& name, bool belongs) {
   const auto sample = log_sample(file);
   const auto head = file.mark(first_written_byte(file) + std::ssize(sample));
   auto format = is_utf16(sample) ? "UTF-16" : compressor_of(sample);
+  if (!file.is_unpacked() && compressor_of(file.read(0, 3)) == "gzip") // it was still empty when it was opened
+    throw outdated_listing{};
   if (format.empty() && !sample.empty() && has_compressed_name(name) && !file.is_unpacked())
     format = "unknown";
   if (!format.empty()) {
@@ -263,7 +283,13 @@ void followed_log::find_new_files(bool skips_rotated) {
   }
 }
 
+void followed_log::confirm_new_files() {
+  if (!new_files_.empty())
+    require_same_relatives();
+}
+
 void followed_log::accept_new_files() {
+  changed_listings_ = 0;
   predates_gzip_ = false;
   if (std::exchange(is_first_listing_, false))
     report_skipped_rotations();

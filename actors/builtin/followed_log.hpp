@@ -18,6 +18,7 @@ public:
   void find_copies(std::int64_t now_ms);
   /// With `skips_rotated`, rotated files that the pattern does not match are read from their end.
   void find_new_files(bool skips_rotated);
+  void confirm_new_files();
   void accept_new_files();
 
   /// Looks for changes, and returns whether read() has work.
@@ -49,6 +50,7 @@ private:
     bool is_damaged = false;
   };
 
+  void require_same_relatives();
   void move_to(log_file& file, const std::string& name);
   bool find_copy(log_file& file);
   bool keeps_missing(log_file& file, std::int64_t now_ms);
@@ -68,6 +70,7 @@ private:
   std::int64_t since_ns_;
   bool predates_gzip_;
   bool is_first_listing_ = true;
+  int changed_listings_ = 0;     ///< in a row
   bool had_latest_file_ = false; ///< in the stored position
   std::vector<log_file> files_;  ///< oldest first
   std::vector<log_file> new_files_;

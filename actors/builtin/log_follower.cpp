@@ -20,7 +20,8 @@ constexpr std::int64_t second_listing_ms = 1'000;
 constexpr std::int64_t idle_listing_ms = 30'000;
 constexpr std::int64_t outdated_wait_ms = 10;
 constexpr std::size_t progress_max_bytes = 64 * 1024;
-constexpr int failed_listings_max = 10;
+/// In a busy directory, no listing is ever current.
+constexpr int failed_resumes_max = 10;
 /// An open file can be read after its deletion, but descriptors are limited.
 constexpr std::size_t open_logs_max = 32;
 
@@ -30,7 +31,10 @@ log_follower::log_follower(log_listing listing, const std::map<std::string, std:
     : listing_(std::move(listing)), stored_positions_(positions) {}
 
 void log_follower::resume_logs(progress& made) {
-  for (const auto& [name, former_name] : match_stored_logs(listing_, stored_positions_)) {
+  const auto former_names = match_stored_logs(listing_, stored_positions_);
+  if (!stored_positions_.empty() && !listing_.is_current() && ++failed_resumes_ <= failed_resumes_max)
+    throw outdated_listing{}; // a rename during the listing could hide a file
+  for (const auto& [name, former_name] : former_names) {
     const auto& text = stored_positions_.at(former_name);
     const auto position = log_position::parse(text);
     logs_.emplace(name, entry{{listing_, name, position}, text});
@@ -87,7 +91,7 @@ void log_follower::find_new_files() {
 void log_follower::list(std::int64_t now_ms, progress& made) try {
   listed_at_ms_ = now_ms;
   list_after_ms_ = std::exchange(is_outdated_, false) ? second_listing_ms : idle_listing_ms;
-  listing_.refresh(failed_listings_ >= failed_listings_max);
+  listing_.refresh();
   resume_logs(made);
   for (auto& [name, one] : logs_) {
     one.has_failed = false;
@@ -96,7 +100,9 @@ void log_follower::list(std::int64_t now_ms, progress& made) try {
   for (auto& [name, one] : logs_)
     attempt(one, [&](followed_log& log) { log.find_copies(now_ms); });
   find_new_files();
-  listing_.require_current(); // a rename during the listing could hide a file
+  listing_.look_again();
+  for (auto& [name, one] : logs_)
+    attempt(one, &followed_log::confirm_new_files);
   for (auto at = logs_.begin(); at != logs_.end();) {
     auto& [name, one] = *at;
     attempt(one, &followed_log::accept_new_files);
@@ -111,12 +117,10 @@ void log_follower::list(std::int64_t now_ms, progress& made) try {
     }
   }
   is_first_start_ = false;
-  failed_listings_ = 0;
   check(true);
   start_round(now_ms);
 } catch (const outdated_listing&) {
   is_outdated_ = true;
-  ++failed_listings_;
 }
 
 void log_follower::check(bool includes_rotated) {

@@ -53,9 +53,9 @@ private:
   std::list<std::string> queue_;     ///< the logs that have work
   std::list<std::string> open_logs_; ///< most recently read first
   std::int64_t since_ns_ = 0;        ///< for the position of a new log
+  int failed_resumes_ = 0;
   bool is_first_start_ = true;
   bool is_outdated_ = true;
-  int failed_listings_ = 0;
   std::int64_t listed_at_ms_ = 0;
   std::int64_t list_after_ms_ = 0;
   std::int64_t checked_at_ms_ = 0;

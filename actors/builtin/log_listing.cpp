@@ -20,6 +20,11 @@ std::filesystem::path final_link_target(std::filesystem::path path) {
   return path;
 }
 
+/// Whether the name goes on after the stem with something other than a letter or a digit, in the same directory.
+bool continues_stem(const std::string& name, const std::string& stem) {
+  return name.find('/', stem.size()) == name.npos && std::isalnum(static_cast<unsigned char>(name[stem.size()])) == 0;
+}
+
 } // namespace
 
 file_stamp file_stamp::of(const struct stat& status) {
@@ -27,10 +32,10 @@ file_stamp file_stamp::of(const struct stat& status) {
           status.st_mode};
 }
 
-void log_listing::refresh(bool tolerates_changes) {
+void log_listing::refresh() {
   if (base_.directory().status().st_nlink == 0)
     throw std::runtime_error{"the directory " + path_of("") + " was deleted"};
-  tolerates_changes_ = tolerates_changes;
+  look_again();
   previous_problems_ = std::exchange(problems_, {});
   directories_.clear();
   files_.clear();
@@ -50,6 +55,7 @@ const log_listing::directory& log_listing::add_directory(const std::string& name
   auto& added = directories_.emplace(name, directory{stamp_now(name)}).first->second;
   for (const auto& entry :
        std::filesystem::directory_iterator{base_.directory().descriptor_path() / name, added.error}) {
+    options_.on_progress();
     auto child = name + entry.path().filename().string();
     if (auto stamp = stamp_now(child); S_ISDIR(stamp.mode)) {
       added.children.push_back(child + '/');
@@ -137,26 +143,47 @@ bool log_listing::is_current() const {
   return std::ranges::all_of(directories_, [&](const auto& one) { return stamp_now(one.first) == one.second.stamp; });
 }
 
-void log_listing::require_current() const {
-  if (!tolerates_changes_ && !is_current())
-    throw outdated_listing{};
+const std::set<std::string>& log_listing::later_names_in(const std::string& name) {
+  const auto [names, is_new] = later_names_.try_emplace(name);
+  if (std::error_code ignored; is_new)
+    for (const auto& entry : std::filesystem::directory_iterator{base_.directory().descriptor_path() / name, ignored})
+      names->second.insert(name + entry.path().filename().string());
+  return names->second;
+}
+
+bool log_listing::have_relatives_changed(const std::string& log) {
+  for (const auto& directory : directories_of(log)) {
+    const auto stem = directory + std::string{stem_of(log)};
+    const auto& later = later_names_in(directory);
+    for (auto name = later.lower_bound(stem); name != later.end() && name->starts_with(stem); ++name)
+      if (continues_stem(*name, stem) && !files_.contains(*name))
+        if (const auto mode = stamp_now(*name).mode; mode == 0 || S_ISREG(mode))
+          return true;
+    for (auto file = files_.lower_bound(stem); file != files_.end() && file->first.starts_with(stem); ++file)
+      if (continues_stem(file->first, stem) && stamp_now(file->first).inode != file->second.inode)
+        return true;
+  }
+  return false;
 }
 
 std::vector<std::string> log_listing::names_of(std::uint64_t inode) const {
   return names_.contains(inode) ? names_.at(inode) : std::vector<std::string>{};
 }
 
-std::vector<std::string> log_listing::relatives_of(const std::string& log) const {
+std::vector<std::string> log_listing::directories_of(const std::string& log) const {
   const auto own = directory_of(log);
-  auto prefixes = directories_.contains(own) ? directories_.at(own).children : std::vector<std::string>{};
-  prefixes.push_back(own);
+  auto names = directories_.contains(own) ? directories_.at(own).children : std::vector<std::string>{};
+  names.push_back(own);
+  std::erase_if(names, [&](const std::string& name) { return !directories_.contains(name); });
+  return names;
+}
+
+std::vector<std::string> log_listing::relatives_of(const std::string& log) const {
   std::vector<std::string> found;
-  for (auto& prefix : prefixes) {
+  for (auto& prefix : directories_of(log)) {
     prefix += stem_of(log);
     for (auto at = files_.lower_bound(prefix); at != files_.end() && at->first.starts_with(prefix); ++at)
-      if (const auto& [name, stamp] = *at; S_ISREG(stamp.mode) && name.find('/', prefix.size()) == name.npos
-                                           && std::isalnum(static_cast<unsigned char>(name[prefix.size()])) == 0
-                                           && is_unclaimed(name))
+      if (const auto& [name, stamp] = *at; S_ISREG(stamp.mode) && continues_stem(name, prefix) && is_unclaimed(name))
         found.push_back(name);
   }
   return found;

@@ -40,12 +40,16 @@ public:
   log_listing(file_location base, std::string pattern, follow_options options)
       : base_(std::move(base)), pattern_(std::move(pattern)), options_(std::move(options)) {}
 
-  /// Lists the files again, without claims. With `tolerates_changes`, require_current() passes in a busy directory.
-  void refresh(bool tolerates_changes);
+  /// Lists the files again, without claims.
+  void refresh();
   /// Also lists the directories beside the log, to which it may be rotated.
   void add_directories_beside(const std::string& log);
+  /// By the directories' times, which are too coarse to show every change.
   bool is_current() const;
-  void require_current() const;
+  /// Whether a file that starts with the log's stem has come, gone or been replaced since it was listed. It reads a
+  /// directory only once until look_again().
+  bool have_relatives_changed(const std::string& log);
+  void look_again() { later_names_.clear(); }
 
   const std::map<std::string, file_stamp>& files() const { return files_; }
   /// The files that the pattern matches, each with the name of its log.
@@ -82,6 +86,9 @@ private:
   };
 
   const directory& add_directory(const std::string& name);
+  /// The log's directory and the listed ones beside it.
+  std::vector<std::string> directories_of(const std::string& log) const;
+  const std::set<std::string>& later_names_in(const std::string& name);
   const directory& add_required_directory(const std::string& name);
   /// `path` is how the pattern has reached the directory `name`.
   void match_directory(const std::string& path, const std::string& name);
@@ -104,7 +111,7 @@ private:
   std::set<std::string> problems_;
   std::set<std::string> previous_problems_;
   std::string last_gap_;
-  bool tolerates_changes_ = false;
+  std::map<std::string, std::set<std::string>> later_names_; ///< by directory
 };
 
 } // namespace troupe::builtin

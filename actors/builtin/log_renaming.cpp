@@ -70,7 +70,6 @@ std::map<std::string, std::string> match_stored_logs(const log_listing& listing,
       stored_names[match.log] = stored;
     }
   }
-  listing.require_current();
   return stored_names;
 }
 
