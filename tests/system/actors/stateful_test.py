@@ -161,6 +161,17 @@ def instances_leave_a_node_without_room_for_their_state():
 
 
 @cases.case
+def an_instance_that_starts_on_a_full_disk_runs_once_there_is_room():
+    with Application(process.workdir("full-start"), PROGRAM, 1, peers=False) as app:
+        give_small_state_disk(app.members[0])
+        foreign = fill_state_disk(app.members[0])
+        app.apply(TOPICS + ACTOR)
+        app.await_actor("a", "the cause", lambda status: "No space left" in status["last_error"])
+        foreign.unlink()
+        check_equal(app.ask_actor("a", "k", "add1"), "1", "the reply afterwards")
+
+
+@cases.case
 def a_full_disk_under_the_state_stops_only_the_instance():
     with Application(process.workdir("full"), PROGRAM, 1, peers=False) as app:
         give_small_state_disk(app.members[0])

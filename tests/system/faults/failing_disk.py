@@ -55,9 +55,11 @@ def _disk_error(order):
         broker.create_topic(load.TOPIC, 8)
         writers = load.Writers(broker, folder / "journals")
         writers.wait_for(2000)
-        orders.give(order)
+        orders.give("stall")
         time.sleep(0.1)  # what was on its way is answered
-        before = writers.acknowledged()
+        with broker.connect() as c:  # the writers may count their acknowledgements much later
+            before = sum(c.list_offset(load.TOPIC, partition, -1)[2] for partition in range(8))
+        orders.give(order)
         told = ends_by_itself(broker)
         time.sleep(0.3)
         after = writers.acknowledged()
