@@ -160,6 +160,8 @@ void auditor::on_records(const wire::fetch_response::partition_data& part) {
     return;
   }
   position_ = std::max(position_, event.next);
+  // Requests with acks=0 may have been appended since the end was listed.
+  all_.high_watermark = std::max(all_.high_watermark, std::min(position_, part.high_watermark));
   all_.records.insert(all_.records.end(), event.records.begin(), event.records.end());
   next_if_read();
 }
