@@ -114,7 +114,9 @@ struct rotation_run {
     }
     logs.on_progress = [] {};
     auto found = logs.run();
-    if (found == expected && logs.records.empty() && logs.warnings.empty())
+    const auto is_right = found == expected && logs.records.empty() && logs.warnings.empty();
+    CAF_CHECK(is_right);
+    if (is_right)
       return;
     std::erase(found, '.');
     std::erase(expected, '.');
