@@ -160,8 +160,10 @@ bool log_listing::have_relatives_changed(const std::string& log) {
         if (const auto mode = stamp_now(*name).mode; mode == 0 || S_ISREG(mode))
           return true;
     for (auto file = files_.lower_bound(stem); file != files_.end() && file->first.starts_with(stem); ++file)
-      if (continues_stem(file->first, stem) && stamp_now(file->first).inode != file->second.inode)
-        return true;
+      if (const auto inode = file->second.inode; continues_stem(file->first, stem))
+        for (const auto& name : names_.at(inode)) // another log may have claimed the inode's previous file
+          if (stamp_now(name).inode != inode)
+            return true;
   }
   return false;
 }

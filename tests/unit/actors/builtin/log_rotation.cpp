@@ -284,6 +284,34 @@ CAF_TEST(a compressed file may reuse the inode and the time of another log) {
   CAF_CHECK_EQUAL(run() + warnings, "2|");
 }
 
+CAF_TEST(a copy may get an inode that the listing has seen under another log) {
+  for (const auto& [first, second] : {std::pair<std::string, std::string>{"a", "b"}, {"b", "a"}})
+    for (auto moment = 0; moment < 45; ++moment) {
+      log_folder logs;
+      logs.pattern = "*/app*";
+      logs.append("a/app.log", "a\n");
+      logs.append("b/app.log", "b\n");
+      logs.run(2'000);
+      for (auto i = 0; i < 32; ++i) // so that the two logs are closed
+        logs.append("c/app" + std::to_string(i), "c\n");
+      logs.run(2'000);
+      auto calls = 0;
+      logs.on_progress = [&, first = first, second = second] {
+        if (calls++ != moment)
+          return;
+        logs.append(first + "/app.1.log", first + '\n');
+        logs.rename(first + "/app.log", second + "/app.1.log");
+        logs.truncate(second + "/app.1.log");
+        logs.append(second + "/app.1.log", second + '\n');
+        fs::remove(logs.root / second / "app.log");
+      };
+      logs.touch("");
+      logs.run(2'000);
+      CAF_CHECK_EQUAL(logs.records["a/app.log"] + logs.records["b/app.log"] + logs.warnings, "a|b|");
+      CAF_CHECK_EQUAL(logs.records.size(), 34U);
+    }
+}
+
 CAF_TEST(a large gzip file is resumed and a damaged one reported) {
   pattern = "*.gz";
   std::string text;
