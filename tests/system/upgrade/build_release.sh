@@ -10,7 +10,8 @@ case ${1:-} in
   0.4.0) commit=10ef482724f3e55b4058de222f0c0fcd803f4310 target=example-event_sourcing program=examples/event_sourcing ;;
   0.5.0) commit=f9fb7d114151b3cd83ea2d30b082384ebaaa57a5 target=example-event_sourcing program=examples/event_sourcing ;;
   0.6.0) commit=b6afb64b4d3626546107d6975707d2694907ec07 target=example-event_sourcing program=examples/event_sourcing ;;
-  *) echo "usage: $0 0.1.0|0.2.0|0.3.0|0.4.0|0.5.0|0.6.0" >&2; exit 2 ;;
+  0.7.0) commit=a0b36b7c53e6738423ca2f97f6db4c4f0a562705 target=example-event_sourcing program=examples/event_sourcing ;;
+  *) echo "usage: $0 0.1.0|0.2.0|0.3.0|0.4.0|0.5.0|0.6.0|0.7.0" >&2; exit 2 ;;
 esac
 source=build/released/$1
 if [ "$(cat "$source/commit" 2> /dev/null)" != "$commit" ]; then
