@@ -43,6 +43,10 @@ struct admin_site final : http::site {
       caf::anon_send(to, page_request{std::move(request), std::move(respond)});
   }
 
+  bool is_probe(const http_request& request) const override {
+    return is_monitoring_path(request.path) || request.path == pre_stop_path;
+  }
+
   http_response error(unsigned status, std::string_view why) const override { return refusal(status, why); }
   void add_headers(http_response& response) const override { add_security_headers(response); }
   void tls_failed(const std::string& host, const std::string& cause) override {
@@ -58,7 +62,9 @@ admin_listener_state::admin_listener_state(caf::event_based_actor* self, loop_pt
                                                                    {settings.host, settings.port},
                                                                    environment.clock,
                                                                    settings.connections_max,
-                                                                   settings.tls},
+                                                                   settings.tls,
+                                                                   {},
+                                                                   settings.connections_max / 2},
                                                                   site_) {
   site_->allowed_hosts = settings.host + ',' + settings.allowed_hosts;
   site_->environment = environment;

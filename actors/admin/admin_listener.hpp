@@ -8,9 +8,9 @@ namespace troupe::admin {
 
 struct admin_settings {
   std::string host = "127.0.0.1";
-  std::uint16_t port = 9644; ///< 0: the system chooses
-  std::size_t connections_max = 64;
-  std::string allowed_hosts{}; ///< besides `host`: see is_own_host
+  std::uint16_t port = 9644;        ///< 0: the system chooses
+  std::size_t connections_max = 64; ///< health probes have half as many more
+  std::string allowed_hosts{};      ///< besides `host`: see is_own_host
   std::optional<net::tls_settings> tls{};
 };
 

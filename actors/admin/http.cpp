@@ -68,8 +68,6 @@ std::optional<http_response> screen_request(const http_request& request, std::st
   // A browser sends this type to another origin only after a preflight request, which is refused above.
   if (is_post && request.media_type() != "application/json")
     return refusal(415, "a POST needs the header Content-Type: application/json");
-  if (is_post && (request.header_count("content-length") == 0 || request.header_count("transfer-encoding") > 0))
-    return refusal(411, "a POST needs a Content-Length header and no Transfer-Encoding");
   return std::nullopt;
 }
 

@@ -27,6 +27,8 @@ namespace {
 constexpr std::size_t read_bytes = 16 * limits::kib;
 /// A connection writes about this much before the others get their turn.
 constexpr std::size_t write_turn_bytes = limits::mib;
+/// The same for a live stream, whose pieces take time to produce. Also the most that the kernel holds of it unsent.
+constexpr std::size_t live_turn_bytes = 64 * limits::kib;
 /// Closing a socket with unread input resets it, and the client could lose the last response.
 constexpr std::int64_t linger_ms = 2'000;
 constexpr std::int64_t handshake_timeout_ms = 10'000;
@@ -35,9 +37,13 @@ class connection {
 public:
   connection(caf::event_based_actor* self, loop_ptr loop, connection_setup setup)
       : self_(self), loop_(std::move(loop)), site_(std::move(setup.served)), clock_(*setup.clock),
-        host_(setup.client.from.host()),
+        tracker_(std::move(setup.tracker)), host_(setup.client.from.host()),
         stream_(std::move(setup.client.socket), setup.tls ? setup.tls->accepting() : nullptr),
-        session_(clock_, *site_, setup.limits), accepted_ns_(clock_.monotonic_ns()) {}
+        session_(clock_, *site_, setup.limits,
+                 [to = self->address()] { caf::anon_send(caf::actor_cast<caf::actor>(to), caf::update_atom::value); }),
+        accepted_ns_(clock_.monotonic_ns()) {
+    session_.serve_only_probe(std::move(setup.refusal));
+  }
 
   caf::behavior start() {
     self_->set_exit_handler([this](caf::exit_msg&) { self_->quit(); });
@@ -56,6 +62,10 @@ public:
           awaits_writable_ = false;
           pump();
         },
+        [this](caf::update_atom) {
+          session_.resume();
+          pump();
+        },
         [this](response_ready& m) { on_response(m); },
         [this](connection_tick m) { on_tick(m); },
     };
@@ -71,6 +81,8 @@ private:
       return pump();
     }
     watch_->wait(net::socket_event::readable);
+    if (!tracker_->set_input(self_->id(), session_.input_bytes()))
+      session_.refuse_input("the listener's memory for incoming requests is used up; retry later");
     if (size)
       return pump();
     site_->tls_failed(host_, size.error().detail);
@@ -95,6 +107,8 @@ private:
       return actor_callback{self_, std::move(respond)}.call_after(delay, caf::tick_atom_v);
     }
     session_.respond(std::move(ready.response));
+    if (session_.is_live())
+      stream_.limit_unsent(live_turn_bytes);
     pump();
   }
 
@@ -108,6 +122,8 @@ private:
       site_->tls_failed(host_, "the TLS handshake timed out");
       self_->quit();
     } else {
+      if (tick.is_draining)
+        session_.drain();
       session_.tick(tick.is_crowded);
       pump();
     }
@@ -117,9 +133,12 @@ private:
   void pump() {
     if (linger_until_ns_)
       return;
-    if (!write() || session_.is_aborted() || (has_input_ended_ && !session_.is_in_flight()))
-      self_->quit();
-    else if (session_.is_finished())
+    auto was_blocked = awaits_writable_;
+    if (!write() || session_.is_aborted() || (has_input_ended_ && (!session_.is_in_flight() || session_.is_live())))
+      return self_->quit();
+    tracker_->set_input(self_->id(), session_.input_bytes());
+    tracker_->set_output(self_->id(), session_.output_bytes(), !was_blocked);
+    if (session_.is_finished())
       linger();
     else if (auto request = session_.take_request())
       handle(std::move(*request));
@@ -140,7 +159,8 @@ private:
       auto moved = *size > 0 || stream_.buffered_bytes() < buffered;
       if (moved)
         session_.consume(stream_.buffered_bytes() == 0 ? std::exchange(encrypted_bytes_, 0) : 0);
-      if (!moved || stream_.buffered_bytes() > 0 || total >= write_turn_bytes) {
+      if (!moved || stream_.buffered_bytes() > 0
+          || total >= (session_.is_live() ? live_turn_bytes : write_turn_bytes)) {
         awaits_writable_ = true;
         watch_->wait(net::socket_event::writable);
       }
@@ -161,6 +181,7 @@ private:
 
   void linger() {
     stream_.close_output();
+    tracker_->set_finished(self_->id());
     linger_until_ns_ = clock_.monotonic_ns() + linger_ms * ns_per_ms;
   }
 
@@ -168,6 +189,7 @@ private:
   loop_ptr loop_;
   std::shared_ptr<site> site_;
   const clock_port& clock_;
+  std::shared_ptr<connection_tracker> tracker_;
   std::string host_;
   net::stream stream_;
   std::unique_ptr<net::socket_watch> watch_;

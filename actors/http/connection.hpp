@@ -1,6 +1,7 @@
 // One HTTP client: the actor between a socket and an http_session.
 #pragma once
 
+#include "actors/http/connection_tracker.hpp"
 #include "actors/http/loop_actor.hpp"
 #include "actors/http/site.hpp"
 #include "runtime/base/clock.hpp"
@@ -11,7 +12,8 @@ namespace troupe::http {
 
 /// INTERNAL: from the server, once a second.
 struct connection_tick {
-  bool is_crowded = false; ///< idle connections must make room
+  bool is_crowded = false;  ///< idle connections must make room
+  bool is_draining = false; ///< the server is about to stop
 };
 
 struct connection_setup {
@@ -20,6 +22,8 @@ struct connection_setup {
   std::shared_ptr<site> served;
   const clock_port* clock = nullptr;
   http_limits limits;
+  std::shared_ptr<connection_tracker> tracker; ///< knows the connection by its actor's id
+  std::string refusal;                         ///< set for a spare connection
 };
 
 /// The connection closes at once when it is told to exit.

@@ -22,7 +22,7 @@ std::string_view reason_of(unsigned status) {
                                                             {405, "Method Not Allowed"},
                                                             {408, "Request Timeout"},
                                                             {409, "Conflict"},
-                                                            {411, "Length Required"},
+                                                            {410, "Gone"},
                                                             {413, "Content Too Large"},
                                                             {415, "Unsupported Media Type"},
                                                             {422, "Unprocessable Content"},
@@ -53,7 +53,10 @@ bool decode_percent(std::string_view text, std::string& out) {
   return true;
 }
 
-bool parse_query(std::string_view rest, std::map<std::string, std::string>& out) {
+/// As in a form, and unlike in a path, "+" stands for a space.
+bool parse_query(std::string query, std::map<std::string, std::string>& out) {
+  std::ranges::replace(query, '+', ' ');
+  std::string_view rest = query;
   while (!rest.empty()) {
     auto end = std::min(rest.find('&'), rest.size());
     auto pair = rest.substr(0, end);
@@ -108,7 +111,8 @@ std::string_view http_request::text(const std::string& name) const {
 
 bool parse_target(std::string_view target, http_request& out) {
   auto path = target.substr(0, target.find('?'));
-  if (!path.starts_with('/') || !parse_query(target.substr(std::min(path.size() + 1, target.size())), out.query))
+  auto query = target.substr(std::min(path.size() + 1, target.size()));
+  if (!path.starts_with('/') || !parse_query(std::string{query}, out.query))
     return false;
   while (!path.empty()) {
     auto end = std::min(path.find('/', 1), path.size());

@@ -52,6 +52,9 @@ struct body_stream {
   std::function<std::string()> next;
   /// Without it the body is chunked. If the pieces add up to another size, the connection is closed.
   std::optional<std::size_t> size_bytes{};
+  /// Makes the stream live: it has no time limit, and an empty piece is its end only if this returns false. Otherwise
+  /// the source calls `wake` when next() may have more.
+  std::function<bool(std::function<void()> wake)> await{};
 };
 
 struct http_response {

@@ -39,6 +39,10 @@ request_reader::request_reader(const http_limits& limits) : limits_(limits) {}
 
 request_reader::~request_reader() = default;
 
+void request_reader::discard() { parser_ = nullptr; }
+
+std::size_t request_reader::body_bytes() const { return parser_ ? parser_->get().body().size() : 0; }
+
 // A header is small, so it is parsed from its start each time that more of it has arrived.
 read_result<request_head> request_reader::read_head(std::string& input) {
   if (!header_fits(input, limits_))

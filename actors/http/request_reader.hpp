@@ -32,6 +32,10 @@ public:
   read_result<request_head> read_head(std::string& input);
   /// After each read_head(), until it returns the body, which may be empty. Decodes a chunked one.
   read_result<std::string> read_body(std::string& input);
+  /// Frees what has been read of a request.
+  void discard();
+  /// Of the body so far.
+  std::size_t body_bytes() const;
 
 private:
   struct parser;

@@ -21,12 +21,14 @@ namespace {
 
 constexpr std::chrono::seconds tick_interval{1};
 constexpr std::chrono::milliseconds accept_retry_interval{100};
+constexpr std::chrono::milliseconds spare_retry_interval{5};
 constexpr int accepts_per_turn = 16;
 
 } // namespace
 
 server::server(caf::event_based_actor* listener, loop_ptr loop, server_settings settings, std::shared_ptr<site> served)
-    : listener_(listener), loop_(std::move(loop)), settings_(std::move(settings)), site_(std::move(served)) {}
+    : listener_(listener), loop_(std::move(loop)), settings_(std::move(settings)), site_(std::move(served)),
+      tracker_(std::make_shared<connection_tracker>(settings_.spare_connections, settings_.buffer_max_bytes)) {}
 
 server::~server() {
   for (const auto& one : connections_)
@@ -71,13 +73,28 @@ caf::message_handler server::handlers(std::function<void()> on_tick) {
 }
 
 bool server::on_down(const caf::down_msg& down) {
-  return std::erase_if(connections_, [&](const caf::actor& one) { return one.address() == down.source; }) > 0;
+  tracker_->remove(down.source.id());
+  return connections_.erase(caf::actor_cast<caf::actor>(down.source)) > 0;
 }
 
+void server::drain() {
+  watch_ = nullptr;
+  socket_ = net::unique_socket{};
+  for (const auto& one : connections_)
+    listener_->send(one, connection_tick{.is_draining = true});
+}
+
+std::size_t server::buffered_bytes() const { return tracker_->buffered_bytes(); }
+
+// Whenever this pauses, new clients wait in the kernel's backlog.
 void server::accept_waiting() {
+  if (!watch_)
+    return;
   for (int i = 0; i < accepts_per_turn; ++i) {
+    if (!tracker_->has_spare_room(settings_.clock->monotonic_ns() / ns_per_ms))
+      return listener_->delayed_send(listener_, spare_retry_interval, accept_due{});
     auto client = net::accept_from(socket_.get());
-    if (!client) // out of descriptors: new clients wait in the kernel's backlog
+    if (!client) // out of descriptors
       return listener_->delayed_send(listener_, accept_retry_interval, accept_due{});
     if (!*client)
       break;
@@ -87,13 +104,19 @@ void server::accept_waiting() {
 }
 
 void server::accept(net::accepted_socket client) {
-  if (connections_.size() >= settings_.connections_max) {
-    if (!std::exchange(has_logged_full_, true))
-      spdlog::warn("{}: refusing connections: {} are open", settings_.name, connections_.size());
+  const auto host = client.from.host();
+  const auto is_full = tracker_->size() >= settings_.connections_max;
+  if (is_full && !std::exchange(has_logged_full_, true))
+    spdlog::warn("{}: refusing connections: {} are open", settings_.name, tracker_->size());
+  const auto refusal = is_full ? "the listener has its limit of " + std::to_string(settings_.connections_max)
+                                     + " connections; retry later"
+                               : site_->connection_refusal(host, tracker_->size_of(host));
+  if (!refusal.empty() && settings_.spare_connections == 0)
     return;
-  }
   auto child = spawn_connection(listener_->system(), settings_.connection_name, loop_,
-                                {std::move(client), tls_, site_, settings_.clock, settings_.limits});
+                                {std::move(client), tls_, site_, settings_.clock, settings_.limits, tracker_, refusal});
+  tracker_->add(child.id(), host, !refusal.empty(), settings_.clock->monotonic_ns() / ns_per_ms,
+                [to = child.address()] { caf::anon_send_exit(to, caf::exit_reason::user_shutdown); });
   listener_->monitor(child);
   connections_.insert(std::move(child));
 }
@@ -101,8 +124,7 @@ void server::accept(net::accepted_socket client) {
 void server::tick() {
   if (tls_)
     reload_certificates(*tls_, settings_.name);
-  // Keep-alive connections of browsers must not lock out health probes.
-  auto is_crowded = connections_.size() * 4 > settings_.connections_max * 3;
+  auto is_crowded = tracker_->size() * 4 > settings_.connections_max * 3;
   has_logged_full_ = has_logged_full_ && is_crowded;
   for (const auto& one : connections_)
     listener_->send(one, connection_tick{is_crowded});

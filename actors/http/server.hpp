@@ -12,14 +12,19 @@
 
 namespace troupe::http {
 
+class connection_tracker;
+
 struct server_settings {
   const char* name = "http_listener"; ///< for log lines
   const char* connection_name = "http_connection";
   net::address address{};            ///< port 0: the system chooses
   const clock_port* clock = nullptr; ///< outlives the actors
-  std::size_t connections_max = 64;  ///< further clients are disconnected
+  std::size_t connections_max = 64;
   std::optional<net::tls_settings> tls{};
   http_limits limits{};
+  /// For clients beyond connections_max, to serve a health probe or to send 503. With 0 they are disconnected.
+  std::size_t spare_connections = 0;
+  std::size_t buffer_max_bytes = SIZE_MAX; ///< of all partial requests, and again of all unsent responses
 };
 
 class server {
@@ -36,7 +41,10 @@ public:
   caf::message_handler handlers(std::function<void()> on_tick = {});
   /// For the listener's down handler. False if the actor was no connection.
   bool on_down(const caf::down_msg& down);
+  /// Closes the port. Each connection closes once its current request has been answered.
+  void drain();
 
+  std::size_t buffered_bytes() const;
   const server_settings& settings() const noexcept { return settings_; }
   const loop_ptr& loop() const noexcept { return loop_; }
   const std::set<caf::actor>& connections() const noexcept { return connections_; }
@@ -54,6 +62,7 @@ private:
   net::unique_socket socket_;
   std::unique_ptr<net::socket_watch> watch_;
   std::set<caf::actor> connections_;
+  std::shared_ptr<connection_tracker> tracker_;
   bool has_logged_full_ = false; ///< since the server was last uncrowded
 };
 

@@ -1,5 +1,6 @@
 #include "actors/http/session.hpp"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <utility>
@@ -17,9 +18,10 @@ std::string chunk_of(std::string_view piece) {
 
 } // namespace
 
-http_session::http_session(const clock_port& clock, const site& served, const http_limits& limits)
-    : clock_(clock), site_(served), limits_(limits), reader_(limits), phase_since_ns_(clock.monotonic_ns()),
-      progress_ns_(phase_since_ns_) {}
+http_session::http_session(const clock_port& clock, const site& served, const http_limits& limits,
+                           std::function<void()> wake)
+    : clock_(clock), site_(served), limits_(limits), wake_(std::move(wake)), reader_(limits),
+      phase_since_ns_(clock.monotonic_ns()), progress_ns_(phase_since_ns_) {}
 
 void http_session::receive(std::string_view data) {
   if (is_aborted_ || (is_last_ && phase_ != phase::body))
@@ -44,7 +46,10 @@ void http_session::read_head() {
     return;
   auto& head = **read;
   is_http_1_1_ = head.is_http_1_1;
-  is_last_ = !head.keep_alive;
+  is_last_ = !head.keep_alive || !refusal_.empty();
+  added_headers_ = site_.headers_for(head.request);
+  if (!refusal_.empty() && !site_.is_probe(head.request))
+    return refuse_input(refusal_);
   if (auto refused = site_.screen(head.request))
     return refuse(std::move(*refused));
   auto awaits_continue = is_http_1_1_ && lower_case(head.request.header("expect")) == "100-continue";
@@ -74,23 +79,47 @@ void http_session::respond(http_response response) {
     send(std::move(response));
 }
 
+void http_session::refuse_input(std::string_view why) {
+  if (phase_ == phase::header || phase_ == phase::body)
+    refuse(site_.error(503, why));
+}
+
+std::size_t http_session::input_bytes() const {
+  if (phase_ != phase::header && phase_ != phase::body)
+    return 0;
+  auto size = in_.size() + reader_.body_bytes();
+  if (request_)
+    for (const auto& [name, value] : request_->headers)
+      size += name.size() + value.size();
+  return size;
+}
+
+void http_session::drain() {
+  is_draining_ = true;
+  is_last_ = is_last_ || phase_ == phase::response;
+  is_aborted_ = is_aborted_ || phase_ == phase::idle;
+  resume();
+}
+
 // After a request that was not read to its end, the start of the next one is unknown.
 void http_session::refuse(http_response response) {
   is_last_ = true;
   request_.reset();
+  reader_.discard();
   send(std::move(response));
 }
 
 void http_session::send(http_response response) {
   using enum body_framing;
   site_.add_headers(response);
+  std::ranges::move(std::exchange(added_headers_, {}), std::back_inserter(response.headers));
   auto framing = response.status == 204 || response.status == 304  ? none
                  : !response.stream || response.stream->size_bytes ? length
                  : is_http_1_1_                                    ? chunked
                                                                    : close;
-  is_last_ = is_last_ || framing == close;
+  is_last_ = is_last_ || is_draining_ || framing == close;
   if (is_last_)
-    in_.clear();
+    std::string{}.swap(in_);
   out_ += response_head(response, framing, !is_last_, clock_.wall());
   enter(phase::response);
   if (is_head_ || framing == none)
@@ -104,7 +133,9 @@ void http_session::send(http_response response) {
 void http_session::pull_stream() {
   if (!stream_)
     return;
-  auto piece = stream_->next();
+  auto piece = is_live() && is_draining_ ? std::string{} : stream_->next();
+  if (piece.empty() && is_live() && !is_draining_ && stream_->await(wake_))
+    return;
   auto& remaining = stream_->size_bytes;
   if (remaining && (piece.size() > *remaining || (piece.empty() && *remaining > 0))) {
     is_aborted_ = true; // or the client would wait for the rest, or take the excess for the next response
@@ -126,9 +157,21 @@ void http_session::consume(std::size_t size) {
   std::string{}.swap(out_); // an idle connection holds no buffer
   sent_bytes_ = 0;
   pull_stream();
-  if (phase_ != phase::response || !out_.empty() || is_aborted_)
+  finish_if_sent();
+}
+
+void http_session::resume() {
+  if (!is_live() || !out_.empty())
     return;
-  enter(in_.empty() ? phase::idle : phase::header);
+  progress_ns_ = clock_.monotonic_ns();
+  pull_stream();
+  finish_if_sent();
+}
+
+void http_session::finish_if_sent() {
+  if (phase_ != phase::response || !out_.empty() || stream_ || is_aborted_)
+    return;
+  enter(in_.empty() || is_last_ ? phase::idle : phase::header);
   if (phase_ == phase::header)
     read_head();
 }
@@ -148,8 +191,10 @@ void http_session::tick(bool is_crowded) {
       refuse(site_.error(504, "timed out rendering the page"));
     break;
   case phase::response:
-    is_aborted_ =
-        is_aborted_ || exceeds(limits_.stall_ms, progress_ns_) || exceeds(limits_.response_ms, phase_since_ns_);
+    if (is_live())
+      phase_since_ns_ = clock_.monotonic_ns();
+    is_aborted_ = is_aborted_ || (!out_.empty() && exceeds(limits_.stall_ms, progress_ns_))
+                  || exceeds(limits_.response_ms, phase_since_ns_);
     break;
   }
 }

@@ -9,8 +9,9 @@ namespace troupe::http {
 
 class http_session {
 public:
-  /// `clock` and `served` outlive the session.
-  http_session(const clock_port& clock, const site& served, const http_limits& limits = {});
+  /// `clock` and `served` outlive the session. `wake` is given to live streams, and must lead to a call of resume().
+  http_session(const clock_port& clock, const site& served, const http_limits& limits = {},
+               std::function<void()> wake = {});
 
   /// Bytes from the client. They may complete a request, or cause output.
   void receive(std::string_view data);
@@ -24,7 +25,21 @@ public:
   void consume(std::size_t size);
   /// Applies the time limits.
   void tick(bool is_crowded = false);
+  /// A live stream may have more.
+  void resume();
+  /// The session ends after one request, which gets 503 with this message unless it is a health probe.
+  void serve_only_probe(std::string why) { refusal_ = std::move(why); }
+  /// Answers the request that is being read with 503.
+  void refuse_input(std::string_view why);
+  /// Ends the session after the request that is being read or served, and a live stream now.
+  void drain();
 
+  /// The memory of a request that has not arrived completely.
+  std::size_t input_bytes() const;
+  /// The memory of a response that has not been sent completely.
+  std::size_t output_bytes() const noexcept { return out_.size(); }
+  /// The response is a live stream, which only the client may ever end.
+  bool is_live() const noexcept { return stream_ && stream_->await; }
   /// A request has been read whose response is not sent yet.
   bool is_in_flight() const noexcept { return phase_ == phase::handler || phase_ == phase::response; }
   /// The last response has been sent: close the sending side.
@@ -41,12 +56,14 @@ private:
   void refuse(http_response response);
   void send(http_response response);
   void pull_stream();
+  void finish_if_sent();
   void enter(phase next);
   bool exceeds(std::int64_t limit_ms, std::int64_t since_ns) const;
 
   const clock_port& clock_;
   const site& site_;
   http_limits limits_;
+  std::function<void()> wake_;
   request_reader reader_;
   phase phase_ = phase::idle;
   std::int64_t phase_since_ns_;
@@ -56,6 +73,9 @@ private:
   std::size_t sent_bytes_ = 0; ///< of out_
   std::optional<http_request> request_;
   std::optional<body_stream> stream_; ///< its size is what remains
+  header_fields added_headers_;       ///< for the response to the current request
+  std::string refusal_;
+  bool is_draining_ = false;
   bool is_head_ = false;
   bool is_http_1_1_ = true;
   bool is_last_ = false; ///< the current request ends the connection

@@ -52,6 +52,12 @@ public:
   /// Adds the headers that all of the site's responses have.
   virtual void add_headers(http_response&) const {}
   virtual void tls_failed(const std::string& /*host*/, const std::string& /*cause*/) {}
+  /// Further headers for any response to this request, of which only the header has been read.
+  virtual header_fields headers_for(const http_request&) const { return {}; }
+  /// A health probe is served even on a connection that the server refuses.
+  virtual bool is_probe(const http_request&) const { return false; }
+  /// Why a host that has `open` connections may not have another one; empty if it may.
+  virtual std::string connection_refusal(const std::string& /*host*/, std::size_t /*open*/) { return {}; }
 };
 
 } // namespace troupe::http

@@ -1,5 +1,5 @@
-// Bytes from an HTTP client, through the session to the arguments of a console route. The admin listener refuses
-// chunked bodies, so the input also goes to a site that takes everything, in small pieces.
+// Bytes from an HTTP client, through the session to the arguments of a console route. The input also goes to a
+// site that takes everything, in small pieces, which split chunked bodies at every place.
 #include "actors/admin/console/arguments.hpp"
 #include "runtime/base/check.hpp"
 #include "tests/support/http_session_client.hpp"

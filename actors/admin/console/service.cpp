@@ -30,6 +30,8 @@ unsigned http_status_of(errc code) {
   case errc::topic_already_exists:
   case errc::group_not_empty:
     return 409;
+  case errc::offset_not_available: // an actor is paused or has failed, or a leader is new
+    return 503;
   default:
     return client::is_transient(code) ? 503 : 400;
   }

@@ -271,7 +271,10 @@ def send_a_byte_a_second(admin):
 @cases.case
 def many_connections_leave_room_again(admin):
     crowd = [admin.raw() for _ in range(64)]
-    process.wait_until(lambda: everything_soon(admin) == b"", 10, "the 65th is closed")
+    process.wait_until(lambda: everything_soon(admin).startswith(b"HTTP/1.1 503"), 10, "the 65th is refused")
+    crowd += [admin.raw() for _ in range(100)]
+    for probe in ("/health/live", "/health/ready", "/health/caught-up", "/metrics"):
+        check_equal(status_of(everything_soon(admin, probe)), 200, f"{probe} beside a full listener")
     for s in crowd:
         s.close()
     process.wait_until(lambda: everything_soon(admin).startswith(b"HTTP/1.1 200"), 10, "room again")
@@ -285,9 +288,10 @@ def idle_connections_give_way(admin):
         s.close()
 
 
-def everything_soon(admin):
+def everything_soon(admin, path="/v1/overview"):
     try:
-        return everything(admin.raw(b"GET /health HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", deadline_s=5))
+        request = f"GET {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
+        return everything(admin.raw(request.encode(), deadline_s=5))
     except OSError:
         return b""
 

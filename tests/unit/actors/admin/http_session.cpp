@@ -264,7 +264,9 @@ CAF_TEST(a post is taken once its body is complete) {
 CAF_TEST(a post must be small and prompt JSON from the same origin) {
   CAF_CHECK_EQUAL(answer_to(post_start + "Content-Type: text/plain; application/json\r\nContent-Length: 2\r\n\r\n{}"),
                   415u);
-  CAF_CHECK_EQUAL(answer_to(json_post + "Transfer-Encoding: chunked\r\n\r\n"), 411u);
+  client chunked;
+  CAF_CHECK_EQUAL(chunked.send(json_post + "Transfer-Encoding: chunked\r\n\r\n1\r\n{\r\n1\r\n}\r\n0\r\n\r\n"), 0u);
+  CAF_CHECK_EQUAL(chunked.session.take_request().value().body, "{}");
   CAF_CHECK_EQUAL(answer_to(json_post + "Content-Length: 1048577\r\n\r\n"), 413u);
   for (auto header : {"Origin: null", "Origin: http://localhost:3000", "Sec-Fetch-Site: same-site"})
     CAF_CHECK_EQUAL(answer_to(json_post + header + "\r\nContent-Length: 2\r\n\r\n{}"), 403u);

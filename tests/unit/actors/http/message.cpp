@@ -30,6 +30,13 @@ CAF_TEST(a target is taken apart and decoded) {
   CAF_CHECK_EQUAL(request.number("nothing", 5, 7), 5u);
 }
 
+CAF_TEST(a plus is a space in a query but not in a path) {
+  http_request request;
+  CAF_REQUIRE(parse_target("/a+b?the+key=Ada+Lovelace%2B1", request));
+  CAF_CHECK_EQUAL(request.path, "/a+b");
+  CAF_CHECK_EQUAL(request.text("the key"), "Ada Lovelace+1");
+}
+
 CAF_TEST(numbers that are none count as not there) {
   for (auto text : {"-1", "1x", " 1", "0x10", "99999999999999999999", "1.5", ""}) {
     http_request request;

@@ -1,0 +1,89 @@
+#include "actors/http/connection_tracker.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace troupe::http {
+
+namespace {
+
+/// For a probe to arrive after its connection. Under a flood of silent clients, it also paces the accepting.
+constexpr std::int64_t spare_grace_ms = 50;
+
+} // namespace
+
+void connection_tracker::add(id connection, const std::string& host, bool is_spare, std::int64_t now_ms,
+                             std::function<void()> close) {
+  if (is_spare && !spare_.empty() && spare_.size() >= spare_max_)
+    this->close(spare_to_close());
+  all_.emplace(connection, entry{host, now_ms, std::move(close)});
+  if (is_spare)
+    spare_.insert(connection);
+  else
+    ++by_host_[host];
+}
+
+void connection_tracker::remove(id connection) {
+  auto found = all_.extract(connection);
+  if (!found)
+    return;
+  const auto& gone = found.mapped();
+  input_bytes_ -= gone.input_bytes;
+  output_bytes_ -= gone.output_bytes;
+  blocked_.erase(gone.blocked_turn);
+  if (spare_.erase(connection) == 0 && --by_host_.at(gone.host) == 0)
+    by_host_.erase(gone.host);
+}
+
+void connection_tracker::close(id connection) {
+  auto action = std::move(all_.at(connection).close);
+  remove(connection);
+  action();
+}
+
+void connection_tracker::set_finished(id connection) {
+  if (auto found = all_.find(connection); found != all_.end())
+    found->second.is_finished = true;
+}
+
+connection_tracker::id connection_tracker::spare_to_close() const {
+  auto finished = std::ranges::find_if(spare_, [this](id one) { return all_.at(one).is_finished; });
+  return finished != spare_.end() ? *finished : *spare_.begin();
+}
+
+bool connection_tracker::has_spare_room(std::int64_t now_ms) const {
+  if (spare_.empty() || spare_.size() < spare_max_)
+    return true;
+  const auto& next = all_.at(spare_to_close());
+  return next.is_finished || now_ms - next.accepted_ms >= spare_grace_ms;
+}
+
+bool connection_tracker::set_input(id connection, std::size_t size_bytes) {
+  auto found = all_.find(connection);
+  if (found == all_.end())
+    return true;
+  auto before = std::exchange(found->second.input_bytes, size_bytes);
+  input_bytes_ = input_bytes_ - before + size_bytes;
+  return size_bytes <= before || input_bytes_ <= buffer_max_bytes_;
+}
+
+void connection_tracker::set_output(id connection, std::size_t size_bytes, bool has_moved) {
+  auto found = all_.find(connection);
+  if (found == all_.end())
+    return;
+  auto& one = found->second;
+  output_bytes_ = output_bytes_ - std::exchange(one.output_bytes, size_bytes) + size_bytes;
+  if (has_moved || size_bytes == 0)
+    blocked_.erase(std::exchange(one.blocked_turn, 0));
+  if (size_bytes > 0 && one.blocked_turn == 0)
+    blocked_.emplace(one.blocked_turn = ++last_turn_, connection);
+  while (output_bytes_ > buffer_max_bytes_ && blocked_.size() > 1)
+    close(blocked_.begin()->second);
+}
+
+std::size_t connection_tracker::size_of(const std::string& host) const {
+  auto found = by_host_.find(host);
+  return found == by_host_.end() ? 0 : found->second;
+}
+
+} // namespace troupe::http

@@ -1,0 +1,113 @@
+#define CAF_SUITE http_session
+
+#include "caf/test/unit_test.hpp"
+
+#include "tests/support/http_session_client.hpp"
+
+using namespace troupe;
+using namespace troupe::http;
+
+namespace {
+
+struct probed_site : test::plain_site {
+  bool is_probe(const http_request& request) const override { return request.path == "/probe"; }
+  header_fields headers_for(const http_request& request) const override { return {{"X-Path", request.path}}; }
+};
+
+std::string get(const std::string& path) { return "GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n"; }
+
+struct fixture : test::http_session_client<probed_site> {
+  std::string ready;
+  bool is_open = true;
+
+  void start_live_stream() {
+    send(get("/events"));
+    CAF_REQUIRE(session.take_request().has_value());
+    session.respond({.stream = body_stream{.next = [this] { return std::exchange(ready, {}); },
+                                           .await = [this](const auto&) { return is_open; }}});
+    CAF_REQUIRE_EQUAL(status(), 200u);
+  }
+
+  std::string take_output() {
+    std::string all;
+    for (; !session.output().empty(); session.consume(session.output().size()))
+      all += session.output();
+    return all;
+  }
+};
+
+} // namespace
+
+CAF_TEST_FIXTURE_SCOPE(session_tests, fixture)
+
+CAF_TEST(a live stream may be silent for hours and its connection is used again) {
+  start_live_stream();
+  tick(7'200'000);
+  CAF_CHECK(!closes());
+  ready = "event";
+  session.resume();
+  session.tick();
+  CAF_CHECK_EQUAL(take_output(), "5\r\nevent\r\n");
+  is_open = false;
+  session.resume();
+  CAF_CHECK_EQUAL(take_output(), "0\r\n\r\n");
+  send(get("/next"));
+  CAF_CHECK_EQUAL(session.take_request().value().path, "/next");
+}
+
+CAF_TEST(a live stream that is not read is closed) {
+  start_live_stream();
+  ready = "event";
+  session.resume();
+  clock.advance_ms(http_limits{}.stall_ms + 1);
+  session.tick();
+  CAF_CHECK(session.is_aborted());
+}
+
+CAF_TEST(draining ends a live stream in order) {
+  start_live_stream();
+  session.drain();
+  CAF_CHECK_EQUAL(take_output(), "0\r\n\r\n");
+  CAF_CHECK(session.is_finished());
+}
+
+CAF_TEST(draining answers the request that has begun) {
+  send("GET /a HTTP/1.1\r\n");
+  session.drain();
+  send("Host: localhost\r\n\r\n" + get("/b"));
+  CAF_REQUIRE(session.take_request().has_value());
+  session.respond({});
+  CAF_CHECK_EQUAL(status(), 200u);
+  CAF_CHECK(session.is_finished());
+}
+
+CAF_TEST(draining closes an idle connection) {
+  session.drain();
+  CAF_CHECK(closes());
+}
+
+CAF_TEST(a spare connection serves one probe) {
+  session.serve_only_probe("full");
+  send(get("/probe"));
+  CAF_REQUIRE(session.take_request().has_value());
+  session.respond({});
+  CAF_CHECK_EQUAL(status(), 200u);
+  CAF_CHECK(session.is_finished());
+}
+
+CAF_TEST(a spare connection refuses anything else with the headers for that request) {
+  session.serve_only_probe("full");
+  CAF_CHECK_EQUAL(send(get("/other")), 503u);
+  CAF_CHECK(reply.ends_with("X-Path: /other\r\n\r\nfull"));
+  CAF_CHECK(session.is_finished());
+}
+
+CAF_TEST(a partial request counts until it is refused) {
+  send("POST /a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9000\r\n\r\n" + std::string(5'000, 'x'));
+  CAF_CHECK_GREATER_OR_EQUAL(session.input_bytes(), 5'000u);
+  session.refuse_input("no memory");
+  CAF_CHECK_EQUAL(session.input_bytes(), 0u);
+  CAF_CHECK_EQUAL(status(), 503u);
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
