@@ -86,7 +86,8 @@ result<verified_client> verify_credentials(const admin_environment& environment,
       return fail(errc::authentication_failed, "credentials are accepted only over TLS or loopback");
     auto step = environment.security->authenticate_http(authorization, image.security());
     if (step.outcome == security::sasl_step::status::success)
-      return accept({security::principal::of_user(step.session.user, client.host), step.session.expires}, "HTTP");
+      return accept({security::principal::of_user(step.session.user, client.host), step.session.expires, step.session},
+                    "HTTP");
     report_failed_login(environment, client.host, step.session.user, "HTTP", step.reason, listener);
     return fail(errc::authentication_failed, step.response);
   }

@@ -5,6 +5,7 @@
 #include "actors/admin/http.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/security/principal.hpp"
+#include "runtime/security/sasl_server.hpp"
 
 namespace troupe::admin {
 
@@ -16,7 +17,8 @@ struct listener_names {
 
 struct verified_client {
   security::principal user;
-  timestamp_ms expires = no_timestamp; ///< of a token
+  timestamp_ms expires = no_timestamp;      ///< of a token
+  std::optional<security::login> session{}; ///< of a password or a token
 };
 
 /// Checks the Authorization header, or else the certificate, of a request that has_credentials(). The error's detail is

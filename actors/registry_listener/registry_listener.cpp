@@ -1,10 +1,7 @@
 #include "actors/registry_listener/registry_listener.hpp"
 
-#include "actors/admin/access_control.hpp"
+#include "actors/admin/login_checker.hpp"
 #include "actors/registry/gateway.hpp"
-#include "actors/registry/job_queue.hpp"
-#include "actors/registry_listener/login_cache.hpp"
-#include "actors/security/node_security.hpp"
 
 #include <algorithm>
 
@@ -21,7 +18,6 @@ constexpr admin::listener_names registry_names{"registry_listener", "schema_regi
 constexpr std::string_view response_type = "application/vnd.schemaregistry.v1+json";
 constexpr std::array<std::string_view, 5> request_types{"", response_type, "application/vnd.schemaregistry+json",
                                                         "application/json", "application/octet-stream"};
-constexpr std::size_t login_threads = 2;
 /// The gateway may start its last attempt after ten seconds, and wait as long for it.
 constexpr http::http_limits registry_limits{.body_max_bytes = 4 * limits::mib, .handler_ms = 25'000};
 
@@ -31,7 +27,8 @@ class registry_site final : public http::site, public std::enable_shared_from_th
 public:
   registry_site(caf::actor_system& system, listener_settings settings, admin::admin_environment environment)
       : settings_(std::move(settings)), environment_(std::move(environment)),
-        login_jobs_(std::make_shared<job_queue>(system, login_threads)) {}
+        logins_(
+            std::make_shared<admin::login_checker>(system, environment_, registry_names, settings_.requires_login)) {}
 
   metadata::image_ptr image = metadata::metadata_image::empty();
 
@@ -49,27 +46,10 @@ public:
   }
 
   void handle(http_request request, http::responder respond) override {
-    // python-schema-registry-client sends an empty name and password if it has none.
-    auto is_blank = request.header("authorization") == "Basic Og==" && !request.client.certificate_subject;
-    if (is_blank || !admin::has_credentials(request)) {
-      if (settings_.requires_login)
-        return respond(to_http(error_response(api_code::unauthenticated, "Authentication required")));
-      const security::principal anonymous{.host = request.client.host};
-      return submit(std::move(request), anonymous, std::move(respond));
-    }
-    if (environment_.phase->load() == admin::node_phase::starting || image->cluster_id().empty())
-      return respond(error(503, "The node has not loaded its users yet"));
-    if (request.header("authorization").empty()) // a certificate, which TLS has verified
-      return log_in(std::move(request), image, respond);
-    if (auto user = logins_.find(request, image, environment_.clock->wall())) {
-      if (request.client.has_new_credentials)
-        environment_.security->audit_login(*user, registry_names.audited, "HTTP");
-      return submit(std::move(request), *user, std::move(respond));
-    }
-    if (!login_jobs_->add([self = shared_from_this(), request = std::move(request), users = image, respond]() mutable {
-          self->log_in(std::move(request), users, respond);
-        }))
-      respond(error(503, "Too many logins are waiting; retry later"));
+    if (auto login = logins_->check_at_once(request, image))
+      return submit(std::move(respond), std::move(request), *login);
+    logins_->check_later(std::move(request), image,
+                         std::bind_front(&registry_site::submit, shared_from_this(), respond));
   }
 
   http_response error(unsigned status, std::string_view why) const override {
@@ -84,27 +64,21 @@ public:
 
 private:
   /// Runs on any thread.
-  void log_in(http_request request, const metadata::image_ptr& users, const http::responder& respond) {
-    auto verified = admin::verify_credentials(environment_, *users, request, registry_names);
-    if (!verified)
-      return respond(to_http(error_response(api_code::unauthenticated, verified.error().detail)),
-                     std::chrono::milliseconds{environment_.failed_login_delay_ms});
-    if (!request.header("authorization").empty())
-      logins_.add(request, users, verified->user, verified->expires, environment_.clock->wall());
-    submit(std::move(request), verified->user, respond);
-  }
-
-  void submit(http_request request, const security::principal& user, http::responder respond) const {
+  void submit(http::responder respond, http_request request, const admin::login_outcome& login) const {
+    if (!login) {
+      const auto& [status, why, delay] = login.error();
+      return respond(status == 401 ? to_http(error_response(api_code::unauthenticated, why)) : error(status, why),
+                     delay);
+    }
     environment_.schemas->submit(
         {request.method == "HEAD" ? "GET" : std::move(request.method), std::move(request.segments),
          std::move(request.query), std::move(request.body)},
-        user, [respond = std::move(respond)](response answer) { respond(to_http(std::move(answer))); });
+        login->user, [respond = std::move(respond)](response answer) { respond(to_http(std::move(answer))); });
   }
 
   const listener_settings settings_;
   const admin::admin_environment environment_;
-  const std::shared_ptr<job_queue> login_jobs_;
-  login_cache logins_;
+  const std::shared_ptr<admin::login_checker> logins_;
 };
 
 class listener_state {
