@@ -75,7 +75,8 @@ public:
   static constexpr const char* name = "actor_caller";
 
   actor_caller(caf::event_based_actor* self, cluster_access cluster)
-      : self_(self), cluster_(std::move(cluster)), writer_(self), timer_(self, [this] { expire(); }),
+      : self_(self), cluster_(std::move(cluster)), writer_(worker::output_writer::for_independent_writes(self)),
+        timer_(self, [this] { expire(); }),
         id_prefix_(random_source{cluster_.seed ? *cluster_.seed + self->id() : system_seed()}.next()) {}
   ~actor_caller() {
     while (!calls_.empty())
@@ -170,11 +171,14 @@ private:
     if (!call)
       return;
     auto text = "actor '" + printable(call->actor) + "': " + (why.detail.empty() ? why.message() : why.detail);
-    if (call->stage != call_stage::unsent && !is_outcome_known)
+    const auto may_take_effect = call->stage != call_stage::unsent && !is_outcome_known;
+    if (may_take_effect)
       text += call->stage == call_stage::written ? "; the message is in its input, so it may still take effect"
                                                  : "; the outcome is unknown";
     if (call->query)
       call_back(call->query->done, read_result{fail(why.code, text)});
+    else if (may_take_effect && call->message->on_unknown_outcome)
+      call_back(call->message->on_unknown_outcome, error{why.code, text});
     else
       call_back(call->message->done, result<std::string>{fail(why.code, text)});
   }
@@ -247,6 +251,8 @@ private:
     std::erase_if(to.unsent, [this](auto id) { return !calls_.contains(id); });
     if (to.unsent.empty())
       return void(targets_.erase(actor));
+    if (writer_.is_backed_up()) // here the messages expire; in the writer they would pile up
+      return supervision::run_after(self_, actor_read_retry_time, [this, actor] { write_or_locate(actor); });
     if (to.expires_at_ms > timer_.now_ms())
       return write(actor, to);
     send({.actor = actor}, [this, actor, &to](read_result response) {
@@ -294,6 +300,8 @@ private:
                     for (auto i = delivery.first_id; i < delivery.first_id + delivery.count; ++i)
                       if (outcome)
                         on_written((*ids)[i], instances == 1 ? 0 : delivery.partition.value(), instances);
+                      else if (delivery.is_collateral) // the broker has rejected another message of the batch
+                        fail_call((*ids)[i], {errc::busy, outcome.error().detail}, true);
                       else
                         fail_call((*ids)[i], outcome.error(), !delivery.may_be_written);
                   });

@@ -21,6 +21,8 @@ struct actor_message {
   std::int64_t timeout_ms = 0;
   std::function<void(result<std::string>)> done;
   header_list headers{};
+  /// If it is set, it gets the errors after which the message may still take effect, instead of `done`.
+  std::function<void(error)> on_unknown_outcome{};
 };
 
 /// Retried while the instance starts or moves. A response with an error code becomes an error.

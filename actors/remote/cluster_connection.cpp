@@ -18,7 +18,13 @@ cluster_connection::cluster_connection(caf::actor_system& system, gateway_settin
 
 cluster_connection connect_in_node(caf::actor_system& system, const caf::actor& listener,
                                    const security::principal& principal) {
+  return connect_in_node(system, listener, principal, remote_options{}.client_id);
+}
+
+cluster_connection connect_in_node(caf::actor_system& system, const caf::actor& listener,
+                                   const security::principal& principal, std::string client_id) {
   gateway_settings settings;
+  settings.options.client_id = std::move(client_id);
   settings.servers = {any_native_broker()};
   settings.open = native_links(listener, principal);
   // Neither costs a system call.

@@ -25,5 +25,8 @@ private:
 /// that serves it. `listener` is the node's native listener or its node_front.
 cluster_connection connect_in_node(caf::actor_system& system, const caf::actor& listener,
                                    const security::principal& principal);
+/// Likewise, with the client id that quotas and metrics see.
+cluster_connection connect_in_node(caf::actor_system& system, const caf::actor& listener,
+                                   const security::principal& principal, std::string client_id);
 
 } // namespace troupe::remote

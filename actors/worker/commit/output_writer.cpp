@@ -5,8 +5,6 @@ namespace troupe::worker {
 namespace {
 
 constexpr std::size_t output_chunk_bytes = 2 * limits::mib;
-constexpr std::size_t output_window_bytes = 2 * limits::mib;
-constexpr std::size_t output_window_chunks = 128;
 
 } // namespace
 
@@ -21,6 +19,13 @@ client::producer_options output_writer::suitable(client::producer_options option
   options.topic_per_message = true;
   options.buffer_memory_bytes = 512 * limits::mib;
   return options;
+}
+
+output_writer output_writer::for_independent_writes(caf::event_based_actor* self) {
+  output_writer writer{self};
+  writer.window_bytes_ = 64 * limits::mib; // with the chunks' frames, less than a suitable() producer admits
+  writer.window_chunks_ = 65'536;
+  return writer;
 }
 
 void output_writer::write(const client::producer_actor& to, const std::string& topic,
@@ -42,8 +47,8 @@ void output_writer::write(const client::producer_actor& to, const std::string& t
 }
 
 void output_writer::send_waiting() {
-  while (!waiting_.empty() && in_flight_bytes_ < output_window_bytes
-         && unreported_.size() - waiting_.size() < output_window_chunks) {
+  while (!waiting_.empty() && in_flight_bytes_ < window_bytes_
+         && unreported_.size() - waiting_.size() < window_chunks_) {
     auto& next = unreported_.at(waiting_.front().first_id);
     in_flight_bytes_ += next.cost_bytes;
     self_->send(next.to, std::move(waiting_.front()));

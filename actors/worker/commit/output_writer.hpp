@@ -22,6 +22,9 @@ public:
 
   /// `self` passes its delivery reports to on_report().
   explicit output_writer(caf::event_based_actor* self) : self_(self) {}
+  /// For writes that do not depend on each other. Its window is so wide that those which wait for an offline partition
+  /// do not hold up the others.
+  static output_writer for_independent_writes(caf::event_based_actor* self);
 
   void write(const client::producer_actor& to, const std::string& topic, std::vector<client::new_record> records,
              const observer& observe = {});
@@ -49,6 +52,8 @@ private:
   std::deque<client::send_records> waiting_;
   std::uint64_t next_id_ = 0;
   std::size_t in_flight_bytes_ = 0;
+  std::size_t window_bytes_ = 2 * limits::mib;
+  std::size_t window_chunks_ = 128;
 };
 
 } // namespace troupe::worker
