@@ -41,7 +41,7 @@ problem_watch::findings problem_watch::check(const admin_environment& environmen
   auto own = own_admin_status(environment, address_);
   result<command::cluster_status> status;
   if (!is_cancelled()) {
-    const user_connection connection{*environment.console, security::principal::internal()};
+    const user_connection connection{*environment.console, security::principal::internal(), true}; // reads dead letters
     admin_client admin{connection.access(), problem_check_options};
     status = command::read_cluster_status(admin, {false, is_cancelled});
   }
@@ -50,7 +50,7 @@ problem_watch::findings problem_watch::check(const admin_environment& environmen
   if (!status)
     return {command::list_problems(own, status.error()), own.warnings, began};
   status->admin = std::move(own);
-  return {command::list_problems(*status), command::warnings_of(*status), began};
+  return {command::list_problems(*status), command::warnings_of(*status), began, status->waiting};
 }
 
 bool problem_watch::start(const admin_environment& environment, clock::duration pause_min) {
@@ -92,6 +92,8 @@ nlohmann::json problem_watch::to_json(problem_access access) const {
   if (access == problem_access::count && !(last_->problems.empty() && last_->warnings.empty()))
     return out;
   out["warnings"] = last_->warnings;
+  if (!last_->waiting.empty())
+    out["waiting"] = last_->waiting;
   auto& messages = out["problems"] = nlohmann::json::array();
   for (const auto& [kind, message] : last_->problems)
     messages.push_back(kind != command::problem_kind::actor || access == problem_access::all

@@ -23,7 +23,7 @@ public:
 
   /// Starts a check unless the last one is recent. Calls `then`, on any thread, when it ends or after a quarter second.
   void refresh(const admin_environment& environment, const std::function<void()>& then);
-  /// problem_count, which is null without a recent check; problems, warnings and checked_at_ms.
+  /// problem_count, which is null without a recent check; problems, warnings, waiting and checked_at_ms.
   nlohmann::json to_json(problem_access access) const;
   /// Reports the last check, and may start one for the next scrape.
   void collect(const admin_environment& environment, metrics::sink& to);
@@ -37,6 +37,7 @@ private:
     std::vector<command::cluster_problem> problems{};
     std::vector<std::string> warnings{};
     timestamp_ms checked_at{};
+    std::vector<std::string> waiting{}; ///< why partitions have no leader
   };
 
   /// Returns whether a check is running.

@@ -4,6 +4,7 @@
 #include "runtime/metadata/actor_definition.hpp"
 
 #include <troupe/admin.hpp>
+#include <troupe/record_batch.hpp>
 
 namespace troupe::command {
 
@@ -23,6 +24,10 @@ struct replay_options {
   std::size_t count = SIZE_MAX;
   /// Checked between transactions.
   std::function<bool()> is_cancelled = [] { return false; };
+  /// Passes the letters without sending them, so that no later replay sends them either. They stay in their topic.
+  bool skips = false;
+  /// Sees each selected letter that no replay has passed yet, and whether it can be sent back.
+  std::function<void(partition_id, const client::received_record&, bool can_be_sent)> on_letter{};
 };
 
 /// Each letter is sent once: the actor's group commits its position in the dead-letter topic in the same transaction.

@@ -109,7 +109,7 @@ private:
         if (pending_bytes_ >= replay_chunk_bytes || run_.sent + pending_.size() == run_.options.count)
           next = letter->offset;
         else if (auto copy = run_.source.copy(*letter, mark_))
-          consider(letter->offset, std::move(*copy));
+          consider(*letter, std::move(*copy));
         else
           return fail(std::move(copy));
     pending_bytes_ = 0;
@@ -119,7 +119,12 @@ private:
     return send(copies, next).map([next] { return next; });
   }
 
-  void consider(offset at, letter_copy copy) {
+  void consider(const client::received_record& letter, letter_copy copy) {
+    const auto at = letter.offset;
+    auto show = [&](bool can_be_sent) {
+      if (run_.options.on_letter)
+        run_.options.on_letter(letters_.partition, letter, can_be_sent);
+    };
     const auto is_never_sent = copy.topic.empty() && !copy.timer_instance;
     auto has_handled = [&](const auto& earlier) {
       return at.value() < earlier.second && (is_never_sent || selections_.at(earlier.first).matches(copy));
@@ -129,10 +134,12 @@ private:
     if (!progress_.refused.contains(at.value()) && std::ranges::any_of(progress_.sent, has_handled)) {
       has_passed_letters_ |= at < first_unsent_;
     } else if (copy.topic.empty()) {
+      show(false);
       ++(run_.report.*copy.skipped_as);
       has_passed_letters_ |= is_never_sent;
       first_unsent_ = is_never_sent ? first_unsent_ : std::min(first_unsent_, at);
     } else if (selections_.at(run_.terms).matches(copy)) {
+      show(true);
       pending_bytes_ += sizeof copy + client::credit_cost_bytes(copy.record);
       pending_.emplace_back(at, std::move(copy));
     } else {
@@ -172,7 +179,8 @@ private:
                              {{letters_, committed_}},     {}, replay_transaction_timeout};
     auto progress = progress_;
     for (const auto& [at, copy] : copies) {
-      transaction.records[copy.topic].push_back(copy.record);
+      if (!run_.options.skips)
+        transaction.records[copy.topic].push_back(copy.record);
       progress.refused.erase(at.value());
     }
     client::group_offset position{std::min(first_unsent_, next)};

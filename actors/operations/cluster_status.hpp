@@ -109,12 +109,12 @@ std::vector<std::string> problems_of(const cluster_status& status);
 std::string address_of(const node_status& node);
 
 struct status_options {
-  bool with_replicas = true; ///< for record_bytes, moving_in and dead letters, which no problem depends on
+  bool with_replicas = true; ///< for record_bytes and moving_in, which no problem or warning depends on
   /// Asked between requests. Once it is true, the result is incomplete.
   std::function<bool()> is_cancelled = [] { return false; };
 };
 
-/// Everything but `admin` and `waiting`. What the user may not see is left out.
+/// Everything but `admin`. What the user may not see is left out.
 result<cluster_status> read_cluster_status(admin_client& client, const status_options& options = {});
 
 } // namespace troupe::command

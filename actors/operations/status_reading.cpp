@@ -7,6 +7,7 @@
 #include "actors/operations/cluster_view.hpp"
 #include "actors/operations/number_text.hpp"
 #include "actors/operations/tier_problems.hpp"
+#include "actors/operations/waiting_partitions.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/topology/actor_status.hpp"
 #include "runtime/wire/describe_log_dirs.hpp"
@@ -157,10 +158,11 @@ result<cluster_status> read_cluster_status(admin_client& client, const status_op
   for (auto check : {check_tiers, check_links, check_balancer})
     if (!options.is_cancelled())
       check(impatient, status);
-  if (options.with_replicas && status.leaderless.count == 0 && status.controller >= 0) {
-    check_dead_letters(impatient, status);
-    check_queues(impatient, status);
-  }
+  for (auto check : {check_dead_letters, check_queues})
+    if (!options.is_cancelled() && status.leaderless.count == 0 && status.controller >= 0)
+      check(impatient, status);
+  if (!options.is_cancelled())
+    status.waiting = explain_examples(impatient, status.leaderless.examples);
   if (view->is_restricted)
     status.warnings.emplace_back("the quorum, the disks and hidden topics were not checked: that needs Describe on the "
                                  "cluster and on all topics");

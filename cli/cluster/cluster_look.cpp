@@ -1,11 +1,9 @@
 // Asks a cluster's nodes for what cluster_status.hpp describes.
 #include "cli/cluster/cluster_status.hpp"
-#include "cli/cluster/waiting_partitions.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/security/http_client.hpp"
 
 #include <algorithm>
-#include <set>
 #include <type_traits>
 
 #include <nlohmann/json.hpp>
@@ -16,26 +14,6 @@ namespace {
 
 /// An admin listener is on this machine or near it.
 constexpr std::int64_t admin_timeout_ms = 2000;
-/// A broker that does not respond has been waited for already.
-constexpr std::int64_t reasons_timeout_ms = 1000;
-
-/// `examples`: "orders/3". Partitions that wait for the same reason share a line.
-std::vector<std::string> reasons_for(admin_client& client, const std::vector<std::string>& examples) {
-  std::set<std::string> topics;
-  for (const auto& example : examples)
-    topics.insert(example.substr(0, example.rfind('/')));
-  std::vector<std::string> lines;
-  for (const auto& topic : topics) {
-    std::map<std::string, std::vector<partition_id>> by_reason;
-    for (const auto& [partition, reason] : explain_waiting(client, topic))
-      by_reason[reason].push_back(partition);
-    for (const auto& [reason, partitions] : by_reason)
-      lines.push_back(printable(topic) + '/' + std::to_string(partitions.front().value())
-                      + (partitions.size() > 1 ? " (and " + std::to_string(partitions.size() - 1) + " more) " : " ")
-                      + reason);
-  }
-  return lines;
-}
 
 /// What stands at a place such as "node/version", if it is of that type.
 template <class T>
@@ -116,8 +94,6 @@ result<cluster_status> look_at_cluster(session& connected, const std::optional<c
   auto status = read_cluster_status(connected.admin());
   if (!status)
     return status;
-  admin_client impatient{connected.admin().access(), {.timeout_ms = reasons_timeout_ms}};
-  status->waiting = reasons_for(impatient, status->leaderless.examples);
   if (admin)
     status->admin = ask_admin(*admin, status->cluster_id, connected.credentials());
   return status;

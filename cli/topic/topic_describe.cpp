@@ -1,7 +1,7 @@
 // troupe topic describe
 #include "actors/admin_client/link_admin.hpp"
 #include "actors/admin_client/tier_admin.hpp"
-#include "cli/cluster/waiting_partitions.hpp"
+#include "actors/operations/waiting_partitions.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/node_list_text.hpp"
 #include "cli/common/offsets.hpp"

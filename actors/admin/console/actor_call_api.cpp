@@ -1,9 +1,7 @@
 // Asking actors and reading their stores.
 #include "actors/admin/console/api.hpp"
-#include "actors/admin/console/relay.hpp"
 #include "actors/admin/recent_records.hpp"
 #include "actors/application/open_windows.hpp"
-#include "actors/remote/cluster_connection.hpp"
 
 #include <troupe/actor_calls.hpp>
 
@@ -33,16 +31,9 @@ ask_options message_options(const api_call& call) {
           std::string{http.header("traceparent")}};
 }
 
-/// A producer needs metadata, which the request's own connection does not have.
-remote::cluster_connection producing_connection(const api_call& call) {
-  auto user = call.request.user;
-  user.is_console = true;
-  return remote::connect_in_node(call.admin.access().system(), call.request.environment.console->native_listener, user);
-}
-
 result<json> post_actor_ask(api_call& call) {
   const auto& arguments = call.arguments;
-  const auto connection = producing_connection(call);
+  const auto connection = client_connection(call);
   return actor_calls{connection.access()}
       .ask(arguments.text("name"), arguments.text("key"), arguments.text("value"), message_options(call))
       .map([](const std::string& reply) {
@@ -52,7 +43,7 @@ result<json> post_actor_ask(api_call& call) {
 
 result<json> post_actor_tell(api_call& call) {
   const auto& arguments = call.arguments;
-  const auto connection = producing_connection(call);
+  const auto connection = client_connection(call);
   return actor_calls{connection.access()}
       .tell(arguments.text("name"), arguments.text("key"), arguments.text("value"), message_options(call))
       .map(acknowledged);

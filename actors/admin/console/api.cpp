@@ -1,6 +1,7 @@
 #include "actors/admin/console/api.hpp"
 
 #include "actors/admin/access_control.hpp"
+#include "actors/admin/console/relay.hpp"
 #include "runtime/base/strings.hpp"
 
 namespace troupe::admin {
@@ -17,13 +18,19 @@ route_match find_route(const http_request& request) {
   static const auto routes = [] {
     http::router<api_route> all;
     for (const auto& family : {cluster_api(), topic_api(), record_api(), schema_api(), group_api(), transaction_api(),
-                               link_api(), topology_api(), actor_call_api(), security_api()})
+                               link_api(), topology_api(), actor_call_api(), failure_api(), security_api()})
       for (const auto& route : family)
         all.add(route.kind == route_kind::query || route.kind == route_kind::write ? "POST" : "GET",
                 std::string{api_path_prefix}.append(route.name), route);
     return all;
   }();
   return routes.find(request);
+}
+
+remote::cluster_connection client_connection(const api_call& call) {
+  auto user = call.request.user;
+  user.is_console = true;
+  return remote::connect_in_node(call.admin.access().system(), call.request.environment.console->native_listener, user);
 }
 
 json traffic_json(const std::optional<traffic>& per_second) {

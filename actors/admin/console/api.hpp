@@ -5,6 +5,7 @@
 #include "actors/admin/console/cluster_stats.hpp"
 #include "actors/admin/console/service.hpp"
 #include "actors/http/router.hpp"
+#include "actors/remote/cluster_connection.hpp"
 
 #include <nlohmann/json.hpp>
 #include <troupe/admin.hpp>
@@ -62,10 +63,14 @@ route_list transaction_api();
 route_list link_api();
 route_list topology_api();
 route_list actor_call_api();
+route_list failure_api();
 route_list security_api();
 
 using route_match = http::router<api_route>::match;
 route_match find_route(const http_request& request);
+
+/// Producers and consumers need metadata, which the request's own connection does not have.
+remote::cluster_connection client_connection(const api_call& call);
 
 /// A topic's partitions, health, size and rates. Totals are null unless every leader has reported.
 json topic_summary(const metadata::topic& topic, const cluster_stats& stats);

@@ -1,6 +1,6 @@
 // Placed actors, and the graph of actors, groups and topics.
 #include "actors/admin/console/api.hpp"
-#include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/actor_recovery.hpp"
 #include "runtime/topology/actor_status.hpp"
 
 #include <set>
@@ -36,20 +36,27 @@ result<topology::lag_by_instance> actor_lags(api_call& call, const metadata::act
   return lags;
 }
 
+/// `problems` are those of topology::actor_problems(), which may also name other actors.
 json actor_json(api_call& call, const metadata::actor_definition& actor,
-                const std::vector<worker::node_report>& workers) {
+                const std::vector<worker::node_report>& workers, std::vector<std::string> problems) {
+  std::erase_if(problems, [&](const auto& one) { return !one.starts_with("actor " + actor.name + ": "); });
   json out(topology::actor_status(actor, workers, actor_lags(call, actor)));
   out.update({{"inputs", actor.inputs},
               {"outputs", actor.outputs},
               {"tables", actor.tables},
               {"dead_letter_topic", actor.dead_letter_topic},
-              {"paused", actor.paused}});
+              {"paused", actor.paused},
+              {"is_queue", actor.is_queue()},
+              {"problems", problems},
+              {"warnings", topology::actor_warnings(workers, actor, command::wall_ms_of(call.admin))}});
   return out;
 }
 
 result<json> get_actor(api_call& call) {
   return command::find_actor(call.admin, call.arguments.text("name")).and_then([&](const auto& actor) {
-    return command::list_workers(call.admin).map([&](const auto& workers) { return actor_json(call, actor, workers); });
+    return command::list_workers(call.admin).map([&](const auto& workers) {
+      return actor_json(call, actor, workers, topology::actor_problems(workers, {{actor.name, actor}}));
+    });
   });
 }
 
@@ -66,11 +73,12 @@ result<json> get_topology(api_call& call) {
   if (workers)
     for (const auto& host : *workers)
       out["node_names"][std::to_string(host.node)] = host.name;
+  const auto problems = workers ? topology::actor_problems(*workers, *actors) : std::vector<std::string>{};
   if (!workers)
     out["errors"].push_back("cannot list the actors: " + workers.error().detail);
   else
     for (const auto& [name, actor] : *actors) {
-      out["actors"].push_back(actor_json(call, actor, *workers));
+      out["actors"].push_back(actor_json(call, actor, *workers, problems));
       topics.insert(actor.inputs.begin(), actor.inputs.end());
       topics.insert(actor.outputs.begin(), actor.outputs.end());
       topics.insert(actor.tables.begin(), actor.tables.end());

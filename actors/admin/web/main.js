@@ -6,6 +6,7 @@ import { sampleRates } from "./core/history.js";
 import { h, render, SessionContext, useEffect, useState } from "./core/preact.js";
 import { pageUrl, useRoute } from "./core/router.js";
 import { ActorPage } from "./pages/actor.js";
+import { FailuresPage } from "./pages/failures.js";
 import { GroupPage } from "./pages/group.js";
 import { GroupList } from "./pages/groups.js";
 import { LinkPage, LinksPage } from "./pages/links.js";
@@ -21,7 +22,8 @@ import { TransactionsPage } from "./pages/transactions.js";
 const TOAST_MS = 8000;
 const SECTIONS = ["Overview", "Topics", "Schemas", "Groups", "Queues", "Topology", "Transactions", "Links", "Security"];
 /** @type {Fields} */
-const PARENTS = { node: "overview", topic: "topics", subject: "schemas", schema: "schemas", group: "groups", queue: "queues", actor: "topology", link: "links" };
+const PARENTS = { node: "overview", topic: "topics", subject: "schemas", schema: "schemas", group: "groups", queue: "queues", actor: "topology", link: "links",
+  "actor-failures": "topology", "queue-failures": "queues" };
 
 /** @param {string} name @param {Fields} query @param {Session} session @param {Poll<Cluster>} cluster */
 function content(name, query, session, cluster) {
@@ -40,6 +42,8 @@ function content(name, query, session, cluster) {
     case "queue": return h(GroupPage, { kind: name, query });
     case "topology": return h(TopologyPage, { cluster: cluster.data });
     case "actor": return h(ActorPage, { name: query.name });
+    case "actor-failures":
+    case "queue-failures": return h(FailuresPage, { name: query.name, queue: name === "queue-failures" });
     case "transactions": return h(TransactionsPage, null);
     case "links": return h(LinksPage, null);
     case "link": return h(LinkPage, { query });

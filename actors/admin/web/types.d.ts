@@ -89,14 +89,18 @@ interface GroupDetails extends Group {
 interface OffsetChange { topic: string; partition: number; before: number | null; offset: number }
 interface Transaction { id: string; state: string; producer_id: number; coordinator: number; timeout_ms?: number; open_ms?: number; partitions?: Assignment }
 
+interface InputRecord { topic: string; partition: number; offset: number }
+interface DeadLetter extends LogRecord { error: string; can_be_replayed: boolean }
 interface Instance {
   instance: number | null; node: string; state: string; lag: number | null; handled: number; dead_letters: number;
   store_bytes: number; version: number | null; restarts: number; last_error: string; timers: number; late_records: number; watermark_ms: number | null;
   open_calls: number; oldest_call_ms: number | null; call_error: string; waits_for: string; problem: string;
+  blocked_at: InputRecord | null;
 }
 interface Actor {
   name: string; type: string; state: string; nodes: string[]; lag: number | null; restarts: number; last_error: string; paused: boolean;
   inputs: string[]; outputs: string[]; tables: string[]; dead_letter_topic: string; configs: Fields; instances: Instance[];
+  is_queue: boolean; problems: string[]; warnings: string[];
   standbys: { standby_of: number; node: string; state: string; last_error: string }[];
 }
 interface Topology { actors: Actor[]; groups: Group[]; topics: Topic[]; node_names: Fields; errors: string[]; omitted: number }
@@ -128,7 +132,7 @@ interface Routes {
   windows: { windows: { key: Bytes; value: Bytes; window: string; start: number; end: number }[]; has_more: boolean };
   entries: { entries: { key: Bytes; value: Bytes }[]; has_more: boolean; next_key: Bytes; stores: string[] };
   cluster: Cluster;
-  problems: { problem_count: number | null; problems?: string[]; warnings?: string[]; checked_at_ms?: number };
+  problems: { problem_count: number | null; problems?: string[]; warnings?: string[]; waiting?: string[]; checked_at_ms?: number };
   node: NodeDetails;
   configs: { configs: Config[] };
   topics: { topics: Topic[]; count: number };
@@ -140,6 +144,7 @@ interface Routes {
   link: ClusterLinkDetails;
   topology: Topology;
   actor: Actor;
+  letters: { topic: string; letters: DeadLetter[]; has_more: boolean };
   subjects: { registry: "built-in" | "external" | null; subjects: SubjectRow[]; count: number };
   subject: Subject;
   schema: SchemaById;

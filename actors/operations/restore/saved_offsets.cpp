@@ -11,7 +11,7 @@ namespace {
 
 using commit_owner = std::pair<std::string, std::size_t>; // a changelog's partition
 
-std::optional<state_position> committed_state(const backup& source, const coordinator::group_record& one) {
+std::optional<state_position> state_position_of(const backup& source, const coordinator::group_record& one) {
   const auto* commit = std::get_if<coordinator::offset_record>(&one);
   return commit && commit->value ? state_position_of(source, commit->of, commit->value->metadata) : std::nullopt;
 }
@@ -55,7 +55,7 @@ bool has_unknown_changelog(const backup& source, const std::string& name, const 
 void replay_offsets(const backup& source, const std::vector<coordinator::group_record>& batch, saved_groups& groups) {
   std::set<commit_owner> ahead; // an instance's offsets count only together
   for (const auto& one : batch)
-    if (auto state = committed_state(source, one); state && !is_backed_up(source, *state))
+    if (auto state = state_position_of(source, one); state && !is_backed_up(source, *state))
       ahead.emplace(state->changelog, state->partition);
   auto change = [&](const std::string& name, auto edit) {
     auto& group = groups[name];
@@ -76,7 +76,7 @@ void replay_offsets(const backup& source, const std::vector<coordinator::group_r
       }
       auto& saved = group.offsets[commit->of];
       saved.latest = *commit->value;
-      if (auto state = committed_state(source, one); !state || !ahead.contains({state->changelog, state->partition}))
+      if (auto state = state_position_of(source, one); !state || !ahead.contains({state->changelog, state->partition}))
         saved.covered = saved.latest;
     });
   }

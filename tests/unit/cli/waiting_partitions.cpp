@@ -1,7 +1,7 @@
 #define CAF_SUITE waiting_partitions
 #include "caf/test/unit_test.hpp"
 
-#include "cli/cluster/waiting_partitions.hpp"
+#include "actors/operations/waiting_partitions.hpp"
 
 using namespace troupe;
 

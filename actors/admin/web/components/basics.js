@@ -34,7 +34,7 @@ export const stateBadge = state => badge(state || "unknown", toneOf(state));
 /** @param {Content} text */
 export const note = text => h("p", { class: "note" }, text);
 
-/** @param {Maybe<string>} message */
+/** @param {Maybe<Content>} message */
 export const problem = message => (message ? h("p", { class: "problem", role: "alert" }, message) : null);
 
 /** Needs attention, but is no failure. @param {Content} text */

@@ -65,7 +65,7 @@ export const table = (label, rows, columns, options) => h(Table, { label, rows, 
 /**
  * A sortable column of one numeric field.
  * @template T
- * @param {string} title @param {keyof T & string} field
+ * @param {string} title @param {keyof T & string} field @param {(value: Maybe<number>) => Content} format
  * @returns {Column<T>}
  */
 export const numberColumn = (title, field, format = count, width = 7) =>

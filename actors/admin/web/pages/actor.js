@@ -1,5 +1,5 @@
 // One placed actor and its instances.
-import { card, columns, facts, link, loaded, name, note, page, problem, stateBadge, tiles } from "../components/basics.js";
+import { badge, card, columns, facts, link, loaded, name, note, page, problem, stateBadge, tiles, toneOf, toolbar, warning } from "../components/basics.js";
 import { lagChart } from "../components/chart.js";
 import { Action } from "../components/forms.js";
 import { numberColumn, table } from "../components/table.js";
@@ -7,9 +7,12 @@ import { change, usePoll } from "../core/api.js";
 import { bytes, count, plain, rate, sum, timestamp } from "../core/format.js";
 import { counterRate, sample } from "../core/history.js";
 import { h } from "../core/preact.js";
+import { pageUrl } from "../core/router.js";
 import { AskAction, StateCard } from "./actor_state.js";
 import { windowsCard } from "./actor_windows.js";
+import { failureCount } from "./failures.js";
 
+const SCRIPT_LINE = /\bscript:(\d+):/;
 const CONTROLS = {
   Pause: "Its instances commit and stop handling records until it is resumed.",
   Resume: "Its instances continue from their commits.",
@@ -24,6 +27,18 @@ export function sampleActor(actor) {
 
 /** @param {Actor} actor */
 export const handledRate = actor => counterRate(`handled ${actor.name}`);
+
+/** @param {Instance} one @returns {[string, Tone]} */
+function instanceHealth({ state, open_calls: calls, call_error: error }) {
+  return state === "running" && calls > 0 && error ? ["calls failing", "warn"] : [state || "unknown", toneOf(state)];
+}
+
+/** Green only if `troupe status` has nothing to say about how it runs, and no call is failing. @param {Actor} actor @returns {[string, Tone]} */
+export function actorHealth({ state, problems, warnings, instances }) {
+  if (problems.length > 0) return [state === "running" ? "has a problem" : state || "unknown", "bad"];
+  if (state !== "running") return [state || "unknown", toneOf(state)];
+  return instances.map(instanceHealth).find(([, tone]) => tone !== "good") ?? (warnings.length > 0 ? ["has a warning", "warn"] : [state, "good"]);
+}
 
 /** @param {Actor} actor @param {keyof CONTROLS} label */
 function control(actor, label) {
@@ -46,8 +61,50 @@ const timeCard = instances => instances.some(one => one.timers > 0 || one.waterm
 const callCard = instances => instances.some(one => one.open_calls > 0) && card("Calls", table("Calls", instances, [
   { title: "Instance", width: 6, sort: "instance", cell: one => plain(one.instance) }, numberColumn("Open calls", "open_calls", count, 9),
   { title: "Oldest", width: 14, sort: "oldest_call_ms", cell: one => (one.oldest_call_ms ? timestamp(one.oldest_call_ms) : "–") },
-  { title: "Its last error", cell: one => one.call_error },
 ]));
+
+/** @param {Actor} actor @param {InputRecord} record */
+function skipControls({ name: actor, dead_letter_topic: letters }, record) {
+  const where = `${record.topic}-${record.partition} offset ${record.offset}`;
+  const run = () => change("actors/skip", { name: actor, ...record }).then(() => `${actor} will skip ${where}.`);
+  const href = pageUrl("topic", { name: record.topic, partition: record.partition, offset: record.offset });
+  return toolbar(h("span", null, "It is stuck on ", h("a", { href }, where)),
+    record.topic && h(Action, { key: where, label: "Skip", title: `Skip ${where}`, look: "danger", run },
+      letters ? note(`The record goes to ${letters}.`) : warning("The actor has no dead-letter topic, so it drops the record.")));
+}
+
+/** Each distinct error once, with the instances that have it. @param {Actor} actor */
+function errorsOf({ instances, standbys, last_error: last }) {
+  const found = [
+    ...instances.flatMap(one => [[one.last_error, `instance ${plain(one.instance)}`], [one.call_error, `a call of instance ${plain(one.instance)}`]]),
+    ...standbys.map(one => [one.last_error, `the standby of instance ${one.standby_of}`]),
+  ];
+  return [...new Set([last, ...found.map(([text]) => text)])].filter(Boolean)
+    .map(text => ({ text, sources: found.filter(([other]) => other === text).map(([, source]) => source) }));
+}
+
+/** @param {Actor} actor */
+function errorCard(actor) {
+  const errors = errorsOf(actor);
+  const stuck = actor.instances.flatMap(one => one.blocked_at ?? []);
+  return errors.length + stuck.length > 0 && card("Errors",
+    errors.map(({ text, sources }) => [note(sources.length > 0 ? `Last error of ${sources.join(", ")}` : "Last error"), h("pre", { class: "error" }, text)]),
+    stuck.map(record => skipControls(actor, record)));
+}
+
+/** Marks the lines that its errors name. @param {Actor} actor */
+function scriptCard(actor) {
+  const failing = errorsOf(actor).map(({ text }) => Number(SCRIPT_LINE.exec(text)?.[1]));
+  const lines = actor.configs["options.script"]?.trimEnd().split(/\r?\n/);
+  return lines && card("Script", h("ol", { class: "script", tabIndex: 0 },
+    lines.map((line, i) => h("li", { class: failing.includes(i + 1) ? "failing" : "" }, line))));
+}
+
+/** @param {Actor} actor */
+const definitionCard = ({ name: group, configs, inputs, outputs }) => card("Definition", facts({
+  ...Object.fromEntries(Object.entries(configs).filter(([key]) => key !== "options.script")),
+  inputs: topicLinks(inputs), outputs: topicLinks(outputs), group: link("group", group),
+}));
 
 /** @param {{name: string}} props */
 export function ActorPage(props) {
@@ -57,29 +114,28 @@ export function ActorPage(props) {
     control(poll.data, poll.data.paused ? "Resume" : "Pause"), control(poll.data, "Restart"),
   ];
   return page(props.name, actions, loaded(poll, actor => [
-    problem(actor.last_error && `Last error: ${actor.last_error}`),
-    problem(actor.instances.find(one => one.problem)?.problem),
+    actor.problems.map(problem),
+    actor.warnings.map(warning),
     tiles({
-      "State": stateBadge(actor.state), "Handled": rate(handledRate(actor)), "Lag": count(actor.lag), "Restarts": count(actor.restarts),
-      "Dead letters": count(sum(actor.instances.map(instance => instance.dead_letters))),
+      "State": badge(...actorHealth(actor)), "Handled": rate(handledRate(actor)), "Lag": count(actor.lag), "Restarts": count(actor.restarts),
+      "Dead letters": failureCount(sum(actor.instances.map(instance => instance.dead_letters)), actor.name, actor.is_queue),
     }),
+    errorCard(actor),
     windowsCard(actor),
-    columns(lagChart(`lag actor ${actor.name}`), card("Definition",
-      facts({ ...actor.configs, ...(actor.configs["options.script"] ? { "options.script": h("pre", null, actor.configs["options.script"]) } : {}),
-        inputs: topicLinks(actor.inputs), outputs: topicLinks(actor.outputs), group: link("group", actor.name) }))),
+    columns(lagChart(`lag actor ${actor.name}`), definitionCard(actor)),
+    scriptCard(actor),
     card("Instances", table("Instances", actor.instances, [
       { title: "Instance", width: 6, sort: "instance", cell: one => plain(one.instance) },
-      { title: "Node", width: 8, sort: "node", cell: one => name(one.node || "–") },
-      { title: "State", width: 8, sort: "state", cell: one => stateBadge(one.state) },
-      numberColumn("Lag", "lag"), numberColumn("Handled", "handled", count, 9), numberColumn("Dead letters", "dead_letters", count, 8),
+      { title: "Node", sort: "node", cell: one => name(one.node || "–") },
+      { title: "State", width: 8, sort: "state", cell: one => badge(...instanceHealth(one)) },
+      numberColumn("Lag", "lag"), numberColumn("Handled", "handled", count, 9),
+      numberColumn("Dead letters", "dead_letters", number => failureCount(number, actor.name, actor.is_queue), 8),
       numberColumn("Store", "store_bytes", bytes), numberColumn("Version", "version"), numberColumn("Restarts", "restarts"),
-      { title: "Last error", cell: one => one.last_error },
     ])),
     actor.standbys.length > 0 && card("Standbys", table("Standbys", actor.standbys, [
       { title: "Instance", width: 6, sort: "standby_of", cell: one => plain(one.standby_of) },
       { title: "Node", width: 8, sort: "node", cell: one => name(one.node) },
       { title: "State", width: 8, sort: "state", cell: one => stateBadge(one.state) },
-      { title: "Last error", cell: one => one.last_error },
     ])),
     timeCard(actor.instances),
     callCard(actor.instances),

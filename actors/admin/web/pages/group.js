@@ -8,6 +8,7 @@ import { change, post, usePoll } from "../core/api.js";
 import { count, plain, plural } from "../core/format.js";
 import { h, useState } from "../core/preact.js";
 import { navigate } from "../core/router.js";
+import { failureCount } from "./failures.js";
 import { groupKind, lagTrend, sampleGroup } from "./groups.js";
 
 const TARGETS = [["earliest", "Earliest"], ["latest", "Latest"], ["offset", "An offset"], ["time", "A time"]];
@@ -76,7 +77,7 @@ export function GroupPage({ kind, query }) {
   return page(query.name, poll.data && [h(ResetAction, { group: poll.data }), deleteAction(poll.data)], loaded(poll, group => [
     tiles({
       State: stateBadge(group.state), Type: group.type, Members: count(group.member_count), Lag: count(group.lag), Trend: lagTrend(group),
-      ...(group.failed === undefined ? {} : { Failed: count(group.failed), Discarded: count(group.discarded) }),
+      ...(group.failed === undefined ? {} : { Failed: failureCount(group.failed, group.name, true), Discarded: failureCount(group.discarded, group.name, true) }),
       Assignor: name(group.assignor || "–"), Coordinator: nodeLink(group.coordinator),
     }),
     lagChart(`lag group ${group.name}`),

@@ -5,10 +5,14 @@ import { numberColumn, table } from "../components/table.js";
 import { usePoll } from "../core/api.js";
 import { count, plural, rate } from "../core/format.js";
 import { sample, slope } from "../core/history.js";
+import { failureCount } from "./failures.js";
 
 const TOPICS_SHOWN = 2;
 /** @type {import("../components/table.js").Column<Group>[]} */
-const FAILURE_COLUMNS = [numberColumn("Failed", "failed"), numberColumn("Discarded", "discarded")];
+const FAILURE_COLUMNS = [
+  { ...numberColumn("Failed", "failed"), cell: group => failureCount(group.failed, group.name, true) },
+  { ...numberColumn("Discarded", "discarded"), cell: group => failureCount(group.discarded, group.name, true) },
+];
 
 /** @param {Group} group */
 export const groupKind = group => (group.type === "share" ? "queue" : "group");

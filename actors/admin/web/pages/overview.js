@@ -6,6 +6,8 @@ import { numberColumn, table } from "../components/table.js";
 import { usePoll } from "../core/api.js";
 import { byteRate, bytes, count, duration, rate, sum } from "../core/format.js";
 import { h } from "../core/preact.js";
+import { pageUrl } from "../core/router.js";
+import { failuresUrl } from "./failures.js";
 
 /** @type {Record<string, string>} */
 const sicknessLabels = { full_disk: "disk full", slow_disk: "disk slow", hung_disk: "disk hung", stale_metadata: "stale" };
@@ -52,13 +54,25 @@ function BusiestTopics() {
     ], { rowKey: topic => topic.name, empty: "No records are being produced." })));
 }
 
+/** A message about an actor or a queue, with a link to where it can be dealt with. @param {string} message */
+function linked(message) {
+  const actor = /^actor ([^\s:]+)/.exec(message)?.[1];
+  const queue = /^share group (.+?) has /.exec(message)?.[1];
+  const subject = actor ?? queue;
+  if (!subject) return message;
+  const hasLetters = message.includes(" has dead letters");
+  const href = hasLetters ? failuresUrl(subject, !actor) : pageUrl(actor ? "actor" : "queue", { name: subject });
+  return [`${message} `, h("a", { href }, hasLetters ? "Show the dead letters" : `Open ${subject}`)];
+}
+
 /** The list of `troupe status`. */
 function Problems() {
   const { data, error } = usePoll("problems");
   if (error) return problem(`The problems are unknown: ${error}`);
   if (!data?.problems) return note("Checking for problems…");
-  const { problems, warnings = [] } = data;
-  return problems.length + warnings.length > 0 ? card("Problems", problems.map(problem), warnings.map(warning)) : note("No problems.");
+  const { problems, warnings = [], waiting = [] } = data;
+  if (problems.length + warnings.length === 0) return note("No problems.");
+  return card("Problems", problems.map(linked).map(problem), [...waiting, ...warnings].map(linked).map(warning));
 }
 
 /** @param {string} text @param {boolean} isBad */

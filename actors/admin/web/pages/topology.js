@@ -1,5 +1,5 @@
 // The live topology: how records flow through topics, actors and groups, beside a node's supervision tree.
-import { card, link, loaded, name, note, page, problem, stateBadge, toneOf } from "../components/basics.js";
+import { badge, card, link, loaded, name, note, page, problem, toneOf } from "../components/basics.js";
 import { select, useFilter, valueOf } from "../components/forms.js";
 import { Graph } from "../components/graph.js";
 import { supervisionTree } from "../components/supervision.js";
@@ -8,7 +8,7 @@ import { usePoll } from "../core/api.js";
 import { byteRate, compact, matches, plural, rate } from "../core/format.js";
 import { h, useState } from "../core/preact.js";
 import { pageUrl } from "../core/router.js";
-import { handledRate, sampleActor } from "./actor.js";
+import { actorHealth, handledRate, sampleActor } from "./actor.js";
 import { groupKind, sampleGroup } from "./groups.js";
 import { topicHealth } from "./topics.js";
 
@@ -29,8 +29,10 @@ function topicVertex(text, topic) {
 }
 
 /** @param {Actor} actor */
-const actorVertex = actor => vertex("actor", actor.name, `${actor.state} · ${plural(actor.restarts, "restart")}`,
-  `${rate(handledRate(actor))} · lag ${compact(actor.lag)}`, toneOf(actor.state));
+function actorVertex(actor) {
+  const [health, tone] = actorHealth(actor);
+  return vertex("actor", actor.name, `${health} · ${plural(actor.restarts, "restart")}`, `${rate(handledRate(actor))} · lag ${compact(actor.lag)}`, tone);
+}
 
 /** The edges that touch a name with `filter` in it. @param {Topology} topology @param {string} filter */
 function flowGraph({ actors, groups, topics }, filter) {
@@ -84,7 +86,7 @@ function SupervisionCard({ cluster, topology }) {
 const actorTable = actors => table("Actors", actors.map(actor => ({ ...actor, handled: handledRate(actor) })), [
   { title: "Actor", sort: "name", cell: actor => link("actor", actor.name) },
   { title: "Type", sort: "type", width: 8, cell: actor => name(actor.type) },
-  { title: "State", sort: "state", width: 9, cell: actor => h("span", { title: actor.last_error }, stateBadge(actor.state)) },
+  { title: "State", sort: "state", width: 9, cell: actor => h("span", { title: actor.last_error }, badge(...actorHealth(actor))) },
   { title: "Nodes", width: 8, cell: actor => name(actor.nodes.join(", ")) },
   numberColumn("Handled", "handled", rate), numberColumn("Lag", "lag"), numberColumn("Restarts", "restarts"),
 ], { rowKey: actor => actor.name, empty: "No actors found. Declare them in a topology file and run troupe apply." });

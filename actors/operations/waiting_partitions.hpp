@@ -17,4 +17,7 @@ std::string why_waiting(const wire::describe_topic_partitions_response::partitio
 /// A sentence for each partition of the topic that has no leader. Empty if the cluster does not tell.
 std::map<partition_id, std::string> explain_waiting(admin_client& client, const std::string& topic);
 
+/// For partitions named as in "orders/3". Those that wait for the same reason share a line.
+std::vector<std::string> explain_examples(admin_client& client, const std::vector<std::string>& examples);
+
 } // namespace troupe::command

@@ -1,10 +1,11 @@
-#include "cli/cluster/waiting_partitions.hpp"
+#include "actors/operations/waiting_partitions.hpp"
 
 #include "actors/admin_client/tier_admin.hpp"
-#include "cli/common/node_list_text.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace troupe::command {
 
@@ -13,7 +14,7 @@ namespace {
 constexpr std::int64_t waiting_quorum_timeout_ms = 1'000;
 
 std::string brokers_text(const std::vector<std::int32_t>& ids) {
-  return (ids.size() == 1 ? "broker " : "brokers ") + node_list_text(ids);
+  return (ids.size() == 1 ? "broker " : "brokers ") + strings::join(ids, ",");
 }
 
 bool follows_quorum(const admin_client::quorum_info& quorum, std::int32_t node) {
@@ -81,6 +82,23 @@ std::map<partition_id, std::string> explain_waiting(admin_client& client, const 
     request.cursor = page->next_cursor;
   } while (request.cursor);
   return reasons;
+}
+
+std::vector<std::string> explain_examples(admin_client& client, const std::vector<std::string>& examples) {
+  std::set<std::string> topics;
+  for (const auto& example : examples)
+    topics.insert(example.substr(0, example.rfind('/')));
+  std::vector<std::string> lines;
+  for (const auto& topic : topics) {
+    std::map<std::string, std::vector<partition_id>> by_reason;
+    for (const auto& [partition, reason] : explain_waiting(client, topic))
+      by_reason[reason].push_back(partition);
+    for (const auto& [reason, partitions] : by_reason)
+      lines.push_back(printable(topic) + '/' + std::to_string(partitions.front().value())
+                      + (partitions.size() > 1 ? " (and " + std::to_string(partitions.size() - 1) + " more) " : " ")
+                      + reason);
+  }
+  return lines;
 }
 
 } // namespace troupe::command
