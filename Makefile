@@ -71,7 +71,7 @@ test-rest: ## build everything and run the tests that `make test` leaves out, ex
 	@ctest --preset release -j $(TEST_JOBS) -LE '^(quick|slow)$$' $(if $(EXCEPT),-E '$(EXCEPT)')
 
 test-slow: ## run the slowest tests: the installed package, the older releases' programs and long seeded runs
-	@$(install) test hosts
+	@$(install) test-slow hosts
 	@$(call programs,all)
 	@ctest --preset release -j $(TEST_JOBS) -L '^slow$$'
 

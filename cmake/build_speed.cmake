@@ -58,7 +58,7 @@ function(troupe_optimization_of source result)
      OR path MATCHES "^runtime/schema_client/(field_path|legacy_text|record_filter)")
     # Hot, although their modules are not.
   elseif(path MATCHES "^cli/(bench|consume|produce)/"
-         OR path MATCHES "^actors/(controller|http|kafka|mirror|registry|security)/"
+         OR path MATCHES "^actors/(controller|http|http_listener|kafka|mirror|registry|security)/"
          OR path MATCHES "^runtime/(metadata|mirror|object_store|registry|schema_client|tier|wire)/"
          AND NOT path MATCHES "^runtime/mirror/report/")
     set(level -O1)

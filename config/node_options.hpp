@@ -329,6 +329,11 @@ struct node_options {
 
   std::string journal_directory{}; ///< empty: each journal is in its data directory
 
+  // --- HTTP for applications: docs/http-listener.md ---
+  std::string http_listener = "off";  ///< see http_address()
+  std::string http_allowed_origins{}; ///< separated by commas
+  std::int32_t http_connections_max = 10'000;
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }
@@ -337,6 +342,7 @@ struct node_options {
     return advertised_peer_listener.empty() ? peer_listener : advertised_peer_listener;
   }
   bool has_schema_registry() const { return schema_registry_listener != "off"; }
+  bool has_http_listener() const { return http_listener != "off"; }
   bool has_tls() const { return !tls_ca_file.empty(); }
   bool allows_remote_peers() const { return has_tls() || allow_insecure_peers; }
 

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Installs what a job needs from the packages of Debian 12 or 13, and only what is missing.
 #
-#   scripts/install-dependencies.sh JOB...     JOB: build demo test deb dist dist-test arm64 image deploy ecosystem migration clients tiering dashboard faults fuzz sanitize compat compare profile format lint upgrade mutants hosts systemd
+#   scripts/install-dependencies.sh JOB...     JOB: build demo test test-slow deb dist dist-test arm64 image deploy ecosystem migration clients tiering dashboard faults fuzz sanitize compat compare profile format lint upgrade mutants hosts systemd
 #   scripts/install-dependencies.sh --list JOB...  only print the packages
 #
 # As root, or with sudo. DEBIAN_PACKAGES=skip makes it check instead of install: it names what is missing and fails.
@@ -22,12 +22,13 @@ packages_of() {
     libraries) echo "${libraries[@]}" ;;
     build) echo "${build[@]}" ;;
     demo) echo "${build[@]}" python3 kcat ;;
-    test) echo "${tests[@]}" kcat logrotate patch openssl python3-venv zsh ;;
+    test) echo "${tests[@]}" curl kcat logrotate patch openssl python3-venv zsh ;;
+    test-slow) echo "$(packages_of test)" nginx-light ;;
     mutants) echo "$(packages_of test)" rsync ;;
     deb) echo "${tests[@]}" dpkg-dev binutils lintian systemd procps util-linux ;;
     systemd) echo "$(packages_of deb)" qemu-system-x86 mmdebstrap e2fsprogs ;;
     dist) echo "${build[@]}" ca-certificates python3 ;;
-    dist-test) echo "${tests[@]}" python3-venv iproute2 util-linux openssl debootstrap ;;
+    dist-test) echo "${tests[@]}" curl python3-venv iproute2 util-linux openssl debootstrap ;;
     arm64) echo "${tests[@]}" g++-aarch64-linux-gnu qemu-user ;;
     image) echo "${build[@]}" busybox ca-certificates ;;
     deploy) echo "$(packages_of image)" python3-venv iproute2 util-linux kcat openssl ;;

@@ -281,6 +281,7 @@ json declared_parents() {
   std::ranges::for_each(troupe::supervision::tree::all, add);
   std::ranges::for_each(troupe::supervision::tree::placed, add);
   std::ranges::for_each(troupe::supervision::tree::schemas, add);
+  std::ranges::for_each(troupe::supervision::tree::http, add);
   return parents;
 }
 

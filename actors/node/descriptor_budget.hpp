@@ -19,6 +19,8 @@ struct descriptor_budget {
   std::size_t client_connections = SIZE_MAX; ///< of all Kafka listeners together
   std::size_t registry_connections = SIZE_MAX;
   std::size_t call_attempts = 0; ///< in flight; 0 if http actors may call no URL, so that none are reserved
+  std::size_t http_connections = 0;
+  std::size_t http_spare_connections = 0;
 };
 
 /// Only brokers replicate partitions, so other nodes need one.
@@ -41,18 +43,24 @@ inline descriptor_budget divide_descriptors(std::size_t limit, const config::nod
   };
   descriptor_budget budget;
   budget.written_segments = share(16, 512);
-  budget.read_segments = std::max(share(16, 256), share(64, 4'096));
   budget.admin_connections = share(16, 64);
+  auto admin_probes = budget.admin_connections / 2;
+  budget.read_segments = std::max(share(16, 256), share(64, 4'096)) - admin_probes;
   budget.peer_handshakes = share(32, 128);
   budget.registry_connections = options.has_schema_registry() ? share(8, 1'024) : 0;
+  if (options.has_http_listener()) {
+    budget.http_connections = share(3, static_cast<std::size_t>(options.http_connections_max));
+    budget.http_spare_connections = share(32, 128);
+  }
   budget.call_attempts = options.allowed_urls.empty() ? 0 : share(4 * per_attempt, 4'096);
   auto per_peer = connections_per_peer(options);
   auto peer_links =
       std::max((per_peer + 1) * options.peers.size(), share(32, 256 * per_peer)); // brokers may join later
   auto reserved = fixed + config::data_directories_of(options).size() * static_cast<std::size_t>(options.journal_files)
                   + 2 * options.listeners.size() + peer_links + 2 * budget.written_segments + budget.read_segments
-                  + budget.admin_connections + budget.registry_connections + budget.peer_handshakes
-                  + per_attempt * budget.call_attempts + 3 * client_threads;
+                  + budget.admin_connections + admin_probes + budget.http_connections + budget.http_spare_connections
+                  + budget.registry_connections + budget.peer_handshakes + per_attempt * budget.call_attempts
+                  + 3 * client_threads;
   budget.client_connections = limit - std::min(limit, reserved);
   return budget;
 }

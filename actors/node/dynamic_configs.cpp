@@ -34,8 +34,9 @@ result<void> override_option(config::node_options& options, const std::string& k
 
 } // namespace
 
-dynamic_configs::dynamic_configs(caf::actor_system& system, const config::node_options& options)
-    : system_(system), configured_(options), current_(options) {
+dynamic_configs::dynamic_configs(caf::actor_system& system, const config::node_options& options,
+                                 std::shared_ptr<kafka::connection_limits> limits)
+    : connections(std::move(limits)), system_(system), configured_(options), current_(options) {
   publish_limits();
 }
 

@@ -12,12 +12,15 @@ namespace troupe {
 /// Used by the broker actor alone; the limits that it hands out are thread-safe.
 class dynamic_configs {
 public:
-  dynamic_configs(caf::actor_system& system, const config::node_options& options);
+  dynamic_configs(caf::actor_system& system, const config::node_options& options)
+      : dynamic_configs(system, options, std::make_shared<kafka::connection_limits>()) {}
+  dynamic_configs(caf::actor_system& system, const config::node_options& options,
+                  std::shared_ptr<kafka::connection_limits> limits);
 
   /// Cheap if no broker config has changed. `network` is null without listeners.
   void apply(const metadata::metadata_image& image, kafka::client_network* network);
 
-  const std::shared_ptr<kafka::connection_limits> connections = std::make_shared<kafka::connection_limits>();
+  const std::shared_ptr<kafka::connection_limits> connections;
   const std::shared_ptr<cleaner_limits> cleaner = std::make_shared<cleaner_limits>();
 
 private:

@@ -1,7 +1,7 @@
 #include "actors/node/host_lookup.hpp"
 
 #include "config/node/admin_listener.hpp"
-#include "config/node/registry_listener.hpp"
+#include "config/node/http_listener.hpp"
 #include "config/text/quantity.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/net/socket.hpp"
@@ -21,10 +21,8 @@ result<void> await_listener_hosts(const config::node_options& options) {
   std::set<std::string> hosts{peer_address->host};
   for (const auto& listener : options.listeners)
     hosts.insert(listener.host);
-  if (auto admin = config::parse_admin_listener(options.admin_listener, {}); admin && *admin)
-    hosts.insert((*admin)->host);
-  if (auto registry = config::registry_address(options))
-    hosts.insert(registry->host);
+  for (const auto& http : config::http_endpoints(options))
+    hosts.insert(http.address.host);
   hosts.erase(""); // every interface
   const system_clock clock;
   auto start_ns = clock.monotonic_ns();

@@ -338,7 +338,7 @@ broker_plan broker_plan_of(caf::actor_system& system, const std::shared_ptr<cons
                cluster.cache,     plan.partitions.environment.lease};
   plan.links = link_environment_of(*parts, cluster);
   plan.recovered = parts->recovered;
-  auto configs = std::make_shared<dynamic_configs>(system, options);
+  auto configs = std::make_shared<dynamic_configs>(system, options, shared.connection_limits);
   plan.apply_configs = [configs](const auto& image, auto* network) { configs->apply(image, network); };
   plan_storage(plan, system, *parts, configs->cleaner);
   plan.scanner = scanner_settings_of(system, *parts);

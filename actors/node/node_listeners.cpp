@@ -1,5 +1,6 @@
 #include "actors/node/node_listeners.hpp"
 
+#include "config/node/http_listener.hpp"
 #include "config/node/listener_security.hpp"
 #include "config/node/registry_listener.hpp"
 #include "config/text/text.hpp"
@@ -71,6 +72,10 @@ result<void> check_listener_security(const config::node_options& options) {
     listeners.push_back(config::admin_security(**admin, options));
   if (auto registry = config::registry_address(options))
     listeners.emplace_back(config::admin_security(*registry, options)).name = "SCHEMA_REGISTRY";
+  if (auto wrong = config::check_http_listener(options, {}); !wrong.empty())
+    return fail(errc::invalid_config, wrong.front().what + ": " + wrong.front().hint);
+  if (auto http = config::http_address(options))
+    listeners.emplace_back(config::admin_security(*http, options)).name = "HTTP";
   for (const auto& listener : listeners) {
     if (auto problem = config::security_problem(listener); !problem.empty())
       return fail(errc::invalid_config,

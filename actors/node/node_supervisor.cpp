@@ -2,6 +2,7 @@
 
 #include "actors/kafka/native/native_listener.hpp"
 #include "actors/node/node_health_checks.hpp"
+#include "actors/node/node_http.hpp"
 #include "actors/node/node_memory.hpp"
 #include "actors/node/node_monitoring.hpp"
 #include "actors/node/node_registry.hpp"
@@ -50,6 +51,7 @@ void node_supervisor_state::start_children() {
   host_registry_ =
       start_registry(self_, children_, *parts_, shared_, *cluster, std::bind_front(&node_supervisor_state::fail, this));
   worker_ = worker_child_of(system, *parts_, shared_, *cluster);
+  http_ = http_child_of(self_, *parts_, shared_, *cluster, std::bind_front(&node_supervisor_state::fail, this));
   start_peer_monitor(system, children_, *parts_, shared_, *cluster);
   start_health_checks(system, children_, *parts_, shared_, *cluster);
   start_monitoring(system, children_, *parts_, shared_, *cluster);
@@ -95,6 +97,8 @@ void node_supervisor_state::on_ready(const node_access& access) {
     host_registry_(access);
   if (broker_ || parts_->options.is_worker_only())
     children_.add(supervision::tree::worker, worker_);
+  if (http_.start)
+    children_.add(supervision::tree::http_listener, http_);
   auto complete = access;
   complete.sessions.workers = shared_.workers;
   complete.native_listener = native_listener_;

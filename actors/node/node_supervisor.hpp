@@ -60,6 +60,7 @@ private:
   caf::actor native_listener_;
   broker_actor broker_;
   supervision::child_options worker_;                     ///< starts once the node is ready
+  supervision::child_options http_;                       ///< likewise; empty without http_listener
   std::function<void(const node_access&)> host_registry_; ///< likewise; null without schema_registry_listener
   std::optional<meta_file_writer> meta_;                  ///< only without a broker
   std::optional<quorum_watch> quorum_;                    ///< only with peers

@@ -3,6 +3,7 @@
 
 #include "actors/broker/broker.hpp"
 #include "actors/interface/own_thread.hpp"
+#include "actors/kafka/server/connection_limits.hpp"
 #include "actors/node/node_parts.hpp"
 #include "actors/peer/peer_settings.hpp"
 #include "actors/supervision/supervisor.hpp"
@@ -22,6 +23,7 @@ struct node_shared {
   std::shared_ptr<share_metrics> shares = std::make_shared<share_metrics>();
   std::shared_ptr<kafka::kafka_metrics> kafka_metrics = std::make_shared<kafka::kafka_metrics>();
   std::shared_ptr<worker::worker_board> workers = std::make_shared<worker::worker_board>();
+  std::shared_ptr<kafka::connection_limits> connection_limits = std::make_shared<kafka::connection_limits>();
 };
 
 /// The actors that connect one incarnation of a node to its cluster.

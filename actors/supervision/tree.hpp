@@ -86,7 +86,9 @@ inline constexpr child_spec
         actor_standby      {"actor_standby",       &placed_actor,      restart,     0, dynamic},
         actor_instance     {"actor_instance",      &placed_actor,      restart,     0, dynamic},
           actor_client     {"actor_client",        &actor_instance,    escalate,    0, dynamic},
-          actor_handler    {"actor_handler",       &actor_instance,    restart,     0, dynamic};
+          actor_handler    {"actor_handler",       &actor_instance,    restart,     0, dynamic},
+    http_listener          {"http_listener",       &node,              restart,     5},
+      http_connection      {"http_connection",     &http_listener,     temporary,   0, dynamic};
 
 /// The rows that exist for each [[actor]]. Its definition sets the back-off and the restart limit of its handlers.
 inline constexpr std::array placed{&placed_actor, &actor_membership, &actor_instance, &actor_client, &actor_handler};
@@ -94,6 +96,9 @@ inline constexpr std::array placed{&placed_actor, &actor_membership, &actor_inst
 /// The rows that exist with schema_registry_listener.
 inline constexpr std::array schemas{
   &registry_router, &registry_host, &registry_shard, &registry_listener, &registry_connection};
+
+/// The rows that exist with http_listener.
+inline constexpr std::array http{&http_listener, &http_connection};
 
 /// Every other row below the root, except those that need several data directories, several connections to a peer, an
 /// object store or a link.

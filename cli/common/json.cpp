@@ -75,12 +75,4 @@ void set_bytes(json& object, const std::string& name, std::optional<std::string_
     object[name + "_base64"] = security::to_base64(*value);
 }
 
-bool is_utf8(std::string_view text) noexcept {
-  if (is_below_delete(text))
-    return true;
-  while (auto character = first_character(text))
-    text.remove_prefix(character->size_bytes);
-  return text.empty();
-}
-
 } // namespace troupe::command

@@ -32,6 +32,4 @@ json rounded(double value);
 /// Sets NAME to the text or to null, or NAME_base64 if the bytes are not UTF-8.
 void set_bytes(json& object, const std::string& name, std::optional<std::string_view> value);
 
-bool is_utf8(std::string_view text) noexcept;
-
 } // namespace troupe::command

@@ -1,7 +1,7 @@
 // The offsets of a topic's partitions: where they begin and end, and which one has a time.
 #pragma once
 
-#include "actors/admin_client/start_point.hpp"
+#include "actors/operations/start_position.hpp"
 #include "cli/common/session.hpp"
 
 #include <cstdint>
@@ -14,9 +14,6 @@ namespace troupe::command {
 
 struct streams;
 
-/// "beginning", "end", "17", "-5" (five before the end), "@1700000000000" (milliseconds since 1970) or
-/// "@2026-01-31T12:00:00Z"; also "earliest", "latest" and "@-15m" (that long ago). The error's detail is a sentence.
-result<start_point> parse_start(std::string_view text);
 /// Empty unless the text is a number after @ that is probably not meant as milliseconds.
 std::string time_unit_warning(std::string_view text);
 /// parse_start(), which also prints that warning.

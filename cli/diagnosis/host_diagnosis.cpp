@@ -6,6 +6,7 @@
 #include "cli/common/outcome.hpp"
 #include "cli/common/progress.hpp"
 #include "config/node/host_checks.hpp"
+#include "config/node/http_listener.hpp"
 #include "config/node/registry_listener.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/memory/process_limits.hpp"
@@ -212,6 +213,8 @@ private:
       check("admin", {admin->host, admin->port}, admin->may_fail);
     if (auto registry = config::registry_address(node))
       check("schema registry", {registry->host, registry->port});
+    if (auto http = config::http_address(node))
+      check("HTTP", {http->host, http->port});
   }
 
   void check_peer(const config::peer_endpoint& voter) {

@@ -2,6 +2,7 @@
 
 #include "config/node/admin_listener.hpp"
 #include "config/node/data_directories.hpp"
+#include "config/node/http_listener.hpp"
 #include "config/node/listener.hpp"
 #include "config/node/missing_listeners.hpp"
 #include "config/node/registry_listener.hpp"
@@ -49,7 +50,13 @@ std::uint16_t port_from(std::int32_t first, std::size_t place) {
 struct host_count {
   std::size_t nodes = 0;
   std::size_t brokers = 0;
+  std::size_t http_listeners = 0;
 };
+
+std::string at_next_port(const admin_address& first, std::size_t place) {
+  return written_address(first.host, port_from(first.port, place)) + (first.tls ? ",tls" : "")
+         + (first.insecure ? ",insecure" : "");
+}
 
 void derive_addresses(member_reading& member, const cluster_options& cluster, host_count& before, bool is_alone) {
   auto place = before.nodes++;
@@ -75,8 +82,11 @@ void derive_addresses(member_reading& member, const cluster_options& cluster, ho
     options.admin_listener =
         written_address(is_loopback(host) ? host : "127.0.0.1", port_from(cluster.admin_port, place));
   if (auto registry = registry_address(options); registry && !node.has("schema_registry_listener"))
-    options.schema_registry_listener = written_address(registry->host, port_from(registry->port, place))
-                                       + (registry->tls ? ",tls" : "") + (registry->insecure ? ",insecure" : "");
+    options.schema_registry_listener = at_next_port(*registry, place);
+  if (!options.is_broker() && !node.has("http_listener"))
+    options.http_listener = "off";
+  if (auto http = http_address(options); http && !node.has("http_listener"))
+    options.http_listener = at_next_port(*http, before.http_listeners++);
 }
 
 /// Moves the listeners at the member's host to its bind_host. The usual checks then apply to that address.
@@ -100,7 +110,7 @@ void derive_bindings(member_reading& member) {
   if (auto advertised = options.advertised_peer(); rebind(options.peer_listener))
     options.advertised_peer_listener = advertised;
   auto& allowed = options.admin_allowed_hosts;
-  for (auto* http : {&options.admin_listener, &options.schema_registry_listener})
+  for (auto* http : {&options.admin_listener, &options.schema_registry_listener, &options.http_listener})
     if (rebind(*http) && !net::canonical_ip(own.host) && !(',' + allowed).ends_with(',' + own.host))
       allowed += (allowed.empty() ? "" : ",") + own.host;
 }
@@ -129,13 +139,8 @@ std::vector<taken_address> addresses_of(const node_options& node) {
     all.push_back({{listener.host, listener.port}, to_string(listener), "listeners"});
   if (auto peer = parse_address(node.peer_listener))
     all.push_back({*peer, node.peer_listener, "peer_listener"});
-  if (auto admin = parse_admin_listener(node.admin_listener, {}); admin && *admin)
-    all.push_back(
-        {{(*admin)->host, (*admin)->port}, written_address((*admin)->host, (*admin)->port), "admin_listener"});
-  if (auto registry = registry_address(node))
-    all.push_back({{registry->host, registry->port},
-                   written_address(registry->host, registry->port),
-                   "schema_registry_listener"});
+  for (const auto& [option, http] : http_endpoints(node))
+    all.push_back({{http.host, http.port}, written_address(http.host, http.port), option});
   return all;
 }
 
@@ -251,10 +256,10 @@ void derive_members(std::vector<member_reading>& members, const cluster_options&
     if (!member.node.has("name"))
       options.name = "n" + std::to_string(options.node_id);
     if (member.has_own("count"))
-      for (auto* text :
-           {&member.own.host, &member.own.listen, &options.peer_listener, &options.admin_listener,
-            &options.schema_registry_listener, &options.data_directory, &options.extra_data_directories,
-            &options.cordoned_log_dirs, &options.rack, &options.advertised_peer_listener, &options.journal_directory})
+      for (auto* text : {&member.own.host, &member.own.listen, &options.peer_listener, &options.admin_listener,
+                         &options.schema_registry_listener, &options.http_listener, &options.data_directory,
+                         &options.extra_data_directories, &options.cordoned_log_dirs, &options.rack,
+                         &options.advertised_peer_listener, &options.journal_directory})
         fill_in(*text, options);
     if (!data_base.empty() || !member.node.has("data_directory"))
       options.data_directory = (data_base.empty() ? options.data_directory : data_base) + "/" + options.name;

@@ -2,8 +2,8 @@
 
 #include "config/node/admin_listener.hpp"
 #include "config/node/data_directories.hpp"
+#include "config/node/http_listener.hpp"
 #include "config/node/listener_security.hpp"
-#include "config/node/registry_listener.hpp"
 #include "config/node/store_settings.hpp"
 #include "runtime/directories/directory_paths.hpp"
 #include "runtime/object_store/file_store.hpp"
@@ -120,10 +120,8 @@ mistakes unreadable_files(const node_options& node) {
   if (node.is_broker() && !node.object_store.empty() && !store_directory_of(node))
     files.insert({node.object_store_ca_file, node.object_store_credentials_file});
   auto listeners = effective_listeners(node);
-  if (auto admin = parse_admin_listener(node.admin_listener, {}); admin && *admin)
-    listeners.push_back(admin_security(**admin, node));
-  if (auto registry = registry_address(node))
-    listeners.push_back(admin_security(*registry, node));
+  for (const auto& http : http_endpoints(node))
+    listeners.push_back(admin_security(http.address, node));
   files.insert(node.schema_registry_properties_file);
   for (const auto& listener : listeners)
     if (has_tls(listener))

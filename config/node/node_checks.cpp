@@ -1,6 +1,7 @@
 // The checks and derived values that need all of a node's options to have been read.
 #include "config/node/admin_listener.hpp"
 #include "config/node/data_directories.hpp"
+#include "config/node/http_listener.hpp"
 #include "config/node/listener.hpp"
 #include "config/node/listener_security.hpp"
 #include "config/node/node_reading.hpp"
@@ -188,6 +189,9 @@ void node_reading::check() {
   else if (auto problem = *admin ? security_problem(admin_security(**admin, options)) : ""; !problem.empty())
     found.push_back({where("admin_listener"), "'admin_listener' is misconfigured", problem});
   append(found, check_registry_options(options, where("schema_registry_listener"), where("schema_registry_url")));
+  append(found, check_http_listener(options, where("http_listener")));
+  if (auto origins = http_origins(options, where("http_allowed_origins")); !origins)
+    append(found, std::move(origins.error()));
   if (!parse_connection_overrides(options.max_connections_per_ip_overrides))
     found.push_back({where("max_connections_per_ip_overrides"),
                      "'max_connections_per_ip_overrides' is " + quoted_value(options.max_connections_per_ip_overrides),

@@ -47,6 +47,14 @@ std::optional<utf8_character> first_character(std::string_view text) noexcept {
   return utf8_character{value, size};
 }
 
+bool is_utf8(std::string_view text) noexcept {
+  if (std::ranges::all_of(text, [](unsigned char c) { return c < 0x80; }))
+    return true;
+  while (auto character = first_character(text))
+    text.remove_prefix(character->size_bytes);
+  return text.empty();
+}
+
 bool is_control(char32_t code_point) noexcept {
   auto in = [code_point](char32_t first, char32_t last) { return code_point >= first && code_point <= last; };
   return code_point < 0x20 || in(0x7f, 0x9f) || in(0x2028, 0x202e) || in(0x2066, 0x2069);

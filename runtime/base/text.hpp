@@ -16,6 +16,9 @@ struct utf8_character {
 /// The first character, if the text starts with a well-formed UTF-8 sequence (RFC 3629).
 std::optional<utf8_character> first_character(std::string_view text) noexcept;
 
+/// Whether all of the text is well-formed UTF-8.
+bool is_utf8(std::string_view text) noexcept;
+
 /// True for characters that act on a terminal: C0, DEL, C1, line separators and bidirectional overrides.
 bool is_control(char32_t code_point) noexcept;
 

@@ -32,6 +32,7 @@ SECTIONS = {
     "Transactions": "transaction open_transactions oldest_open_",
     "Placed actors": "placed_actor_",
     "Schema registry": "schema_registry_",
+    "HTTP listener": "http_",
     "Storage": "disk_ journal_ flush segment_ removed_ checkpoint compact recovery_ data_directory_",
     "Object store": "tier_",
     "Cluster links": "link_",
@@ -151,6 +152,7 @@ def metrics(brokers: MonitoredCluster) -> None:
     with SecureNode(
         admin_listener=admin,
         schema_registry_listener=f"127.0.0.1:{process.free_port()}",
+        http_listener=f"127.0.0.1:{process.free_port()}",
         journal_directory=process.workdir("journal"),
     ) as one:  # what the cluster lacks
         scrape(one.admin_port)

@@ -34,9 +34,18 @@ constexpr node_row general_rows[] = {
     node_row{"admin_listener", text, &node_options::admin_listener, 0, 0, "",
              "Where health, metrics and the console are served over HTTP: auto (127.0.0.1:9644 if that is free), off, "
              "or HOST:PORT[,tls][,insecure]."},
-    node_row{"admin_allowed_hosts", option_kind::list, &node_options::admin_allowed_hosts, 0, 0, "",
-             "Host names that the admin listener accepts besides IP addresses and localhost, as a list or separated by "
-             "commas; * accepts any. /metrics and /health accept every name."},
+    node_row{
+        "admin_allowed_hosts", option_kind::list, &node_options::admin_allowed_hosts, 0, 0, "",
+        "Host names that the node's HTTP listeners accept besides IP addresses and localhost, as a list or separated "
+        "by commas; * accepts any. /metrics and /health accept every name."},
+    node_row{
+        "http_listener", text, &node_options::http_listener, 0, 0, "",
+        "Where a broker serves actors and topics to applications over HTTP: off, or HOST:PORT[,tls][,insecure]. At "
+        "the top of a cluster's file, further brokers on the same host take the next ports."},
+    node_row{"http_allowed_origins", option_kind::list, &node_options::http_allowed_origins, 0, 0, "",
+             "Origins such as https://shop.example.com whose web pages may use http_listener; none by default."},
+    node_row{"http_connections_max", integer, &node_options::http_connections_max, 1, int32_max, "",
+             "The most connections to http_listener, and at most a third of the limit on open files. More get 503."},
     node_row{"link_config_directory", text, &node_options::link_config_directory, 0, 0, "",
              "The directory with the client.properties files that cluster links may use, on every broker.", described},
     node_row{

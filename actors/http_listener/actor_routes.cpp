@@ -1,0 +1,60 @@
+// POST and GET /actors/NAME/KEY. The responses are built in the user's actor_caller.
+#include "actors/application/actor_caller.hpp"
+#include "actors/http_listener/routes.hpp"
+#include "config/text/quantity.hpp"
+#include "runtime/base/strings.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace troupe::web {
+
+namespace {
+
+http::http_response value_response(std::string value) {
+  std::string type{content_type_of(value)};
+  return {200, std::move(type), std::move(value)};
+}
+
+http::http_response ask_response(result<std::string> reply) {
+  return reply ? value_response(std::move(*reply))
+               : admin::refusal(status_of(reply.error().code, 503), reply.error().detail);
+}
+
+} // namespace
+
+void ask_actor(route_context& /*context*/, route_call call) {
+  const auto timeout = call.parameter("timeout");
+  const auto timeout_ms = timeout ? config::parse_duration_ms(*timeout).value_or(0) : call_timeout_ms;
+  if (timeout_ms < 1 || timeout_ms > ask_timeout_max_ms)
+    return call.respond(admin::refusal(400, "timeout must be a duration of at most 60s, such as 500ms or 30s"));
+  auto done = [respond = call.respond](result<std::string> reply) { respond(ask_response(std::move(reply))); };
+  auto on_unknown_outcome = [respond = call.respond](const error& why) {
+    const auto can_be_repeated = status_of(why.code, 504) == 504;
+    respond(admin::json_response({{"error", why.detail}, {"outcome", "unknown"}}, can_be_repeated ? 504 : 409));
+  };
+  caf::anon_send(call.clients->caller(),
+                 detail::actor_message{call.name(), std::move(call.request.segments[2]), std::move(call.request.body),
+                                       true, timeout_ms, std::move(done), call.message_headers(),
+                                       std::move(on_unknown_outcome)});
+}
+
+void read_actor(route_context& /*context*/, route_call call) {
+  const auto instance = strings::to_number<std::int32_t>(call.parameter("instance").value_or("-1"));
+  if (!instance)
+    return call.respond(admin::refusal(400, "instance must be a number"));
+  const auto& key = call.request.segments[2];
+  const std::string store{call.request.text("store")};
+  auto done = [respond = call.respond, name = call.name(), key, store](result<wire::read_actor_response> found) {
+    if (!found)
+      respond(admin::refusal(status_of(found.error().code, 503), found.error().detail));
+    else if (found->rows.empty())
+      respond(admin::refusal(404, "actor '" + name + "' has no key '" + key + "'"
+                                      + (store.empty() ? "" : " in a store '" + store + "'")));
+    else
+      respond(value_response(std::string{found->rows.front().value.view()}));
+  };
+  wire::read_actor_request request{call.name(), wire::actor_read::get, *instance, store, {bytes::copy_of(key)}};
+  caf::anon_send(call.clients->caller(), detail::actor_query{std::move(request), call_timeout_ms, std::move(done)});
+}
+
+} // namespace troupe::web

@@ -1,0 +1,194 @@
+// GET /topics/NAME: finds where the stream starts, and connects it to the stream_hub and to consumers.
+#include "actors/http_listener/routes.hpp"
+#include "actors/operations/start_position.hpp"
+#include "actors/security/node_security.hpp"
+#include "actors/supervision/supervisor.hpp"
+#include "actors/worker/instance/actor_request.hpp"
+#include "runtime/base/list_offset.hpp"
+#include "runtime/client/broker_errors.hpp"
+#include "runtime/wire/list_offsets.hpp"
+
+namespace troupe::web {
+
+namespace {
+
+constexpr std::size_t stream_fetch_bytes = 256 * limits::kib;
+constexpr std::chrono::milliseconds lookup_retry_time{100};
+
+std::shared_ptr<void> start_consumer(caf::event_based_actor* listener, const user_clients& clients,
+                                     const std::string& topic, reader_id reader, const stream_position& position) {
+  client::consumer_options options;
+  for (std::size_t i = 0; i < position.offsets.size(); ++i)
+    options.assignments.push_back(
+        {topic, partition_id{static_cast<std::int32_t>(i)}, client::start_point::at(offset{position.offsets[i]})});
+  options.assignments.push_back({topic}); // those that are added later
+  options.isolation = client::isolation_level::read_committed;
+  options.max_partition_fetch_bytes = stream_fetch_bytes;
+  options.buffer_memory_bytes = 2 * stream_fetch_bytes;
+  options.max_unanswered_batches = 1;
+  options.max_poll_interval_ms = std::chrono::milliseconds{std::chrono::weeks{1}}.count(); // the client sets the pace
+  auto pass_on = [to = listener->address(), reader](auto& item) {
+    caf::anon_send(caf::actor_cast<caf::actor>(to), consumed{reader, std::move(item)});
+  };
+  auto start_handler = [pass_on](caf::actor_system& system) {
+    return system.spawn([pass_on]() -> client::batch_handler::behavior_type {
+      return {[pass_on](client::handed_batch& batch) { pass_on(batch); },
+              [pass_on](client::partition_notice& notice) { pass_on(notice); }};
+    });
+  };
+  auto consumer =
+      client::spawn_consumer(listener->system(), clients.access(), std::move(options), start_handler).value();
+  listener->monitor(consumer);
+  return {nullptr, [consumer](void*) { caf::anon_send_exit(consumer, caf::exit_reason::user_shutdown); }};
+}
+
+/// Removes the stream when its connection lets go of it. The listener, and with it the hub, may end first.
+struct stream_handle {
+  stream_handle(const std::shared_ptr<stream_hub>& all, stream_request request)
+      : hub(all), id(all->add(std::move(request))) {}
+  stream_handle(const stream_handle&) = delete;
+  stream_handle& operator=(const stream_handle&) = delete;
+  ~stream_handle() {
+    if (const auto all = hub.lock())
+      all->remove(id);
+  }
+
+  std::weak_ptr<stream_hub> hub;
+  stream_hub::stream_id id;
+};
+
+void respond_with_stream(route_context& context, const route_call& call, stream_position position) {
+  auto is_allowed = [&context, client = call.client, name = call.name(), id = position.topic] {
+    const auto& security = context.image->security();
+    const auto* topic = context.image->find_topic(name);
+    return topic && topic->id == id && (!client.session || !is_revoked(*client.session, security))
+           && (client.expires == no_timestamp || context.node.clock->wall() < client.expires)
+           && context.node.security->authorize(security, client.user, metadata::acl_operation::read,
+                                               metadata::acl_resource::topic, name, "GET /topics");
+  };
+  auto open = [self = context.self, clients = call.clients, name = call.name()](reader_id reader, const auto& from) {
+    return start_consumer(self, *clients, name, reader, from);
+  };
+  const auto handle =
+      std::make_shared<stream_handle>(context.streams, stream_request{call.clients->id(), std::move(position),
+                                                                      call.parameter("key"), open, is_allowed});
+  auto next = [handle] {
+    const auto hub = handle->hub.lock();
+    return hub ? hub->next(handle->id) : std::string{};
+  };
+  auto await = [handle](std::function<void()> wake) {
+    const auto hub = handle->hub.lock();
+    return hub && hub->await(handle->id, std::move(wake));
+  };
+  call.respond({.content_type = "text/event-stream",
+                .headers = {{"X-Accel-Buffering", "no"}}, // for nginx
+                .stream = http::body_stream{.next = next, .await = await}});
+}
+
+/// Resolves ?from= before the response starts, so that a client sees every record that is written after that.
+class start_lookup : public std::enable_shared_from_this<start_lookup> {
+public:
+  start_lookup(route_context& context, route_call call, const metadata::topic& topic, command::start_point start)
+      : context_(context), call_(std::move(call)), topic_(topic.id), start_(start), found_(topic.partitions.size()),
+        deadline_ms_(now_ms() + call_timeout_ms) {}
+
+  /// Asks the leaders for the ends first, and then for the starts or the time.
+  void request() {
+    const auto* topic = context_.image->find_topic(call_.name());
+    if (!topic || topic->id != topic_)
+      return call_.respond(admin::refusal(404, "topic '" + call_.name() + "' has been deleted"));
+    const auto wanted = ends_.empty()                   ? list_offset::latest
+                        : start_.where == kind::at_time ? start_.number
+                                                        : list_offset::earliest;
+    std::map<node_id, std::vector<wire::list_offsets_request::list_offsets_partition>> by_leader;
+    for (std::size_t i = 0; i < found_.size(); ++i)
+      by_leader[topic->partitions[i].leader].push_back({static_cast<std::int32_t>(i), -1, wanted});
+    if (const auto offline = by_leader.find(metadata::no_leader); offline != by_leader.end())
+      return retry({errc::not_leader,
+                    "partition " + std::to_string(offline->second.front().partition_index) + " has no leader"});
+    pending_ = by_leader.size();
+    for (auto& [leader, partitions] : by_leader)
+      worker::request_in<wire::list_offsets_response>(
+          context_.self, call_.clients->access(), client::destination::broker(leader),
+          wire::list_offsets_request{.isolation_level = 1, .topics = {{call_.name(), std::move(partitions)}}},
+          {.timeout_ms = call_timeout_ms / 2, .channel = context_.self->id()},
+          std::bind_front(&start_lookup::on_response, shared_from_this()));
+  }
+
+private:
+  using kind = command::start_point::kind;
+
+  std::int64_t now_ms() const { return context_.node.clock->monotonic_ns() / ns_per_ms; }
+
+  void on_response(const result<wire::list_offsets_response>& response) {
+    if (auto problem = response ? client::first_partition_error(response->topics) : response.error();
+        problem != errc::none)
+      problem_ = std::move(problem);
+    else
+      for (const auto& topic : response->topics)
+        for (const auto& partition : topic.partitions)
+          found_.at(static_cast<std::size_t>(partition.partition_index)) = partition.offset;
+    if (--pending_ > 0)
+      return;
+    if (problem_ != errc::none)
+      return retry(std::exchange(problem_, {}));
+    if (ends_.empty() && start_.where != kind::end) {
+      ends_ = found_;
+      return request();
+    }
+    for (std::size_t i = 0; i < ends_.size(); ++i)
+      found_[i] = std::min(ends_[i], start_within(found_[i], ends_[i]));
+    respond_with_stream(context_, call_, {topic_, std::move(found_)});
+  }
+
+  std::int64_t start_within(std::int64_t first, std::int64_t end) const {
+    if (start_.where == kind::at_offset || start_.where == kind::before_end)
+      return std::max(first, start_.where == kind::at_offset ? start_.number : end - start_.number);
+    return first < 0 ? end : first;
+  }
+
+  void retry(const error& why) {
+    if (why == errc::permission_denied || now_ms() >= deadline_ms_)
+      call_.respond(admin::refusal(why == errc::permission_denied ? 403 : 503,
+                                   "cannot read topic '" + call_.name() + "': " + why.message()));
+    else
+      supervision::run_after(context_.self, lookup_retry_time, [self = shared_from_this()] { self->request(); });
+  }
+
+  route_context& context_;
+  route_call call_;
+  topic_id topic_;
+  command::start_point start_;
+  std::vector<std::int64_t> found_;
+  std::vector<std::int64_t> ends_;
+  std::int64_t deadline_ms_;
+  std::size_t pending_ = 0;
+  error problem_;
+};
+
+} // namespace
+
+void follow_topic(route_context& context, route_call call) {
+  const auto* topic = permitted_topic(context, call, metadata::acl_operation::read);
+  if (!topic)
+    return;
+  if (topic->partitions.size() > stream_partitions_max)
+    return call.respond(admin::refusal(400, "a stream reads at most " + std::to_string(stream_partitions_max)
+                                                + " partitions; use a Kafka client for this topic"));
+  // A browser resumes with the original URL, so the header goes first.
+  const std::string last_id{call.request.header("last-event-id")};
+  const auto from = last_id.empty() ? call.parameter("from").value_or("end") : last_id;
+  const auto position = parse_event_id(from);
+  if (position && position->topic != topic->id)
+    return call.respond(admin::refusal(410, "the event id is of another topic, or of a deleted one with this name"));
+  if (position && position->offsets.size() <= topic->partitions.size())
+    return respond_with_stream(context, call, *position);
+  if (position || !last_id.empty())
+    return call.respond(admin::refusal(400, "'" + from + "' is not the id of an event of this topic"));
+  const auto start = command::parse_start(from);
+  if (!start)
+    return call.respond(admin::refusal(400, start.error().detail + "; or the id of an event"));
+  std::make_shared<start_lookup>(context, std::move(call), *topic, *start)->request();
+}
+
+} // namespace troupe::web

@@ -1,0 +1,338 @@
+#include "actors/http_listener/http_listener.hpp"
+
+#include "actors/admin/health.hpp"
+#include "actors/admin/login_checker.hpp"
+#include "actors/http/router.hpp"
+#include "actors/http/server.hpp"
+#include "actors/http_listener/browser_rules.hpp"
+#include "actors/http_listener/routes.hpp"
+#include "actors/http_listener/waiting_requests.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
+#include "actors/security/node_security.hpp"
+#include "actors/supervision/supervisor.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/security/quota.hpp"
+#include "runtime/worker/asks/requests.hpp"
+
+#include <spdlog/spdlog.h>
+
+namespace troupe::web {
+
+/// INTERNAL: a request for a route, from a connection, and again from the login_checker if that had to wait.
+struct received_request {
+  http::http_request request;
+  http::responder respond;
+  std::optional<admin::login_outcome> login{};
+};
+
+} // namespace troupe::web
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::web::received_request)
+
+namespace troupe::web {
+
+namespace {
+
+using http::http_request;
+using http::http_response;
+using metadata::quota_type;
+
+constexpr admin::listener_names web_names{"http_listener", "http"};
+/// For load balancers, which may not reach the admin listener.
+constexpr std::string_view ready_path = "/health/ready";
+/// A header has room for cookies and the id of an event. Every route answers by its own timeout.
+constexpr http::http_limits web_limits{.header_max_bytes = 32 * limits::kib,
+                                       .body_max_bytes = body_max_bytes,
+                                       .request_ms = 30'000,
+                                       .idle_ms = 120'000,
+                                       .handler_ms = ask_timeout_max_ms + call_timeout_ms,
+                                       .stall_ms = 60'000};
+constexpr std::int64_t balance_interval_ms = 100;
+/// As on a Kafka listener, a shorter throttle time lets a connection in.
+constexpr std::int32_t connection_throttle_max_ms = 1'000;
+
+struct route {
+  void (*handle)(route_context&, route_call);
+  std::vector<std::string> parameters;
+  /// A user who has exceeded one is refused. A stream is only slowed down, since browsers give up after a refusal.
+  std::vector<quota_type> quotas;
+};
+
+http::router<route>::match route_of(const http_request& request) {
+  static const auto routes = [] {
+    using enum quota_type;
+    http::router<route> all;
+    all.add("POST", "/actors/{name}/{key}",
+            {ask_actor, {"type", "timeout"}, {request_percentage, producer_byte_rate, consumer_byte_rate}});
+    all.add("GET", "/actors/{name}/{key}",
+            {read_actor, {"store", "instance"}, {request_percentage, consumer_byte_rate}});
+    all.add("POST", "/topics/{name}", {write_topic, {"key", "type"}, {request_percentage, producer_byte_rate}});
+    all.add("GET", "/topics/{name}", {follow_topic, {"from", "key"}, {}});
+    return all;
+  }();
+  return routes.find(request);
+}
+
+std::optional<http_response> check_request(const http_request& request) {
+  const auto found = route_of(request);
+  if (!found.allow.empty())
+    return admin::method_refusal(found.allow, "this route needs GET or POST");
+  if (!found.target)
+    return admin::refusal(404, "there is no such route: use /actors/NAME/KEY or /topics/NAME");
+  const auto& known = found.target->parameters;
+  for (const auto& [name, value] : request.query)
+    if (std::ranges::count(known, name) == 0)
+      return admin::refusal(400, "unknown parameter '" + name + "': this route takes " + strings::join(known, " and "));
+  if (const auto coding = request.header("content-encoding"); !coding.empty() && http::lower_case(coding) != "identity")
+    return admin::refusal(415, "Content-Encoding is not supported: send the body uncompressed");
+  if (request.header("idempotency-key").size() > worker::idempotency_key_max_bytes)
+    return admin::refusal(400, "Idempotency-Key has at most 255 bytes");
+  return std::nullopt;
+}
+
+/// Each record repeats the key and the headers, and exists twice: in the producer's queue and in its batch.
+std::size_t cost_bytes_of(const http_request& request) {
+  constexpr std::size_t request_bytes = limits::kib;
+  constexpr std::size_t record_bytes = 256;
+  auto repeated = request.path.size() + request.header("idempotency-key").size() + request.header("traceparent").size();
+  for (const auto& [name, value] : request.query)
+    repeated += value.size();
+  const auto lines = request.media_type() == lines_media_type ? record_lines(request.body, lines_max).size() : 1;
+  return request_bytes + 2 * (request.body.size() + lines * (record_bytes + repeated));
+}
+
+/// Runs in the connections' actors, which share the listener's thread.
+class web_site final : public http::site {
+public:
+  web_site(listener_settings settings, caf::actor_addr listener)
+      : settings_(std::move(settings)),
+        listener_(std::move(listener)), browsers_{settings_.allowed_origins,
+                                                  settings_.requires_login ? std::nullopt
+                                                                           : std::optional{settings_.allowed_hosts}} {}
+
+  metadata::image_ptr image = metadata::metadata_image::empty();
+
+  std::optional<http_response> screen(const http_request& request) const override {
+    return is_probe(request) ? std::nullopt : browsers_.screen(request);
+  }
+
+  void handle(http_request request, http::responder respond) override {
+    if (is_probe(request))
+      respond(admin::public_health_page(settings_.node, request).value());
+    else if (request.method == "OPTIONS")
+      respond({204});
+    else if (auto refused = check_request(request))
+      respond(std::move(*refused));
+    else
+      caf::anon_send(caf::actor_cast<caf::actor>(listener_), received_request{std::move(request), std::move(respond)});
+  }
+
+  http_response error(unsigned status, std::string_view why) const override { return admin::refusal(status, why); }
+  bool is_probe(const http_request& request) const override { return request.path == ready_path; }
+  http::header_fields headers_for(const http_request& request) const override { return browsers_.headers_for(request); }
+
+  void add_headers(http_response& response) const override {
+    settings_.metrics->responses.at(response.status).add_alone();
+    if ((response.status == 429 || response.status == 503) && response.headers.empty())
+      response.headers.emplace_back("Retry-After", "1");
+    admin::add_security_headers(response);
+  }
+
+  void tls_failed(const std::string& host, const std::string& cause) override {
+    admin::report_failed_login(settings_.node, host, {}, "SSL", cause, web_names);
+  }
+
+  std::string connection_refusal(const std::string& host, std::size_t open) override {
+    auto charge = [&](double count) {
+      return settings_.node.security->charge(image->security(), quota_type::connection_creation_rate, {.host = host},
+                                             {}, count);
+    };
+    if (open >= settings_.connections_max_from(host))
+      return host + " has " + std::to_string(open) + " connections, which is max_connections_per_ip";
+    if (charge(0) >= connection_throttle_max_ms)
+      return host + " has exceeded the quota connection_creation_rate; retry later";
+    charge(1);
+    return {};
+  }
+
+private:
+  const listener_settings settings_;
+  const caf::actor_addr listener_;
+  const browser_rules browsers_;
+};
+
+class web_listener_state {
+public:
+  web_listener_state(caf::event_based_actor* self, loop_ptr loop, const listener_settings& settings)
+      : self_(self), settings_(settings), site_(std::make_shared<web_site>(settings, self->address())),
+        logins_(std::make_shared<admin::login_checker>(self->home_system(), settings.node, web_names,
+                                                       settings.requires_login)),
+        waiting_(std::make_shared<waiting_requests>(settings.pool_bytes)),
+        clients_(self, settings.native_listener, settings.pool_bytes),
+        context_{self, settings.node, site_->image, worker::output_writer::for_independent_writes(self),
+                 std::make_shared<stream_hub>(settings.pool_bytes)},
+        server_(self, std::move(loop),
+                {"http_listener", "http_connection", settings.address, settings.node.clock, settings.connections_max,
+                 settings.tls, web_limits, settings.spare_connections, settings.pool_bytes},
+                site_) {}
+
+  caf::behavior start() {
+    self_->set_down_handler([this](caf::down_msg& down) { on_down(down); });
+    self_->set_exit_handler([this](caf::exit_msg& message) { self_->quit(message.reason); });
+    self_->send(settings_.cache, metadata_subscription{caf::actor_cast<metadata_subscriber>(self_)});
+    balance_timer_.emplace(self_, [this] { balance(); });
+    return server_.handlers([this] { tick(); })
+        .or_else([this](received_request& received) { on_request(std::move(received)); },
+                 [this](consumed& message) { on_consumed(message); },
+                 [this](const client::delivery_report& report) { context_.writer.on_report(report); },
+                 [this](const metadata_update& update) { site_->image = context_.image = update.image; },
+                 [this](open_listener) { return open(); }, [this](drain_listener) { drain(); });
+  }
+
+private:
+  caf::result<std::uint16_t> open() {
+    auto port = server_.open();
+    if (!port)
+      return caf::make_error(caf::sec::cannot_open_port, port.error().detail);
+    spdlog::info("http_listener: actors and topics are at {}://{}, for up to {} connections",
+                 settings_.tls ? "https" : "http", net::written_address(settings_.address.host, *port),
+                 settings_.connections_max);
+    return *port;
+  }
+
+  void drain() {
+    is_draining_ = true;
+    server_.drain();
+    supervision::run_after(self_, server_.connections().empty() ? std::chrono::milliseconds{} : settings_.drain_time,
+                           [this] { self_->quit(caf::exit_reason::user_shutdown); });
+  }
+
+  void on_down(const caf::down_msg& down) {
+    if (!server_.on_down(down) && down.reason && down.reason != caf::exit_reason::user_shutdown)
+      self_->quit(down.reason); // one of the users' clients has failed
+    else if (is_draining_ && server_.connections().empty())
+      self_->quit(caf::exit_reason::user_shutdown);
+  }
+
+  void on_request(received_request received) {
+    auto& [request, respond, login] = received;
+    if (login)
+      return serve(std::move(received));
+    if (context_.image->cluster_id().empty())
+      return respond(admin::refusal(503, "the node has not loaded its metadata yet"));
+    auto ticket = waiting_->admit('/' + request.segments[0] + '/' + request.segments[1], cost_bytes_of(request));
+    if (!ticket)
+      return respond(std::move(ticket.error()));
+    respond = holding(std::move(respond), std::move(*ticket));
+    if ((login = logins_->check_at_once(request, context_.image)))
+      return serve(std::move(received));
+    logins_->check_later(
+        std::move(request), context_.image,
+        [to = self_->address(), respond = respond](http_request checked, admin::login_outcome outcome) {
+          caf::anon_send(caf::actor_cast<caf::actor>(to),
+                         received_request{std::move(checked), respond, std::move(outcome)});
+        });
+  }
+
+  static http::responder holding(http::responder respond, std::shared_ptr<void> held) {
+    return http::responder{[respond = std::move(respond), held = std::move(held)](http_response response, auto delay) {
+      respond(std::move(response), delay);
+    }};
+  }
+
+  void serve(received_request received) {
+    auto& [request, respond, login] = received;
+    if (!*login)
+      return respond(admin::refusal(login->error().status, login->error().why), login->error().delay);
+    auto& client = **login;
+    const auto& target = *route_of(request).target;
+    if (auto refused = check_quotas(client.user, target))
+      return respond(std::move(*refused));
+    auto user = client.user;
+    if (!settings_.node.security->acls() && context_.image->security().acl_count() == 0)
+      user.host = "0.0.0.0"; // nothing depends on the address, so that all visitors of a site can share their clients
+    auto clients = clients_.of(user);
+    if (!clients)
+      return respond(admin::refusal(503, std::to_string(clients_.users_max())
+                                             + " other users and addresses have requests in flight; retry later"));
+    target.handle(context_, {std::move(request), std::move(client), clients, holding(std::move(respond), clients)});
+  }
+
+  /// The brokers enforce quotas by delaying a user's requests. Where this one does, refusing at once is more useful.
+  std::optional<http_response> check_quotas(const security::principal& user, const route& target) const {
+    for (const auto quota : target.quotas)
+      if (const auto ms = settings_.node.security->charge(context_.image->security(), quota, user, http_client_id, 0)) {
+        auto response =
+            admin::refusal(429, user.name + " has exceeded the quota " + std::string{security::quota_name(quota)});
+        response.headers.emplace_back("Retry-After", std::to_string(ms / 1000 + 1));
+        return response;
+      }
+    return std::nullopt;
+  }
+
+  void on_consumed(consumed& message) {
+    if (auto* batch = std::get_if<client::handed_batch>(&message.item))
+      context_.streams->deliver(message.reader, std::move(batch->records),
+                                [to = batch->from, id = batch->id] { caf::anon_send(to, client::batch_done{id}); });
+    else
+      context_.streams->deliver(message.reader, std::get<client::partition_notice>(message.item));
+    balance_soon();
+  }
+
+  void balance_soon() {
+    if (context_.streams->size() > 0)
+      balance_timer_->set(balance_timer_->now_ms() + balance_interval_ms);
+  }
+
+  void balance() {
+    context_.streams->balance();
+    balance_soon();
+  }
+
+  void tick() {
+    clients_.tick();
+    context_.streams->tick();
+    balance_timer_->set(balance_timer_->now_ms() + balance_interval_ms);
+    auto set = [](metrics::gauge& gauge, std::size_t value) { gauge.set(static_cast<std::int64_t>(value)); };
+    auto& metrics = *settings_.metrics;
+    set(metrics.connections, server_.connections().size());
+    set(metrics.streams, context_.streams->size());
+    set(metrics.waiting_requests, waiting_->size());
+    set(metrics.memory_bytes, server_.buffered_bytes() + waiting_->used_bytes() + context_.streams->used_bytes());
+  }
+
+  caf::event_based_actor* self_;
+  const listener_settings settings_;
+  std::shared_ptr<web_site> site_;
+  std::shared_ptr<admin::login_checker> logins_;
+  std::shared_ptr<waiting_requests> waiting_;
+  client_pool clients_;
+  route_context context_;
+  http::server server_;
+  std::optional<deadline_timer> balance_timer_;
+  bool is_draining_ = false;
+};
+
+} // namespace
+
+void listener_metrics::collect(metrics::sink& to) const {
+  auto gauge = [&](const char* name, const char* help, const metrics::gauge& of) {
+    to.gauge(name, help, static_cast<double>(of.value()));
+  };
+  gauge("troupe_http_connections", "Open connections of http_listener.", connections);
+  gauge("troupe_http_streams", "Open streams of server-sent events.", streams);
+  gauge("troupe_http_waiting_requests", "Requests to http_listener that await their response.", waiting_requests);
+  gauge("troupe_http_memory_bytes", "Memory in the pools of http_listener.", memory_bytes);
+  if (to.family("troupe_http_responses_total", metrics::family_kind::counter, "Responses of http_listener."))
+    for (std::size_t status = 0; status < responses.size(); ++status)
+      if (const auto count = responses[status].value(); count > 0 || status == 200)
+        to.sample({{"status", std::to_string(status)}}, static_cast<double>(count));
+}
+
+result<caf::actor> spawn_http_listener(caf::actor_system& system, const listener_settings& settings) {
+  return http::start_loop(system, "web").map([&](const loop_ptr& loop) {
+    return http::spawn_on_loop<web_listener_state>(system, "http_listener", loop, settings);
+  });
+}
+
+} // namespace troupe::web

@@ -1,0 +1,5 @@
+if(TARGET troupe)
+  troupe_system_tests(http_listener)
+  troupe_default_timeouts(http_listener/failover)
+  troupe_slow(http_listener/failover)
+endif()

@@ -1,0 +1,159 @@
+"""http_listener on three nodes while they are killed: directly, and behind the nginx configuration of the manual."""
+
+import concurrent.futures
+import contextlib
+import http.client
+import itertools
+import pathlib
+import re
+import shutil
+import threading
+import time
+
+import manual
+import process
+from report import Cases, Skip, check, check_equal, expect, main
+from web_client import Web, WebCluster
+
+cases = Cases("http-failover")
+CLIENTS = 100
+KEYS = 20
+LOST = (OSError, http.client.HTTPException)
+
+
+@contextlib.contextmanager
+def nginx(members):
+    program = shutil.which("nginx") or shutil.which("nginx", path="/usr/sbin")
+    if not program:
+        raise Skip("nginx is missing: apt-get install nginx-light")
+    folder, front = pathlib.Path(process.workdir("nginx")), Web(process.free_port())
+    site = re.search(r"^```nginx\n(.*?)^```", (manual.ROOT / "docs/http-listener.md").read_text(), re.S | re.M)[1]
+    ports = (member.web.port for member in members)
+    site = re.sub(r"10\.0\.0\.\d:8080", lambda _: f"127.0.0.1:{next(ports)}", site)
+    site = site.replace("listen 80;", f"listen 127.0.0.1:{front.port};")
+    paths = "".join(
+        f"{kind}_temp_path {folder}/{kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
+    )
+    (folder / "nginx.conf").write_text(
+        f"daemon off; master_process off; pid {folder}/pid; events {{}} http {{ access_log off; {paths} {site} }}"
+    )
+    server = process.launch([program, "-e", "stderr", "-c", folder / "nginx.conf"], folder / "nginx.log")
+    try:
+        yield front.await_ready()
+    finally:
+        server.kill()
+        server.wait()
+
+
+class Load:
+    """Each client adds 1 to an account again and again, and repeats a request until it has a reply."""
+
+    def __init__(self, fronts):
+        self.fronts, self.is_over = fronts, threading.Event()
+        self.replies, self.repeats, self.events = [], [], []
+
+    def ask(self, client):
+        fronts, key = itertools.cycle(self.fronts[client % len(self.fronts) :] + self.fronts), f"k{client % KEYS}"
+        connection = next(fronts).connect()
+        for number in itertools.takewhile(lambda _: not self.is_over.is_set(), itertools.count()):
+            deadline = time.monotonic() + 120
+            while time.monotonic() < deadline:
+                with contextlib.suppress(*LOST):
+                    connection.request(
+                        "POST", f"/actors/accounts/{key}", "1", {"Idempotency-Key": f"{client}-{number}"}
+                    )
+                    response = connection.getresponse()
+                    body = response.read()
+                    if response.status == 200:
+                        self.replies.append((key, int(body[len('{"cents":') : -1])))
+                        break
+                    check(response.status in (502, 503, 504), f"{response.status}: {body}")
+                self.repeats.append(client)
+                connection.close()
+                connection = next(fronts).connect()
+                time.sleep(0.05)
+            else:
+                raise AssertionError(f"client {client} got no reply")
+        connection.close()
+
+    def follow(self):
+        last_id = None
+        for front in itertools.cycle(self.fronts):
+            with contextlib.suppress(*LOST), front.follow("/topics/balances?from=beginning", last_id) as stream:
+                while event := stream.event():
+                    last_id = stream.last_id
+                    if event[1]["key"] == "last":
+                        return
+                    self.events.append((event[1]["key"], event[1]["value"]["cents"]))
+            time.sleep(0.05)
+
+    def await_progress(self):
+        wanted = len(self.replies) + 5 * CLIENTS
+        process.wait_until(lambda: len(self.replies) >= wanted, 120, "more replies")
+
+
+def kill_each_node(brokers, fronts):
+    load = Load(fronts)
+    threading.Thread(target=load.follow, daemon=True).start()
+    with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
+        clients = [pool.submit(load.ask, client) for client in range(CLIENTS)]
+        try:
+            for member in brokers.members:
+                load.await_progress()
+                member.kill()
+                load.await_progress()
+                member.start()
+                brokers.await_settled("payments", "balances", "accounts-changelog")
+            load.await_progress()
+        finally:
+            load.is_over.set()
+            for client in clients:
+                client.result()
+    for key in (f"k{number}" for number in range(KEYS)):
+        replies = sorted(cents for of, cents in load.replies if of == key)
+        check_equal(replies, list(range(1, len(replies) + 1)), f"the replies for {key}")
+        for front in fronts:
+            check_equal(front.await_ready().ok(f"/actors/accounts/{key}").json, {"cents": len(replies)}, key)
+    expect(lambda: len(load.events), len(load.replies), "the number of events")
+    check_equal(sorted(load.events, key=lambda one: one[0]), sorted(load.replies), "each key's events, in order")
+    fronts[0].ok("/actors/accounts/last", "0")
+    check(load.repeats, "no request was repeated")
+    return f"{len(load.replies)} requests, {len(load.repeats)} repeats"
+
+
+@cases.case
+def each_request_is_applied_once_directly():
+    with WebCluster() as brokers:
+        return kill_each_node(brokers, [member.web for member in brokers.members])
+
+
+@cases.case
+def each_request_is_applied_once_behind_nginx():
+    with WebCluster() as brokers, nginx(brokers.members) as front:
+        return kill_each_node(brokers, [front])
+
+
+@cases.case
+def an_offline_partition_holds_up_no_other_request():
+    with WebCluster() as brokers, contextlib.ExitStack() as crowd:
+        file = brokers.folder / "fragile.toml"
+        file.write_text(
+            '[[topic]]\nname = "fragile"\nreplication_factor = 1\n[[actor]]\nname = "fragile"\ntype = "lua"\n'
+            'inputs = ["fragile"]\noptions.script = "function handle(record, state) end"\n'
+        )
+        brokers.run("apply", file, deadline_s=90)
+        brokers.member(brokers.leaders("fragile")[0]).kill()
+        web = brokers.alive()[0].web
+        web.ok("/actors/accounts/ada?timeout=60s", "1")
+        stream = crowd.enter_context(web.start_request("/topics/fragile"))
+        for _ in range(300):
+            for target in ("/actors/fragile/k", "/topics/fragile"):
+                crowd.enter_context(web.start_request(target, b"1"))
+            web.ok("/actors/accounts/ada", "1")
+            web.ok("/topics/failed", "1")
+        check_equal(web.post("/topics/fragile", "1").status, 503, "a write")
+        check(stream.recv(12) == b"HTTP/1.1 503", "a stream")
+
+
+if __name__ == "__main__":
+    main(cases)

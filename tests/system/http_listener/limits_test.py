@@ -1,0 +1,153 @@
+"""The limits of http_listener. Beyond each, a client is refused at once, and other clients and probes are served."""
+
+import contextlib
+import select
+
+import process
+import secure_node
+from report import Cases, check, check_equal, expect, main
+from web_client import LINES, Web, WebNode, allow_many_sockets, response_on
+
+cases = Cases("http-limits")
+MIB = 1 << 20
+
+
+def check_probes(node):
+    for port, path in ((node.admin_port, "/health/live"), (node.web.port, "/health/ready")):
+        Web(port).ok(path)
+
+
+def await_refusals(connections):
+    """The statuses of the first half of them to be answered."""
+    poll = select.poll()
+    for one in connections:
+        poll.register(one, select.POLLIN)
+    process.wait_until(lambda: len(poll.poll(0)) >= len(connections) / 2, 20, "refusals")
+    ready = {descriptor for descriptor, _ in poll.poll(0)}
+    return {response_on(one).status for one in connections if one.fileno() in ready}
+
+
+@cases.case
+def bodies_lines_and_headers():
+    with WebNode() as node:
+        web = node.web
+        node.create_topic("large", configs={"max.message.bytes": str(5 * MIB)})
+        web.ok("/topics/large", b"x" * 4 * MIB)
+        with web.follow("/topics/large?from=beginning") as stream:
+            check_equal(len(stream.values(1)[0]), 4 * MIB, "the largest record")
+        with web.start_request("/topics/large", b"", announced=4 * MIB + 1) as announced:
+            check_equal(response_on(announced).status, 413, "before the body is sent")
+        web.refuses(413, "larger than", "/topics/large", iter([b"x" * MIB] * 5))
+        web.refuses(413, "failed", "/topics/failed", b"x" * 2 * MIB)
+        web.refuses(413, "accounts", "/actors/accounts/ada", b"1" * 2 * MIB)
+        check_equal(len(web.ok("/topics/large", "1\n" * 50_000, LINES).json["offsets"]), 50_000, "offsets")
+        web.refuses(413, "50000 lines", "/topics/large", "1\n" * 50_001, LINES)
+        web.ok("/topics/large", "1", {"Cookie": "x" * 30_000})
+        web.refuses(431, "header", "/topics/large", "1", {"Cookie": "x" * 33_000})
+        node.create_topic("wide", 1_001)
+        web.refuses(400, "at most 1000 partitions", "/topics/wide")
+
+
+@cases.case
+def connections():
+    with WebNode(http_connections_max=10) as node, contextlib.ExitStack() as crowd:
+        for _ in range(10):
+            crowd.enter_context(node.web.follow("/topics/failed"))
+        response = node.web.refuses(503, "limit of 10 connections", "/actors/accounts/ada", "1")
+        check_equal(response.headers["Retry-After"], "1", "Retry-After")
+        for _ in range(300):
+            crowd.enter_context(contextlib.closing(node.web.connect())).connect()
+        check_probes(node)
+        crowd.close()
+        expect(lambda: node.web.get("/actors/accounts/ada").status, 404, "with room again")
+
+
+@cases.case
+def connections_of_one_address():
+    with WebNode() as node, contextlib.ExitStack() as crowd:
+        greedy, hasty = Web(node.web.port, source="127.0.0.2"), Web(node.web.port, source="127.0.0.3")
+        node.run("cluster", "config", "alter", "--config", "max.connections.per.ip.overrides=127.0.0.2:2")
+        secure_node.set_quota(node, "ip", "127.0.0.3", "connection_creation_rate", 1)
+        for _ in range(2):
+            crowd.enter_context(greedy.follow("/topics/failed"))
+        expect(lambda: b"max_connections_per_ip" in greedy.get("/actors/accounts/a").body, True, "the third")
+        process.wait_until(lambda: b"connection_creation_rate" in hasty.get("/actors/accounts/a").body, 30, "the quota")
+        node.web.ok("/actors/accounts/ada", "1")
+
+
+@cases.case
+def requests_that_wait_for_one_actor():
+    with WebNode(memory_bytes="1GiB") as node, contextlib.ExitStack() as crowd:
+        node.run("actor", "pause", "gate")
+        for _ in range(4_096):  # they count although their clients have gone
+            node.web.start_request("/actors/gate/k?timeout=60s", b"knock").close()
+        expect(lambda: node.metric("troupe_http_waiting_requests"), 4_096, "waiting requests")
+        node.web.refuses(429, "4096 requests are waiting", "/actors/gate/k", "knock")
+        asks = [
+            crowd.enter_context(node.web.start_request(f"/actors/accounts/{n}?timeout=60s", b"1")) for n in range(2_000)
+        ]
+        check_equal({response_on(one).body for one in asks}, {b'{"cents":1}'}, "2,000 asks of another actor")
+        check_probes(node)
+
+
+@cases.case
+def uploads_stay_within_the_memory_budget():
+    with WebNode(memory_bytes="256MiB") as node, contextlib.ExitStack() as crowd:
+        partial = [
+            crowd.enter_context(node.web.start_request("/topics/failed", b"x" * MIB, 2 * MIB)) for _ in range(100)
+        ]
+        check_equal(await_refusals(partial), {503}, "partial requests")
+        node.web.ok("/actors/accounts/ada", "1")
+        crowd.close()
+        node.run("actor", "pause", "gate")
+        expect(lambda: node.metric("troupe_http_memory_bytes"), 0, "the memory of clients that have gone")
+        for _ in range(5):
+            crowd.enter_context(node.web.start_request("/actors/gate/k?timeout=60s", b"x" * 500_000))
+        expect(lambda: node.metric("troupe_http_waiting_requests"), 5, "waiting requests")
+        node.web.refuses(429, "5 requests are waiting", "/actors/gate/k", b"x" * 500_000)
+        node.web.ok("/topics/failed", b"x" * 500_000)
+        node.web.ok("/actors/accounts/ada", "1")
+        check_probes(node)
+
+
+@cases.case
+def slow_readers_slow_only_themselves():
+    with WebNode(memory_bytes="256MiB") as node, contextlib.ExitStack() as crowd:
+        node.create_topic("bulk")
+        for _ in range(40):
+            node.web.ok("/topics/bulk", ("x" * 999 + "\n") * 500, LINES)
+        before = process.rss_bytes(node.pid)
+        stalled = [crowd.enter_context(node.web.follow(f"/topics/bulk?from={n * 50}")) for n in range(200)]
+        with node.web.follow("/topics/bulk?from=beginning") as fast:
+            check_equal([one["offset"] for one in fast.records(20_000)], list(range(20_000)), "a fast reader")
+        node.web.ok("/actors/accounts/ada", "1")
+        pools = node.metric("troupe_http_memory_bytes")
+        check(pools < 32 * MIB, f"{pools} bytes in the pools")
+        check_equal([one["offset"] for one in stalled[-1].records(10_050)], list(range(9_950, 20_000)), "a slow one")
+        return f"the node grew by {(process.rss_bytes(node.pid) - before) // MIB} MiB"
+
+
+@cases.case
+def users():
+    acls = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true"}
+    with WebNode(memory_bytes="256MiB", **acls) as node, contextlib.ExitStack() as crowd:
+        for number in range(64):
+            crowd.enter_context(Web(node.web.port, source=f"127.0.1.{number + 1}").follow("/topics/failed"))
+        node.web.refuses(503, "64 other users", "/actors/accounts/ada", "1")
+        crowd.close()
+        expect(lambda: node.web.post("/actors/accounts/ada", "1").body, b'{"cents":1}', "in the place of an idle user")
+
+
+@cases.case
+def two_thousand_streams():
+    with WebNode() as node, contextlib.ExitStack() as crowd:
+        streams = [crowd.enter_context(node.web.follow(f"/topics/balances?key={n % 10}")) for n in range(2_000)]
+        for key in range(10):
+            node.web.ok(f"/actors/accounts/{key}", str(key))
+        check_equal([one.values(1)[0]["cents"] for one in streams], [n % 10 for n in range(2_000)], "the events")
+        check_probes(node)
+
+
+if __name__ == "__main__":
+    allow_many_sockets()
+    main(cases)

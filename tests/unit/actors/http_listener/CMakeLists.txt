@@ -1,0 +1,1 @@
+troupe_test(http-listener ROOMS actors/http_listener)

@@ -1,0 +1,67 @@
+#define CAF_SUITE record_text
+
+#include "caf/test/unit_test.hpp"
+
+#include "actors/http_listener/record_text.hpp"
+
+using namespace troupe;
+using namespace troupe::web;
+using namespace std::string_literals;
+
+namespace {
+
+const std::string zero_topic = topic_id{}.to_string();
+
+/// What follows the timestamp.
+std::string members_of(client::new_record record) {
+  record.timestamp = timestamp_ms{7};
+  const auto batch = client::make_batch("t", partition_id{1}, offset{4}, {std::move(record)}).value();
+  std::string event;
+  append_record_event({{}, {2, 5}}, partition_id{1}, *batch.begin(), event);
+  const auto start = "id: " + zero_topic + ".2.5\ndata: {\"partition\":1,\"offset\":4,\"timestamp\":7,";
+  CAF_REQUIRE(event.starts_with(start) && event.ends_with("}\n\n"));
+  return event.substr(start.size(), event.size() - start.size() - 3);
+}
+
+std::string value_of(const std::string& value) {
+  const auto members = members_of(client::make_record(value));
+  return members.substr(11, members.size() - 11 - 13);
+}
+
+} // namespace
+
+CAF_TEST(JSON objects and arrays are embedded with their digits) {
+  CAF_CHECK_EQUAL(value_of("{\"n\":\r\n123456789012345678901.50}"), R"("value":{"n":  123456789012345678901.50})");
+  CAF_CHECK_EQUAL(value_of("[]\n"), R"("value":[] )");
+  CAF_CHECK_EQUAL(value_of("100"), R"("value":"100")");
+  CAF_CHECK_EQUAL(value_of("\xff"), R"("value_base64":"/w==")");
+}
+
+CAF_TEST(text cannot forge an event or a member) {
+  CAF_CHECK_EQUAL(value_of("a\n\nid: 1\rdata: b"), R"("value":"a\n\nid: 1\rdata: b")");
+  CAF_CHECK_EQUAL(value_of(R"({},"key":"root")"), R"("value":"{},\"key\":\"root\"")");
+  CAF_CHECK_EQUAL(value_of("{}\0,1"s), R"("value":"{}\u0000,1")");
+  CAF_CHECK_EQUAL(
+      members_of({bytes::copy_of("k\n"), std::nullopt, {{"\xff", std::nullopt}, {"b", bytes::copy_of("[")}}}),
+      R"("key":"k\n","value":null,"headers":[{"key_base64":"/w==","value":null},{"key":"b","value":"["}])");
+}
+
+CAF_TEST(event ids are read back and nothing else is one) {
+  CAF_CHECK(parse_event_id(zero_topic + ".0.17") == stream_position{{}, {0, 17}});
+  for (const auto* rest : {"", ".", ".1.", ".-1", ".1x", ". 1", ".99999999999999999999"})
+    CAF_CHECK(!parse_event_id(zero_topic + rest));
+  CAF_CHECK(!parse_event_id("") && !parse_event_id("1.5"));
+}
+
+CAF_TEST(a reply is never a web page) {
+  CAF_CHECK_EQUAL(std::string{content_type_of(" {\"a\":1}")}, "application/json");
+  CAF_CHECK_EQUAL(std::string{content_type_of("<html>")}, "text/plain; charset=utf-8");
+  CAF_CHECK_EQUAL(std::string{content_type_of("\xc3")}, "application/octet-stream");
+}
+
+CAF_TEST(lines lose their ends and blank ones do not count) {
+  using lines = std::vector<std::string_view>;
+  CAF_CHECK(record_lines("\xef\xbb\xbf{}\r\n\r\n \n a \nlast", 10) == lines{"{}", " a ", "last"});
+  CAF_CHECK(record_lines("", 10).empty());
+  CAF_CHECK_EQUAL(record_lines("a\nb\nc\nd\n", 2).size(), 3u);
+}
