@@ -15,8 +15,8 @@ ENV PATH=/usr/bin TROUPE_KAFKA_VARIABLES=true
 USER 10001:10001
 WORKDIR /var/lib/troupe
 VOLUME /var/lib/troupe
-# Kafka clients, other nodes, HTTP
-EXPOSE 9092 9192 9644
+# Kafka clients, other nodes, the admin listener, and http_listener if TROUPE_HTTP_LISTENER turns it on
+EXPOSE 9092 9192 9644 8080
 HEALTHCHECK --interval=5s --start-period=5m CMD ["wget", "-q", "-Y", "off", "-O", "/dev/null", "http://127.0.0.1:9644/health/ready"]
 ENTRYPOINT ["troupe-entrypoint"]
 CMD ["node", "/etc/troupe/troupe.toml"]

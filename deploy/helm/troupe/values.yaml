@@ -75,6 +75,10 @@ objectStore:
 schemaRegistry:
   enabled: false # on port 8081
 
+# Actors and topics over plain HTTP. Name the origins of your web pages in options.http_allowed_origins.
+httpListener:
+  enabled: false # on port 8080
+
 # Nodes that run only actors. Their ids start at 100.
 workers:
   replicas: 0

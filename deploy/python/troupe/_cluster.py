@@ -25,7 +25,7 @@ num_io_threads = 2
 num_network_threads = 1
 """
 _OWN_OPTIONS = {
-    *("listen", "listeners", "admin_listener", "peer_listener", "schema_registry_listener"),
+    *("listen", "listeners", "admin_listener", "peer_listener", "schema_registry_listener", "http_listener"),
     *("data_directory", "log_dir", "log_dirs", "node_id", "broker_id", "name"),
 }
 
@@ -57,6 +57,7 @@ class Cluster:
 
     options: node options under Troupe's or Kafka's names, such as {"num.partitions": 3}.
     schema_registry: whether every node serves the schema registry.
+    http_listener: whether every node serves actors and topics over HTTP.
     directory: where to create the temporary folder for data and logs, which close() removes.
     program: a program with your own actors, instead of troupe.
     timeout: the seconds that a start, a stop or a command may take.
@@ -68,6 +69,7 @@ class Cluster:
         *,
         options: Mapping[str, str | int | float | bool | Sequence[str]] | None = None,
         schema_registry: bool = False,
+        http_listener: bool = False,
         directory: str | os.PathLike[str] | None = None,
         program: str | os.PathLike[str] = PROGRAM,
         timeout: float = 60,
@@ -85,6 +87,8 @@ class Cluster:
             listeners.append("peer_listener")
         if schema_registry:
             listeners.append("schema_registry_listener")
+        if http_listener:
+            listeners.append("http_listener")
         file, text = self.directory / "cluster.toml", _TEST_OPTIONS
         for id in range(1, size + 1):
             ports = {listener: self._reserve_port() for listener in listeners}
@@ -113,6 +117,11 @@ class Cluster:
     def schema_registry_url(self) -> str:
         """That of the first running node."""
         return self._running_node().schema_registry_url
+
+    @property
+    def http_url(self) -> str:
+        """That of the first running node."""
+        return self._running_node().http_url
 
     def start(self) -> None:
         """Starts the nodes that are not running, and waits until all are in sync."""

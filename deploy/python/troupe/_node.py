@@ -45,6 +45,12 @@ class Node:
         return f"http://{HOST}:{self._ports['schema_registry_listener']}"
 
     @property
+    def http_url(self) -> str:
+        if "http_listener" not in self._ports:
+            raise TroupeError("the HTTP listener is off: pass http_listener=True to Cluster or pytest.mark.troupe")
+        return f"http://{HOST}:{self._ports['http_listener']}"
+
+    @property
     def pid(self) -> int | None:
         """None unless the node is running."""
         return self._child.pid if self._child and self._child.poll() is None else None
@@ -88,6 +94,8 @@ class Node:
     def _is_ready(self) -> bool:
         if self._child and self._child.poll() is not None:
             raise self._failure(f"exited with status {self._child.returncode}")
+        if "http_listener" in self._ports and not _responds(self._ports["http_listener"], "/health/ready"):
+            return False
         return _responds(self._ports["admin_listener"], "/health/caught-up")
 
     def _failure(self, what: str) -> TroupeError:

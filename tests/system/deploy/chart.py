@@ -68,7 +68,7 @@ def all_values_give_valid_objects():
 @cases.case
 def nodes_accept_each_kind_of_listener():
     file = pathlib.Path(process.workdir("chart")) / "troupe.toml"
-    registry = {"schemaRegistry": {"enabled": True}}
+    registry = {"schemaRegistry": {"enabled": True}, "httpListener": {"enabled": True}}
     for values in (
         CLOUD,
         {"replicas": 1, "controllers": 1, "external": {"host": "{name}.test", "insecure": True}, **registry},
@@ -79,6 +79,18 @@ def nodes_accept_each_kind_of_listener():
     ):
         file.write_text(helm.objects_of(helm.render(values))["ConfigMap/troupe"]["data"]["troupe.toml"])
         troupe("config", "check", file, env={"POD_NAMESPACE": "shop", "POD_ZONE": "a"})
+
+
+@cases.case
+def the_http_listener_takes_the_names_of_its_service():
+    file = pathlib.Path(process.workdir("chart")) / "troupe.toml"
+    for own in (["shop.example"], "shop.example"):
+        values = {"httpListener": {"enabled": True}, "options": {"admin_allowed_hosts": own}}
+        objects = helm.objects_of(helm.render(values))
+        check_contains(str(objects["Service/troupe"]), "8080")
+        file.write_text(objects["ConfigMap/troupe"]["data"]["troupe.toml"])
+        shown = troupe("config", "show", file, "--name", "troupe-0", env={"POD_NAMESPACE": "shop"}).out
+        check_contains(shown, "0.0.0.0:8080,insecure", "troupe.shop.svc", "shop.example")
 
 
 @cases.case
@@ -97,6 +109,7 @@ def it_works_as_a_subchart():
 def mistakes_are_named():
     for values, message in (
         ({"replica": 5}, "'replica'"),
+        ({"httpListener": {"enabled": True}, "sasl": {"secretName": "admin"}}, "only over TLS"),
         ({"tls": {"secretname": "server"}}, "'secretname'"),
         ({"storage": {"size": "20GB"}}, "storage/size"),
         ({"journal": {"className": "quick"}}, "needs journal.size"),

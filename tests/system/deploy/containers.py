@@ -100,10 +100,13 @@ def the_variables_of_kafkas_image_apply(image, network):
         "KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR": 1,
         "KAFKA_HEAP_OPTS": "-Xmx1G",
         "TROUPE_PORT": "tcp://10.77.0.1:9092",
+        "TROUPE_HTTP_LISTENER": "0.0.0.0:8080,insecure",
     }
     with Container(image, "broker", network.holders[1], env=env) as broker:
         broker.await_health()
         await_advertised(host(1), 29092, {7: ("broker", 29092)})
+        ready = f"http://{host(1)}:8080/health/ready"
+        check_equal(urllib.request.urlopen(ready, timeout=30).status, 200, "http_listener")
     with Container(image, "invalid", env={"TROUPE_NUM_PARTITIONS": "many"}) as invalid:
         check_equal(invalid.process.wait(60), 2, "exit status")
         check("TROUPE_NUM_PARTITIONS" in invalid.log.read_text(), "the error names the variable")

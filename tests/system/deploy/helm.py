@@ -17,6 +17,7 @@ SECURE = {
     "sasl": {"secretName": "admin"},
     "external": {"host": "{name}.example.test", "type": "NodePort"},
     "schemaRegistry": {"enabled": True},
+    "httpListener": {"enabled": True},
     "workers": {"replicas": 1},
     "options": {"journal.file.bytes": 2 << 20},
 }

@@ -90,6 +90,14 @@ def test_the_schema_registry(troupe_node, troupe_cluster):
             assert json.load(response)["id"] == 1
 
 
+@pytest.mark.troupe(http_listener=True)
+def test_the_http_listener(troupe_node, troupe_cluster):
+    for target in (troupe_node, troupe_cluster):
+        target.run("topic", "create", "orders")
+        with urllib.request.urlopen(f"{target.http_url}/topics/orders", b"one", timeout=60) as response:
+            assert json.load(response) == {"offsets": [{"partition": 0, "offset": 0}]}
+
+
 def test_a_failed_start_shows_the_log_and_leaves_nothing(tmp_path):
     cluster = troupe.Cluster(3, options={"num_partitons": 3}, directory=tmp_path)
     with pytest.raises(troupe.TroupeError, match=r"(?s)status 2.*num_partitons"), cluster:

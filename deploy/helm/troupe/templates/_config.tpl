@@ -12,6 +12,11 @@
 {{- if (.Values.journal | default dict).size }}true{{ end }}
 {{- end }}
 
+{{/* Not empty if the brokers have one. An upgrade with --reuse-values may lack the whole value. */}}
+{{- define "troupe.hasHttpListener" -}}
+{{- if (.Values.httpListener | default dict).enabled }}true{{ end }}
+{{- end }}
+
 {{/* The top of troupe.toml. */}}
 {{- define "troupe.options" -}}
 {{- $v := .Values }}
@@ -46,6 +51,14 @@
     {{- fail (printf "options.%s cannot be set: the chart or another value sets %s" $given $name) }}
   {{- end }}
   {{- $_ := set $all $name $value }}
+{{- end }}
+{{- if include "troupe.hasHttpListener" . }}
+  {{- /* A listener without logins takes only these host names. */}}
+  {{- $service := include "troupe.name" . }}
+  {{- $hosts := list $service }}
+  {{- range list "" ".svc" ".svc.cluster.local" }}{{ $hosts = append $hosts (print $service ".${POD_NAMESPACE}" .) }}{{ end }}
+  {{- with $all.admin_allowed_hosts }}{{ $hosts = concat $hosts (kindIs "string" . | ternary (splitList "," (toString .)) .) }}{{ end }}
+  {{- $_ := set $all "admin_allowed_hosts" $hosts }}
 {{- end }}
 {{- range $name, $value := $all }}
 {{ $name }} = {{ toJson $value }}
@@ -82,6 +95,9 @@ listen = "{{ $anyPort }}9092{{ if $insecure }},insecure{{ end }},advertised={nam
 {{- end }}
 {{- if $v.schemaRegistry.enabled }}
 schema_registry_listener = "{{ $anyPort }}8081{{ if $v.tls.secretName }},tls{{ end }}{{ if $insecure }},insecure{{ end }}"
+{{- end }}
+{{- if include "troupe.hasHttpListener" .root }}
+http_listener = "{{ $anyPort }}8080{{ if $v.tls.secretName }},tls{{ end }}{{ if $insecure }},insecure{{ end }}"
 {{- end }}
 {{- end }}
 peer_listener = "{{ $anyPort }}9192"

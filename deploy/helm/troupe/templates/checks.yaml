@@ -19,6 +19,9 @@
 {{- if and $v.schemaRegistry.enabled $v.sasl.secretName (not $v.tls.secretName) }}
   {{- fail "the schema registry accepts passwords only over TLS: set tls.secretName" }}
 {{- end }}
+{{- if and (include "troupe.hasHttpListener" .) $v.sasl.secretName (not $v.tls.secretName) }}
+  {{- fail "the HTTP listener accepts passwords only over TLS: set tls.secretName" }}
+{{- end }}
 {{- if and (not $v.objectStore.url) (or $v.objectStore.endpoint $v.objectStore.region $v.objectStore.secretName $v.objectStore.deletionDelay) }}
   {{- fail "the values in objectStore need objectStore.url" }}
 {{- end }}

@@ -132,6 +132,9 @@ spec:
             {{- if $v.schemaRegistry.enabled }}
             - {name: registry, containerPort: 8081}
             {{- end }}
+            {{- if include "troupe.hasHttpListener" $ }}
+            - {name: http, containerPort: 8080}
+            {{- end }}
             {{- end }}
             - {name: peer, containerPort: 9192}
             - {name: admin, containerPort: 9644}
@@ -232,6 +235,9 @@ spec:
         - port: admin
         {{- if $v.schemaRegistry.enabled }}
         - port: registry
+        {{- end }}
+        {{- if include "troupe.hasHttpListener" $ }}
+        - port: http
         {{- end }}
     {{- if and $isBroker $v.external.host }}
     - ports:

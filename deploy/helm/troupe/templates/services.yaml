@@ -16,6 +16,9 @@ spec:
     {{- if .Values.schemaRegistry.enabled }}
     - {name: registry, port: 8081}
     {{- end }}
+    {{- if include "troupe.hasHttpListener" $ }}
+    - {name: http, port: 8080}
+    {{- end }}
 {{- $external := .Values.external }}
 {{- if $external.host }}
 {{- range $id := until (int .Values.replicas) }}
