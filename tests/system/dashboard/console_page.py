@@ -85,7 +85,7 @@ class ConsolePage:
     def screenshot(self, name):
         if folder := os.environ.get("SCREENSHOTS"):
             self.value("dispatchEvent(new Event('toast'))")
-            self.until("!document.getElementById('toast').textContent")
+            self.until("!document.getElementById('toast')?.textContent")
             pathlib.Path(folder).mkdir(parents=True, exist_ok=True)
             pathlib.Path(folder, f"{name}.png").write_bytes(
                 base64.b64decode(self.call("Page.captureScreenshot")["data"])

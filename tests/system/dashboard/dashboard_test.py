@@ -15,6 +15,7 @@ import application  # noqa: E402
 import browser  # noqa: E402
 import change_cases  # noqa: E402
 import console_api  # noqa: E402
+import failure_cases  # noqa: E402
 import group_wire  # noqa: E402
 import linked  # noqa: E402
 import node  # noqa: E402
@@ -26,6 +27,7 @@ import secure_node  # noqa: E402
 import shop  # noqa: E402
 import tiered  # noqa: E402
 import transaction_wire  # noqa: E402
+import web_shop_cases  # noqa: E402
 import wire  # noqa: E402
 from appearance import check_nothing_is_clipped, check_themes_and_phone  # noqa: E402
 from console_page import ConsolePage  # noqa: E402
@@ -543,7 +545,7 @@ def a_coloured_log_line_is_text(bench):
     bench.open(bench.admin).go("topic", name="coloured").shows("ERROR payment failed")
 
 
-cases.cases += change_cases.cases.cases + search_cases.cases.cases
+cases.cases += change_cases.cases.cases + search_cases.cases.cases + failure_cases.cases.cases + web_shop_cases.cases.cases
 
 
 @cases.case

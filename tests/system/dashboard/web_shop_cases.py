@@ -1,0 +1,101 @@
+"""The web shop of the guide to microservices, on free ports."""
+
+import contextlib
+import pathlib
+import re
+import shutil
+import sys
+
+import manual
+import node
+import process
+from console_page import ConsolePage
+from report import Cases, check, check_equal, expect
+from web_client import Web
+
+cases = Cases("dashboard")
+STEPS = "[...document.querySelectorAll('li')].map(e => e.textContent)"
+
+
+class Shop(node.Node):
+    def __init__(self):
+        super().__init__(process.workdir("shop"))
+        self.web, self.pages = Web(process.free_port()), Web(process.free_port())
+        ports = {"8080": self.web.port, "8000": self.pages.port}
+        for name in ("microservices.toml", "pricing.py", "shop.html"):
+            text = (manual.ROOT / "examples/use-cases" / name).read_text()
+            (self.folder / name).write_text(re.sub("8080|8000", lambda found: str(ports[found[0]]), text))
+
+    def argv(self):
+        file = self.folder / "microservices.toml"
+        return [self.binary, "node", file, "--data", self.data, "--listen", self.address, "--set", "admin_listener=off"]
+
+    @contextlib.contextmanager
+    def service(self, script, port):
+        server = process.launch([sys.executable, script], self.folder / "service.log")
+        try:
+            Web(port).await_ready()
+            yield
+        finally:
+            server.kill()
+            server.wait()
+
+
+def order(page, count):
+    page.value(f"document.querySelector('input').value = {count}; document.querySelector('button').click()")
+
+
+@cases.case
+def the_web_shop_shows_each_step_once(bench):
+    guide = (manual.ROOT / "docs/use-cases/microservices.md").read_text()
+    with Shop() as shop, shop.service(shop.folder / "pricing.py", shop.pages.port):
+        for excerpt in re.findall(r"^```js\n(.*?)^```", guide, re.S | re.M):
+            for line in excerpt.splitlines():
+                check(line in (shop.folder / "shop.html").read_text(), f"shop.html lacks {line}")
+        shop.run("apply", shop.folder / "microservices.toml", deadline_s=90)
+        page = ConsolePage(bench.browser, shop.pages.port)
+        order(page, 2)
+        page.until(f"{STEPS}.length === 3")
+        check_equal(
+            page.value(STEPS),
+            ["2 × tea: placed", "2 × tea for $7.00: priced", "2 × tea for $7.00: shipped"],
+            "the steps",
+        )
+        page.screenshot("web-shop")
+        order(page, 0)
+        page.shows("order at least one", "[role=alert]")
+        shop.run("actor", "pause", "pricing")
+        order(page, 1)
+        page.shows("placed", "ol")
+        shop.kill()
+        page.shows("not responding", "[role=alert]")
+        shop.start().run("actor", "resume", "pricing")
+        page.until(f"{STEPS}.length >= 3")
+        check_equal(
+            [step.split(": ")[1] for step in page.value(STEPS)], ["placed", "priced", "shipped"], "after kill -9"
+        )
+        check_equal(page.errors(), [], "the page's errors")
+        page.call("Page.navigate", url="about:blank")
+
+
+@cases.case
+def a_page_of_another_origin_cannot_use_the_shop(bench):
+    port = process.free_port()
+    with Shop() as shop:
+        shop.run("apply", shop.folder / "microservices.toml", deadline_s=90)
+        other = pathlib.Path(shutil.copytree(shop.folder, shop.folder / "other", ignore=shutil.ignore_patterns("data")))
+        (other / "pricing.py").write_text((other / "pricing.py").read_text().replace(str(shop.pages.port), str(port)))
+        with shop.service(other / "pricing.py", port):
+            page = ConsolePage(bench.browser, port)
+            order(page, 1)
+            expect(
+                lambda: page.value("document.querySelector('[role=alert]').textContent"),
+                "The shop is not responding.",
+                "the stream",
+            )
+            url = f"http://127.0.0.1:{shop.web.port}/topics/progress"
+            page.value(
+                f"fetch('{url}', {{method: 'POST', mode: 'no-cors', body: 'forged'}}).catch(() => 0).then(() => 0)"
+            )
+            check_equal(shop.values("progress"), [], "the records")
+            page.call("Page.navigate", url="about:blank")
