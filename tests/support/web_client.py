@@ -218,7 +218,7 @@ class WebCluster(cluster.Cluster):
     """Three nodes that run TOPOLOGY. Each member has a client, `web`."""
 
     def __init__(self):
-        super().__init__(process.workdir("web"), settings=SETTINGS)
+        super().__init__(process.workdir("web"), settings=SETTINGS, admin=True)
         for member in self.members:
             member.web = Web(self.fresh_port())
             member.lines = [f'http_listener = "127.0.0.1:{member.web.port}"']

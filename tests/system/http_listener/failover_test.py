@@ -10,6 +10,7 @@ import shutil
 import threading
 import time
 
+import console_api
 import manual
 import process
 from report import Cases, Skip, check, check_equal, expect, main
@@ -153,6 +154,8 @@ def an_offline_partition_holds_up_no_other_request():
             web.ok("/topics/failed", "1")
         check_equal(web.post("/topics/fragile", "1").status, 503, "a write")
         check(stream.recv(12) == b"HTTP/1.1 503", "a stream")
+        console = console_api.Console(int(brokers.alive()[0].admin.rpartition(":")[2]))
+        console.until(lambda body: "fragile/0 waits for a replica" in str(body.get("waiting")), "problems")
 
 
 if __name__ == "__main__":
