@@ -2,8 +2,8 @@
 //
 //     TROUPE_JSON(order, customer, amount)
 //
-// json_codec<T> works for every type that nlohmann::json converts. A number that does not fit its field is a
-// decode_error: 19.99 is no int.
+// json_codec<T> works for every type that nlohmann::json converts. A number that does not fit a public field of such a
+// struct is a decode_error: 19.99 is no int. What your own from_json() does with a number is not checked.
 #pragma once
 
 #include <troupe/codec.hpp>
@@ -90,7 +90,8 @@ struct codec<T> : json_codec<T> {};
 
 } // namespace troupe
 
-#define TROUPE_DETAIL_JSON_FIELD(field) &&::troupe::detail::field_keeps_numbers(troupe_given, #field, value.field)
+#define TROUPE_DETAIL_JSON_FIELD(field)                                                                                \
+  &&::troupe::detail::field_keeps_numbers(troupe_given, #field, ::troupe::detail::field_type<decltype(value->field)>{})
 #define TROUPE_DETAIL_JSON_FIELDS(...)                                                                                 \
   (true NLOHMANN_JSON_EXPAND(NLOHMANN_JSON_PASTE(TROUPE_DETAIL_JSON_FIELD, __VA_ARGS__)))
 
@@ -98,7 +99,7 @@ struct codec<T> : json_codec<T> {};
 #define TROUPE_DETAIL_JSON_TYPE(Type, ...)                                                                             \
   [[maybe_unused]] inline const Type* troupe_json_type(const Type* value) { return value; }                            \
   template <std::same_as<Type> TroupeStruct>                                                                           \
-  auto troupe_json_keeps_numbers(const nlohmann::json& troupe_given, const TroupeStruct& value)                        \
+  auto troupe_json_keeps_numbers(const nlohmann::json& troupe_given, [[maybe_unused]] const TroupeStruct* value)       \
       ->decltype(TROUPE_DETAIL_JSON_FIELDS(__VA_ARGS__)) {                                                             \
     return TROUPE_DETAIL_JSON_FIELDS(__VA_ARGS__);                                                                     \
   }

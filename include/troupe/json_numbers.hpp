@@ -1,13 +1,16 @@
 // Part of <troupe/json_codec.hpp>: finds the numbers that decoding has narrowed.
 //
-// nlohmann::json converts numbers with static_cast, and has no hook for one conversion. So the decoded value is
-// converted back and compared with the document. That covers nested types, containers and handwritten conversions.
+// nlohmann::json converts numbers with static_cast, and has no hook for one conversion. So the document is compared
+// with the types of the fields. A type with a from_json() of the program's own is not checked, since it may round on
+// purpose.
 #pragma once
 
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
 #include <exception>
+#include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <tuple>
@@ -16,34 +19,50 @@
 
 namespace troupe::detail {
 
-/// The quick check, which ordinary documents pass. A floating-point field may round, but not overflow.
+/// Compares two numbers. A floating-point field may round, but not overflow.
 template <class Json>
 bool keeps_numbers(const Json& given, const Json& kept) {
-  if (given.is_number() && kept.is_number())
-    return kept.is_number_float() ? !std::isinf(kept.template get<double>())
-                                  : given.template get<long double>() == kept.template get<long double>();
-  if (given.is_array() && kept.is_array())
-    return std::equal(given.begin(), given.end(), kept.begin(), kept.end(), keeps_numbers<Json>);
-  if (given.is_object() && kept.is_object())
-    for (auto field = kept.begin(); field != kept.end(); ++field)
-      if (const auto original = given.find(field.key()); original != given.end() && !keeps_numbers(*original, *field))
-        return false;
-  return true;
+  return kept.is_number_float() ? !std::isinf(kept.template get<double>())
+                                : given.template get<long double>() == kept.template get<long double>();
 }
 
-/// A struct with TROUPE_JSON is compared field by field, which needs no second document.
+template <class T>
+using field_type = std::type_identity<std::remove_cvref_t<T>>;
+
+/// Whether all numbers of `given` fit their places in a T.
 template <class Json, class T>
-bool value_keeps_numbers(const Json& given, const T& value) {
-  if constexpr (requires { troupe_json_keeps_numbers(given, value); })
-    return troupe_json_keeps_numbers(given, value);
-  else
-    return keeps_numbers(given, Json(value));
+bool value_keeps_numbers(const Json& given, std::type_identity<T> /*type*/) {
+  auto all_fit = [&](auto type) {
+    return std::all_of(given.begin(), given.end(), [&](const Json& one) { return value_keeps_numbers(one, type); });
+  };
+  if constexpr (std::is_arithmetic_v<T> && !std::is_same_v<T, bool>) {
+    return !given.is_number() || keeps_numbers(given, Json(given.template get<T>()));
+  } else if constexpr (requires(const T* type) { troupe_json_keeps_numbers(given, type); }) {
+    return troupe_json_keeps_numbers(given, static_cast<const T*>(nullptr));
+  } else if constexpr (std::is_same_v<T, Json> || requires(T & value) { from_json(given, value); }) {
+    return true;
+  } else if constexpr (requires { requires std::is_same_v<T, std::optional<typename T::value_type>>; }) {
+    return value_keeps_numbers(given, field_type<typename T::value_type>{});
+  } else if constexpr (std::ranges::range<T>) {
+    if constexpr (requires { typename T::mapped_type; })
+      if (given.is_object())
+        return all_fit(field_type<typename T::mapped_type>{});
+    return !given.is_array() || all_fit(field_type<std::ranges::range_value_t<T>>{});
+  } else if constexpr (requires { std::tuple_size<T>::value; }) {
+    return !given.is_array() || [&]<std::size_t... Index>(std::index_sequence<Index...>) {
+      return ((Index >= given.size() || value_keeps_numbers(given[Index], field_type<std::tuple_element_t<Index, T>>{}))
+              && ...);
+    }
+    (std::make_index_sequence<std::tuple_size_v<T>>{});
+  } else {
+    return true;
+  }
 }
 
 template <class Json, class T>
-bool field_keeps_numbers(const Json& object, const char* name, const T& field) {
+bool field_keeps_numbers(const Json& object, const char* name, std::type_identity<T> type) {
   const auto given = std::is_same_v<T, std::string> ? object.end() : object.find(name);
-  return given == object.end() || value_keeps_numbers(*given, field);
+  return given == object.end() || value_keeps_numbers(*given, type);
 }
 
 /// All elements of an array have the same path, because a set or a map may change their order.
@@ -91,26 +110,15 @@ inline bool looks_narrowed(const std::string& path, long double number, bool is_
 /// Describes a number of `document` that does not fit its field of `value`. Empty if there is none.
 template <class Json, class T>
 std::string find_narrowed_number(Json document, const T& value) {
-  static constexpr auto probe = 101;
-  std::vector<std::pair<std::string, std::string>> suspects;
-  try {
-    if (value_keeps_numbers(document, value))
-      return {};
-    const auto kept = numbers_in(Json(value));
-    visit_numbers(document, "value", [&](const std::string& path, Json& number) {
-      if (looks_narrowed(path, number.template get<long double>(), number.is_number_float(), kept)) {
-        suspects.emplace_back(path, number.dump());
-        number = probe;
-      }
-    });
-    // A handwritten conversion may ignore or recompute a field. It then also changes a number that fits every type.
-    const auto probed = suspects.empty() ? numbers_by_path{} : numbers_in(Json(document.template get<T>()));
-    std::erase_if(suspects, [&](const auto& suspect) {
-      return !probed.contains({suspect.first, probe, false}) && !probed.contains({suspect.first, probe, true});
-    });
-  } catch (const std::exception&) { // a type that refuses the probe does read the field, so the suspects remain
-  }
-  return suspects.empty() ? "" : "the number " + suspects[0].second + " does not fit the type of " + suspects[0].first;
+  if (value_keeps_numbers(document, field_type<T>{}))
+    return {};
+  const auto kept = numbers_in(Json(value));
+  std::string found;
+  visit_numbers(document, "value", [&](const std::string& path, const Json& number) {
+    if (found.empty() && looks_narrowed(path, number.template get<long double>(), number.is_number_float(), kept))
+      found = "the number " + number.dump() + " does not fit the type of " + path;
+  });
+  return found.empty() ? "a number does not fit the type of its field" : found;
 }
 
 } // namespace troupe::detail

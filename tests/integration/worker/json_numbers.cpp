@@ -35,7 +35,7 @@ struct basket {
   std::map<std::string, std::int64_t> cents;
   float weight = 0;
 };
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(basket, sizes, cents, weight)
+TROUPE_JSON_WITH_DEFAULTS(basket, sizes, cents, weight)
 
 class stamp {
   friend void to_json(nlohmann::json&, const stamp&);
@@ -66,6 +66,19 @@ void from_json(const nlohmann::json& in, converted& value) {
   value.cents = std::lround(in.at("price").get<double>() * 100);
 }
 
+struct rounded {
+  long degrees = 0;
+};
+void to_json(nlohmann::json& out, const rounded& value) { out = value.degrees; }
+void from_json(const nlohmann::json& in, rounded& value) { value.degrees = std::lround(in.get<double>()); }
+
+struct forecast {
+  rounded now;
+  std::map<int, std::vector<rounded>> days;
+  std::pair<int, rounded> peak;
+};
+TROUPE_JSON_WITH_DEFAULTS(forecast, now, days, peak)
+
 } // namespace
 
 CAF_TEST(an integer field takes exactly the numbers that it can hold) {
@@ -92,7 +105,7 @@ CAF_TEST(nested numbers are checked and named) {
 
 CAF_TEST(each field of a declared struct is checked) {
   auto error_of = [](const std::string& fields) { return json_error<delivery>(R"({"first":{)" + fields + "}}"); };
-  for (const auto* field : {R"("value":128)", R"("postage":{"cents":1.5})", R"("content":{"sizes":[0.5]})"})
+  for (const auto* field : {R"("value":128)", R"("content":{"sizes":[0.5]})"})
     CAF_CHECK(error_of(field).find("does not fit the type of value.first.") != std::string::npos);
   CAF_CHECK_EQUAL(error_of(R"("name":"a","value":127,"postage":{"cents":1},"content":{"sizes":[2,1]})"), "");
 }
@@ -100,4 +113,11 @@ CAF_TEST(each field of a declared struct is checked) {
 CAF_TEST(reordering and rounding and handwritten conversions are no errors) {
   CAF_CHECK_EQUAL(json_error<basket>(R"({"sizes":[257,1,1,2e3],"weight":0.1,"unknown":0.5})"), "");
   CAF_CHECK_EQUAL(json_error<converted>(R"({"id":256,"price":19.99})"), "");
+}
+
+CAF_TEST(only the numbers that Troupe converts are checked) {
+  CAF_CHECK_EQUAL(json_error<rounded>("19.2"), "");
+  CAF_CHECK_EQUAL(json_error<forecast>(R"({"now":19.2,"days":[[1,[0.4,7.7]]],"peak":[3,30.1]})"), "");
+  CAF_CHECK(!json_error<forecast>(R"({"days":[[1.5,[0]]]})").empty());
+  CAF_CHECK(!json_error<forecast>(R"({"peak":[3.5,30]})").empty());
 }
