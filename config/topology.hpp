@@ -78,6 +78,8 @@ struct topology {
   std::map<std::string, option_lists> actor_lists = {}; ///< by actor
   std::set<std::string> builtin_actors = {};            ///< filled by prepare_builtin_actors()
   std::map<std::string, group_entry> groups = {};
+  /// By built-in actor and option: the metadata.version of the release that added the option to its type.
+  std::map<std::string, std::map<std::string, std::int16_t>> option_levels = {};
 
   const node_options* find(std::string_view name) const;
   /// "n1, n2 and n3"
@@ -109,6 +111,8 @@ struct topology_request {
   std::string host_name = {};
   /// Without `name`, select a node by the environment or the host name.
   bool selects_node = false;
+  /// The file is only checked, and may be meant for a program with other actor types.
+  bool is_for_any_program = false;
 };
 
 /// Makes a request validate topic configs and convert units.

@@ -197,9 +197,10 @@ config::mistakes prepare_builtin_actor(config::topology& file, config::actor_ent
   actor = std::move(completed.definition);
   for (const auto& [key, message] : read.warnings())
     file.warnings.push_back(
-        {entry.places.of("options." + key), "actor '" + actor.name + "' has an option without effect", message});
+        {entry.places.of("options." + key), "actor '" + actor.name + "' has an option without effect", message, true});
   actor.options = read.stored();
   file.builtin_actors.insert(actor.name);
+  file.option_levels[actor.name] = read.levels();
   if (actor.type == "http" && file.declares_nodes && actor.options.contains("url"))
     warn_of_forbidden_url(file, entry);
   return {};

@@ -6,6 +6,12 @@
 
 namespace troupe::builtin {
 
+void option_reader::since(metadata_level release, std::initializer_list<std::string_view> keys) {
+  for (const auto key : keys)
+    if (has(key))
+      levels_[std::string{key}] = static_cast<std::int16_t>(release);
+}
+
 std::string option_reader::text(const std::string& key, const std::string& by_default) {
   if (std::ranges::count(known_, key) == 0)
     known_.push_back(key);

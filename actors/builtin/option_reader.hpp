@@ -4,6 +4,7 @@
 #pragma once
 
 #include "config/topology.hpp"
+#include "runtime/metadata/metadata_version.hpp"
 #include "runtime/schema_client/record_filter.hpp"
 
 #include <chrono>
@@ -12,6 +13,7 @@
 
 namespace troupe::builtin {
 
+using metadata::metadata_level;
 using schema_client::field_condition;
 using schema_client::field_path;
 
@@ -23,6 +25,11 @@ public:
 
   explicit option_reader(metadata::actor_configs options, config::option_lists lists = {})
       : options_(std::move(options)), lists_(std::move(lists)) {}
+
+  /// Declares that these options are newer than their type, so that a node of an earlier release would not obey them.
+  void since(metadata_level release, std::initializer_list<std::string_view> keys);
+  /// Of the declared options that are set.
+  const std::map<std::string, std::int16_t>& levels() const { return levels_; }
 
   bool has(std::string_view key) const { return options_.contains(key); }
   std::string text(const std::string& key, const std::string& by_default = {});
@@ -61,6 +68,7 @@ private:
   metadata::actor_configs options_;
   config::option_lists lists_;
   std::vector<std::string> known_;
+  std::map<std::string, std::int16_t> levels_;
   problem_list problems_;
   problem_list warnings_;
 };

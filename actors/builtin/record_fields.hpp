@@ -11,7 +11,9 @@ namespace troupe::builtin {
 /// The options `optional` and `nulls`.
 struct null_rules {
   null_rules() = default;
-  explicit null_rules(option_reader& read) : optional(read.fields("optional")), spellings(read.list("nulls")) {}
+  explicit null_rules(option_reader& read) : optional(read.fields("optional")), spellings(read.list("nulls")) {
+    read.since(metadata_level::release_0_7, {"optional", "nulls"});
+  }
 
   std::vector<field_path> optional;   ///< null where they are missing
   std::vector<std::string> spellings; ///< of null, in any field of the value

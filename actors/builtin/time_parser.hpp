@@ -5,6 +5,7 @@
 #include "actors/builtin/time_zone.hpp"
 
 #include <ctime>
+#include <functional>
 
 namespace troupe::builtin {
 
@@ -26,6 +27,9 @@ public:
   /// Error: invalid_argument, with the text and the cause as its detail.
   result<std::int64_t> parse(std::string_view text, std::int64_t reference_ms) const;
   const time_zone& zone() const { return zone_; }
+  /// With a time_format and no zone in the options, reads an unknown zone name as UTC and calls `report`, instead of
+  /// failing. Release 0.6.0 ignored such names.
+  void tolerate_unknown_zones(std::function<void(const std::string& problem)> report);
 
 private:
   std::optional<std::int64_t> parse_number(std::string_view text) const;
@@ -37,6 +41,7 @@ private:
   std::optional<int> unit_digits_; ///< if the format is a unit: 0 for seconds, 3 for milliseconds
   time_zone zone_;
   time_zone input_zone_;
+  std::function<void(const std::string&)> report_unknown_zone_;
   // Neighbouring records mostly have the same format, and often the same time.
   mutable std::vector<std::string> formats_;
   mutable std::string last_text_;

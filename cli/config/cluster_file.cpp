@@ -97,7 +97,7 @@ void report(const streams& to, const config::mistakes& all) {
 
 void report_warnings(const streams& to, const config::topology& file) {
   for (auto& warning : file.warnings)
-    report(to, "warning: " + warning.message());
+    report(to, (warning.is_note ? "note: " : "warning: ") + warning.message());
   for (auto& key : file.ignored)
     report(to, "ignoring " + key.message());
 }

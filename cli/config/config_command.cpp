@@ -45,7 +45,9 @@ std::string to_json(const config::mistake& wrong) {
 }
 
 int check_file(const config_arguments& arguments, const streams& to) {
-  auto options = load_cluster_file(arguments.file, with_environment(arguments.request));
+  auto request = with_environment(arguments.request);
+  request.is_for_any_program = true;
+  auto options = load_cluster_file(arguments.file, request);
   if (options) {
     auto local = check_on_this_host(*options);
     config::append(options->warnings, std::move(local.warnings));
@@ -54,7 +56,7 @@ int check_file(const config_arguments& arguments, const streams& to) {
   }
   if (options) {
     report_warnings(to, *options);
-    auto passes = options->warnings.empty() || !arguments.is_strict;
+    auto passes = !arguments.is_strict || std::ranges::all_of(options->warnings, &config::mistake::is_note);
     json line{{"ok", passes}, {"file", arguments.file}};
     for (auto& warning : options->warnings)
       line["warnings"].push_back(warning.message());

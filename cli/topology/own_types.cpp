@@ -32,12 +32,19 @@ config::mistakes prepare_declared_actors(config::topology& file, const config::t
     const auto& actor = entry.definition;
     const auto has_other_programs =
         request.for_running_cluster || (request.selects_node && has_peers) || has_workers || !actor.nodes.empty();
+    // Release 0.6.0 checked such a file without these two types.
+    const auto is_note = request.is_for_any_program
+                         && (actor.type == "delay"
+                             || (actor.type == "lua" && !checks_scripts && !actor.options.contains("script")
+                                 && !actor.options.contains("script_file")));
     for (auto& mistake : prepare_builtin_actor(file, entry, program_types())) {
-      if (!has_other_programs || !may_be_own_type(actor.type) || (actor.type == "lua" && checks_scripts)) {
+      if (!is_note
+          && (!has_other_programs || !may_be_own_type(actor.type) || (actor.type == "lua" && checks_scripts))) {
         errors.push_back(std::move(mistake));
       } else if (!request.for_running_cluster) {
         mistake.hint +=
             "; if " + actor.type + " is a type of your own, set options." + metadata::own_type_option + " = true";
+        mistake.is_note = is_note;
         file.warnings.push_back(std::move(mistake));
       }
     }

@@ -173,7 +173,8 @@ struct cluster_state_reader {
         state.workers[one.node] = {one.name,
                                    {one.types.begin(), one.types.end()},
                                    {one.keyed_types.begin(), one.keyed_types.end()},
-                                   one.own_types};
+                                   one.own_types,
+                                   one.level};
     });
   }
 };
@@ -197,6 +198,7 @@ topology::desired_state desired_state_of(const config::topology& file) {
   for (const auto& [name, link] : file.links)
     desired.linked_topics.emplace_back(link.topics, link.excluded_topics);
   desired.builtin_actors = file.builtin_actors;
+  desired.option_levels = file.option_levels;
   desired.has_all_nodes = file.declares_all_nodes;
   return desired;
 }

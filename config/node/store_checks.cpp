@@ -44,13 +44,13 @@ void check_store_directory(node_reading& node, const std::string& directory) {
            "it would be lost with that disk; use a directory on a file system that all brokers share"});
 }
 
-/// Warns of the options that match these patterns and do not have their default.
+/// Notes the options that match these patterns and do not have their default.
 void warn_of_unused(node_reading& node, std::string_view patterns, const std::string& hint) {
   const node_options defaults;
   for (const auto& row : node_option_table())
     if (node.said(row.name) && matches_any(patterns, std::string{row.name})
         && value_in(row, node.options).text() != value_in(row, defaults).text())
-      node.warnings.push_back({node.where(row.name), "'" + std::string{row.name} + "' has no effect", hint});
+      node.warnings.push_back({node.where(row.name), "'" + std::string{row.name} + "' has no effect", hint, true});
 }
 
 std::string_view store_url_of(const member_reading& member) {

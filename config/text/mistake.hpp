@@ -23,6 +23,8 @@ struct mistake {
   place where;
   std::string what; // "unknown key 'prot'"
   std::string hint; // "did you mean 'port'?"
+  /// Of a warning that does not fail `config check --strict`.
+  bool is_note = false;
 
   /// "unknown key 'prot' at line 3, column 1 of node.toml: did you mean 'port'?"
   std::string message() const;

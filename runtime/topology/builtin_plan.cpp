@@ -1,5 +1,6 @@
 #include "runtime/topology/builtin_plan.hpp"
 
+#include "runtime/metadata/metadata_version.hpp"
 #include "runtime/metadata/own_type.hpp"
 
 #include <algorithm>
@@ -8,15 +9,13 @@ namespace troupe::topology {
 
 namespace {
 
-/// The built-in type that came in the same release as the option, so that a node with that type knows the option.
-std::string type_released_with(const std::string& type, const std::string& option) {
-  auto is_any = [&](std::initializer_list<std::string_view> names) { return std::ranges::count(names, option) > 0; };
-  const auto is_percentile = option.starts_with('p') && option.find_first_of("123456789") == 1;
-  if (is_percentile || is_any({"format", "optional", "nulls", "distinct", "time_zone", "input_time_zone"}))
-    return "delay";
-  if (is_any({"parse", "numbers", "where", "fields", "drop", "multiline"}) || (option == "key" && type == "copy"))
-    return "aggregate";
-  return type;
+/// Nodes report their release since 0.8.0. The two before it are known by a type that each has added.
+std::int16_t level_of(const worker_state& host) {
+  using enum metadata::metadata_level;
+  const auto by_types = host.types.contains("delay")       ? release_0_7
+                        : host.types.contains("aggregate") ? release_0_6
+                                                           : release_0_5;
+  return std::max(host.level, static_cast<std::int16_t>(by_types));
 }
 
 } // namespace
@@ -47,11 +46,15 @@ void note_unfit_state(const metadata::actor_definition& before, const metadata::
   what.discards_data = true;
 }
 
-std::optional<problem> check_older_hosts(const metadata::actor_definition& actor, const cluster_state& actual) {
+std::optional<problem> check_older_hosts(const metadata::actor_definition& actor, const desired_state& desired,
+                                         const cluster_state& actual) {
+  const auto levels = desired.option_levels.find(actor.name);
+  if (levels == desired.option_levels.end())
+    return std::nullopt;
   for (const auto& [id, host] : actual.workers) {
-    if (host.types.contains(actor.type) && (actor.nodes.empty() || std::ranges::count(actor.nodes, host.name) > 0))
-      for (const auto& [key, value] : actor.options)
-        if (!host.types.contains(type_released_with(actor.type, key)))
+    if (host.types.contains(actor.type) && may_run_on(actor, host.name))
+      for (const auto& [key, level] : levels->second)
+        if (level > level_of(host))
           return problem{"actor", actor.name, "options." + key, "node " + host.name + " would ignore options." + key,
                          "upgrade it, or choose upgraded nodes with `nodes`"};
   }

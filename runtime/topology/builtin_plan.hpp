@@ -12,6 +12,7 @@ bool is_stateless_script(const metadata::actor_definition& actor);
 void note_unfit_state(const metadata::actor_definition& before, const metadata::actor_definition& after, change& what);
 
 /// A node of an earlier release would ignore newer options, and copy a field that is to be dropped.
-std::optional<problem> check_older_hosts(const metadata::actor_definition& actor, const cluster_state& actual);
+std::optional<problem> check_older_hosts(const metadata::actor_definition& actor, const desired_state& desired,
+                                         const cluster_state& actual);
 
 } // namespace troupe::topology

@@ -90,7 +90,7 @@ public:
       if (former)
         rename(*former, name);
       check_topics(wanted);
-      if (auto older = check_older_hosts(wanted, actual_); older && desired_.builtin_actors.contains(name))
+      if (auto older = check_older_hosts(wanted, desired_, actual_); older && desired_.builtin_actors.contains(name))
         plan_.problems.push_back(std::move(*older));
       // While a cluster starts, the node with the type may not be up yet.
       if (scope_ == plan_scope::everything)

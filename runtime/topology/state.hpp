@@ -37,6 +37,8 @@ struct desired_state {
   std::vector<metadata::name_filter> linked_topics = {}; ///< what each declared link selects
   std::map<std::string, std::string> former_names = {};  ///< of actors, by the declared name
   std::set<std::string> builtin_actors = {};             ///< those whose type the program has not replaced
+  /// By built-in actor and option: the metadata.version of the release that added the option to its type.
+  std::map<std::string, std::map<std::string, std::int16_t>> option_levels = {};
 };
 
 struct partition_state {
@@ -68,6 +70,7 @@ struct worker_state {
   std::set<std::string> types = {};
   std::set<std::string> keyed_types = {};  ///< those that can be rescaled
   std::vector<std::string> own_types = {}; ///< those that the node's program has added
+  std::int16_t level = 0;                  ///< as in worker::node_report
 };
 
 struct cluster_state {

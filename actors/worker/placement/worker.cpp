@@ -39,6 +39,7 @@ public:
       report_.has_tasks |= !code.tasks().empty();
     }
     report_.own_types = settings_.own_types;
+    report_.level = static_cast<std::int16_t>(metadata::metadata_level::latest);
   }
 
   caf::behavior start() {
@@ -270,6 +271,7 @@ private:
     now.trial = trials_->update({report_.node, claims_, nodes_down()}, client::monotonic_ms(self_->system()));
     now.keyed_types = report_.keyed_types;
     now.own_types = report_.own_types;
+    now.level = report_.level;
     now.messages = report_.messages;
     now.has_tasks = report_.has_tasks;
     now.crashed = trials_->crashed();

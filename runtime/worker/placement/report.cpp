@@ -114,8 +114,8 @@ void from_json(const nlohmann::json& in, instance_status& status) {
 }
 
 void to_json(nlohmann::json& out, const node_report& report) {
-  out = {{"node", report.node},           {"name", report.name},   {"types", report.types},
-         {"instances", report.instances}, {"trial", report.trial}, {"crashed", report.crashed}};
+  out = {{"node", report.node},   {"name", report.name},       {"types", report.types}, {"instances", report.instances},
+         {"trial", report.trial}, {"crashed", report.crashed}, {"level", report.level}};
   if (!report.standbys.empty())
     out["standbys"] = report.standbys;
   if (!report.keyed_types.empty())
@@ -138,6 +138,7 @@ void from_json(const nlohmann::json& in, node_report& report) {
   report.keyed_types = in.value("keyed_types", std::vector<std::string>{});
   report.own_types = in.value("own_types", std::vector<std::string>{});
   report.messages = in.value("messages", decltype(report.messages){});
+  report.level = in.value("level", std::int16_t{0});
   report.has_tasks = in.value("has_tasks", false);
   report.crashed = in.value("crashed", std::vector<crashed_record>{});
 }

@@ -112,6 +112,18 @@ def check_names_the_fix(folder):
 
 
 @cases.case
+def notes_do_not_fail_a_strict_check(folder):
+    own_actor = "topic = [{{name = 'in'}}]\nactor = [{{name = 'a', type = '{}', inputs = ['in'], options.seconds = 5}}]"
+    for text, note in [
+        ('remote_deletion_delay_ms = "7d"', "has no effect"),
+        (own_actor.format("delay"), "a type of your own"),
+        (own_actor.format("lua"), "a type of your own"),
+    ]:
+        said = troupe("config", "check", written(folder / "noted.toml", text), "--strict").err
+        check("note: " in said and note in said, said)
+
+
+@cases.case
 def check_loads_credentials_as_a_node_does(folder):
     junk, deep = written(folder / "junk.pem", "junk"), written(folder / "deep.json", "[" * 1_000_000)
     oauth = "sasl_oauthbearer_expected_issuer = 'i'\nsasl_oauthbearer_expected_audience = 'a'\nsasl_oauthbearer_jwks_endpoint_url"

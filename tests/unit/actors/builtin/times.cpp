@@ -110,3 +110,14 @@ CAF_TEST(local windows cover a year without a gap or an overlap) {
       CAF_CHECK_EQUAL(zone.windows_at(start_ms, 3 * size, size).size(), 3U);
     }
 }
+
+CAF_TEST(a format that ignored zone names still reads them and reports it) {
+  builtin::option_reader read{metadata::actor_configs{{"time_format", "%F %T %Z"}}};
+  builtin::time_parser parser{read};
+  std::string problem;
+  parser.tolerate_unknown_zones([&](const std::string& text) { problem = text; });
+  CAF_CHECK_EQUAL(parser.parse("2026-01-31 12:00:00 UTC", 0).value_or(0), utc_ms("2026-01-31T12:00:00"));
+  CAF_CHECK_EQUAL(problem, "");
+  CAF_CHECK_EQUAL(parser.parse("2026-01-31 12:00:00 CET", 0).value_or(0), utc_ms("2026-01-31T12:00:00"));
+  CAF_CHECK(problem.starts_with("a time has the unknown zone CET, and was read as UTC"));
+}

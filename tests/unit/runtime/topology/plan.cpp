@@ -84,12 +84,18 @@ CAF_TEST(an option is refused while an older node would ignore it) {
   actual.workers[1].types.insert("aggregate");
   auto& actor = desired.actors["a"] = {.name = "a", .type = "copy", .inputs = {"t"}, .options = {{"drop", "password"}}};
   desired.builtin_actors = {"a"};
+  desired.option_levels["a"]["drop"] = 12;
   CAF_CHECK_EQUAL(summary(), "?actor a options.drop");
   actor.nodes = {"n1"};
   CAF_CHECK(summary().starts_with("+a["));
   actor.options["format"] = "syslog";
+  desired.option_levels["a"]["format"] = 13;
   CAF_CHECK_EQUAL(summary(), "?actor a options.format");
   actual.workers[1].types.insert("delay");
+  CAF_CHECK(summary().starts_with("+a["));
+  desired.option_levels["a"]["format"] = 14;
+  CAF_CHECK_EQUAL(summary(), "?actor a options.format");
+  actual.workers[1].level = 14;
   CAF_CHECK(summary().starts_with("+a["));
 }
 
