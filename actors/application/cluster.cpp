@@ -202,6 +202,8 @@ job cluster::run(actor_definition definition, handler_type handler) const {
   auto checked = is_valid_.and_then([&] { return metadata::parse_actor(definition.name, to_configs(definition)); });
   if (checked && checked->moves_warm())
     checked = fail(errc::invalid_config, "store and standbys need an [[actor]], which runs on the cluster's nodes");
+  if (checked && checked->wait_for_upstream)
+    checked = fail(errc::invalid_config, "wait_for_upstream needs an [[actor]], which runs on the cluster's nodes");
   state->watch(checked.map([&](const actor_definition& valid) {
     return worker::spawn_placed_actor(state->settings_for(valid, std::move(handler), schemas_), state->error_sink());
   }));

@@ -98,6 +98,10 @@ struct handler_traits {
   bool ignores_order = false;
   /// Its watermark moves only once all records that have entered are handled, so a backlog may be unsorted.
   bool closes_in_rounds = false;
+  /// Unless the definition sets `timestamps`, an output has the time of its record or timer.
+  bool passes_time_on = false;
+  /// Its timers hold back records. The windows of later actors wait for a timer from this long before it is due.
+  std::chrono::milliseconds timer_lead{0};
 
   constexpr bool takes(std::string_view type) const {
     return takes_any_record || std::ranges::count(message_types, type) > 0;

@@ -27,6 +27,9 @@ constexpr config_option actor_number(std::string_view name, std::string_view def
   return {name, option_type::int64, default_value, least, most, "", option_effect::full, documentation};
 }
 
+constexpr std::string_view commit_interval_key = "commit.interval.ms";
+constexpr std::string_view timestamps_key = "timestamps";
+
 constexpr std::array actor_option_rows{
     actor_text("type", "The type name under which a program registers the actor, or a built-in type."),
     actor_text("inputs", "The topics to consume. An actor without inputs has one instance.", option_type::list),
@@ -50,7 +53,7 @@ constexpr std::array actor_option_rows{
                "Receives records that keep failing. Without it, a stream skips no record, and a queue discards them."),
     actor_number("max.attempts", "3", 1, 1'000, "Attempts to handle a record before it goes to the dead-letter topic."),
     actor_number("handler.timeout.ms", "30000", 1, INT32_MAX, "A handler that runs longer has failed."),
-    actor_number("commit.interval.ms", "100", 1, 30'000, "The time between commits."),
+    actor_number(commit_interval_key, "100", 1, 30'000, "The time between commits."),
     actor_number("store.max.bytes", "268435456", 1, INT64_MAX,
                  "The size limit of an instance's state. On disk, the default means no limit."),
     actor_choice("store", "memory,disk",
@@ -59,8 +62,11 @@ constexpr std::array actor_option_rows{
                  "The number of other nodes that keep a copy of each instance's state, to take over at once."),
     actor_text("tables", "Topics whose latest value for each key every instance can look up.", option_type::list),
     actor_number("table.max.bytes", "268435456", 1, INT64_MAX, "The size limit of each table, which is in memory."),
-    actor_choice("timestamps", "now,input",
-                 "The timestamp of a sent record that has none: the clock's, or that of its cause."),
+    actor_choice(timestamps_key, "now,input",
+                 "The timestamp of a sent record that has none: the clock's, or that of its cause. For lua and http, "
+                 "the default is input."),
+    actor_choice(actor_wait_for_upstream_key, "false,true",
+                 "Whether a record waits until the actors that write the inputs have passed on all earlier records."),
     actor_text("principal",
                "The principal whose ACLs apply to the actor, such as User:alice; by default native_principal."),
     actor_choice(actor_paused_key, "false,true", "Set by `troupe actor pause`."),
@@ -77,7 +83,7 @@ void visit_actor_members(Actor& a, Visitor visit) {
   }(a.type, a.inputs, a.outputs, a.mode, a.instances, a.placement, a.nodes, a.guarantee, a.restart, a.max_restarts,
     a.restart_backoff_ms, a.restart_backoff_max_ms, a.dead_letter_topic, a.max_attempts, a.handler_timeout_ms,
     a.commit_interval_ms, a.store_max_bytes, a.store, a.standbys, a.tables, a.table_max_bytes, a.timestamps,
-    a.principal, a.paused, a.restart_epoch);
+    a.wait_for_upstream, a.principal, a.paused, a.restart_epoch);
 }
 
 template <class T>
@@ -132,6 +138,8 @@ result<void> check_actor_mode(const actor_definition& actor) {
   if (actor.moves_warm())
     return fail(errc::invalid_config, std::string{actor.standbys > 0 ? "standbys" : "store"}
                                           + " does not apply to a queue, which has no state");
+  if (actor.wait_for_upstream)
+    return fail(errc::invalid_config, "wait.for.upstream does not apply to a queue, which keeps no order");
   if (actor.guarantee != actor_guarantee::at_least_once)
     return fail(errc::invalid_config, "guarantee must be at-least-once in a queue");
   if (actor.placement != actor_placement::spread)
@@ -220,6 +228,8 @@ result<actor_definition> parse_actor(std::string name, const actor_configs& conf
     if (auto given = configs.find(option.name); given != configs.end())
       read_actor_member(option, given->second, member);
   });
+  actor.states_default_commit_interval = configs.contains(commit_interval_key) && !actor.has_commit_interval();
+  actor.states_default_timestamps = configs.contains(timestamps_key) && actor.timestamps == actor_timestamps::now;
   if (auto valid = check_actor(actor); !valid)
     return fail(std::move(valid));
   return actor;
@@ -228,7 +238,9 @@ result<actor_definition> parse_actor(std::string name, const actor_configs& conf
 actor_configs to_configs(const actor_definition& actor) {
   actor_configs configs;
   visit_actor_members(actor, [&](const config_option& option, const auto& member) {
-    if (auto text = actor_member_text(option, member); text != option.default_value)
+    const auto is_stated = (option.name == commit_interval_key && actor.states_default_commit_interval)
+                           || (option.name == timestamps_key && actor.states_default_timestamps);
+    if (auto text = actor_member_text(option, member); is_stated || text != option.default_value)
       configs.emplace(option.name, std::move(text));
   });
   for (auto& [key, value] : actor.options)

@@ -60,7 +60,15 @@ struct actor_definition {
   std::vector<std::string> tables = {};
   std::int64_t table_max_bytes = 256ll << 20;
   actor_timestamps timestamps = actor_timestamps::now;
+  bool wait_for_upstream = false;
 
+  // Leaving out these two options differs from setting them to their default values.
+  bool states_default_commit_interval = false;
+  bool states_default_timestamps = false;
+
+  bool has_commit_interval() const noexcept {
+    return states_default_commit_interval || commit_interval_ms != actor_definition{}.commit_interval_ms;
+  }
   /// Whether an instance moves only once its target has a copy of the state.
   bool moves_warm() const noexcept { return store == actor_store::disk || standbys > 0; }
   /// The default of store_max_bytes is for memory.
@@ -81,6 +89,7 @@ inline std::string repartition_topic(std::string_view actor) { return std::strin
 
 /// Precedes the keys of actor_definition::options among the configs.
 constexpr std::string_view actor_option_prefix = "options.";
+constexpr std::string_view actor_wait_for_upstream_key = "wait.for.upstream";
 constexpr std::string_view actor_paused_key = "paused";
 constexpr std::string_view actor_restart_epoch_key = "restart.epoch";
 constexpr bool is_actor_state(std::string_view key) {
@@ -97,7 +106,7 @@ error unknown_actor_option(std::string_view key, bool with_hint, std::string_vie
 
 /// Error: invalid_config, with a detail that starts with the key at fault.
 result<actor_definition> parse_actor(std::string name, const actor_configs& configs);
-/// The inverse. Defaults are left out, so equal definitions give equal configs.
+/// The inverse. Defaults that mean nothing are left out, so equal definitions give equal configs.
 actor_configs to_configs(const actor_definition& actor);
 
 } // namespace troupe::metadata

@@ -321,6 +321,10 @@ error config_control::alter_actor(const altered_resource& wanted) {
       return std::move(actor).error();
     if (known == actors.end() && actors.size() >= actors_max)
       return {errc::policy_violation, "a cluster can have at most " + std::to_string(actors_max) + " actors"};
+    if (actor->wait_for_upstream && image().level() < metadata_level::release_0_8)
+      return {errc::invalid_config,
+              "wait.for.upstream requires metadata.version 14: " + std::string{finalize_upgrade_hint}};
+    actor->states_default_timestamps &= image().level() >= metadata_level::release_0_3;
     after = to_configs(*actor);
     for (const auto& [key, value] : *after)
       if (image().level() < metadata_level::release_0_3 && !is_actor_option_of_0_2(key))

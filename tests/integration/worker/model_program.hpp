@@ -37,6 +37,11 @@ struct surroundings {
   outage trouble = outage::none;
   std::int64_t failing_ask = 0;                             ///< it would succeed if it were handled again later
   std::map<std::int64_t, std::set<std::string>> call_ids{}; ///< that the service has seen, by instruction
+  std::set<std::string> failed_events{};                    ///< of the fragile key
+
+  bool has_failed(std::string_view key, const std::string& line) const {
+    return key == fragile_key && failed_events.contains(line);
+  }
 };
 inline surroundings world;
 
@@ -102,6 +107,8 @@ private:
   void note_event(std::string_view key, const std::string& line, context& in) {
     ++events;
     in.send("out", key, line);
+    if (key == fragile_key && world.trouble >= outage::events_wait)
+      world.failed_events.insert(line);
     if (key == fragile_key && world.trouble == outage::events_wait)
       throw retry_later{"the service is down"};
     if (key == fragile_key && world.trouble == outage::events_fail)

@@ -190,8 +190,6 @@ private:
       world.trouble = static_cast<outage>(1 + random_.below(3));
       note("outage " + encoded(static_cast<int>(world.trouble)));
     }
-    if (world.trouble >= outage::events_wait)
-      model_.expect_outage(std::string{fragile_key});
     if (world.trouble == outage::events_fail)
       model_.expect_replays(std::string{fragile_key});
     is_held_up_ = transaction_ || is_paused_ || world.trouble != outage::none;

@@ -6,7 +6,7 @@
 //
 // - A timer or window that comes due while the record is on its way to the broker.
 // - The result of an open call, which enters when the task returns. A deletion does not wait for it.
-// - An event whose handler is failing, which enters again with its retry or replay.
+// - An event that has failed, or waits behind one that has. It enters again with its retry or replay.
 #pragma once
 
 #include "tests/integration/worker/model_program.hpp"
@@ -59,8 +59,6 @@ public:
     return replies_[what.id];
   }
 
-  /// The key's events fail or wait from now on, also those before records that are not handled yet.
-  void expect_outage(const std::string& key) { keys_[key].has_outage = true; }
   /// A result that has become a dead letter comes after those that have not.
   void expect_replays(const std::string& key) { keys_[key].has_replays = true; }
 
@@ -68,7 +66,7 @@ public:
   std::string differences(std::map<std::string, line_list> sent, std::map<std::string, std::string> stored) const {
     std::string found;
     for (const auto& [key, one] : keys_)
-      for (const auto& text : compare(one, sent[key], stored[key]))
+      for (const auto& text : compare(key, one, sent[key], stored[key]))
         found.append("\n  ").append(key).append(" ").append(text);
     if (sent.size() > keys_.size() || stored.size() > keys_.size())
       found += "\n  a key without input has output or state";
@@ -96,7 +94,6 @@ private:
     std::map<std::string, event> events; ///< of its current entity
     line_list before_deletion;
     line_list concurrent; ///< with a deletion
-    bool has_outage = false;
     bool has_replays = false;
   };
 
@@ -111,7 +108,8 @@ private:
     }
   }
 
-  static line_list compare(const key_history& one, const line_list& sent, const std::string& stored) {
+  static line_list compare(const std::string& key, const key_history& one, const line_list& sent,
+                           const std::string& stored) {
     line_list found;
     line_list records;
     std::multiset<std::string> events;
@@ -133,10 +131,10 @@ private:
     for (const auto& [name, expected] : one.events)
       if (events.extract(expected.line(name)))
         ++handled;
-      else if (!expected.is_optional && !(expected.is_cancelled && one.has_outage))
+      else if (!expected.is_optional && !(expected.is_cancelled && world.has_failed(key, name)))
         found.push_back("lacks " + expected.line(name));
     for (const auto& line : one.before_deletion)
-      if (!events.extract(line) && !one.has_outage)
+      if (!events.extract(line) && !world.has_failed(key, line))
         found.push_back("lacks " + line + " before its deletion");
     for (const auto& line : one.concurrent)
       events.extract(line);

@@ -11,10 +11,11 @@ struct event {
   std::int64_t id = 0;
   std::string device{};
   std::int64_t at = 0;
-  std::string verb{}; ///< beat, price, delete or end
-  int side = 0;       ///< its input, its file, or its branch of a diamond
+  std::string verb{}; ///< beat, price, delete, wrong or end
+  int side = 0;       ///< its branch
+  int route = 0;      ///< another key, which also chooses its file
 };
-TROUPE_JSON(event, id, device, at, verb, side)
+TROUPE_JSON(event, id, device, at, verb, side, route)
 
 constexpr std::int64_t silence_ms = 15'000;
 constexpr std::int64_t size_ms = 10'000;
@@ -91,7 +92,8 @@ inline results monitored(const std::vector<event>& events, bool has_event_time) 
 inline results counted(const std::vector<event>& events, std::int64_t window_ms) {
   results sent;
   for (std::map<std::string, int> counts; const auto& one : events)
-    if (const auto key = one.device + " " + encoded(one.at / window_ms * window_ms); one.verb != "end")
+    if (const auto key = one.device + " " + encoded(one.at / window_ms * window_ms);
+        one.verb != "end" && one.verb != "wrong")
       sent[key] = {encoded(++counts[key])};
   return sent;
 }
@@ -121,32 +123,12 @@ inline results called(const std::vector<event>& events) {
   return sent;
 }
 
-/// Reads files as file_source does, but from memory: one after the other, and slowly.
-struct file_reader {
-  static inline std::array<std::vector<event>, 2> files;
-
-  static void start(context& in) {
-    in.report_progress(0);
-    in.every(std::chrono::milliseconds{100}, poll);
-  }
-  static void poll(context& in) {
-    auto& positions = in.store<std::size_t, std::size_t>("positions");
-    for (std::size_t file = 0; file < files.size(); ++file)
-      if (const auto next = positions.get(file).value_or(0); next < files[file].size()) {
-        in.send("a", files[file][next].id, files[file][next]);
-        return positions.put(file, next + 1);
-      }
-    in.report_progress(in.now());
-  }
-};
-
 inline application program() {
   return application{}
       .add_entity<monitor>("monitor")
       .add_entity<timed_monitor>("timed")
       .add_entity<rekeyed_monitor>("rekeyed")
       .add_entity<caller>("caller")
-      .add<file_reader>("files")
       .add_task("echo", [](const std::string& text, const attempt&) { return text; });
 }
 

@@ -1,20 +1,24 @@
-// A seed draws a topology and its records. They run live and as a backlog, with other partitioners, partition counts
-// and disturbances each time. The results must be those of topology_model.hpp.
+// The topologies and records of topology_scenario.hpp run live and as a backlog, with other partitioners, partition
+// counts and disturbances each time. The results must be those of topology_model.hpp.
 #define CAF_SUITE topology_runs
 #include "caf/test/unit_test.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/actor_moves.hpp"
 #include "actors/application/actor_wait.hpp"
+#include "actors/builtin/builtin_actors.hpp"
 #include "runtime/base/crc32c.hpp"
-#include "runtime/base/random.hpp"
 #include "runtime/worker/placement/homes.hpp"
-#include "tests/integration/worker/topology_model.hpp"
-#include "tests/integration/worker/topology_script.hpp"
+#include "tests/integration/worker/echo_service.hpp"
+#include "tests/integration/worker/topology_scenario.hpp"
 #include "tests/support/seeds.hpp"
 
 #include <troupe/blocking.hpp>
+#include <troupe/test_handler.hpp>
 #include <troupe/transactional_producer.hpp>
+
+#include <filesystem>
+#include <fstream>
 
 using namespace troupe;
 using namespace troupe::test;
@@ -23,85 +27,44 @@ using namespace std::chrono_literals;
 
 namespace {
 
-enum class shape : std::uint8_t { one_input, two_inputs, chain, diamond, rollup, files, calls };
-constexpr std::array shape_names{"one input", "two inputs", "chain", "diamond", "rollup", "files", "calls"};
-constexpr int devices = 5;
-constexpr std::int64_t first_event_ms = 1'600'000'020'000;
-
 template <class T>
 void require(const result<T>& outcome) {
   if (!outcome)
     throw std::runtime_error{outcome.error().message()};
 }
 
-struct scenario {
-  scenario(std::uint64_t seed, random_source& random) : form(static_cast<shape>(seed % shape_names.size())) {
-    type = std::array{"monitor", "timed", "rekeyed", "lua"}[random.below(4)];
-    has_table = form <= shape::chain && random.one_in(2);
-    auto at = first_event_ms;
-    for (std::int64_t id = 0; id < 30; ++id) {
-      at += 1 + static_cast<std::int64_t>(random.below(random.one_in(5) ? 40'000 : 3'000));
-      const auto* other = has_table && random.one_in(2) ? "price" : "delete";
-      events.push_back({id, "d" + encoded(random.below(devices)), at, random.one_in(4) ? other : "beat",
-                        static_cast<int>(random.below(2))});
-    }
-    end_ms = at + 2 * rollup_ms;
-    for (const auto time_ms : {end_ms + rollup_ms, end_ms + 2 * rollup_ms}) // each closes the windows of one stage
-      for (int device = 0; device < devices; ++device)
-        events.push_back({std::ssize(events), "d" + encoded(device), time_ms + device, "end"});
+std::string differences_from(results expected, results found) {
+  std::string differences;
+  for (const auto& [key, lines] : found)
+    expected.try_emplace(key);
+  for (const auto& [key, lines] : expected)
+    if (const auto [seen, wanted] = std::ranges::mismatch(found[key], lines); found[key] != lines)
+      differences += "\n  " + key + " sent " + (seen == found[key].end() ? "nothing" : *seen) + " instead of "
+                     + (wanted == lines.end() ? "nothing" : *wanted);
+  return differences;
+}
+
+/// For a scenario of one actor with one input.
+std::string run_in_test_handler(const scenario& drawn) {
+  auto types = program();
+  config::node_options node;
+  node.allow_scripts = true;
+  add_builtin_actors(types, node);
+  const auto& actor = drawn.actors.front();
+  testing::test_handler handler{types.types().at(actor.type).for_options(actor.options), actor};
+  for (const auto& one : drawn.events) {
+    if (one.verb == "price")
+      handler.handle("prices", {.key = encoded(one.id), .value = "1"});
+    handler.handle(actor.inputs.front(),
+                   {.key = drawn.key_of(one), .value = encoded(one), .timestamp = drawn.timestamp_of(one)});
   }
+  return differences_from(drawn.expected(), drawn.results_in(handler.sent("out")));
+}
 
-  bool has_aggregate() const { return form > shape::chain && form != shape::calls; }
-
-  results expected() const {
-    if (has_aggregate())
-      return counted(events, form == shape::rollup ? rollup_ms : size_ms);
-    return form == shape::calls ? called(events) : monitored(events, type != "lua");
-  }
-
-  std::vector<actor_definition> actors() const {
-    auto copy = [](const std::string& name, const std::string& where) {
-      return actor_definition{
-          .name = name, .type = "copy", .inputs = {"a"}, .outputs = {"middle"}, .options = {{"where", where}}};
-    };
-    actor_definition last{.name = "last",
-                          .type = form == shape::calls ? "caller" : type,
-                          .inputs = {"middle"},
-                          .outputs = {"out", "replies"}};
-    last.tables.assign(has_table ? 1 : 0, "prices");
-    if (last.type == "lua")
-      last.options = {{"script", std::string{numbering_script}}, {"keeps_state", "true"}};
-    if (has_aggregate()) {
-      last.type = "aggregate";
-      last.options = {{"by", "device"}, {"time", "at"}, {"window", "10s"}, {"idle", "0s"}};
-    }
-    auto first = last;
-    switch (form) {
-    case shape::chain:
-      return {copy("first", "id>=0"), last};
-    case shape::diamond:
-      return {copy("left", "side=0"), copy("right", "side=1"), last};
-    case shape::files:
-      return {{.name = "reader", .type = "files", .outputs = {"a"}}, copy("parser", "id>=0"), last};
-    case shape::rollup:
-      first.name = "first";
-      first.inputs = {"a", "b"};
-      first.outputs = {"middle"};
-      last.options = {{"time", "start"}, {"window", "1min"}, {"grace", "0s"}, {"sum", "count"}};
-      return {first, last};
-    default:
-      last.inputs = {"a", "b"};
-      last.inputs.resize(form == shape::two_inputs ? 2 : 1);
-      return {last};
-    }
-  }
-
-  shape form;
-  std::string type;
-  bool has_table = false;
-  std::vector<event> events;
-  std::int64_t end_ms = 0; ///< later windows have only the records that close the others
-};
+std::filesystem::path new_log_folder() {
+  auto name = (std::filesystem::temp_directory_path() / "troupe-topology-XXXXXX").string();
+  return ::mkdtemp(name.data());
+}
 
 class topology_run {
 public:
@@ -110,25 +73,24 @@ public:
         cluster_({.topology = draw_cluster(),
                   .actors = program(),
                   .seed = seed,
-                  .log_level = std::getenv("TROUPE_TEST_LOG") != nullptr ? "info" : "off"}) {
-    file_reader::files = {};
-  }
+                  .log_level = std::getenv("TROUPE_TEST_LOG") != nullptr ? "info" : "off"}) {}
   ~topology_run() {
     if (transaction_)
       caf::anon_send_exit(transaction_, caf::exit_reason::kill);
+    std::filesystem::remove_all(logs_);
   }
 
   /// Returns the differences from the model.
   std::string run(bool is_live) {
     if (is_live)
       start_actors();
-    while (written_ < drawn_.events.size()) {
-      write(drawn_.events[written_++]);
+    for (auto has_idled = false; written_ < drawn_.events.size();) {
+      write_next();
       if (is_live)
         wait_up_to(random_.one_in(8) ? 600 : 20);
       if (is_live && random_.one_in(10))
         disturb();
-      if (is_live && drawn_.form == shape::rollup && written_ == 15) // the second stage becomes idle
+      if (is_live && drawn_.last == "rollup" && written_ >= 15 && !std::exchange(has_idled, true))
         wait_up_to(50'000);
     }
     if (!is_live) {
@@ -137,13 +99,13 @@ public:
     }
     release();
     auto found = settle();
-    if (!found.empty() || drawn_.form > shape::two_inputs || !is_live)
+    if (!found.empty() || actors_.size() > 1 || !drawn_.is_ordered() || !is_live)
       return found;
     note("rebuild");
     earlier_results_ = cluster_.records("out").size();
-    require(
-        command::plan_actor_reset(admin_, names_.back(), command::start_point{command::start_point::kind::beginning})
-            .and_then([this](const auto& plan) { return command::reset_actor(admin_, plan); }));
+    require(command::plan_actor_reset(admin_, actors_.back().name,
+                                      command::start_point{command::start_point::kind::beginning})
+                .and_then([this](const auto& plan) { return command::reset_actor(admin_, plan); }));
     return settle();
   }
 
@@ -156,23 +118,27 @@ private:
   std::string draw_cluster() {
     story_ = std::string{"node = [{count = 1}"} + (random_.one_in(3) ? ", {roles = 'worker'}" : "")
              + "]\ntopic = [{name = 'out'}, {name = 'replies'}";
-    for (const std::string topic : {"a", "b", "middle", "prices"})
+    for (const auto& topic : drawn_.topics)
       story_ += ", {name = '" + topic + "', partitions = "
                 + encoded(partitions_[topic] = 1 + static_cast<std::int32_t>(random_.below(3))) + "}";
-    return "allow_scripts = true\ngroup_initial_rebalance_delay_ms = 0\n" + (story_ += "]");
+    return "allow_scripts = true\ngroup_initial_rebalance_delay_ms = 0\nallowed_urls = ['" + service_.url()
+           + "']\nfile_directories = ['" + logs_.string() + "']\n" + (story_ += "]");
   }
 
   void start_actors() {
-    for (auto actor : drawn_.actors()) {
-      actor.guarantee = actor_guarantee::exactly_once;
+    actors_ = drawn_.actors;
+    for (auto& actor : actors_) {
+      if (actor.type == "http")
+        actor.options["url"] = service_.url();
       cluster_.define(actor);
-      names_.push_back(actor.name);
     }
-    for (const auto& name : names_)
+    for (const auto& actor : actors_)
       cluster_.run_until([&] {
-        return std::ranges::count(cluster_.instances(name), instance_state::running, &instance_status::state) > 0;
+        return std::ranges::count(cluster_.instances(actor.name), instance_state::running, &instance_status::state) > 0;
       });
   }
+
+  actor_definition& any_actor() { return actors_.at(random_.below(actors_.size())); }
 
   // --- input ---
 
@@ -187,24 +153,33 @@ private:
                : static_cast<std::int32_t>((client_ == 1 ? crc32c(key) : fnv) % static_cast<std::uint32_t>(count));
   }
 
+  /// The record that shows a time to be wrong follows it at once.
+  void write_next() {
+    const auto& one = drawn_.events[written_++];
+    write(one);
+    if (one.verb == "wrong")
+      write_next();
+  }
+
   void write(const event& one) {
-    const auto form = drawn_.form;
-    if (form == shape::files)
-      return file_reader::files.at(static_cast<std::size_t>(one.side)).push_back(one);
     if (one.verb == "price")
       cluster_.write("prices", {{encoded(one.id), "1"}});
-    const std::string topic = one.side == 1 && (form == shape::two_inputs || form == shape::rollup) ? "b" : "a";
-    const auto key =
-        drawn_.has_aggregate() || (drawn_.type == "rekeyed" && form < shape::chain) ? encoded(one.id) : one.device;
+    const auto& entry = drawn_.entries.at(static_cast<std::size_t>(one.side));
     const auto value = encoded(one);
-    const auto partition = partition_for(topic, key);
-    note(topic + "-" + encoded(partition) + " " + value);
-    writer_.send(topic, {.key = key,
-                         .value = value,
-                         .timestamp = drawn_.type == "monitor" || drawn_.type == "lua" ? one.at : -1,
-                         .partition = partition});
-    if (form <= shape::chain && random_.one_in(8))
-      writer_.send(topic, {.key = key, .value = value, .headers = {{"reply-to", "replies"}}, .partition = partition});
+    if (entry.files > 0) {
+      const auto file = entry.topic + "-" + encoded(one.route % entry.files) + "x.log";
+      note(file + " " + value);
+      std::ofstream{logs_ / file, std::ios::app} << value << '\n';
+      return;
+    }
+    const auto key = drawn_.key_of(one);
+    const auto partition = partition_for(entry.topic, key);
+    note(entry.topic + "-" + encoded(partition) + " " + value);
+    writer_.send(entry.topic,
+                 {.key = key, .value = value, .timestamp = drawn_.timestamp_of(one), .partition = partition});
+    if (drawn_.takes_asks() && random_.one_in(8))
+      writer_.send(entry.topic,
+                   {.key = key, .value = value, .headers = {{"reply-to", "replies"}}, .partition = partition});
     require(writer_.flush());
   }
 
@@ -212,14 +187,22 @@ private:
 
   void disturb() {
     const std::array all{&topology_run::pause,   &topology_run::restart_node, &topology_run::open_transaction,
-                         &topology_run::rescale, &topology_run::rename,       &topology_run::release};
+                         &topology_run::rescale, &topology_run::rename,       &topology_run::redefine,
+                         &topology_run::release};
     (this->*all[random_.below(all.size())])();
   }
 
   void pause() {
-    const auto& name = names_.at(random_.below(names_.size()));
+    const auto& name = any_actor().name;
     note("pause " + name);
     require(command::control_actor(admin_, name, command::actor_control::pause));
+  }
+
+  void redefine() {
+    auto& actor = any_actor();
+    note("redefine " + actor.name);
+    scenario::change(actor);
+    cluster_.define(actor);
   }
 
   void restart_node() {
@@ -234,7 +217,7 @@ private:
   void open_transaction() {
     if (transaction_)
       return;
-    const std::string topic = std::array{"a", "b", "middle", "prices"}[random_.below(4)];
+    const auto& topic = drawn_.topics.at(random_.below(drawn_.topics.size()));
     note("open a transaction in " + topic);
     const auto& access = cluster_.client().access();
     transaction_ =
@@ -243,20 +226,23 @@ private:
     require(client::ask<client::producer_flushed>(access, transaction_, client::flush_producer{}));
   }
 
-  /// The actors before the last one go on writing its input meanwhile. Another rescale may follow at once.
+  /// The earlier actors go on writing its input meanwhile. Another rescale may follow at once.
   void rescale() {
-    const auto inputs = drawn_.actors().back().inputs;
-    const auto count = std::max(partitions_[inputs.front()], partitions_[inputs.back()]) + 1;
-    note("rescale to " + encoded(count));
+    const auto& chosen = any_actor();
+    const auto& actor = chosen.type == "http" || chosen.options.contains("keeps_state") ? chosen : actors_.back();
+    const auto count = std::max(partitions_[actor.inputs.front()], partitions_[actor.inputs.back()]) + 1;
+    const auto is_written_by_test = std::ranges::any_of(
+        drawn_.entries, [&](const auto& entry) { return std::ranges::count(actor.inputs, entry.topic) > 0; });
+    note("rescale " + actor.name + " to " + encoded(count));
     auto access = cluster_.client().access();
-    access.run_until = [this, wait = access.run_until](const auto& done, auto limit) {
-      if (names_.size() > 1 && written_ < drawn_.events.size() && random_.one_in(6))
-        write(drawn_.events[written_++]);
+    access.run_until = [&, wait = access.run_until](const auto& done, auto limit) {
+      if (!is_written_by_test && written_ < drawn_.events.size() && random_.one_in(6))
+        write_next();
       return wait(done, limit);
     };
     admin_client admin{access};
-    require(command::rescale_actor(admin, names_.back(), {count}));
-    for (const auto& topic : inputs)
+    require(command::rescale_actor(admin, actor.name, {count}));
+    for (const auto& topic : actor.inputs)
       partitions_[topic] = count;
     if (count < 6 && random_.one_in(3)) {
       wait_up_to(1'000);
@@ -265,7 +251,7 @@ private:
   }
 
   void rename() {
-    auto& name = names_.at(random_.below(names_.size()));
+    auto& name = any_actor().name;
     note("rename " + name);
     require(command::rename_actor(admin_, name, name + "x"));
     name += "x";
@@ -277,46 +263,38 @@ private:
     if (transaction_)
       require(client::ask<client::producer_closed>(cluster_.client().access(), std::exchange(transaction_, {}),
                                                    client::close_producer{}));
-    for (const auto& name : names_)
-      require(command::control_actor(admin_, name, command::actor_control::resume));
+    for (const auto& actor : actors_)
+      require(command::control_actor(admin_, actor.name, command::actor_control::resume));
   }
 
   // --- the end ---
 
   results sent() {
-    results found;
     const auto all = cluster_.records("out");
-    for (const auto& one : std::span{all}.subspan(earlier_results_)) {
-      const std::string key{one.key()};
-      if (!drawn_.has_aggregate())
-        found[key].emplace_back(one.value());
-      else if (const auto totals = nlohmann::json::parse(one.value()); totals.at("start") < drawn_.end_ms)
-        found[key + " " + totals.at("start").dump()].push_back(totals.value("sum", totals).at("count").dump());
-    }
-    return found;
+    return drawn_.results_in(std::span{all}.subspan(earlier_results_));
   }
 
   std::string settle() {
-    auto expected = drawn_.expected();
-    const auto waited = command::await_actors(admin_, {}, 40'000);
+    for (const auto& actor : actors_) // nothing waits for a record that is not due yet
+      if (actor.type == "delay" && command::await_actors(admin_, {actor.name}, patience_ms))
+        cluster_.advance(std::chrono::seconds{std::stoi(actor.options.at("after"))});
+    const auto waited = command::await_actors(admin_, {}, patience_ms);
     const auto after_wait = sent();
     cluster_.advance(1s);
-    auto found = sent();
+    const auto found = sent();
     auto differences = waited ? "" : waited.error().detail;
     if (found != after_wait)
       differences += "results appeared after the actors had caught up";
-    for (const auto& [key, lines] : found)
-      expected.try_emplace(key);
-    for (const auto& [key, lines] : expected)
-      if (const auto [seen, wanted] = std::ranges::mismatch(found[key], lines); found[key] != lines)
-        differences += "\n  " + key + " sent " + (seen == found[key].end() ? "nothing" : *seen) + " instead of "
-                       + (wanted == lines.end() ? "nothing" : *wanted);
-    for (const auto& name : names_)
-      for (const auto& one : cluster_.instances(name))
-        note(name + " " + encoded(one.instance) + " waits for '" + one.waits_for + "' " + one.last_error);
-    return differences;
+    for (const auto& actor : actors_)
+      for (const auto& one : cluster_.instances(actor.name))
+        note(actor.name + " " + encoded(one.instance) + " waits for '" + one.waits_for + "' " + one.last_error);
+    return differences + differences_from(drawn_.expected(), found);
   }
 
+  static constexpr std::int64_t patience_ms = 40'000;
+
+  echo_service service_;
+  const std::filesystem::path logs_ = new_log_folder();
   const scenario& drawn_;
   random_source random_;
   std::uint64_t client_ = random_.below(3);
@@ -326,7 +304,7 @@ private:
   admin_client admin_{cluster_.client()};
   producer writer_{cluster_.client()};
   client::transactional_producer_actor transaction_;
-  std::vector<std::string> names_;
+  std::vector<actor_definition> actors_;
   std::size_t written_ = 0; ///< of the events
   std::size_t earlier_results_ = 0;
 };
@@ -341,6 +319,8 @@ CAF_TEST(the same records give the same results) {
     watch.begins(seed);
     random_source random{seed};
     const scenario drawn{seed, random};
+    if (drawn.actors.size() == 1 && drawn.entries.size() == 1 && drawn.last != "caller")
+      CAF_CHECK_EQUAL("seed " + encoded(seed) + run_in_test_handler(drawn), "seed " + encoded(seed));
     for (const auto is_live : {true, false}) {
       topology_run one{drawn, random.next()};
       std::string found;
@@ -350,8 +330,8 @@ CAF_TEST(the same records give the same results) {
         found = thrown.what();
       }
       if (!found.empty())
-        CAF_TEST_PRINT_ERROR("seed " << seed << ", " << shape_names.at(static_cast<std::size_t>(drawn.form)) << ", "
-                                     << drawn.type << (is_live ? ", live: " : ", backlog: ") << found << "\nafter:\n"
+        CAF_TEST_PRINT_ERROR("seed " << seed << (is_live ? ", live: " : ", backlog: ") << drawn.to_string() << found
+                                     << "\nafter:\n"
                                      << one.story());
       CAF_CHECK(found.empty());
     }
