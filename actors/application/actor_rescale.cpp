@@ -57,12 +57,25 @@ bool has_forwarded_stage(const client::offset_map& commits) {
 }
 
 template <class Change>
-void change_cuts(client::offset_map& commits, const Change& change) {
+void change_marks(client::offset_map& commits, const Change& change) {
   for (auto& [input, position] : commits) {
     auto mark = worker::parse_crash_mark(position.metadata);
-    change(mark.cuts);
+    change(mark);
     position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);
   }
+}
+
+template <class Change>
+void change_cuts(client::offset_map& commits, const Change& change) {
+  change_marks(commits, [&](worker::crash_mark& mark) { change(mark.cuts); });
+}
+
+/// Calls and timers move with their keys, so any instance may hold the oldest one until it commits.
+void share_held_work(client::offset_map& commits) {
+  auto oldest_ms = INT64_MAX;
+  change_marks(commits,
+               [&](const auto& mark) { oldest_ms = std::min(oldest_ms, mark.held > 0 ? mark.held : INT64_MAX); });
+  change_marks(commits, [&](auto& mark) { mark.held = oldest_ms < INT64_MAX ? oldest_ms : 0; });
 }
 
 /// With lanes, a stage that one instance has left is over for all, even if the others were stopped before they saw it.
@@ -227,6 +240,7 @@ private:
       change_cuts(*commits, [this](auto& cuts) { cuts.try_emplace(choices_.former_instances, 0); });
     else if (has_lanes_ && has_forwarded_stage(*commits))
       add_merging_stage(*commits, choices_.former_instances);
+    share_held_work(*commits);
     atomic_write write{move_transaction(name_),
                        {},
                        name_,

@@ -1,8 +1,11 @@
 #include "actors/application/actor_wait.hpp"
 
+#include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/poll_timer.hpp"
+#include "runtime/base/text.hpp"
+#include "runtime/worker/asks/state_read.hpp"
 #include "runtime/worker/time/actor_graph.hpp"
-#include "runtime/worker/time/pending_work.hpp"
+#include "runtime/worker/time/actor_stages.hpp"
 
 #include <troupe/actor_calls.hpp>
 
@@ -13,36 +16,11 @@ namespace {
 constexpr std::int64_t catch_up_poll_ms = 100;
 /// Reports lag behind a fix, and a handler may fail only once.
 constexpr std::int64_t lasting_blockage_ms = 2'000;
-/// Windows are awaited if idleness closes them this soon.
-constexpr std::int64_t idle_horizon_ms = 10'000;
 /// Actors in a cycle never rest while input keeps coming.
 constexpr int cycle_passes_max = 20;
 
-using work_by_instance = std::map<std::string, worker::pending_work>;
-
-/// Only what was pending at `first` counts, so that new input does not prolong the wait.
-result<void> check_sources_and_calls(const work_by_instance& first, const work_by_instance& current) {
-  for (const auto& [instance, work] : current) {
-    if (work.source_ms < first.at(instance).now_ms)
-      return fail(errc::busy, "it has not reached the end of its source");
-    if (work.call_ms <= first.at(instance).now_ms)
-      return fail(errc::busy, "it has open calls");
-  }
-  return {};
-}
-
-result<void> check_due_events(const work_by_instance& first, const work_by_instance& current) {
-  auto event_ms = [](const work_by_instance& all, const std::string& instance) {
-    auto latest_ms = all.at(instance).event_ms;
-    for (const auto& [other, work] : all)
-      latest_ms = all.at(instance).shared != 0 ? std::max(latest_ms, work.event_ms) : latest_ms;
-    return latest_ms;
-  };
-  for (const auto& [instance, work] : current)
-    if (work.event_due_ms <= std::min(event_ms(first, instance), event_ms(current, instance))
-        || work.idle_due_ms <= first.at(instance).now_ms + idle_horizon_ms)
-      return fail(errc::busy, "it has windows or event timers that are due");
-  return {};
+bool lacks_permission(const error& why) {
+  return why == errc::permission_denied || why == errc::topic_authorization_failed;
 }
 
 class catch_up_wait {
@@ -50,22 +28,25 @@ public:
   catch_up_wait(admin_client& admin, const metadata::actor_definition& actor, const poll_timer& timer)
       : admin_(admin), actor_(actor), timer_(timer) {}
 
-  /// Adds the offsets that the actor has passed.
-  result<void> run(admin_client::topic_offsets& passed) {
+  /// Adds the ends that the actor's partitions had at first.
+  result<void> run(worker::partition_offsets& passed) {
     if (actor_.is_queue())
       return poll([this] {
         return queue_lag(admin_, actor_.name).and_then([](auto lags) {
           return lags[worker::no_instance] > 0 ? fail(errc::busy, "its queue is not empty") : result<void>{};
         });
       });
-    auto topics = actor_.inputs;
-    topics.push_back(metadata::repartition_topic(actor_.name));
-    for (const auto& topic : topics)
-      if (auto done = poll([&] { return check_handled(topic, passed[topic]); }); !done)
-        return done;
-    return poll([this] { return check_pending_work(check_sources_and_calls); }).and_then([this] {
-      first_work_.clear(); // results are events too
-      return poll([this] { return check_pending_work(check_due_events); });
+    std::size_t next = 0;
+    worker::stage_goals goals;
+    return poll([&]() -> result<void> {
+      const auto stages = read_stages(passed);
+      for (; stages && next < stages->size(); ++next, goals = {}) {
+        auto open = (*stages)[next];
+        std::erase_if(open.gauges, [&](const auto& one) { return goals.is_reached(one.first, one.second); });
+        if (!open.gauges.empty())
+          return fail(errc::busy, describe(open));
+      }
+      return stages.map([](const auto&) {});
     });
   }
 
@@ -75,9 +56,7 @@ private:
       const auto done = check();
       if (done)
         return {};
-      const auto is_denied =
-          done.error() == errc::permission_denied || done.error() == errc::topic_authorization_failed;
-      const auto cause = is_denied ? done.error().detail : find_blockage();
+      const auto cause = lacks_permission(done.error()) ? done.error().detail : find_blockage();
       if (cause.empty())
         blocked.restart();
       if (blocked.has_expired() || !timer_.pause(catch_up_poll_ms))
@@ -99,38 +78,94 @@ private:
     return {};
   }
 
-  /// The first call lists the `ends`.
-  result<void> check_handled(const std::string& topic, admin_client::partition_offsets& ends) {
-    const auto is_input = std::ranges::count(actor_.inputs, topic) > 0;
-    auto committed = admin_.committed_offsets(actor_.name);
-    if (!committed || (!is_input && !committed->contains(topic)))
-      return committed.map([](const auto&) {});
-    if (ends.empty())
-      if (auto listed = admin_.list_offsets(topic, admin_client::latest).map([&](const auto& all) { ends = all; });
-          !listed)
-        return listed;
-    std::int64_t lag = 0;
-    for (const auto& [partition, end] : ends)
-      lag += end.value() - std::clamp((*committed)[topic][partition], offset{0}, end).value();
-    return lag > 0 ? fail(errc::busy, "its lag in topic '" + topic + "' is " + std::to_string(lag)) : result<void>{};
+  result<void> list_ends(const std::string& topic, client::partition_set& partitions, worker::listed_ends& listed) {
+    auto add_to = [&](worker::partition_offsets& ends) {
+      return [&](const admin_client::partition_offsets& found) {
+        for (const auto& [partition, end] : found)
+          ends[*partitions.insert({topic, partition}).first] = end;
+      };
+    };
+    return admin_.list_offsets(topic, admin_client::latest).map(add_to(listed.ends)).and_then([&] {
+      return admin_.list_offsets(topic, admin_client::latest, true).map(add_to(listed.stable_ends));
+    });
   }
 
-  template <class Check>
-  result<void> check_pending_work(const Check& check) {
+  /// A stateless actor refuses the read, as does a node before 0.7.0.
+  result<worker::work_by_instance> ask_instances() {
     auto rows = actor_calls{admin_.access()}.scan(
         actor_.name, {}, {}, {.store = std::string{worker::pending_work_store}, .timeout = std::chrono::seconds{2}});
-    if (!rows) // a stateless actor refuses, as does an older node
-      return rows.error() == errc::invalid_request ? result<void>{} : fail(std::move(rows));
-    work_by_instance current;
-    for (const auto& [instance, row] : *rows)
-      first_work_.try_emplace(instance, current[instance] = worker::decode_pending_work(row));
-    return check(first_work_, current);
+    if (!rows && rows.error() != errc::invalid_request)
+      return fail(std::move(rows));
+    worker::work_by_instance work;
+    for (std::size_t index = 0; rows && index < rows->size(); ++index)
+      work[{(*rows)[index].first, partition_id{0}}] = worker::decode_pending_work((*rows)[index].second);
+    if (work.empty())
+      work.try_emplace({});
+    return work;
+  }
+
+  /// The instances are asked after their commits were read, so they report the work for all that input.
+  result<std::vector<worker::progress_stage>> read_stages(worker::partition_offsets& ends) {
+    auto commits = fetch_group_commits(admin_, actor_.name, false);
+    if (!commits)
+      return fail(std::move(commits));
+    const auto repartition = metadata::repartition_topic(actor_.name);
+    auto topics = actor_.inputs;
+    if (std::ranges::any_of(*commits, [&](const auto& one) { return one.first.topic == repartition; }))
+      topics.push_back(repartition);
+    worker::actor_view view{.name = actor_.name, .commits = std::move(*commits)};
+    worker::listed_ends listed;
+    for (std::size_t index = 0; index < topics.size(); ++index)
+      if (auto found = list_ends(topics[index], index < actor_.inputs.size() ? view.inputs : view.repartition, listed);
+          !found)
+        return fail(std::move(found));
+    ends.insert(listed.ends.begin(), listed.ends.end());
+    auto work = ask_instances();
+    unanswered_ = work ? error{} : work.error();
+    if (work)
+      view.work = std::move(*work);
+    else if (lacks_permission(unanswered_))
+      return fail(std::move(work));
+    return worker::stages_of(view, listed);
+  }
+
+  std::string describe(const worker::progress_stage& open) {
+    using enum worker::progress_stage::kind;
+    if (open.what != upstream && unanswered_ != errc::none)
+      return unanswered_.detail;
+    if (open.what != upstream)
+      return open.what == sources ? "it has not reached the end of its source"
+             : open.what == calls ? "it has open calls"
+                                  : "it has windows or event timers that are due";
+    const auto& topic = open.gauges.begin()->first.topic;
+    std::int64_t lag = 0;
+    for (const auto& [input, gauge] : open.gauges)
+      if (gauge.awaits_transaction())
+        return "it waits for " + open_transaction_in(input);
+      else if (input.topic == topic)
+        lag += gauge.goal - std::max<std::int64_t>(gauge.done.value_or(0), 0);
+    return "its lag in topic '" + topic + "' is " + std::to_string(lag);
+  }
+
+  std::string open_transaction_in(const client::named_partition& input) {
+    const auto producers = admin_.describe_topic(input.topic).and_then([this](const auto& topic) {
+      return admin_.describe_producers(topic);
+    });
+    for (const auto& one :
+         producers ? admin_.list_transactions({"Ongoing"}).value_or(std::vector<admin_client::transaction_listing>{})
+                   : std::vector<admin_client::transaction_listing>{})
+      for (const auto& producer : *producers)
+        if (producer.producer == one.producer && producer.partition == input.partition
+            && producer.transaction_start != no_offset)
+          return "the open transaction '" + printable(one.transactional_id) + "' in " + input.to_string()
+                 + "; see `troupe transaction list`";
+    return "an open transaction in " + input.to_string();
   }
 
   admin_client& admin_;
   const metadata::actor_definition& actor_;
   const poll_timer& timer_;
-  work_by_instance first_work_;
+  error unanswered_; ///< why the instances have not reported their work
 };
 
 } // namespace
@@ -167,15 +202,17 @@ result<std::vector<std::string>> await_actors(admin_client& admin, std::vector<s
     for (const auto& [name, actor] : *actors)
       names.push_back(name);
   auto stages = with_upstream(*actors, names);
-  std::vector<admin_client::topic_offsets> before;
+  std::vector<worker::partition_offsets> before;
   for (int pass = 0; pass < cycle_passes_max; ++pass) {
-    std::vector<admin_client::topic_offsets> passed;
+    std::vector<worker::partition_offsets> passed;
     auto has_cycle = false;
     for (const auto& name : stages) {
       if (auto done = catch_up_wait{admin, actors->at(name), timer}.run(passed.emplace_back()); !done)
         return fail(std::move(done));
       for (const auto& output : actors->at(name).outputs)
-        has_cycle |= std::ranges::any_of(passed, [&](const auto& topics) { return topics.contains(output); });
+        has_cycle |= std::ranges::any_of(passed, [&](const auto& ends) {
+          return ends.contains({output, partition_id{0}});
+        });
     }
     if (!has_cycle || std::exchange(before, passed) == passed)
       break;

@@ -1,6 +1,6 @@
 #include <troupe/test_handler.hpp>
 
-#include "actors/worker/time/stored_calls.hpp"
+#include "actors/worker/handler/record_steps.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/calls/call_rows.hpp"
@@ -19,6 +19,12 @@ struct stepped_clock final : clock_port {
 };
 
 using test_tables = std::map<std::string, std::shared_ptr<worker::shared_table>, std::less<>>;
+
+/// What the call state refers to.
+struct stepped_world {
+  stepped_clock clock_;
+  test_tables tables_{};
+};
 
 /// Also creates the `tables` of the definition.
 worker::call_settings test_call_settings(const handler_type& type, actor_definition definition,
@@ -40,6 +46,11 @@ worker::call_settings test_call_settings(const handler_type& type, actor_definit
   worker::call_settings settings{std::move(definition), 0, &clock, !type.is_stateless()};
   settings.actors = directory;
   settings.is_entity = type.traits().is_entity;
+  settings.passes_time_on = type.traits().passes_time_on;
+  if (settings.repartitions = type.traits().repartitions; settings.repartitions)
+    settings.definition.inputs.push_back(metadata::repartition_topic(settings.definition.name));
+  settings.homes = type.traits().is_keyed() ? 1 : 0;
+  settings.merges_forwarded = !type.traits().ignores_order;
   settings.idempotency_ms = worker::bounded_delay(type.traits().idempotency_retention).count();
   for (const auto& topic : settings.definition.tables)
     settings.tables.push_back(tables[topic] = std::make_shared<worker::shared_table>(topic, SIZE_MAX));
@@ -48,98 +59,89 @@ worker::call_settings test_call_settings(const handler_type& type, actor_definit
 
 } // namespace
 
-class test_handler::parts {
+/// A node's instance whose input is always at its end. Time passes for it whenever the test looks at its results.
+class test_handler::parts final : stepped_world, worker::record_steps {
 public:
   parts(const handler_type& type, actor_definition definition, const test_handler_options& options)
-      : clock_(options.start_ms), state_(std::make_shared<worker::call_state>(
-                                      test_call_settings(type, std::move(definition), options, clock_, tables_))),
-        traits_(type.traits()), handler_(type.create()), has_other_actors_(!options.actors.empty()) {
-    state_->times.set_progress(INT64_MAX, options.is_import);
-    stored_.adopt(*handler_);
-    call([this] { handler_->start(context_); });
+      : stepped_world{stepped_clock{options.start_ms}},
+        record_steps(std::make_shared<worker::call_state>(
+                         test_call_settings(type, std::move(definition), options, clock_, tables_)),
+                     type.traits()),
+        is_import_(options.is_import), has_other_actors_(!options.actors.empty()) {
+    handler_ = type.create();
+    state_.event_time().load({});
+    adopt();
+    end_round({});
+    run([this] { call([this] { handler_->start(context_); }); });
   }
 
-  void handle(std::string_view topic, outgoing_message record) {
+  void handle(std::string_view topic, const outgoing_message& record) {
+    const auto batch = to_batch(topic, worker::to_record(record));
+    ++next_offset_;
     if (const auto table = tables_.find(topic); table != tables_.end()) {
-      (void)table->second->apply(to_batch(topic, worker::to_record(record))); // it has no limit
-      ++next_offset_;
-      if (std::ranges::count(state_->settings.definition.inputs, topic) == 0)
+      (void)table->second->apply(batch); // it has no limit
+      if (std::ranges::count(state_.settings.definition.inputs, topic) == 0)
         return;
     }
-    std::string new_key;
-    if (traits_.repartitions && (record.key || !traits_.keeps_keyless_records))
-      if (const auto input = to_message(topic, worker::to_record(record)); !worker::ask_id(*state_, input))
-        record.key = new_key = handler_->key_of(input);
-    const auto input = to_message(topic, worker::to_record(record));
-    ++next_offset_;
-    const auto arrived = worker::arrival_of(*state_, input);
-    std::int64_t time_ms = 0;
-    call([&] { time_ms = stored_.observe(input, arrived); });
-    fire({worker::handler_step::kind::records});
-    if (new_key == detail::excluded_key)
-      return stored_.end_step();
-    call([&] {
-      stored_.observe(input, arrived); // the calls of timers have ended what it has begun
-      const auto kind = stored_.begin_record(input, time_ms);
-      if (kind == worker::request_kind::conflicting)
-        throw std::invalid_argument{worker::conflict_error(input)};
-      if (kind == worker::request_kind::fresh && traits_.concurrency > 0)
-        handler_->handle_prepared(input, handler_->prepare(input).get(), context_);
-      else if (kind == worker::request_kind::fresh)
-        handler_->handle(input, context_);
-      stored_.end_record(arrived);
-    });
-    stored_.end_step();
-    call([this] { handler_->flush(context_); });
+    handle(worker::batch_cursor{batch});
+    flush();
   }
 
   std::optional<std::string> send(outgoing_message record, bool wants_reply) {
-    const auto& definition = state_->settings.definition;
+    const auto& definition = state_.settings.definition;
     const auto id = strings::zero_padded(std::to_string(next_offset_), worker::ask_id_bytes);
     const auto header = worker::ask_header_value(id, definition.name);
-    if (wants_reply)
+    if (wants_reply) {
       record.headers.push_back({worker::ask_header, header});
-    handle(definition.inputs.front(), std::move(record));
-    const auto reply = worker::find_reply(state_->stores, id);
+      settle();
+    }
+    handle(definition.inputs.front(), record);
+    const auto reply = worker::find_reply(state_.stores, id);
     if (wants_reply && !reply)
       open_asks_.push_back(id);
     return reply ? std::optional{std::string{reply->text}} : std::nullopt;
   }
 
   void advance(std::chrono::milliseconds time) {
+    settle();
     for (const auto end_ms = clock_.elapsed_ms + time.count(); clock_.elapsed_ms < end_ms;) {
-      const auto stored_ms = state_->times.wall_due_ms().value_or(INT64_MAX) - clock_.start_ms;
-      const auto due_ms = std::min({end_ms, stored_ms, state_->timers.next_due_ms().value_or(INT64_MAX)});
+      const auto stored_ms = state_.times.wall_due_ms().value_or(INT64_MAX) - clock_.start_ms;
+      const auto due_ms = std::min({end_ms, stored_ms, state_.timers.next_due_ms().value_or(INT64_MAX)});
       clock_.elapsed_ms = std::max(clock_.elapsed_ms + 1, due_ms);
-      while (const auto action = state_->timers.pop(clock_.elapsed_ms))
-        call([&] { (*action)(context_); });
-      fire({.what = worker::handler_step::kind::timers, .is_input_idle = true});
+      fire(true);
     }
-    call([this] { handler_->flush(context_); });
+    flush();
   }
 
   void close_windows() {
-    std::int64_t last_ms = 0;
-    for (const auto* table : state_->stores.reserved_tables())
-      if (table->name().starts_with(worker::window_table_prefix))
-        for (const auto& key : table->sorted_keys())
-          last_ms = std::max(last_ms, worker::read_time(*table->find(key)));
-    if (last_ms > state_->times.watermark().value_or(INT64_MAX))
-      call([&] { state_->times.set_watermark(last_ms); });
-    fire({worker::handler_step::kind::records});
-    call([this] { handler_->flush(context_); });
+    state_.event_time().request_closing(INT64_MAX);
+    end_round({.settled_ms = state_.wall_ms()});
+    fire(false);
+    flush();
   }
 
-  std::vector<std::string> keys(std::string_view store) const { return state_->stores.table(store).sorted_keys(); }
+  /// As a node after a quiet second: a round ends, and a leap is judged.
+  void settle() {
+    if (is_import_ || !std::exchange(has_new_records_, false) || !state_.times.watermark())
+      return;
+    for (int round = 0; round < 2; ++round)
+      end_round({.settled_ms = INT64_MAX / 2, .event_ms = state_.times.input.latest_ms});
+    if (state_.event_time().is_behind()) {
+      fire(false);
+      flush();
+    }
+  }
+
+  std::vector<std::string> keys(std::string_view store) const { return state_.stores.table(store).sorted_keys(); }
 
   std::optional<std::string> find(std::string_view store, std::string_view key) const {
-    const auto* value = state_->stores.table(store).find(key);
+    const auto* value = state_.stores.table(store).find(key);
     return value != nullptr ? std::optional{*value} : std::nullopt;
   }
 
   std::vector<made_call> calls() const {
     std::vector<made_call> all;
-    for (auto& rows = state_->stores.table(worker::call_table); const auto& row_key : rows.sorted_keys()) {
+    for (auto& rows = state_.stores.table(worker::call_table); const auto& row_key : rows.sorted_keys()) {
       const auto [key, id] = worker::split_sized(row_key);
       const auto call = worker::parse_call(*rows.find(row_key));
       all.push_back({std::string{id}, std::string{key}, call.task, call.argument});
@@ -150,19 +152,20 @@ public:
   void complete(const worker::call_outcome& outcome) {
     if (!find(worker::call_table, outcome.row_key))
       throw std::invalid_argument{"the call has already ended"};
-    call([&] { store_outcome(state_->stores, outcome); });
-    fire({worker::handler_step::kind::timers});
-    call([this] { handler_->flush(context_); });
+    state_.outcomes.push_back(outcome);
+    has_new_records_ = true;
+    fire(false);
+    flush();
   }
 
   std::vector<message> take_sent(const std::string& output) {
-    const auto& definition = state_->settings.definition;
+    const auto& definition = state_.settings.definition;
     if (output == definition.dead_letter_topic
         || (has_other_actors_ && std::ranges::count(definition.outputs, output) > 0))
       return std::exchange(sent_[output], {});
-    if (!definition.outputs.empty() && !state_->settings.actors->input_of(output))
+    if (!definition.outputs.empty() && !state_.settings.actors->input_of(output))
       throw std::invalid_argument{"'" + output + "' is not among the handler's outputs"};
-    return std::exchange(sent_[state_->settings.actors->input_of(output).value_or(output)], {});
+    return std::exchange(sent_[state_.settings.actors->input_of(output).value_or(output)], {});
   }
   std::vector<std::string> take_replies() { return std::exchange(replies_, {}); }
 
@@ -176,38 +179,65 @@ private:
     return worker::batch_cursor{to_batch(topic, std::move(record))}.current();
   }
 
-  void fire(worker::handler_step step) {
-    for (auto has_fired = true; has_fired;)
-      call([&] { has_fired = stored_.fire_next(step); });
+  void send_dead_letter(const message& /*input*/, const worker::failed_record& failure) override {
+    throw std::invalid_argument{failure.error};
   }
 
-  void call(const std::function<void()>& user_code) {
+  /// Also handles what the record forwards to this instance.
+  void handle(worker::batch_cursor cursor) {
+    has_new_records_ = true;
+    for (step_ = {.what = worker::handler_step::kind::records, .cursor = std::move(cursor)};
+         !step_.cursor->is_at_end();)
+      run([this] { handle_records(); });
+    if (state_.settings.repartitions)
+      for (const auto& one : std::exchange(sent_[state_.settings.definition.inputs.back()], {}))
+        handle(worker::batch_cursor{to_batch(one.topic(), worker::to_record(worker::whole_copy(one)))});
+  }
+
+  void fire(bool is_input_idle) {
+    for (auto calls = UINT64_MAX;
+         std::exchange(calls, state_.progress.calls) != state_.progress.calls || step_.needs_commit;) {
+      step_ = {.what = worker::handler_step::kind::timers, .is_input_idle = is_input_idle};
+      run([this] { fire_timers(); });
+    }
+  }
+
+  void flush() {
+    run([this] { call([this] { handler_->flush(context_); }); });
+  }
+
+  void end_round(worker::progress_times reached) {
+    reached.handled_ms = INT64_MAX;
+    state_.event_time().update(reached, {.wall_ms = state_.wall_ms(), .has_gap = is_import_});
+  }
+
+  void run(const std::function<void()>& part) {
     try {
-      user_code();
+      part();
     } catch (...) {
-      state_->roll_back();
+      state_.roll_back();
+      collect();
       throw;
     }
-    state_->accept();
-    for (auto& [topic, outputs] : state_->outputs.take())
+    state_.event_time().end_step(state_.wall_ms());
+    collect();
+  }
+
+  void collect() {
+    for (auto& [topic, outputs] : state_.outputs.take())
       for (auto& record : outputs.records)
         sent_[topic].push_back(to_message(topic, std::move(record)));
     std::erase_if(open_asks_, [this](const std::string& id) {
-      const auto reply = worker::find_reply(state_->stores, id);
+      const auto reply = worker::find_reply(state_.stores, id);
       if (reply)
         replies_.emplace_back(reply->text);
       return reply.has_value();
     });
   }
 
-  stepped_clock clock_;
-  test_tables tables_;
-  std::shared_ptr<worker::call_state> state_;
-  context context_{state_};
-  worker::stored_calls stored_{*state_, context_};
-  handler_traits traits_;
-  std::unique_ptr<detail::any_handler> handler_;
-  bool has_other_actors_; ///< then `outputs` are topics, even if an actor has the same name
+  bool is_import_;
+  bool has_new_records_ = false; ///< since settle()
+  bool has_other_actors_;        ///< then `outputs` are topics, even if an actor has the same name
   std::int64_t next_offset_ = 0;
   std::map<std::string, std::vector<message>> sent_;
   std::vector<std::string> open_asks_;
@@ -222,11 +252,20 @@ test_handler::test_handler(test_handler&& other) noexcept = default;
 test_handler::~test_handler() = default;
 
 void test_handler::handle(std::string_view topic, const outgoing_message& record) { parts_->handle(topic, record); }
-std::vector<std::string> test_handler::replies() { return parts_->take_replies(); }
-std::vector<message> test_handler::sent(const std::string& output) { return parts_->take_sent(output); }
+std::vector<std::string> test_handler::replies() {
+  parts_->settle();
+  return parts_->take_replies();
+}
+std::vector<message> test_handler::sent(const std::string& output) {
+  parts_->settle();
+  return parts_->take_sent(output);
+}
 void test_handler::advance(std::chrono::milliseconds time) { parts_->advance(time); }
 void test_handler::close_windows() { parts_->close_windows(); }
-std::vector<std::string> test_handler::keys(std::string_view store) const { return parts_->keys(store); }
+std::vector<std::string> test_handler::keys(std::string_view store) const {
+  parts_->settle();
+  return parts_->keys(store);
+}
 
 std::optional<std::string> test_handler::send(std::string_view key, std::string_view value, std::string_view type,
                                               const ask_options& options, bool wants_reply) {
@@ -246,7 +285,10 @@ void test_handler::send_from(const std::string& actor, const std::string& key, o
   parts_->send(std::move(record), false);
 }
 
-std::vector<made_call> test_handler::calls() const { return parts_->calls(); }
+std::vector<made_call> test_handler::calls() const {
+  parts_->settle();
+  return parts_->calls();
+}
 
 void test_handler::complete_encoded(const made_call& call,
                                     std::pair<std::string_view, std::string_view> type_and_value) {
@@ -255,6 +297,7 @@ void test_handler::complete_encoded(const made_call& call,
 }
 
 std::optional<std::string> test_handler::find(std::string_view store, std::string_view key) const {
+  parts_->settle();
   return parts_->find(store, key);
 }
 

@@ -204,6 +204,7 @@ handler_type aggregate_type() {
   return handler_type::from([] { return aggregate_actor{}; })
       .with_traits([](handler_traits& traits, const auto& options) {
         traits.closes_in_rounds = true;
+        traits.has_time_of = options.contains("time");
         traits.ignores_order = options.contains("window") && !options.contains("last"); // running totals show each step
       });
 }

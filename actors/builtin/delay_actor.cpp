@@ -13,6 +13,8 @@ namespace troupe::builtin {
 namespace {
 
 constexpr std::chrono::years delay_max{100};
+/// Later windows wait this long for a delayed record, because a backlog may have reached the actor out of order.
+constexpr std::chrono::minutes awaited_delay_max{1};
 constexpr std::int64_t year_2001_ms = 1'000'000'000'000;
 constexpr std::int64_t year_2286_ms = 10'000'000'000'000;
 
@@ -106,6 +108,7 @@ private:
 delay_options::delay_options(option_reader& read)
     : after(read.duration("after", {}, 0)), time(read.value_fields("time")), time_header(read.text("time_header")),
       times(read) {
+  times.expect_future_times();
   if (read.has("time") && time.size() != 1)
     read.reject("time", "takes one field");
   if (after > delay_max)
@@ -120,7 +123,10 @@ delay_options::delay_options(option_reader& read)
 }
 
 handler_type delay_type() {
-  return handler_type::from([] { return delay_actor{}; });
+  return handler_type::from([] { return delay_actor{}; }).with_traits([](handler_traits& traits, const auto& options) {
+    option_reader read{options};
+    traits.timer_lead = std::min<std::chrono::milliseconds>(read.duration("after", {}, 0), awaited_delay_max);
+  });
 }
 
 } // namespace troupe::builtin

@@ -102,7 +102,8 @@ private:
     if (has_replied && posted.topic
         && std::ranges::count(response.headers, std::string_view{"reply-to"}, &message_header::key) > 0)
       return; // the reply has gone to that output
-    response.timestamp = -1;
+    if (!in.passes_time_on())
+      response.timestamp = -1;
     erase_header(response, schema::value_schema_id_header);
     std::erase_if(response.headers, [](const message_header& header) { return header.key.starts_with("troupe."); });
     for (const auto& topic : in.outputs())
@@ -146,7 +147,9 @@ http_options::http_options(option_reader& read) : endpoint(read), where(read.con
 }
 
 handler_type http_type(const node_permissions& node) {
-  auto type = handler_type::from([node] { return http_actor{node}; });
+  auto type = handler_type::from([node] {
+                return http_actor{node};
+              }).with_traits([](handler_traits& traits, const auto&) { traits.passes_time_on = true; });
   // The URL is not part of a call, so correcting it also helps the calls that are open.
   return type.with_tasks([node](application& tasks, const metadata::actor_configs& written) {
     const auto options = valid_http_options(written);

@@ -208,7 +208,9 @@ std::optional<written_time> time_parser::scan(std::string_view text) const {
 result<std::int64_t> time_parser::resolve(const written_time& time, std::int64_t reference_s) const {
   const auto& parts = time.parts;
   const auto has_date = parts.tm_year != written_time::missing || parts.tm_mon != written_time::missing;
-  const auto day = has_date ? days_since_1970(parts, reference_s) : reference_s / seconds_per_day + 1;
+  const auto ahead_s = has_date ? 182 * seconds_per_day : seconds_per_day - 2 * time_of_day_ahead_max_s;
+  const auto latest_s = reference_s + (expects_future_ ? ahead_s : 0);
+  const auto day = has_date ? days_since_1970(parts, latest_s) : latest_s / seconds_per_day + 1;
   if (!day || (!has_date && parts.tm_mday != 0))
     return fail(errc::invalid_argument, " has no valid date");
   auto local_s = *day * seconds_per_day + parts.tm_hour * 3'600 + parts.tm_min * 60 + parts.tm_sec;
@@ -227,7 +229,7 @@ result<std::int64_t> time_parser::resolve(const written_time& time, std::int64_t
     }
   }
   auto utc_s = [&] { return offset_s ? local_s - *offset_s : input_zone_.to_utc_s(local_s, reference_s); };
-  while (!has_date && utc_s() > reference_s + time_of_day_ahead_max_s)
+  while (!has_date && utc_s() > latest_s + time_of_day_ahead_max_s)
     local_s -= seconds_per_day;
   return utc_s() * 1000 + time.fraction_ms;
 }

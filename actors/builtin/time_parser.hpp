@@ -27,6 +27,8 @@ public:
   /// Error: invalid_argument, with the text and the cause as its detail.
   result<std::int64_t> parse(std::string_view text, std::int64_t reference_ms) const;
   const time_zone& zone() const { return zone_; }
+  /// A time without a year is then the nearest one, and a time without a date the next one, instead of the latest.
+  void expect_future_times() { expects_future_ = true; }
   /// With a time_format and no zone in the options, reads an unknown zone name as UTC and calls `report`, instead of
   /// failing. Release 0.6.0 ignored such names.
   void tolerate_unknown_zones(std::function<void(const std::string& problem)> report);
@@ -41,6 +43,7 @@ private:
   std::optional<int> unit_digits_; ///< if the format is a unit: 0 for seconds, 3 for milliseconds
   time_zone zone_;
   time_zone input_zone_;
+  bool expects_future_ = false;
   std::function<void(const std::string&)> report_unknown_zone_;
   // Neighbouring records mostly have the same format, and often the same time.
   mutable std::vector<std::string> formats_;

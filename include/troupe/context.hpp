@@ -185,6 +185,8 @@ public:
   /// The partition that this instance reads of each input; 0 if there is only one instance. In a queue, its number.
   std::int32_t instance() const;
   bool is_exactly_once() const;
+  /// Whether an output without a timestamp gets the time of its cause, instead of that of the clock.
+  bool passes_time_on() const;
   const std::vector<std::string>& outputs() const;
   /// The `options` table of the [[actor]].
   const std::map<std::string, std::string, std::less<>>& options() const;

@@ -7,6 +7,8 @@
 //
 // Time is virtual. If the handler throws, its call is discarded and the exception reaches the test. The definition's
 // `outputs` also name the actors that the handler may tell. For schemas and failures, use a test_cluster.
+//
+// A record takes the same steps as on a node. Reading a result counts as a quiet second for event time.
 #pragma once
 
 #include <troupe/troupe.hpp>

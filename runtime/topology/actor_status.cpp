@@ -68,6 +68,16 @@ std::string awaited_by(const worker::instance_status& status, bool is_input_hand
   return status.waits_for.empty() && needs_input ? "a newer record" : status.waits_for;
 }
 
+/// For an instance_status::waits_for that names an actor.
+std::string releasing_advice(std::string_view obstacle) {
+  constexpr std::string_view prefix = "actor '";
+  if (!obstacle.starts_with(prefix))
+    return {};
+  const std::string name{obstacle.substr(prefix.size(), obstacle.size() - prefix.size() - 1)};
+  return ". If " + name + " is stuck on a record, `troupe actor skip " + name
+         + "` releases both; if it is paused, `troupe actor resume " + name + "` does";
+}
+
 } // namespace
 
 std::vector<std::string> actor_problems(const std::vector<worker::node_report>& workers,
@@ -134,7 +144,8 @@ std::vector<std::string> actor_warnings(const std::vector<worker::node_report>& 
     warnings.push_back("actor " + actor.name + ": " + sum.problem);
   if (!sum.waits_for.empty())
     warnings.push_back("actor " + actor.name + " has waited for " + sum.waits_for
-                       + " for over a minute; see `troupe actor describe " + actor.name + "`");
+                       + " for over a minute; see `troupe actor describe " + actor.name + "`"
+                       + releasing_advice(sum.waits_for));
   const auto clearing = "; `troupe actor restart " + actor.name + "` clears this";
   warn(sum.dropped_late_records, "has dropped late records", ": raise `grace`, or name a `late` topic" + clearing);
   warn(sum.failing_calls, "has calls that keep failing",

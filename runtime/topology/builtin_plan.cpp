@@ -2,6 +2,7 @@
 
 #include "runtime/metadata/metadata_version.hpp"
 #include "runtime/metadata/own_type.hpp"
+#include "runtime/worker/time/actor_graph.hpp"
 
 #include <algorithm>
 
@@ -18,6 +19,11 @@ std::int16_t level_of(const worker_state& host) {
   return std::max(host.level, static_cast<std::int16_t>(by_types));
 }
 
+bool mentions_expired(const metadata::actor_definition& script) {
+  const auto text = script.options.find("script");
+  return text != script.options.end() && text->second.find("expired") != std::string::npos;
+}
+
 } // namespace
 
 bool is_stateless_script(const metadata::actor_definition& actor) {
@@ -32,6 +38,9 @@ void note_unfit_state(const metadata::actor_definition& before, const metadata::
         "the script has no `state` parameter, so it abandons its state, its timers and the records "
         "that wait in its repartition topic; keep that parameter to prevent this");
     what.discards_data = true;
+  } else if (after.type == "lua" && mentions_expired(before) && !mentions_expired(after)) {
+    what.details.emplace_back(
+        "warning: the script has no `expired`, so each timer that is still set fails when it is due");
   }
   auto shaping_options = [](config_map options) {
     for (const auto* key : {"grace", "idle", "late", "optional"})
@@ -44,6 +53,26 @@ void note_unfit_state(const metadata::actor_definition& before, const metadata::
   what.details.push_back("its " + state + " were computed with other options; `troupe actor reset " + after.name
                          + "` computes them again from the input");
   what.discards_data = true;
+}
+
+bool has_inputs_of_unequal_depth(const metadata::actor_definition& actor,
+                                 const std::map<std::string, metadata::actor_definition>& actors) {
+  if (actor.inputs.size() < 2)
+    return false;
+  worker::actor_graph graph;
+  for (const auto& [name, one] : actors)
+    graph.add({name, one.inputs, one.outputs});
+  const auto downstream = graph.downstream_of(actor.name);
+  std::map<std::string, int> depths; // by topic
+  for (const auto* one : graph.upstream_of(actor.name)) {
+    int depth = 0;
+    for (const auto& topic : one->inputs)
+      depth = std::max(depth, depths[topic]);
+    for (const auto& topic : one->outputs)
+      depths[topic] = std::max(depths[topic], std::ranges::count(downstream, one) > 0 ? 0 : depth + 1);
+  }
+  return std::ranges::any_of(actor.inputs,
+                             [&](const auto& topic) { return depths[topic] != depths[actor.inputs.front()]; });
 }
 
 std::optional<problem> check_older_hosts(const metadata::actor_definition& actor, const desired_state& desired,

@@ -1,4 +1,4 @@
-// What a plan must know about the options of the built-in actor types.
+// What a plan must know about the built-in actor types, and about chains of actors.
 #pragma once
 
 #include "runtime/topology/plan.hpp"
@@ -10,6 +10,10 @@ bool is_stateless_script(const metadata::actor_definition& actor);
 
 /// Marks a change of an aggregate's options or of a script that its stored state does not fit.
 void note_unfit_state(const metadata::actor_definition& before, const metadata::actor_definition& after, change& what);
+
+/// Whether the longest chains of actors before its inputs differ. Actors that its own outputs reach do not count.
+bool has_inputs_of_unequal_depth(const metadata::actor_definition& actor,
+                                 const std::map<std::string, metadata::actor_definition>& actors);
 
 /// A node of an earlier release would ignore newer options, and copy a field that is to be dropped.
 std::optional<problem> check_older_hosts(const metadata::actor_definition& actor, const desired_state& desired,

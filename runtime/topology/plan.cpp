@@ -327,11 +327,21 @@ private:
     }
     if (what.discards_data)
       what.details.emplace_back("keys move to other instances, but their state does not");
+    if (existing && has_state(owner) && existing->type != wanted.type)
+      what.details.push_back(
+          "warning: unless the new type reads the same state, this abandons its timers, windows, "
+          "open calls and forwarded records, and may repeat others; first stop its input and run `troupe actor wait "
+          + owner.name + "`");
     if (existing && has_state(owner) && desired_.builtin_actors.contains(wanted.name))
       note_unfit_state(*existing, wanted, what);
     if (!wanted.is_queue() && !is_singleton(wanted) && input_sizes(wanted).size() > 1)
       what.details.emplace_back(
           "warning: the inputs differ in their partition counts, so equal keys reach different instances");
+    if (!wanted.wait_for_upstream && wanted.type != "aggregate" && (rescales(wanted) || has_state(owner))
+        && has_inputs_of_unequal_depth(wanted, desired_.actors))
+      what.details.emplace_back(
+          "note: its inputs pass through different actors, so a record can overtake an earlier one; "
+          "wait_for_upstream = true keeps their order");
     if (!existing && actual_.groups.contains(wanted.name)) {
       what.details.push_back("takes over the existing group " + wanted.name + ", whose consumers would miss records");
       what.discards_data = true;

@@ -1,4 +1,4 @@
-"""How product code may use CAF. Part of the layer check; docs/design/runtime.md gives the reasons."""
+"""How product code may use CAF and watermarks. Part of the layer check; docs/design/runtime.md gives the reasons."""
 
 import re
 
@@ -29,6 +29,8 @@ UNDER_TEST = re.compile(
     r"|\bgetenv\s*\(\s*\"\w*(?:TEST|SIMULAT)|(?:->|\.)run_until\b(?!\s*\(|[^;]*run_until\s*\()",
     re.M,
 )
+SETS_WATERMARK = re.compile(r"\b(?:set_watermark|start_watermark|advance_idle|set_progress|note_activity)\s*\(|\btimes_?\.observe\b")
+WATERMARK_OWNERS = ("runtime/worker/time/watermark.", "runtime/worker/time/stored_time.")
 COMMENT = re.compile(r"//[^\n]*")
 
 DELAYED_SEND = re.compile(
@@ -70,6 +72,8 @@ def violations(path, text, plain):
         return
     uncommented = COMMENT.sub(lambda match: " " * len(match[0]), text)
     rules = [(INTERNALS, "CAF's internals are only for actors/scheduler")]
+    if not path.startswith(WATERMARK_OWNERS):
+        rules.append((SETS_WATERMARK, "only the class watermark moves a watermark"))
     if not path.startswith(SIMULATION):
         rules += [
             (SCHEDULING, "CAF's internals are only for actors/scheduler"),

@@ -98,6 +98,7 @@ handler_type script_type_for(bool is_trial) {
         option_reader read{options};
         traits.is_entity = traits.keeps_time = script_flag(read, "keeps_state");
         traits.is_stateless = !traits.is_entity;
+        traits.passes_time_on = true;
       })
       .for_options({{"keeps_state", "true"}}); // so that a node reports the type as one that can be rescaled
 }

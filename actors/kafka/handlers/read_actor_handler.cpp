@@ -71,6 +71,8 @@ std::string missing_actor_permission(const operation_context& context, const wir
   const bool is_locating = request.kind == wire::actor_read::locate;
   const bool is_asking = is_locating || request.kind == wire::actor_read::replies;
   if ((is_locating && client.has(acl_operation::read, acl_resource::topic, changelog))
+      || (request.store == worker::pending_work_store && request.kind == wire::actor_read::scan
+          && client.has(acl_operation::describe, acl_resource::topic, changelog))
       || (!exists
           && client.has(acl_operation::describe_configs, acl_resource::cluster, security::cluster_resource_name))
       || (is_asking && !input.empty() ? client.check(acl_operation::write, acl_resource::topic, input)

@@ -2,10 +2,9 @@
 
 #include "actors/worker/handler/call_state.hpp"
 #include "actors/worker/instance/actor_request.hpp"
+#include "actors/worker/time/progress_tracker.hpp"
 #include "runtime/wire/heartbeat.hpp"
 #include "runtime/wire/offset_fetch.hpp"
-#include "runtime/worker/failures/instance_history.hpp"
-#include "runtime/worker/time/pending_work.hpp"
 
 namespace troupe::worker {
 
@@ -14,22 +13,8 @@ namespace {
 constexpr std::size_t waiting_reads_max = 10'000;
 constexpr std::int64_t confirmation_timeout_ms = 1'000;
 
-wire::read_actor_response read_pending_work(call_state& state, const instance_status& status) {
-  auto& times = state.times;
-  const auto has_started = state.progress.calls > 0;
-  const auto oldest_call_ms = status.open_calls > 0 ? status.oldest_call_ms : INT64_MAX;
-  // The time at which idleness closes a window is known only once the watermark has reached the latest event.
-  const auto due_ms = times.event_due_ms();
-  const auto next_ms = due_ms ? std::min(*due_ms, times.watermark().value_or(0) + 1) : INT64_MAX;
-  const pending_work work{.now_ms = state.wall_ms(),
-                          .source_ms = has_started && state.reached_ms == 0 ? INT64_MAX : state.reached_ms,
-                          .call_ms = times.has_result() ? 0 : oldest_call_ms,
-                          .event_ms = std::max(times.input.latest_ms, times.input.leap_ms),
-                          .event_due_ms = next_ms,
-                          .idle_due_ms = times.idle_due_ms().value_or(INT64_MAX),
-                          .shared = state.shares_watermark ? 1 : 0};
-  return {
-      .rows = {{bytes::copy_of(std::to_string(state.settings.instance)), bytes::copy_of(encode_pending_work(work))}}};
+wire::read_actor_response pending_work_response(std::int32_t instance, const pending_work& work) {
+  return {.rows = {{bytes::copy_of(std::to_string(instance)), bytes::copy_of(encode_pending_work(work))}}};
 }
 
 } // namespace
@@ -62,13 +47,13 @@ void instance_reads::note_reply(std::string_view id) {
       one.unanswered.clear();
 }
 
-void instance_reads::serve(call_state& state, const instance_history& history) {
+void instance_reads::serve(call_state& state, progress_tracker& progress) {
   auto& stores = state.stores;
   std::erase_if(waiting_, [&](waiting_read& one) {
     if (!one.unanswered.empty())
       return false;
     auto response = one.read->request.store == pending_work_store && one.read->request.kind == wire::actor_read::scan
-                        ? read_pending_work(state, history.status->get())
+                        ? pending_work_response(state.settings.instance, progress.report(state))
                         : read_stores(stores, one.read->request);
     if (stores.backend() && stores.backend()->failure())
       return false;

@@ -15,7 +15,7 @@
 namespace troupe::worker {
 
 class call_state;
-struct instance_history;
+class progress_tracker;
 
 /// A read on its way to an instance. If it is destroyed without an answer, the caller is told to try again.
 class pending_read {
@@ -54,7 +54,7 @@ public:
   /// A reply that is being committed.
   void note_reply(std::string_view id);
   /// Call it whenever the stores hold only committed state.
-  void serve(call_state& state, const instance_history& history);
+  void serve(call_state& state, progress_tracker& progress);
 
 private:
   struct waiting_read {

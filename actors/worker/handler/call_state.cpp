@@ -2,6 +2,7 @@
 
 #include "runtime/worker/asks/requests.hpp"
 #include "runtime/worker/calls/call_rows.hpp"
+#include "runtime/worker/time/watermark.hpp"
 
 namespace troupe::worker {
 
@@ -39,6 +40,10 @@ std::shared_ptr<context::timer_action> timer_queue::pop(std::int64_t now_ms) {
   return action;
 }
 
+call_state::call_state(call_settings given)
+    : settings(std::move(given)), stores(static_cast<std::size_t>(settings.definition.store_limit_bytes())),
+      watermark_(std::make_shared<watermark>(stores, times)) {}
+
 const clock_port& call_state::clock() const {
   static const system_clock real_time;
   return settings.clock ? *settings.clock : real_time;
@@ -59,13 +64,12 @@ void call_state::warn_once(std::string text) {
     warning = std::move(text);
 }
 
-bool call_state::trails_shared_watermark() {
-  return times.watermark().value_or(INT64_MAX) < progress.shared_watermark_ms.load();
-}
+bool call_state::trails_shared_watermark() { return watermark_->is_behind(); }
 
 void call_state::end_call() {
   record = nullptr;
   record_time_ms.reset();
+  timer_due_ms.reset();
   key.reset();
   idempotent_key.clear();
   deferred.clear();

@@ -27,6 +27,8 @@ class handler_type;
 
 namespace troupe::worker {
 
+class watermark;
+
 constexpr std::size_t call_output_max_bytes = 64 * limits::mib;
 constexpr std::size_t timers_max = 100'000;
 constexpr std::chrono::milliseconds timer_delay_max = std::chrono::years{100};
@@ -102,6 +104,7 @@ struct call_settings {
   std::shared_ptr<const cluster_access> cluster{}; ///< null in a consumer
   std::shared_ptr<const input_marks> marks{};      ///< as committed before the instance has started; null in a consumer
   bool merges_forwarded = false;                   ///< the intake merges the records of all instances by time
+  bool passes_time_on = false;                     ///< as in handler_traits
 
   bool has_repartition_topic() const noexcept { return repartitions || forwards; }
 };
@@ -114,7 +117,7 @@ struct call_progress {
   std::atomic<std::size_t> slice{0};                ///< as handler_step::slice
   std::atomic<bool> should_yield{false};            ///< ends the step after the current call
   std::atomic<int> thread{0};                       ///< the kernel's id of the handler's own thread
-  std::atomic<std::int64_t> shared_watermark_ms{0}; ///< set by the instance
+  std::atomic<std::int64_t> shared_watermark_ms{0}; ///< unused; kept for programs of 0.7.0
   std::atomic<bool> are_others_idle{false};         ///< unused; kept for programs of 0.5.0
   std::atomic<bool> has_turn{false};                ///< a source that is a CAF actor wants to be called
   std::atomic<bool> is_between_turns{false};        ///< the handler is a CAF actor, and none of its calls is open
@@ -126,8 +129,7 @@ struct call_progress {
 
 class call_state {
 public:
-  explicit call_state(call_settings given)
-      : settings(std::move(given)), stores(static_cast<std::size_t>(settings.definition.store_limit_bytes())) {}
+  explicit call_state(call_settings given);
 
   const clock_port& clock() const;
   std::int64_t monotonic_ms() const { return clock().monotonic_ns() / ns_per_ms; }
@@ -141,8 +143,9 @@ public:
   std::string record_name() const;
   /// For the log and the status. Only the first one of an instance's run counts.
   void warn_once(std::string text);
-  /// Whether the watermark is behind progress.shared_watermark_ms, and has to follow it.
+  /// Whether a step must move the watermark.
   bool trails_shared_watermark();
+  watermark& event_time() { return *watermark_; }
 
   struct typed_store {
     std::string name;
@@ -175,7 +178,7 @@ public:
   bool has_new_replies = false;   ///< since the last step
   std::uint64_t late_records = 0; ///< of accepted calls
   std::uint64_t tentative_late_records = 0;
-  bool shares_watermark = false;  ///< the event times of all instances move it
+  bool shares_watermark = false;  ///< unused; kept for programs of 0.7.0
   std::int64_t input_time_ms = 0; ///< unused; kept for programs of 0.6.0
   std::int64_t reset_at_ms = 0;
   std::string warning; ///< since the last step
@@ -205,11 +208,14 @@ public:
   std::int64_t reached_ms = 0;        ///< by context::report_progress(); 0: the handler reports none
   std::int64_t tentative_reached_ms = 0;
   std::map<std::string, std::int64_t> window_floors; ///< what window_table::apply_grace() has returned, by name
-  bool has_rounds = false; ///< a progress_tracker moves the watermark to the times that were held back
-  bool has_record_events = false;
+  bool has_rounds = false;                           ///< unused; kept for programs of 0.7.0
+  bool has_record_events = false;                    ///< likewise
+  std::optional<std::int64_t> timer_due_ms;          ///< of the current call
 
 private:
   void end_call();
+
+  std::shared_ptr<watermark> watermark_;
 };
 
 } // namespace troupe::worker

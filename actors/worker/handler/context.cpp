@@ -5,6 +5,7 @@
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/asks/state_read.hpp"
+#include "runtime/worker/time/watermark.hpp"
 
 #include <troupe/application.hpp>
 
@@ -256,9 +257,12 @@ void context::send(std::string_view topic, const outgoing_message& what) {
   auto record = worker::to_record(what);
   if (state_->record != nullptr)
     pass_trace(*state_->record, record);
-  if (what.timestamp < 0 && state_->record_time_ms >= 0
-      && state_->settings.definition.timestamps == metadata::actor_timestamps::input)
-    record.timestamp = timestamp_ms{*state_->record_time_ms};
+  const auto cause_ms =
+      state_->record_time_ms || !state_->settings.passes_time_on ? state_->record_time_ms : state_->timer_due_ms;
+  if (what.timestamp < 0 && cause_ms >= 0 && passes_time_on())
+    record.timestamp = timestamp_ms{*cause_ms};
+  if (state_->record != nullptr)
+    state_->event_time().note_output(record.timestamp.value());
   if (state_->outputs.size_bytes() + client::credit_cost_bytes(record) > worker::call_output_max_bytes)
     worker::throw_instance_fault<std::length_error>(
         state_->stores, "one call of a handler may send at most 64 MiB: continue in a timer");
@@ -399,6 +403,11 @@ const std::string& context::name() const { return state_->settings.definition.na
 std::int32_t context::instance() const { return state_->settings.instance; }
 bool context::is_exactly_once() const {
   return state_->settings.definition.guarantee == metadata::actor_guarantee::exactly_once;
+}
+bool context::passes_time_on() const {
+  const auto& actor = state_->settings.definition;
+  return actor.timestamps == metadata::actor_timestamps::input
+         || (state_->settings.passes_time_on && !actor.states_default_timestamps);
 }
 const std::vector<std::string>& context::outputs() const { return state_->settings.definition.outputs; }
 const metadata::actor_configs& context::options() const { return state_->settings.definition.options; }

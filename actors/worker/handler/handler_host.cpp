@@ -3,10 +3,9 @@
 #include "actors/scheduler/actor_status.hpp"
 #include "actors/scheduler/blocking_pool.hpp"
 #include "actors/worker/handler/caf_handler.hpp"
-#include "actors/worker/handler/step_records.hpp"
+#include "actors/worker/handler/record_steps.hpp"
 #include "actors/worker/instance/state_actor.hpp"
 #include "actors/worker/intake/repartition.hpp"
-#include "actors/worker/time/stored_calls.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/worker/state/state_version.hpp"
 
@@ -20,9 +19,6 @@ namespace troupe::worker {
 
 namespace {
 
-/// A step ends once it has produced this much, so that back-pressure applies.
-constexpr std::size_t step_output_bytes = 512 * limits::kib;
-constexpr int step_timers_max = 1'000;
 /// A process gives this many handlers a thread of their own, whether they ask for it or not. The others share the pool.
 constexpr int own_threads_max = 32;
 
@@ -38,12 +34,12 @@ void announce_crash(const caf::actor& processor, handler_crashed crash) {
                 signal, where);
 }
 
-class handler_host {
+class handler_host final : record_steps {
 public:
   static constexpr const char* name = "actor_handler";
 
   handler_host(caf::event_based_actor* self, handler_host_settings settings)
-      : self_(self), settings_(std::move(settings)), state_(*settings_.state), context_(settings_.state) {}
+      : record_steps(settings.state, settings.type.traits()), self_(self), settings_(std::move(settings)) {}
   ~handler_host() {
     if (auto guard = guard_thread(); handler_)
       destroy_handler();
@@ -82,9 +78,9 @@ private:
       on_failure({.error = "the handler threw an exception that is not a std::exception"});
     }
     state_.progress.thread = 0;
-    if (awaits_actor())
+    if (is_awaited())
       return;
-    stored_.end_step();
+    state_.event_time().end_step(state_.wall_ms());
     undecodable_.report(state_);
     self_->send(settings_.processor, std::exchange(step_, {}));
   }
@@ -139,7 +135,7 @@ private:
     case records:
       return handle_records();
     case times:
-      return read_times(state_, step_, *handler_);
+      return read_times();
     case timers:
       return fire_timers();
     case flush:
@@ -150,41 +146,8 @@ private:
     }
   }
 
-  void count_call() {
-    auto& calls = state_.progress.calls;
-    calls.store(calls.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed); // one writer, so no lock prefix
-  }
-
-  template <class F>
-  void call(const F& user_code) {
-    stored_.expire();
-    user_code();
-    end_call(&handler_host::accept_call);
-  }
-
-  bool awaits_actor() const { return actor_ != nullptr && actor_->is_awaited(); }
-
-  /// False if the call goes on in a CAF actor. The step then resumes with its response.
-  bool end_call(void (handler_host::*end)()) {
-    if (awaits_actor())
-      on_response_ = end;
-    else
-      (this->*end)();
-    return on_response_ == nullptr;
-  }
-
-  void accept_call() {
-    if (state_.progress.timer != 0 && !stored_.end_row())
-      return count_call();
-    step_.dropped_late_records += state_.times.call.dropped_late_records;
-    state_.accept();
-    count_call();
-  }
-
-  bool should_yield() const {
-    return state_.wants_stop || state_.stores.needs_commit() || state_.outputs.size_bytes() >= step_output_bytes
-           || step_.given_up_timer != 0 || state_.progress.should_yield.load(std::memory_order_relaxed);
-  }
+  bool is_awaited() const override { return actor_ != nullptr && actor_->is_awaited(); }
+  bool take_turn() override { return actor_ != nullptr && actor_->take_turn(context_); }
 
   void create_handler() {
     handler_ = settings_.type.create();
@@ -197,7 +160,7 @@ private:
       handler_ = adapter;
     }
     step_.has_flush = handler_->has_flush();
-    stored_.adopt(*handler_);
+    adopt(actor_ != nullptr);
     migrate();
     handler_->start(context_);
     if (settings_.prepared)
@@ -230,7 +193,7 @@ private:
       settings_.prepared->detach(handler_.get(),
                                  std::chrono::milliseconds{state_.settings.definition.handler_timeout_ms / 2});
     }
-    if (!awaits_actor())
+    if (!is_awaited())
       state_.timers = {}; // they may refer to the handler
     actor_ = nullptr;
     handler_.reset();
@@ -302,46 +265,10 @@ private:
     told_ = step_.partitions;
   }
 
-  void fire_timers() {
-    // A failure of a type with flush() discards all that is uncommitted, which must not run a task again.
-    if (stored_.store_outcomes() && handler_->has_flush()) {
-      step_.needs_commit = true;
-      return;
-    }
-    auto now_ms = state_.monotonic_ms();
-    for (int fired = 0; fired == 0 || (fired < step_timers_max && !should_yield()); ++fired) {
-      auto action = state_.timers.pop(now_ms);
-      if (action)
-        call([&] { (*action)(context_); });
-      const auto has_called = stored_.fire_next(step_) || (actor_ != nullptr && actor_->take_turn(context_));
-      if (has_called ? !end_call(&handler_host::accept_call) : !action)
-        return;
-    }
-  }
-
-  void handle_records() {
-    step_.cursor->use_schemas(state_.settings.schemas);
-    while ((step_.handled == 0 || !should_yield()) && find_record(state_, step_)) {
-      const auto& input = step_.cursor->current();
-      if (step_.handled == step_.records_max || input.offset() >= step_.end_offset)
-        return;
-      state_.progress.record_offset.store(input.offset(), std::memory_order_relaxed);
-      arrival_ = arrival_of(state_, input);
-      if (auto dead = step_.dead_letters.find(input.offset()); dead != step_.dead_letters.end())
-        return send_dead_letter(input, dead->second);
-      if (arrival_ == arrival::failed_ask)
-        stored_.fail_record(input, "an ask at this offset has failed before");
-      if (arrival_ == arrival::failed_ask || arrival_ == arrival::surplus_replay)
-        record_handled();
-      else if (!route_or_give_up(input))
-        return;
-    }
-  }
-
   /// A record that leaves the handler intact costs neither a restart nor a commit.
-  bool route_or_give_up(const message& input) {
+  bool route(const message& input) override {
     try {
-      return route(input);
+      return record_steps::route(input);
     } catch (const decode_error& thrown) {
       const auto& actor = state_.settings.definition;
       const auto& traits = settings_.type.traits();
@@ -361,38 +288,8 @@ private:
     }
   }
 
-  /// Handles the record, or a timer that comes before it. False if the step must end or wait.
-  bool take(const message& input) {
-    if ((arrival_ == arrival::replayed_record || arrival_ == arrival::replayed_row)
-        && is_for_deleted_entity(state_, input)) {
-      context_.warn("dropping a replayed dead letter of the deleted entity '" + std::string{input.key()} + "'");
-      return end_call(&handler_host::record_handled);
-    }
-    if (arrival_ == arrival::replayed_row) {
-      note_origin(state_, step_);
-      stored_.fire_replayed(input);
-      return end_call(&handler_host::record_handled);
-    }
-    const auto time_ms = stored_.observe(input, arrival_);
-    if (stored_.fire_next(step_) || stored_.fire_before(input, time_ms, step_))
-      return end_call(&handler_host::accept_call) && !should_yield();
-    if (actor_ != nullptr)
-      state_.held_record = input;
-    note_origin(state_, step_);
-    const auto kind = stored_.begin_record(actor_ != nullptr ? state_.held_record : input, time_ms);
-    if (kind == request_kind::conflicting) {
-      send_dead_letter(step_.cursor->current(), {1, conflict_error(input)});
-      return false;
-    }
-    if (kind == request_kind::fresh && !await_prepared())
-      return false;
-    if (kind == request_kind::fresh)
-      handle(input);
-    return end_call(&handler_host::record_handled);
-  }
-
   /// False if the step yields instead, so that a slow prepare() holds up no commit, read or timer.
-  bool await_prepared() {
+  bool await_prepared() override {
     auto is_known = [this](const std::string& row) { return state_.stores.table(request_table).find(row) != nullptr; };
     const auto* yields = step_.records_max == UINT64_MAX ? &state_.progress.should_yield : nullptr;
     step_.awaits_prepare = settings_.prepared && !settings_.prepared->await(current_record(), is_known, yields);
@@ -403,50 +300,8 @@ private:
     return !step_.awaits_prepare;
   }
 
-  /// As take(), unless the record belongs to another instance.
-  bool route(const message& input) {
-    const auto& settings = state_.settings;
-    stored_.note_read(input);
-    const auto may_need_key = arrival_ != arrival::replayed_row && !stays_without_key(settings_.type.traits(), input);
-    const auto [needs_key, is_astray, due_ms] = route_of(state_, context_, input, {may_need_key, step_.is_forwarding});
-    if (!needs_key && !is_astray && !due_ms)
-      return state_.has_come_back ? take(as_input(settings, input)) : take(input);
-    note_origin(state_, step_);
-    if (due_ms) {
-      stored_.expire();
-      stored_.call_expired({input.key()}, *due_ms);
-    } else {
-      state_.progress.is_ask.store(arrival_ == arrival::ask && ask_id(state_, input), std::memory_order_relaxed);
-      new_key_ = needs_key ? handler_->key_of(input) : std::string{input.key()};
-      const auto is_excluded = needs_key && new_key_ == troupe::detail::excluded_key;
-      if (needs_key && !is_excluded && settings_.type.traits().ignores_order && !is_foreign(settings, new_key_))
-        return take(batch_cursor::with_key(input, new_key_));
-      stored_.observe_forwarded(input, arrival_);
-      if (is_excluded)
-        return end_call(&handler_host::record_handled);
-      repartition(state_, input,
-                  {new_key_, needs_key ? handler_->forwarded_value(input) : std::nullopt, !step_.is_forwarding});
-    }
-    record_handled();
-    ++step_.repartitioned;
-    return true;
-  }
-
-  void handle(const message& input) {
-    if (settings_.type.traits().concurrency == 0)
-      return handler_->handle(input, context_);
-    auto prepared = settings_.prepared ? settings_.prepared->take(step_.cursor->current()) : handler_->prepare(input);
-    handler_->handle_prepared(input, prepared.get(), context_);
-  }
-
-  void record_handled() {
-    if (stored_.defers_deletion())
-      return count_call();
-    stored_.end_record(arrival_);
-    step_.has_passed_ask |= (arrival_ == arrival::ask || arrival_ == arrival::failed_ask) && !step_.failed_ask;
-    step_.cursor->advance();
-    accept_call();
-    ++step_.handled;
+  std::shared_ptr<void> take_prepared(const message& input) override {
+    return settings_.prepared ? settings_.prepared->take(step_.cursor->current()) : handler_->prepare(input);
   }
 
   /// Does nothing for any other record. The step must end with it.
@@ -456,7 +311,7 @@ private:
       step_.failed_ask = input.offset();
   }
 
-  void send_dead_letter(const message& input, const failed_record& failure) {
+  void send_dead_letter(const message& input, const failed_record& failure) override {
     fail_ask(input, failure.error);
     const auto is_kept = give_up(state_, input, failure);
     record_handled();
@@ -465,18 +320,10 @@ private:
 
   caf::event_based_actor* self_;
   handler_host_settings settings_;
-  call_state& state_;
-  context context_;
-  stored_calls stored_{state_, context_, [this] { return next_record_time_ms(state_, step_, *handler_); }};
   undecodable_log undecodable_;
-  std::string new_key_; ///< of the record at the cursor
-  std::shared_ptr<troupe::detail::any_handler> handler_;
-  handler_step step_;
-  arrival arrival_ = arrival::record; ///< of the record at the cursor
   client::partition_set told_;
   caf_handler* actor_ = nullptr; ///< `handler_`, if that is a CAF actor
-  void (handler_host::*on_response_)() = nullptr;
-  std::string migration_; ///< while one runs
+  std::string migration_;        ///< while one runs
   const bool is_detached_ = has_own_thread(self_);
 };
 

@@ -419,7 +419,7 @@ private:
   void serve_reads() override {
     if (copy_ && std::exchange(must_persist_, false))
       copy_->committed(processor_.stores(), changelog_end_, actor_.wall_ms());
-    reads_.serve(processor_.state(), *settings_.history);
+    reads_.serve(processor_.state(), progress_);
     check_local_state();
   }
 

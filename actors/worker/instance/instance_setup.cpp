@@ -38,6 +38,7 @@ handler_settings handler_settings_of(const instance_settings& instance) {
   calls.forwards = actor.forwards;
   calls.is_entity = actor.type.traits().is_entity;
   calls.homes = instance.homes;
+  calls.passes_time_on = actor.type.traits().passes_time_on;
   calls.merges_forwarded = actor.has_lanes() && !actor.type.traits().ignores_order;
   calls.idempotency_ms = bounded_delay(actor.type.traits().idempotency_retention).count();
   return {actor.type, std::move(calls), instance.history, actor.has_own_threads, actor.trials};
@@ -68,8 +69,10 @@ std::shared_ptr<intake> make_intake(const instance_settings& instance) {
   const auto inputs =
       static_cast<std::size_t>(std::ranges::count(settings.partitions, false, &lane_settings::is_repartition));
   settings.merges = !actor.has_lanes() && (inputs > 1 || actor.repartitions());
-  settings.needs_rounds =
-      instance.image && (!instance.tables.empty() || (actor.has_changelog() && inputs > 1 && !actor.repartitions()));
+  settings.awaits_upstream = actor.definition.wait_for_upstream;
+  settings.needs_rounds = instance.image
+                          && (settings.awaits_upstream || !instance.tables.empty()
+                              || (actor.has_changelog() && inputs > 1 && !actor.repartitions()));
   settings.peers = peer_wait_of(instance, inputs);
   const auto is_needed = actor.has_repartition_topic() || settings.needs_rounds || (topics.size() > 1 && inputs > 1);
   return is_needed && !settings.partitions.empty() ? std::make_shared<intake>(settings) : nullptr;
@@ -81,7 +84,8 @@ processor_settings instance_processor_settings(const instance_settings& instance
   processor_settings settings{.handler = handler_settings_of(instance),
                               .stream = {.is_job = !instance.actor->node, .lanes = std::move(lanes)}};
   settings.handler.calls.marks = std::move(marks);
-  if (instance.image && (instance.actor->has_changelog() || !instance.tables.empty()))
+  if (instance.image
+      && (instance.actor->has_changelog() || !instance.tables.empty() || instance.actor->definition.wait_for_upstream))
     settings.handler.progress = &progress;
   return settings;
 }

@@ -11,6 +11,7 @@
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/intake/record_origin.hpp"
 #include "runtime/worker/placement/homes.hpp"
+#include "runtime/worker/time/watermark.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -78,13 +79,11 @@ std::optional<record_origin> origin_for(const call_settings& settings, const mes
 }
 
 void share_watermark(call_state& state) {
-  if (state.settings.homes < 2 || state.shares_watermark)
+  if (state.settings.homes < 2 || state.event_time().is_shared())
     return;
   require_stored(state.stores, note_forwarding(state.stores, state.settings.homes));
   state.stores.accept();
-  state.shares_watermark = true;
-  if (!state.settings.merges_forwarded)
-    state.times.set_progress(state.times.handled_ms(), true);
+  state.event_time().share();
 }
 
 void purge_repartitioned(caf::scheduled_actor* self, const cluster_access& cluster, const std::string& topic,
@@ -162,14 +161,15 @@ record_route route_of(call_state& state, const context& in, const message& input
 }
 
 void repartition(call_state& state, const message& input, const forwarding& how) {
-  auto moved = whole_copy(as_input(state.settings, input));
+  const auto original = as_input(state.settings, input);
+  auto moved = whole_copy(original);
   moved.key = how.key;
   if (how.value) {
     moved.value = *how.value;
     std::erase_if(moved.headers, [](const auto& header) { return header.key == "__value_schema_id"; });
   }
-  if (!is_repartitioned(state.settings, input))
-    moved.headers.push_back({repartitioned_from_header, input.topic()});
+  if (!is_repartitioned(state.settings, original))
+    moved.headers.push_back({repartitioned_from_header, original.topic()});
   const auto homes = how.is_merged ? next_homes(state.settings, input, how.key) : merging_homes(state.settings, input);
   auto origin = origin_for(state.settings, input, how.is_merged);
   if (origin)
@@ -186,8 +186,8 @@ message as_input(const call_settings& settings, const message& input) {
   if (!topic)
     return input;
   const auto origin = origin_of(batch_cursor::record_of(input));
-  return batch_cursor::with_topic(
-      origin ? batch_cursor::with_position(input, origin->partition, origin->offset) : input, *topic);
+  const auto placed = origin ? batch_cursor::with_position(input, origin->partition, origin->offset) : input;
+  return batch_cursor::with_topic(batch_cursor::without_last_header(placed), *topic);
 }
 
 std::optional<message> as_handled(const call_state& state, const message& input) {

@@ -44,7 +44,7 @@ struct forwarding {
 };
 
 void repartition(call_state& state, const message& input, const forwarding& how);
-/// A record of the repartition topic, with the topic, partition and offset that it came from.
+/// A record of the repartition topic, with the topic, partition and offset that it came from, and only its own headers.
 message as_input(const call_settings& settings, const message& input);
 
 /// Likewise for any record; nothing if this instance's handler does not get it.

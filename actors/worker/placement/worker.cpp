@@ -108,8 +108,8 @@ private:
       }
       if (!definition->inputs.empty())
         inputs[actor] = definition->inputs.front();
-      graph->add(
-          {actor, definition->inputs, definition->outputs, definition->is_queue(), may_use_event_time(*definition)});
+      graph->add({actor, definition->inputs, definition->outputs, definition->is_queue(), definition->paused,
+                  definition->timestamps == metadata::actor_timestamps::input});
       if (definition->paused)
         paused_.insert(actor);
       if (types_->resolves_here(*definition))
@@ -117,14 +117,6 @@ private:
     }
     directory_->set(std::move(inputs));
     directory_->set_graph(graph);
-  }
-
-  /// A type does not show whether it has a join, and only other nodes may have the type.
-  bool may_use_event_time(const metadata::actor_definition& actor) const {
-    const auto& types = settings_.types.types();
-    const auto type = types.find(actor.type);
-    return type == types.end() || type->second.traits().keeps_time || type->second.traits().has_time_of
-           || (!type->second.is_stateless() && actor.inputs.size() > 1);
   }
 
   bool may_commit_lanes() const { return image_->level() >= metadata::metadata_level::release_0_7; }
@@ -339,6 +331,7 @@ private:
     claims_[theirs.node] = theirs.trial;
     trials_->remember(theirs.crashed);
     directory_->set_messages(theirs.node, theirs.messages);
+    directory_->set_level(theirs.node, theirs.level);
     settings_.board->set(std::move(theirs));
   }
 

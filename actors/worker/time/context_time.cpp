@@ -3,6 +3,7 @@
 #include "runtime/base/text.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "runtime/worker/time/join_table.hpp"
+#include "runtime/worker/time/watermark.hpp"
 #include "runtime/worker/time/window_table.hpp"
 
 #include <troupe/join.hpp>
@@ -94,13 +95,11 @@ std::optional<std::int64_t> context::scheduled_encoded(std::string_view key) {
 std::int64_t context::watermark() {
   require_turn();
   if (auto known = state_->times.watermark())
-    return state_->shares_watermark && state_->key
+    return state_->event_time().is_shared() && state_->key
                ? std::max(*known, worker::watermark_floor_ms(state_->stores, *state_->key))
                : *known;
   require_stores();
-  if (!state_->shares_watermark && !state_->settings.repartitions) // the earlier records were no events
-    state_->times.input = {};
-  worker::require_stored(state_->stores, state_->times.start_watermark(state_->record_time_ms, now()));
+  worker::require_stored(state_->stores, state_->event_time().begin(state_->record_time_ms, now()));
   return *state_->times.watermark();
 }
 

@@ -5,6 +5,8 @@
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/client/fetched_offsets.hpp"
 #include "runtime/wire/list_offsets.hpp"
+#include "runtime/wire/read_actor.hpp"
+#include "runtime/worker/asks/state_read.hpp"
 
 namespace troupe::worker {
 
@@ -74,6 +76,21 @@ void list_commits(caf::event_based_actor* self, const cluster_access& cluster, c
                                           client::fetch_all_offsets({group}, false),
                                           {progress_request_timeout_ms, client::offsets_by_name_version, !is_retry},
                                           [done](const auto& response) { done(commits_in(response)); });
+}
+
+void ask_source(caf::event_based_actor* self, const cluster_access& cluster, const std::string& actor,
+                const std::function<void(const std::optional<pending_work>&)>& done) {
+  const wire::read_actor_request request{.actor = actor,
+                                         .kind = wire::actor_read::scan,
+                                         .instance = 0,
+                                         .store = std::string{pending_work_store},
+                                         .max_wait_ms = progress_request_timeout_ms / 2};
+  request_in<wire::read_actor_response>(
+      self, cluster, client::destination::any_broker(), request, {.timeout_ms = progress_request_timeout_ms},
+      [done](const result<wire::read_actor_response>& response) {
+        done(response && !response->rows.empty() ? std::optional{decode_pending_work(response->rows[0].value.view())}
+                                                 : std::nullopt);
+      });
 }
 
 } // namespace troupe::worker

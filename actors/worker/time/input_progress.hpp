@@ -4,6 +4,7 @@
 #include "actors/worker/placement/placed_settings.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/worker/intake/rescale_cuts.hpp"
+#include "runtime/worker/time/actor_stages.hpp"
 
 #include <span>
 
@@ -26,5 +27,9 @@ void list_ends(caf::event_based_actor* self, const cluster_access& cluster, cons
 /// permission_denied if the ACLs hide the group.
 void list_commits(caf::event_based_actor* self, const cluster_access& cluster, const std::string& group, bool is_retry,
                   const std::function<void(const result<client::offset_map>&)>& done);
+
+/// Nothing if the source's instance does not respond.
+void ask_source(caf::event_based_actor* self, const cluster_access& cluster, const std::string& actor,
+                const std::function<void(const std::optional<pending_work>&)>& done);
 
 } // namespace troupe::worker

@@ -1,11 +1,11 @@
-// Takes the surveys for an instance's stream_progress, and hands the results to its intake and its handler. Part of the
-// instance's state.
+// Takes the surveys for an instance's stream_progress, and hands the results to its intake and its watermark. It also
+// reports the instance's own progress. Part of the instance's state.
 #pragma once
 
 #include "actors/scheduler/deadline_timer.hpp"
 #include "actors/worker/instance/instance.hpp"
 #include "actors/worker/time/surveys.hpp"
-#include "actors/worker/time/watermark_rounds.hpp"
+#include "runtime/worker/time/watermark.hpp"
 
 namespace troupe::worker {
 
@@ -35,13 +35,19 @@ public:
   /// Only between steps.
   void update(call_state& state);
   /// The words about time for the commit that begins.
-  crash_mark marks(call_state& state) { return watermark_.marks(state); }
+  crash_mark marks(call_state& state);
+  /// For a read, so all is committed. The instance must be advanced afterwards.
+  pending_work report(call_state& state);
   /// Call it after each event while something is due by the clock, but not by the progress. Only timers are urgent.
   void request_survey(bool is_urgent);
   /// Call it after each event. It starts a survey if one is needed.
   void poll();
 
 private:
+  void follow_graph();
+  /// For crash_mark::held.
+  std::int64_t held_ms(call_state& state) const;
+  bool has_news(call_state& state);
   std::optional<std::int64_t> survey_pause_ms() const;
   void start_survey();
   own_progress own_progress_in(const input_survey& survey);
@@ -55,7 +61,10 @@ private:
   deadline_timer timer_;
   deadline_timer status_timer_{self_, [this] { show_obstacle(); }};
   stream_progress core_;
-  watermark_rounds watermark_{instance_};
+  std::shared_ptr<const actor_graph> graph_;
+  watermark_surroundings surroundings_;
+  round_request wanted_;
+  crash_mark committed_;
   std::optional<round_start> survey_; ///< in flight
   std::optional<std::int32_t> rescale_stage_;
   std::optional<std::int64_t> requested_pause_ms_;
@@ -64,6 +73,8 @@ private:
   std::int64_t waiting_surveys_ = 0;              ///< during which its records have awaited their turn
   std::pair<std::string, std::int64_t> obstacle_; ///< at the last look, and the progress until then
   std::string hidden_actor_;
+  bool has_downstream_ = false;
+  bool is_shared_ = false;
   bool exchanges_records_ = false;
   bool is_frozen_ = false;
 };

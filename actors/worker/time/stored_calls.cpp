@@ -5,16 +5,12 @@
 #include "runtime/worker/calls/call_rows.hpp"
 #include "runtime/worker/intake/record_origin.hpp"
 #include "runtime/worker/placement/homes.hpp"
-#include "runtime/worker/time/actor_graph.hpp"
 #include "runtime/worker/time/waiting_rows.hpp"
 #include "runtime/worker/time/window_table.hpp"
 
 namespace troupe::worker {
 
 namespace {
-
-/// A time this close to the clock needs no second record to confirm it.
-constexpr std::int64_t live_record_max_ms = 60'000;
 
 window::parts window_parts_of(const due_row& due) {
   auto row = parse_window({due.key, due.value});
@@ -30,21 +26,17 @@ std::size_t partition_hash_of(const message& input) {
   return std::hash<std::string_view>{}(input.topic()) + static_cast<std::size_t>(input.partition());
 }
 
-bool has_upstream_source(const call_settings& settings) {
-  const auto graph = settings.actors ? settings.actors->graph() : nullptr;
-  return graph && std::ranges::any_of(graph->upstream_of(settings.definition.name), [](const auto* one) {
-           return one->inputs.empty();
-         });
-}
-
 } // namespace
 
-void stored_calls::adopt(troupe::detail::any_handler& handler) {
+void stored_calls::adopt(troupe::detail::any_handler& handler, const handler_traits& traits) {
   handler_ = &handler;
   state_.takes_timers = handler.has_expired();
   state_.takes_windows = handler.has_closed();
-  state_.shares_watermark = state_.settings.homes > 1 && has_forwarded(state_.stores);
-  state_.times.restore_activity(state_.wall_ms());
+  counts_at_source_ = traits.closes_in_rounds;
+  const auto& settings = state_.settings;
+  watermark_.start({traits.closes_in_rounds, traits.has_time_of, state_.takes_windows, settings.has_repartition_topic(),
+                    settings.repartitions, settings.merges_forwarded, settings.definition.store_limit_bytes()},
+                   settings.homes > 1 && has_forwarded(state_.stores), state_.wall_ms());
   state_.stores.accept();
 }
 
@@ -58,26 +50,8 @@ void stored_calls::expire() {
 }
 
 void stored_calls::note_read(const message& input) {
-  if (const auto has_upstream = state_.times.settled_ms != INT64_MAX; !has_upstream)
-    return;
-  auto& last = last_records_[partition_hash_of(input)];
-  if (const auto key_hash = std::hash<std::string_view>{}(input.key()); last.offset != input.offset())
-    last = {input.offset(), key_hash, key_hash == last.key_hash ? 0 : last.key_changes + 1};
-}
-
-/// Only a record of the same sequence refutes a leap. That is usually its partition. But a source sends its files in
-/// turn, each under its own key, so where a source's keys come in runs, each key is a sequence.
-std::size_t stored_calls::sequence_of(const message& input, std::int64_t time_ms) const {
-  const auto partition = partition_hash_of(input);
-  const auto last = last_records_.find(partition);
-  if (last == last_records_.end() || state_.has_come_back)
-    return partition;
-  const auto& clock = state_.times.input;
-  const auto file = partition + last->second.key_hash;
-  if (clock.leap_partition == file)
-    return file;
-  const auto is_new_leap = clock.is_leap(time_ms) && time_ms >= clock.leap_ms;
-  return is_new_leap && last->second.key_changes < 2 && has_upstream_source(state_.settings) ? file : partition;
+  if (watermark_.mode() == watermark::movement::by_rounds)
+    watermark_.note_read(partition_hash_of(input), input.offset(), input.key());
 }
 
 std::int64_t stored_calls::observe(const message& input, arrival kind) {
@@ -95,68 +69,19 @@ std::int64_t stored_calls::observe(const message& input, arrival kind) {
 }
 
 void stored_calls::observe_forwarded(const message& input, arrival kind) {
-  if (!counts_at_source() || state_.has_come_back || kind == arrival::replayed_row || state_.progress.is_ask)
-    return;
-  has_event_ = true;
-  move_clock(input, handler_->time_of(input), state_.times.watermark());
+  if (counts_at_source_ && !state_.has_come_back && kind != arrival::replayed_row && !state_.progress.is_ask)
+    watermark_.observe_forwarded({handler_->time_of(input), partition_hash_of(input)}, state_.wall_ms(), next_time_ms_);
 }
 
 void stored_calls::note_event(const message& input, std::int64_t time_ms, bool is_ask) {
-  has_event_ = true;
-  auto& times = state_.times;
-  const auto watermark_ms = times.is_used() ? times.watermark() : std::nullopt;
-  if (!watermark_ms && !state_.settings.has_repartition_topic())
+  if (!state_.times.is_used() && !state_.settings.has_repartition_topic())
     return;
-  const auto has_counted = state_.has_come_back && counts_at_source() && origin_of(batch_cursor::record_of(input));
-  if ((!has_counted && !move_clock(input, time_ms, watermark_ms)) || !watermark_ms)
-    return;
-  event_ms_ = time_ms;
-  times.note_event(is_ask);
-  if (const auto confirmed_ms = std::min(time_ms, times.input.latest_ms); confirmed_ms > *watermark_ms)
-    times.observe(confirmed_ms, confirmed_ms);
-  if (times.is_held())
-    relieve_stores(time_ms);
-}
-
-/// If records move the watermark, a leap is judged at once where possible, so that windows close before its record.
-bool stored_calls::move_clock(const message& input, std::int64_t time_ms, std::optional<std::int64_t> watermark_ms) {
-  auto& clock = state_.times.input;
-  if (time_ms < 0 || (time_ms > clock.latest_ms && time_ms > state_.wall_ms() + event_time_ahead_max_ms))
-    return false;
-  if (clock.is_leap(time_ms)) {
-    auto is_trusted =
-        !state_.has_rounds || (watermark_ms ? time_ms <= *watermark_ms + event_time_leap_ms : !state_.takes_windows);
-    if (!is_trusted && !state_.times.is_held()) {
-      const auto next_ms = next_time_ms_();
-      if (next_ms >= 0 && next_ms < time_ms - event_time_leap_ms)
-        return false;
-      is_trusted = next_ms >= 0 || clock.latest_ms == 0 || std::abs(time_ms - state_.wall_ms()) < live_record_max_ms;
-    }
-    if (is_trusted)
-      clock.advance(time_ms);
-  }
-  if (clock.leap_ms == 0 && !clock.is_leap(time_ms))
-    clock.advance(time_ms);
-  else
-    clock.note(time_ms, sequence_of(input, time_ms));
-  return true;
-}
-
-/// A round keeps all windows of a backlog open. Near the limit of the stores, records close the oldest ones instead.
-void stored_calls::relieve_stores(std::int64_t time_ms) {
-  if (std::cmp_less(state_.stores.size_bytes(), state_.settings.definition.store_limit_bytes() / 4 * 3))
-    return;
-  if (const auto due_ms = state_.times.event_due_ms(); due_ms > state_.times.watermark() && due_ms <= time_ms) {
-    state_.times.set_watermark(*due_ms);
+  const auto has_counted = state_.has_come_back && counts_at_source_ && origin_of(batch_cursor::record_of(input));
+  if (watermark_.observe({time_ms, partition_hash_of(input), is_ask, state_.has_come_back, has_counted},
+                         state_.wall_ms(), next_time_ms_))
+    event_ms_ = time_ms;
+  if (watermark_.take_relief())
     state_.warn_once("its stores are near store_max_bytes, so the oldest windows close before the backlog is handled");
-  }
-}
-
-void stored_calls::end_step() {
-  if (!std::exchange(has_event_, false) || !state_.times.is_used())
-    return;
-  state_.times.note_activity(state_.wall_ms());
-  state_.stores.accept();
 }
 
 bool stored_calls::fire_next(handler_step& step) {
@@ -165,15 +90,9 @@ bool stored_calls::fire_next(handler_step& step) {
   const bool is_timer_step = step.what == handler_step::kind::timers;
   if (is_timer_step)
     expire();
-  if (state_.trails_shared_watermark()) {
-    state_.times.set_watermark(state_.progress.shared_watermark_ms);
-    state_.times.note_activity(state_.wall_ms());
-    state_.stores.accept();
-  }
-  if (step.is_input_idle) {
-    state_.times.advance_idle(state_.clock().expiry_wall().value());
-    state_.stores.accept();
-  }
+  if (step.is_input_idle || watermark_.is_behind())
+    watermark_.catch_up(state_.wall_ms(),
+                        step.is_input_idle ? std::optional{state_.clock().expiry_wall().value()} : std::nullopt);
   if (before_deletion_ && fire_of_key(before_deletion_->first, before_deletion_->second, step))
     return true;
   before_deletion_.reset();
@@ -193,7 +112,7 @@ bool stored_calls::fire_before(const message& input, std::int64_t time_ms, handl
   key_deadlines until{.event_timers_ms = event_ms_.value_or(INT64_MIN)};
   if (const auto written_ms = std::min(time_ms, input.timestamp());
       state_.times.timer_due_ms().value_or(INT64_MAX) < written_ms
-      && (!state_.shares_watermark || state_.settings.merges_forwarded))
+      && (!watermark_.is_shared() || state_.settings.merges_forwarded))
     until.timers_ms = std::min(written_ms - 1, state_.wall_ms());
   return fire_of_key(input.key(), until, step);
 }
@@ -225,16 +144,11 @@ void stored_calls::fire(due_row due, handler_step& step) {
   call_handler(state_.held_row);
 }
 
-/// A result has the time of the clock, which would make records late that are events too, and are behind it.
 bool stored_calls::end_row() {
   if (defers_deletion())
     return false;
-  if (state_.record != nullptr && state_.times.call.is_event && !state_.has_record_events) {
-    state_.times.input.advance(state_.record->timestamp());
-    if (!state_.has_rounds)
-      state_.times.observe(state_.record->timestamp(), state_.wall_ms());
-    has_event_ = true;
-  }
+  if (state_.record != nullptr && state_.times.call.is_event)
+    watermark_.note_result_event(state_.record->timestamp());
   return true;
 }
 
@@ -330,6 +244,7 @@ void stored_calls::call_expired(timer_key of, std::int64_t due_ms) {
   if (settings.is_entity && settings.has_repartition_topic() && is_foreign(settings, of.key))
     return forward_timer(state_, of.key, due_ms);
   state_.key = of.key;
+  state_.timer_due_ms = due_ms;
   handler_->expired({troupe::detail::byte_store{state_.stores.table(timer_table)}, of.key, due_ms, of.name}, context_);
 }
 
@@ -349,7 +264,7 @@ void stored_calls::end_record(arrival kind) {
   finish_request(state_);
   if (!state_.times.call.is_event || !state_.record_time_ms || state_.record == nullptr)
     return;
-  state_.has_record_events = true;
+  watermark_.note_record_event();
   if (const auto is_ask = kind == arrival::ask || kind == arrival::reply_to; is_ask || !event_ms_)
     note_event(*state_.record, *state_.record_time_ms, is_ask);
 }

@@ -4,6 +4,7 @@
 #include "actors/worker/asks/request_calls.hpp"
 #include "actors/worker/failures/dead_letters.hpp"
 #include "runtime/worker/instance/handler_step.hpp"
+#include "runtime/worker/time/watermark.hpp"
 
 #include <troupe/handler.hpp>
 
@@ -11,12 +12,11 @@ namespace troupe::worker {
 
 class stored_calls {
 public:
-  /// `next_time_ms` returns the time of the record after the current one, or -1. Only an instance with rounds needs it.
-  stored_calls(call_state& state, context& in, std::function<std::int64_t()> next_time_ms = {})
-      : state_(state), context_(in), next_time_ms_(std::move(next_time_ms)) {}
+  stored_calls(call_state& state, context& in, watermark::look_ahead next_time_ms)
+      : state_(state), context_(in), watermark_(state.event_time()), next_time_ms_(std::move(next_time_ms)) {}
 
   /// Before start().
-  void adopt(troupe::detail::any_handler& handler);
+  void adopt(troupe::detail::any_handler& handler, const handler_traits& traits);
   /// Before each call, so that none sees an expired entry.
   void expire();
   /// Before a record is observed, with the key that it has in its topic.
@@ -48,39 +48,25 @@ public:
   request_kind begin_record(const message& input, std::int64_t time_ms);
   /// Stores the reply, if the record is an ask.
   void end_record(arrival kind);
-  /// Between calls. Idleness counts from the last step that had an event.
-  void end_step();
   /// Tells the caller, if the record is an ask, that it is given up.
   void fail_record(const message& input, std::string_view error) { fail_request(state_, input, error); }
 
 private:
-  /// The latest record of a partition that another actor writes.
-  struct last_record {
-    std::int64_t offset = -1;
-    std::size_t key_hash = 0;
-    std::int64_t key_changes = 0; ///< in a row, up to this record
-  };
-
   void call_handler(const due_row& due);
   void call_closed(state_table& from, const window::parts& parts);
   void call_with_result(const message& outcome);
   void fire(due_row due, handler_step& step);
   bool fire_of_key(std::string_view key, const key_deadlines& until, handler_step& step);
-  bool counts_at_source() const { return state_.type && state_.type->traits().closes_in_rounds; }
   void note_event(const message& input, std::int64_t time_ms, bool is_ask);
-  /// False if the time is taken for a mistake.
-  bool move_clock(const message& input, std::int64_t time_ms, std::optional<std::int64_t> watermark_ms);
-  std::size_t sequence_of(const message& input, std::int64_t time_ms) const;
-  void relieve_stores(std::int64_t time_ms);
 
   call_state& state_;
   context& context_;
-  std::function<std::int64_t()> next_time_ms_;
+  watermark& watermark_;
+  watermark::look_ahead next_time_ms_;
   std::optional<std::pair<std::string, key_deadlines>> before_deletion_;
-  std::optional<std::int64_t> event_ms_;            ///< of the current record, if it has counted for the watermark
-  std::map<std::size_t, last_record> last_records_; ///< by the hash of the partition
+  std::optional<std::int64_t> event_ms_; ///< of the current record, if it has counted for the watermark
   troupe::detail::any_handler* handler_ = nullptr;
-  bool has_event_ = false;
+  bool counts_at_source_ = false;
 };
 
 } // namespace troupe::worker

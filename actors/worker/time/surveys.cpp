@@ -3,7 +3,6 @@
 #include "actors/supervision/supervisor.hpp"
 #include "actors/worker/intake/rescale_gate.hpp"
 #include "actors/worker/placement/actor_topics.hpp"
-#include "runtime/worker/commit/crash_mark.hpp"
 #include "runtime/worker/time/actor_graph.hpp"
 
 namespace troupe::worker {
@@ -14,36 +13,6 @@ namespace {
 constexpr std::size_t surveyed_partitions_per_ms = 8;
 
 using group_commits = result<client::offset_map>;
-
-/// A source that is starting may yet report its progress. One that has started without a report is not awaited.
-progress_gauge source_gauge(const group_commits& commits, std::int64_t wall_ms) {
-  if (!commits || commits->empty())
-    return {wall_ms};
-  const auto& position = commits->begin()->second;
-  const auto mark = parse_crash_mark(position.metadata);
-  return {wall_ms, mark.reached > 0 || mark.starts > 0 ? mark.reached : wall_ms, position.next.value()};
-}
-
-/// Each instance has closed the windows that the latest event time makes due.
-progress_stage closing_stage(const std::string& actor, const group_commits& commits) {
-  progress_stage stage{progress_stage::kind::upstream, actor};
-  if (!commits)
-    stage.gauges.try_emplace({actor, partition_id{0}});
-  std::map<client::named_partition, crash_mark> marks;
-  std::int64_t latest_ms = 0;
-  for (const auto& [input, position] : commits.value_or(client::offset_map{}))
-    latest_ms = std::max(latest_ms, (marks[input] = parse_crash_mark(position.metadata)).seen);
-  const auto is_shared = std::ranges::any_of(marks, [](const auto& one) { return one.second.shared != 0; });
-  for (const auto& [input, mark] : marks)
-    if (mark.close > 0 || (is_shared && mark.unread != 0)) // a rescale may have given windows to a new instance
-      stage.gauges.try_emplace(input);
-    else if (mark.closed > 0)
-      stage.gauges[input] = {mark.shared != 0 ? latest_ms : mark.seen, mark.closed};
-  for (const auto& [input, mark] : marks)
-    if (mark.open_end > 0)
-      stage.open_ms.insert({mark.open_start, mark.open_end});
-  return stage;
-}
 
 /// Own commits -> those of the upstream -> ends -> stable ends. Each read thus includes what the earlier ones imply.
 class survey_run : public std::enable_shared_from_this<survey_run> {
@@ -74,6 +43,7 @@ private:
     const auto repartition = metadata::repartition_topic(actor_.definition.name);
     const auto homes = partition_count(*image_, repartition);
     std::map<partition_id, std::int64_t> activity; // an input that awaits its turn is not blocked
+    std::pair<std::int64_t, std::int64_t> lone;
     for (const auto& input : inputs) {
       auto& cuts = found_.cuts[input];
       if (!commits || !commits->contains(input) || input.topic == repartition)
@@ -82,9 +52,11 @@ private:
       const auto lane = forwarding_lane_of(actor_, former_homes_of(mark.cuts).value_or(homes));
       activity[input.partition] +=
           found_.ends.gauges[input].done.emplace(std::max(commits->at(input).next.value(), mark.lanes[lane]));
-      found_.event_ms = std::max({found_.event_ms, mark.seen, mark.time});
+      found_.times.latest_ms = std::max({found_.times.latest_ms, mark.seen, mark.time});
+      lone = std::max(lone, {mark.lone, mark.leap});
       cuts = std::move(mark.cuts);
     }
+    found_.times.leap_ms = lone.first > 0 && lone.first >= found_.times.latest_ms ? lone.second : 0;
     for (const auto& input : inputs)
       found_.ends.gauges[input].activity = activity[input.partition];
   }
@@ -99,25 +71,45 @@ private:
     if (upstream_.empty())
       return read_ends();
     for (const auto* one : upstream_) {
-      listed_.merge(all_partitions_of(*image_, one->inputs));
-      listed_.merge(all_partitions_of(*image_, repartition_of(*one)));
-      list_commits(self_, *actor_.cluster, one->name, query_.is_retry,
-                   [run = shared_from_this(), one](const group_commits& commits) {
-                     run->commits_.emplace(one->name, commits);
-                     if (run->commits_.size() == run->upstream_.size())
-                       run->read_ends();
-                   });
+      auto& view = views_[one->name] = {
+          .name = one->name, .inputs = all_partitions_of(*image_, one->inputs), .is_paused = one->is_paused};
+      if (const auto topic = metadata::repartition_topic(one->name); image_->find_topic(topic) != nullptr)
+        view.repartition = all_partitions_of(*image_, {&topic, 1});
+      listed_.insert(view.inputs.begin(), view.inputs.end());
+      listed_.insert(view.repartition.begin(), view.repartition.end());
     }
+    for (auto& [name, view] : views_)
+      list_commits(
+          self_, *actor_.cluster, name, query_.is_retry,
+          [run = shared_from_this(), one = &view](const group_commits& commits) { run->add_upstream(*one, commits); });
   }
 
-  std::vector<std::string> repartition_of(const actor_graph::actor& one) const {
-    const auto topic = metadata::repartition_topic(one.name);
-    return std::vector(image_->find_topic(topic) != nullptr ? 1 : 0, topic);
+  /// An idle source commits nothing, so it is asked how far it is.
+  void add_upstream(actor_view& view, const group_commits& commits) {
+    if (commits)
+      view.commits = *commits;
+    else if (commits.error() == errc::permission_denied)
+      hidden_.insert(view.name);
+    view.work = committed_work(view, wall_ms_);
+    if (!view.inputs.empty() || view.is_paused || !view.work || view.work->empty()
+        || view.work->begin()->second.source_ms >= wall_ms_)
+      return end_upstream_read();
+    ask_source(self_, *actor_.cluster, view.name,
+               [run = shared_from_this(), &view](const std::optional<pending_work>& live) {
+                 if (auto& work = view.work->begin()->second; live)
+                   std::tie(work.now_ms, work.source_ms) = std::pair{live->now_ms, live->source_ms};
+                 run->end_upstream_read();
+               });
+  }
+
+  void end_upstream_read() {
+    if (++read_actors_ == views_.size())
+      read_ends();
   }
 
   void read_ends() {
     list_ends(self_, *actor_.cluster, *image_, {listed_}, [run = shared_from_this()](const partition_offsets& ends) {
-      run->ends_ = ends;
+      run->ends_.ends = ends;
       list_ends(run->self_, *run->actor_.cluster, *run->image_,
                 {run->query_.finds_transactions ? run->listed_ : client::partition_set{}, true},
                 [run](const partition_offsets& stable_ends) { run->finish(stable_ends); });
@@ -125,54 +117,34 @@ private:
   }
 
   void finish(const partition_offsets& stable_ends) {
-    stable_ends_ = stable_ends;
-    set_goals(found_.ends);
+    ends_.stable_ends = stable_ends;
+    for (auto& [input, gauge] : found_.ends.gauges)
+      ends_.set_goal(input, gauge);
     if (query_.has_upstream)
       found_.upstream = upstream_stages();
     done_(std::make_shared<const input_survey>(std::move(found_)));
   }
 
-  void set_goals(progress_stage& stage) const {
-    for (auto& [input, gauge] : stage.gauges) {
-      gauge.goal = ends_.contains(input) ? ends_.at(input).value() : unknown_goal;
-      gauge.stable_goal =
-          stable_ends_.contains(input) && ends_.contains(input) ? stable_ends_.at(input).value() : unknown_goal;
-    }
-  }
-
-  progress_stage reading_stage(const std::string& actor, const std::vector<std::string>& topics) const {
-    progress_stage stage{progress_stage::kind::upstream, actor};
-    const auto& commits = commits_.at(actor);
-    for (const auto& input : all_partitions_of(*image_, topics))
-      if (auto& gauge = stage.gauges[input]; commits)
-        gauge.done = commits->contains(input) ? commits->at(input).next.value() : 0;
-    set_goals(stage);
-    return stage;
-  }
-
-  /// The windows of an actor in the same cycle wait for this one, so they are not awaited.
+  /// All sources share the first stage. The windows of an actor in the same cycle wait for this one, so they are not
+  /// awaited.
   std::vector<progress_stage> upstream_stages() {
     std::vector<progress_stage> stages(1, {progress_stage::kind::sources});
     const auto downstream = graph_->downstream_of(actor_.definition.name);
     auto is_hidden = [this](const std::string& topic) { return image_->find_topic(topic) == nullptr; };
     for (const auto* one : upstream_) {
-      auto commits = commits_.at(one->name);
-      if ((!commits && commits.error() == errc::permission_denied) || std::ranges::any_of(one->inputs, is_hidden)) {
+      if (hidden_.contains(one->name) || std::ranges::any_of(one->inputs, is_hidden)) {
         found_.hidden_actor = one->name;
         continue;
       }
-      found_.lacks_commits |= !commits;
-      if (one->inputs.empty()) {
-        stages.front().gauges[{one->name, partition_id{0}}] = source_gauge(commits, wall_ms_);
-        continue;
+      const auto& view = views_.at(one->name);
+      found_.lacks_commits |= !view.commits;
+      for (auto& stage : stages_of(view, ends_)) {
+        stage.is_in_cycle = std::ranges::count(downstream, one) > 0;
+        if (stage.what == progress_stage::kind::sources)
+          stages.front().gauges.merge(stage.gauges);
+        else if (!one->inputs.empty() && (stage.what != progress_stage::kind::windows || !stage.is_in_cycle))
+          stages.push_back(std::move(stage));
       }
-      stages.push_back(reading_stage(one->name, one->inputs));
-      stages.push_back(reading_stage(one->name, repartition_of(*one)));
-      if (commits) // those of former inputs no longer change
-        std::erase_if(*commits,
-                      [one](const auto& commit) { return std::ranges::count(one->inputs, commit.first.topic) == 0; });
-      if (std::ranges::count(downstream, one) == 0)
-        stages.push_back(closing_stage(one->name, commits));
     }
     return stages;
   }
@@ -184,10 +156,11 @@ private:
   std::function<void(const survey_ptr&)> done_;
   std::shared_ptr<const actor_graph> graph_;
   actor_graph::actor_list upstream_;
-  std::map<std::string, group_commits> commits_;
+  std::map<std::string, actor_view> views_;
+  std::set<std::string> hidden_;
+  std::size_t read_actors_ = 0;
   client::partition_set listed_;
-  partition_offsets ends_;
-  partition_offsets stable_ends_;
+  listed_ends ends_;
   std::int64_t wall_ms_ = 0;
   input_survey found_;
 };

@@ -2,7 +2,6 @@
 
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/state/sized_text.hpp"
-#include "runtime/worker/time/pending_work.hpp"
 #include "runtime/worker/time/stored_time.hpp"
 
 #include <algorithm>

@@ -16,6 +16,8 @@ constexpr std::string_view default_store = "state";
 
 /// A scan of this store returns the rows of all window tables. Each key is followed by the name of its windows.
 constexpr std::string_view open_windows_store = "__troupe.windows";
+/// A scan of this store returns one row for each instance: its number, and its encoded pending_work.
+constexpr std::string_view pending_work_store = "__troupe.pending";
 /// Such a key without that name.
 std::string_view window_key_in(std::string_view entry);
 

@@ -21,7 +21,7 @@ constexpr std::string_view skip_word = "skip";
 constexpr std::string_view call_word = "call";
 constexpr std::string_view cut_word = "cut";
 constexpr std::int64_t mark_count_max = 1'000'000;
-constexpr std::array<mark_word, 25> mark_words{{{"starts", &crash_mark::starts, mark_count_max},
+constexpr std::array<mark_word, 29> mark_words{{{"starts", &crash_mark::starts, mark_count_max},
                                                 {"faults", &crash_mark::faults, mark_count_max},
                                                 {"epoch", &crash_mark::epoch, INT64_MAX},
                                                 {"suspect", &crash_mark::suspect, INT64_MAX},
@@ -38,14 +38,18 @@ constexpr std::array<mark_word, 25> mark_words{{{"starts", &crash_mark::starts, 
                                                 {"seen", &crash_mark::seen, INT64_MAX},
                                                 {"leap", &crash_mark::leap, INT64_MAX},
                                                 {"events", &crash_mark::events, 1},
-                                                {"closed", &crash_mark::closed, INT64_MAX},
+                                                {"closed", &crash_mark::closed, INT64_MAX - 1},
                                                 {"shared", &crash_mark::shared, 1},
                                                 {"reached", &crash_mark::reached, INT64_MAX},
                                                 {"close", &crash_mark::close, INT64_MAX},
                                                 {"open_start", &crash_mark::open_start, INT64_MAX},
                                                 {"open_end", &crash_mark::open_end, INT64_MAX},
                                                 {"dropped", &crash_mark::dropped, INT64_MAX},
-                                                {"dropped_epoch", &crash_mark::dropped_epoch, INT64_MAX}}};
+                                                {"dropped_epoch", &crash_mark::dropped_epoch, INT64_MAX},
+                                                {"lone", &crash_mark::lone, INT64_MAX},
+                                                {"held", &crash_mark::held, INT64_MAX},
+                                                {"held_at", &crash_mark::held_at, INT64_MAX / 2},
+                                                {"direct", &crash_mark::direct, 1}}};
 constexpr std::array numbered_words{std::pair{std::string_view{"ask"}, &crash_mark::failed_asks},
                                     std::pair{std::string_view{"was"}, &crash_mark::former_names},
                                     std::pair{std::string_view{"in"}, &crash_mark::lanes}};

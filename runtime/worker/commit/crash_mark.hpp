@@ -69,6 +69,10 @@ struct crash_mark {
   std::int64_t open_end = 0;
   std::int64_t dropped = 0;       ///< late records that went to no topic
   std::int64_t dropped_epoch = 0; ///< the restart_epoch under which those were counted
+  std::int64_t lone = 0;          ///< `leap` is lone while the latest time of all instances is this; see watermark.hpp
+  std::int64_t held = 0;          ///< as pending_work::held_ms, without the work that keeps failing
+  std::int64_t held_at = 0;       ///< the instance's clock at that commit
+  std::int64_t direct = 0;        ///< 1: its repartition topic exists, but it no longer reads that
 
   bool has_failed_ask(std::int64_t record_offset) const;
   /// Whether the actor may have had this name when the record was written.

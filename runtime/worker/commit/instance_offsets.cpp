@@ -7,9 +7,10 @@ namespace troupe::worker {
 namespace {
 
 void copy_time_words(const crash_mark& from, crash_mark& to) {
-  for (const auto word : {&crash_mark::seen, &crash_mark::leap, &crash_mark::events, &crash_mark::closed,
-                          &crash_mark::shared, &crash_mark::reached, &crash_mark::close, &crash_mark::open_start,
-                          &crash_mark::open_end, &crash_mark::dropped, &crash_mark::dropped_epoch})
+  for (const auto word :
+       {&crash_mark::seen, &crash_mark::leap, &crash_mark::events, &crash_mark::closed, &crash_mark::shared,
+        &crash_mark::reached, &crash_mark::close, &crash_mark::open_start, &crash_mark::open_end, &crash_mark::dropped,
+        &crash_mark::dropped_epoch, &crash_mark::lone, &crash_mark::held, &crash_mark::held_at, &crash_mark::direct})
     to.*word = from.*word;
 }
 

@@ -1,7 +1,7 @@
 #include "runtime/worker/instance/stream_machine.hpp"
 
+#include "runtime/worker/instance/stream_input.hpp"
 #include "runtime/worker/instance/stream_status.hpp"
-#include "runtime/worker/intake/slice_queue.hpp"
 
 #include <algorithm>
 
@@ -9,10 +9,17 @@ namespace troupe::worker {
 
 stream_machine::stream_machine(step_settings common, stream_settings stream)
     : step_machine(std::move(common)), stream_(std::move(stream)), crashes_(history().crashes) {
-  intake_ = stream_.lanes || stream_.merged_inputs.empty() ? stream_.lanes
-                                                           : std::make_shared<intake>(merging(stream_.merged_inputs));
-  if (intake_)
-    turns_ = std::make_shared<slice_turns>(*intake_);
+  auto on_move = [this] {
+    has_uncommitted_ = true;
+    schedule_commit();
+  };
+  input_ = make_stream_input(stream_.lanes || stream_.merged_inputs.empty()
+                                 ? stream_.lanes
+                                 : std::make_shared<intake>(merging(stream_.merged_inputs)),
+                             {settings().actor, [this](step_effect what) { emit(std::move(what)); },
+                              [this](std::int64_t at_ms) { wake_at(at_ms); }, on_move,
+                              [this](const client::named_partition& input) { crashes_.reached_end(input); },
+                              [this] { return stream_.keeps_batches && has_uncommitted_; }});
   crashes_.cancel_try();
 }
 
@@ -23,19 +30,16 @@ void stream_machine::assign(client::partition_set partitions, bool is_confirmed)
   must_confirm_ = is_confirmed;
   if (current_phase() == phase::ended)
     return on_abandoned();
-  inputs_.retain(partitions_);
+  input_->queue().retain(partitions_);
   interrupt();
 }
 
 void stream_machine::add_batch(client::record_batch records, std::uint64_t id) {
   at_end_.erase({records.topic(), records.partition()});
-  if (intake_ && current_phase() == phase::running) { // released at once, or one input could use up the credit of all
-    intake_->add(records);
-    has_new_input_ = true;
-    regulate_inputs();
-    return emit(effect::release_batch{id});
-  }
-  inputs_.add(batch_cursor{std::move(records)}, id, current_phase() != phase::running);
+  if (current_phase() == phase::running)
+    input_->add(std::move(records), id, seen().now_ms);
+  else
+    input_->queue().add(batch_cursor{std::move(records)}, id, true);
   if (current_phase() == phase::ended)
     on_abandoned();
 }
@@ -49,16 +53,12 @@ result<void> stream_machine::add_notice(const client::partition_notice& notice, 
   if (notice.what == truncated
       || (notice.what == reset && (notice.from > offset{0} || (!is_unread && notice.next > offset{0}))))
     note_gap(notice);
-  if (intake_ && (notice.what == truncated || notice.what == reset) && notice.next < notice.from)
-    intake_->truncate(input, notice.next);
+  if ((notice.what == truncated || notice.what == reset) && notice.next < notice.from)
+    input_->truncate(input, notice.next);
   if (notice.what != end_of_partition || current_phase() != phase::running)
     return {};
   at_end_.insert(input);
-  has_new_input_ = true;
-  if (intake_)
-    intake_->add_end(input, notice.next);
-  else
-    inputs_.add_end(input, notice.next);
+  input_->add_end(input, notice.next);
   return {};
 }
 
@@ -71,67 +71,17 @@ void stream_machine::note_gap(const client::partition_notice& notice) {
   });
 }
 
-void stream_machine::confirm_pause(const client::named_partition& input) { intake_->partition(input).confirm_pause(); }
+void stream_machine::confirm_pause(const client::named_partition& input) { input_->confirm_pause(input); }
 
-void stream_machine::regulate_inputs() {
-  for (auto& change : intake_->regulate(seen().now_ms))
-    emit(std::move(change));
-  if (const auto due_ms = intake_->due_at_ms(); due_ms > seen().now_ms)
-    wake_at(due_ms);
-  for (const auto& input : intake_->take_overdue())
-    emit(effect::warn{settings().actor + ": " + input.to_string() + " has delivered nothing for "
-                      + std::to_string(merge_patience_ms)
-                      + " ms: continuing with the other inputs, out of timestamp order"});
-}
+const client::offset_map& stream_machine::positions() const noexcept { return input_->queue().positions(); }
 
-/// Only between steps and commits.
-void stream_machine::follow_intake() {
-  for (const auto& one : intake_->partitions()) {
-    if (one.has_read() && inputs_.note_position(one.settings().input, one.position())) {
-      has_uncommitted_ = true;
-      schedule_commit();
-    }
-    if (one.has_caught_up_once())
-      crashes_.reached_end(one.settings().input);
-  }
-}
-
-bool stream_machine::is_caught_up() {
-  return (intake_ ? intake_->is_empty() : !inputs_.current()) && std::ranges::includes(at_end_, partitions_);
-}
+bool stream_machine::is_caught_up() { return input_->is_empty() && std::ranges::includes(at_end_, partitions_); }
 
 const batch_cursor* stream_machine::find_records() {
-  if (intake_) {
-    const auto* cursor = turns_->choose({is_backing_off(), seen().holds_records, is_trying_alone_}, seen().now_ms);
-    regulate_inputs();
-    return cursor;
-  }
-  for (; inputs_.current(); inputs_.leave_current()) {
-    const auto& one = *inputs_.current();
-    if (one.is_revoked)
-      continue;
-    if (!one.cursor.is_at_end())
-      break;
-    note_position(one.cursor);
-    if (one.is_end)
-      crashes_.reached_end(one.cursor.input());
-  }
-  if (!stream_.keeps_batches || !has_uncommitted_)
-    release_handled();
-  return inputs_.current() ? &inputs_.current()->cursor : nullptr;
+  return input_->next({is_backing_off(), seen().holds_records, is_trying_alone_}, seen().now_ms);
 }
 
-void stream_machine::note_position(const batch_cursor& cursor) {
-  if (!inputs_.note_position(cursor))
-    return;
-  has_uncommitted_ = true;
-  schedule_commit();
-}
-
-void stream_machine::release_handled() {
-  for (auto id : inputs_.release_handled())
-    emit(effect::release_batch{id});
-}
+bool stream_machine::run_other_records() { return input_->has_lanes() && run_records(); }
 
 // --- steps ---
 
@@ -150,30 +100,18 @@ bool stream_machine::announce(const batch_cursor& cursor) {
   return true;
 }
 
-/// A running step has moved past the first cursor, so that one is not announced.
 void stream_machine::review() {
-  if (intake_)
-    regulate_inputs();
-  auto window = prepare_window_factor * settings().concurrency;
-  if (window == 0 || !has_started() || told_partitions_ != partitions_ || current_phase() == phase::finishing)
-    return;
-  for (; intake_ && (turns_->handling().has_prepared_first() || is_handler_idle());
-       turns_->handling().leave_unprepared())
-    if (const auto cursor = turns_->handling().unprepared(seen().now_ms, window); !cursor || !announce(*cursor))
-      return;
-  for (; const auto* one = inputs_.unprepared(); inputs_.leave_unprepared())
-    if ((one == inputs_.current() && !is_handler_idle())
-        || (!one->is_revoked && !one->cursor.is_at_end() && !announce(one->cursor)))
-      return;
+  input_->regulate(seen().now_ms);
+  const auto window = prepare_window_factor * settings().concurrency;
+  if (window > 0 && has_started() && told_partitions_ == partitions_ && current_phase() != phase::finishing)
+    input_->prepare({window, is_handler_idle(), seen().now_ms},
+                    [this](const auto& cursor) { return announce(cursor); });
 }
 
 bool stream_machine::before_step() {
-  if (intake_ && started_ms_) {
-    follow_intake();
-    if (has_new_input_)
-      if (const auto due_ms = turns_->commit_due_ms(seen().now_ms, settings().commit_interval_ms))
-        publish_by(*due_ms);
-  }
+  if (const auto due_ms =
+          started_ms_ ? input_->between_steps(seen().now_ms, settings().commit_interval_ms) : std::nullopt)
+    publish_by(*due_ms);
   if (publish_at_ms_ && seen().now_ms >= *publish_at_ms_) {
     has_uncommitted_ = true;
     request_commit();
@@ -216,10 +154,7 @@ bool stream_machine::run_assignment() {
 
 /// Records that are given up, or have crashed a process, are left out: time_of() may be the cause.
 bool stream_machine::run_times() {
-  if (is_trying_alone_ || !turns_->can_handle({is_backing_off(), seen().holds_records})
-      || turns_->handling().first(seen().now_ms) != nullptr)
-    return false;
-  auto slices = intake_->take_untimed();
+  auto slices = input_->take_untimed({is_backing_off(), seen().holds_records, is_trying_alone_}, seen().now_ms);
   if (slices.empty())
     return false;
   handler_step step{.what = handler_step::kind::times,
@@ -239,7 +174,7 @@ bool stream_machine::is_ordinary(const client::named_partition& input, std::int6
 
 bool stream_machine::run_records() {
   using verdict_kind = crash_verdict::kind;
-  if (intake_ && run_times())
+  if (run_times())
     return true;
   const auto* cursor = find_records();
   if (!cursor)
@@ -278,13 +213,14 @@ bool stream_machine::run_records() {
                     .dead_letters = std::move(dead),
                     .records_max = is_trying_alone_ ? 1 : verdict.records_max,
                     .end_offset = verdict.end_offset,
-                    .is_forwarding = intake_ && turns_->is_forwarding()};
+                    .is_forwarding = input_->is_forwarding()};
   std::set<std::uint32_t> ordinary; // partitions
   auto may_follow = [&](const input_slice& next) {
     return !ordinary.insert(next.lane.partition).second || is_ordinary(next.input, 0, INT64_MAX);
   };
-  if (intake_ && (step.is_forwarding || settings().concurrency == 0) && is_ordinary(input, first, INT64_MAX))
-    step.slices = turns_->current().for_step(seen().now_ms, may_follow);
+  if (input_->has_lanes() && (step.is_forwarding || settings().concurrency == 0)
+      && is_ordinary(input, first, INT64_MAX))
+    step.slices = input_->slices_for_step(seen().now_ms, may_follow);
   run(std::move(step));
   return true;
 }
@@ -327,11 +263,8 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
   } else if (step.what == assignment) {
     told_partitions_ = std::move(step.partitions);
     starts_ = std::move(step.starts);
-  } else if (step.cursor && intake_) {
-    take_progress(step);
-  } else if (step.what == records && !inputs_.current()->is_revoked && step.handled > 0) {
-    inputs_.current()->cursor = *step.cursor;
-    note_position(*step.cursor);
+  } else if (step.cursor) {
+    input_->take_result(step);
   }
   if (step.retry)
     show_blocked(record_id{step.cursor->input().topic, step.cursor->input().partition.value(),
@@ -341,16 +274,6 @@ std::optional<output_source> stream_machine::take_result(handler_step& step) {
     manual_commits_[input] = std::move(position);
   show_result(step);
   return output_source{step.cursor ? std::optional{step.cursor->input()} : std::nullopt, 0, step.slices};
-}
-
-void stream_machine::take_progress(const handler_step& step) {
-  turns_->note_result(step);
-  if (step.what == handler_step::kind::times)
-    return;
-  has_uncommitted_ |= step.handled > 0;
-  has_new_input_ |= step.is_forwarding && step.handled > 0;
-  schedule_commit();
-  follow_intake();
 }
 
 void stream_machine::show_result(const handler_step& step) {
@@ -379,20 +302,20 @@ void stream_machine::output_failed(const output_failure& failure) {
 // --- commits ---
 
 void stream_machine::commit() {
-  has_new_input_ = false;
+  input_->begin_commit();
   publish_at_ms_.reset();
-  emit(effect::commit{stream_.commits_manually ? std::exchange(manual_commits_, {}) : inputs_.positions()});
+  emit(effect::commit{stream_.commits_manually ? std::exchange(manual_commits_, {}) : positions()});
 }
 
 void stream_machine::on_committed() {
-  const auto& positions = inputs_.positions();
+  const auto& positions = input_->queue().positions();
   has_uncommitted_ = false;
   history().failures.committed(positions);
   if (!stream_.commits_manually)
     crashes_.committed(positions);
   history().status->update([&](instance_status& status) { show_commit(status, positions); });
-  inputs_.committed();
-  release_handled();
+  input_->queue().committed();
+  input_->release_handled();
 }
 
 bool stream_machine::commit_crash_marks() {
@@ -454,14 +377,14 @@ void stream_machine::on_failure(const handler_failure& failure, failure_cause, b
     return;
   if (current_phase() == phase::finishing && stream_.keeps_batches) // there will be no retry
     history().status->set_state(instance_state::failed);
-  inputs_.rewind();
+  input_->queue().rewind();
   manual_commits_.clear();
   has_uncommitted_ = false;
 }
 
 void stream_machine::on_abandoned() {
-  inputs_.leave_all();
-  release_handled();
+  input_->queue().leave_all();
+  input_->release_handled();
   if (std::exchange(must_confirm_, false))
     emit(effect::confirm_assignment{});
 }

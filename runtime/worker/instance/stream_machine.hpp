@@ -8,7 +8,7 @@
 
 namespace troupe::worker {
 
-class slice_turns;
+class stream_input;
 
 struct stream_settings {
   /// For a handler without stores and transactions: batches are kept until a commit covers them, so the machine can go
@@ -36,7 +36,7 @@ public:
   void publish_by(std::int64_t at_ms) { publish_at_ms_ = std::min(at_ms, publish_at_ms_.value_or(at_ms)); }
   void output_failed(const output_failure& failure) override;
   /// Of the inputs that have moved since the start, including what is not committed yet.
-  const client::offset_map& positions() const noexcept { return inputs_.positions(); }
+  const client::offset_map& positions() const noexcept;
 
 private:
   void review() override;
@@ -44,7 +44,7 @@ private:
   bool run_start() override;
   bool run_assignment() override;
   bool run_records() override;
-  bool run_other_records() override { return intake_ && run_records(); }
+  bool run_other_records() override;
   bool on_idle() override;
   bool is_caught_up() override;
   bool is_on_trial() const override { return is_trying_alone_ || crashes_.is_on_trial(); }
@@ -62,18 +62,13 @@ private:
   void on_stopped() override;
 
   void note_gap(const client::partition_notice& notice);
-  void regulate_inputs();
-  void follow_intake();
   bool run_times();
   /// Whether records need neither a verdict of their own nor a dead letter.
   bool is_ordinary(const client::named_partition& input, std::int64_t first, std::int64_t end) const;
   bool announce(const batch_cursor& cursor);
-  void take_progress(const handler_step& step);
   /// Moves on to the next input that has records; null if there is none.
   const batch_cursor* find_records();
   failed_records dead_letters(const client::named_partition& input) const;
-  void note_position(const batch_cursor& cursor);
-  void release_handled();
   /// Whether to retry a record that found the stores full at this size.
   bool may_have_room(std::size_t full_at_bytes) const;
   bool commit_crash_marks();
@@ -84,11 +79,7 @@ private:
 
   const stream_settings stream_;
   crash_tracker& crashes_;
-  input_queue inputs_;
-  // With an intake, `inputs_` has only the positions.
-  std::shared_ptr<intake> intake_;
-  std::shared_ptr<slice_turns> turns_;
-  bool has_new_input_ = false; ///< since the last commit began
+  std::shared_ptr<stream_input> input_;
   std::optional<std::int64_t> publish_at_ms_;
   client::offset_map manual_commits_;
   bool has_uncommitted_ = false;

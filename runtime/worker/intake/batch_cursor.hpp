@@ -62,6 +62,10 @@ public:
     --input.record_.header_count;
     return input;
   }
+  static message without_last_header(message input) {
+    --input.record_.header_count;
+    return input;
+  }
   static const record::record_view& record_of(const message& input) { return input.record_; }
   void use_schemas(const troupe::detail::schema_access& schemas) { message_.schemas_ = schemas; }
   void advance() { ++at_; }

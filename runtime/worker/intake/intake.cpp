@@ -31,7 +31,8 @@ intake_settings merging(const std::vector<client::named_partition>& inputs) {
 }
 
 intake::intake(const intake_settings& settings)
-    : merges_(settings.merges), needs_rounds_(settings.needs_rounds), peers_(settings.peers) {
+    : merges_(settings.merges), needs_rounds_(settings.needs_rounds), awaits_upstream_(settings.awaits_upstream),
+      peers_(settings.peers) {
   for (const auto& one : settings.partitions) {
     index_of_[one.input] = partitions_.size();
     partitions_.emplace_back(one);
@@ -94,12 +95,26 @@ std::optional<input_slice> intake::take(std::int64_t now_ms) {
   if (!is_waiting_ || being_timed_)
     return std::nullopt;
   const auto* within = needs_round(*next.first) ? find_barrier(next, now_ms) : nullptr;
-  if ((within == nullptr && needs_round(*next.first)) || !has_all_heads(within, now_ms))
+  if (within == nullptr && needs_round(*next.first))
+    return awaits_upstream_ ? take_ask(now_ms) : std::nullopt;
+  asks_go_at_ms_.reset();
+  if (!has_all_heads(within, now_ms))
     return std::nullopt;
   is_waiting_ = false;
   if (peers_ == peer_wait::from_start)
     peers_ = peer_wait::while_forwarding;
   return cut(next, within);
+}
+
+std::optional<input_slice> intake::take_ask(std::int64_t now_ms) {
+  asks_go_at_ms_ = asks_go_at_ms_.value_or(now_ms + overtaking_max_ms);
+  std::optional<lane_address> found;
+  for_each_head([&](lane_address at, const input_lane& lane) { found = lane[0].is_ask ? at : found; });
+  if (!found || now_ms < *asks_go_at_ms_)
+    return std::nullopt;
+  auto slice = lane_at(*found).take(1);
+  slice.lane = *found;
+  return slice;
 }
 
 intake::contest intake::compare(const barrier* within) const {
@@ -272,6 +287,8 @@ std::vector<input_merger::flow_change> intake::regulate(std::int64_t now_ms) {
 std::optional<std::int64_t> intake::due_at_ms() const {
   auto due_ms =
       awaited_ && silent_since_ms_.contains(*awaited_) ? silent_since_ms_.at(*awaited_) + merge_patience_ms : INT64_MAX;
+  if (asks_go_at_ms_ && is_urgent())
+    due_ms = std::min(due_ms, *asks_go_at_ms_);
   for (const auto& one : partitions_)
     due_ms = std::min(due_ms, one.due_at_ms().value_or(INT64_MAX));
   return due_ms < INT64_MAX ? std::optional{due_ms} : std::nullopt;

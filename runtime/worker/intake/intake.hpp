@@ -29,6 +29,7 @@ struct intake_settings {
   bool merges = true;                    ///< false: without a round, no partition waits for another
   bool needs_rounds = false;             ///< also while it does not wait for other instances
   peer_wait peers = peer_wait::never;
+  bool awaits_upstream = false; ///< its rounds do, so an ask does not wait long for them
 };
 
 /// Merges these partitions by timestamp, without rounds.
@@ -112,6 +113,7 @@ private:
   bool is_covered(const intake_round& round, lane_address lane, const input_lane::item& item) const;
   contest compare(const barrier* within) const;
   const barrier* find_barrier(contest& next, std::int64_t now_ms);
+  std::optional<input_slice> take_ask(std::int64_t now_ms);
   bool has_all_heads(const barrier* within, std::int64_t now_ms);
   input_slice cut(const contest& next, const barrier* within);
   input_lanes& note_delivery(const client::named_partition& input);
@@ -120,6 +122,8 @@ private:
   std::map<client::named_partition, std::size_t> index_of_;
   const bool merges_;
   const bool needs_rounds_;
+  const bool awaits_upstream_;
+  std::optional<std::int64_t> asks_go_at_ms_; ///< while the next record waits for its round
   peer_wait peers_;
   std::int64_t forwarded_ms_ = 0;
   bool is_forwarding_ = false;

@@ -15,7 +15,8 @@ public:
     std::vector<std::string> inputs{};
     std::vector<std::string> outputs{};
     bool is_queue = false;
-    bool may_use_event_time = true;
+    bool is_paused = false;
+    bool stamps_with_input_time = false;
   };
   using actor_list = std::vector<const actor*>;
 

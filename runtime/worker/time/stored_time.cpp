@@ -178,28 +178,6 @@ std::size_t stored_time::pending_count() {
 
 // --- the watermark ---
 
-void event_clock::advance(std::int64_t time_ms) {
-  if (time_ms > latest_ms) {
-    pace_ms = latest_ms > 0 ? time_ms - latest_ms : 0;
-    latest_ms = time_ms;
-  }
-  if (leap_ms != 0 && leap_ms <= latest_ms + event_time_leap_ms)
-    advance(std::exchange(leap_ms, 0));
-}
-
-/// A record may be noted several times, so an equal time confirms nothing.
-void event_clock::note(std::int64_t time_ms, std::size_t partition) {
-  if (is_leap(time_ms) && time_ms >= leap_ms) {
-    leap_partition = partition;
-    if (const auto earlier_ms = std::exchange(leap_ms, time_ms); earlier_ms != time_ms)
-      advance(earlier_ms);
-    return;
-  }
-  advance(time_ms);
-  if (leap_partition.value_or(partition) == partition)
-    leap_ms = 0;
-}
-
 std::optional<std::int64_t> stored_time::watermark() {
   refresh();
   return time_of_key(watermark_, {});
@@ -267,7 +245,7 @@ std::optional<std::int64_t> stored_time::idle_due_ms() {
   auto idle_ms = earliest_time(idle_);
   if (!event_ms || !idle_ms || !watermark() || *event_ms > idle_limit_ms)
     return std::nullopt;
-  return std::max(active_at_ms_ + std::max(*idle_ms, *event_ms - active_watermark_ms_),
+  return std::max(active_at_ms_ + std::max(*idle_ms, *event_ms - std::max(active_watermark_ms_, idle_from_ms)),
                   started_ms_ + std::clamp<std::int64_t>(*idle_ms, 0, idle_after_start_max_ms));
 }
 

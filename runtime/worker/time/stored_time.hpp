@@ -86,7 +86,7 @@ struct key_deadlines {
   std::int64_t results_ms = INT64_MIN;
 };
 
-/// The latest event time of an instance's input. A leap counts only once another record confirms it.
+/// The latest event time of an instance's input, and a leap ahead of it; see watermark.hpp.
 struct event_clock {
   bool is_leap(std::int64_t time_ms) const { return time_ms > latest_ms + std::max(event_time_leap_ms, 2 * pace_ms); }
   void advance(std::int64_t time_ms);
@@ -184,6 +184,7 @@ public:
   std::int64_t settled_ms = INT64_MAX;    ///< idleness also waits for the upstream; see progress_times
   std::int64_t idle_limit_ms = INT64_MAX; ///< idleness moves the watermark no further
   std::shared_ptr<waiting_rows> waiting;  ///< null until a row has had to wait
+  std::int64_t idle_from_ms = 0;          ///< idleness counts from this event time, if that is beyond the watermark
 
 private:
   struct expiring_table {

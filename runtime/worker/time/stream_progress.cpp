@@ -17,7 +17,7 @@ std::string obstacle_name(const progress_stage& stage, const client::named_parti
                           const progress_gauge& gauge) {
   if (gauge.awaits_transaction())
     return "an open transaction in " + key.to_string();
-  if (stage.what == progress_stage::kind::sources || stage.what == progress_stage::kind::upstream)
+  if (stage.what < progress_stage::kind::peers)
     return "actor '" + (stage.actor.empty() ? key.topic : stage.actor) + "'";
   return key.to_string();
 }
@@ -32,8 +32,9 @@ std::int64_t goal_in_rescale(const input_survey& survey, const client::named_par
 
 } // namespace
 
-stream_progress::stream_progress(const client::partition_set& own, std::string repartition_topic)
-    : repartition_topic_(std::move(repartition_topic)) {
+stream_progress::stream_progress(const client::partition_set& own, std::string repartition_topic,
+                                 bool waits_for_upstream)
+    : repartition_topic_(std::move(repartition_topic)), waits_for_upstream_(waits_for_upstream) {
   for (const auto& input : own)
     own_.gauges[input].done = 0;
 }
@@ -45,7 +46,8 @@ void stream_progress::update(progress_stage& stage, progress_stage found) const 
     const auto& before = stage.gauges[key];
     if (!gauge.done)
       std::tie(gauge.done, gauge.activity) = std::pair{before.done.value_or(0), before.activity};
-    const auto is_active = gauge.activity != before.activity && gauge.goal != unknown_goal;
+    const auto is_active =
+        (gauge.activity != before.activity && gauge.goal != unknown_goal) || gauge.has_deadline != before.has_deadline;
     if (gauge.done >= gauge.goal)
       continue;
     const auto is_still = before.still_since_ms && !has_paused_ && gauge.done == before.done && !is_active
@@ -83,15 +85,32 @@ void stream_progress::update_stages(const round_start& start, const input_survey
   if (!survey.upstream)
     return;
   if (!std::ranges::equal(upstream_, *survey.upstream, {}, &progress_stage::actor, &progress_stage::actor))
-    events_.rounds.clear();
-  upstream_.resize(survey.upstream->size());
+    set_upstream_size(survey.upstream->size());
   for (std::size_t index = 0; index < upstream_.size(); ++index)
     update(upstream_[index], (*survey.upstream)[index]);
 }
 
 void stream_progress::forget_upstream() {
-  if (!std::exchange(upstream_, {}).empty())
-    events_.rounds.clear();
+  if (!upstream_.empty())
+    set_upstream_size(0);
+}
+
+/// The rounds that pass through the upstream start again.
+void stream_progress::set_upstream_size(std::size_t size) {
+  upstream_.resize(size);
+  for (auto* of : {&events_, &records_, &timers_, &handled_})
+    if (of == &events_ || waits_for_upstream_)
+      for (auto& one : of->rounds)
+        one = {.start = std::move(one.start)};
+}
+
+std::vector<progress_stage*> stream_progress::stages_for(const series& of, progress_stage& last) {
+  std::vector<progress_stage*> stages;
+  for (auto& stage : upstream_)
+    if (&of == &events_ || (waits_for_upstream_ && !stage.is_in_cycle))
+      stages.push_back(&stage);
+  stages.insert(stages.end(), {&peers_, &last});
+  return stages;
 }
 
 partition_offsets stream_progress::ends() const {
@@ -120,13 +139,16 @@ std::optional<intake_round> stream_progress::add(const round_start& start, const
     timers_.begin({start.wall_ms, start.awaits_peers});
     handled_.begin({start.wall_ms, start.awaits_peers});
     if (start.event_ms)
-      events_.begin({start.wall_ms, start.awaits_peers, start.event_ms});
+      events_.begin({.wall_ms = start.wall_ms,
+                     .awaits_peers = start.awaits_peers,
+                     .event_ms = start.event_ms,
+                     .leap_ms = start.leap_ms});
   }
   advance_time(true);
   if (start.records)
     records_.begin({.awaits_peers = start.records->awaits_peers, .records = start.records});
   const auto had_gap = std::exchange(has_gap_, false);
-  auto ended = advance(records_, {&peers_, &tables_}, true);
+  auto ended = advance(records_, stages_for(records_, tables_), true);
   has_gap_ = ended ? has_gap_ : had_gap;
   return ended ? std::move(ended->records) : std::nullopt;
 }
@@ -149,14 +171,13 @@ void stream_progress::move_to(const client::offset_map& positions) {
 }
 
 void stream_progress::advance_time(bool is_surveyed) {
-  std::vector stages{&peers_, &own_};
+  const auto stages = stages_for(timers_, own_);
   if (const auto ended = advance(timers_, stages, is_surveyed))
     reached_.timers_ms = ended->wall_ms;
   if (const auto ended = advance(handled_, stages, is_surveyed))
     reached_.handled_ms = ended->wall_ms;
-  for (auto& stage : upstream_)
-    stages.insert(stages.end() - 2, &stage);
-  if (const auto ended = advance(events_, stages, is_surveyed)) {
+  if (const auto ended = advance(events_, stages_for(events_, own_), is_surveyed)) {
+    reached_.leap_ms = ended->leap_ms;
     reached_.settled_ms = ended->wall_ms;
     reached_.open_ms = ended->open_ms;
     reached_.event_ms = std::max(reached_.event_ms, ended->event_ms.value_or(0));
@@ -172,8 +193,9 @@ std::optional<round_start> stream_progress::advance(series& of, const std::vecto
     for (; one->stage < stages.size() && (is_surveyed || one->stage + 1 == stages.size())
            && has_passed(of, *one, *stages[one->stage]);
          ++one->stage) {
-      one->goals.clear();
-      one->start.open_ms.insert(stages[one->stage]->open_ms.begin(), stages[one->stage]->open_ms.end());
+      one->goals = {};
+      for (const auto time_ms : stages[one->stage]->open_ms)
+        one->start.open_ms.emplace(time_ms, stages[one->stage]->actor);
     }
     if (one->stage == stages.size())
       open = one + 1;
@@ -187,25 +209,24 @@ std::optional<round_start> stream_progress::advance(series& of, const std::vecto
 }
 
 std::int64_t stream_progress::patience_ms(const series& of, const progress_stage& stage) const {
+  if (stage.what < progress_stage::kind::peers)
+    return stage.what == progress_stage::kind::sources ? source_patience_ms : INT64_MAX;
   if (&of == &records_)
     return &stage == &peers_ ? peer_patience_ms_ : merge_patience_ms;
-  if (&of == &timers_)
-    return timer_patience_ms;
-  return stage.what == progress_stage::kind::sources ? source_patience_ms : INT64_MAX;
+  return &of == &timers_ ? timer_patience_ms : INT64_MAX;
 }
 
-/// A goal that was unknown, or whose partition was truncated, is replaced by that of a later survey.
 bool stream_progress::has_passed(series& of, round& one, progress_stage& stage) {
   if (&stage == &peers_ && !one.start.awaits_peers)
     return true;
   auto is_open = false;
   for (auto& [key, gauge] : stage.gauges) {
-    auto& goal = one.goals.try_emplace(key, gauge.goal).first->second;
-    if (goal = std::min(goal, gauge.goal); gauge.done >= goal)
+    if (one.goals.is_reached(key, gauge))
       continue;
     const auto since_ms = gauge.still_since_ms.value_or(surveyed_ms_);
     is_stuck_ |= surveyed_ms_ - since_ms >= stuck_after_ms;
-    if (surveyed_ms_ - since_ms < patience_ms(of, stage) || gauge.awaits_transaction()) { // which has its own timeout
+    // An open transaction has its own timeout.
+    if (surveyed_ms_ - since_ms < patience_ms(of, stage) || !gauge.has_deadline || gauge.awaits_transaction()) {
       is_open = true;
       if (of.waits_for.name.empty())
         of.waits_for = {obstacle_name(stage, key, gauge), since_ms};

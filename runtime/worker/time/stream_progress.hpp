@@ -3,11 +3,11 @@
 // A survey reads commits, and then the ends of partitions. It starts a round, which passes through stages. A round
 // notes the goals of a stage when it enters it, and leaves when they are reached:
 //
-//     the sources have reported its time -> each upstream actor has handled its input and closed what is then due
+//     the sources have reported its time -> it has passed each upstream actor; see actor_stages.hpp
 //     -> all instances have forwarded their input -> this one has handled its partitions
 //
-// Only event time waits for the upstream. Wall-clock timers and idempotency keys begin with the instances, and the
-// rounds of the intake wait for those and for the tables.
+// Event time always waits for the upstream. Wall-clock timers, idempotency keys and the rounds of the intake do so only
+// with wait_for_upstream. The rounds of the intake end with the tables instead of the instance's own partitions.
 #pragma once
 
 #include "runtime/worker/intake/intake.hpp"
@@ -16,7 +16,7 @@ namespace troupe::worker {
 
 /// Timers stop waiting for a partition that is unavailable or blocked for this long, because one may unblock it.
 constexpr std::int64_t timer_patience_ms = 60'000;
-/// A source that commits nothing for this long no longer holds the watermark.
+/// A source that shows no progress for this long no longer holds the watermark, unless it is paused.
 constexpr std::int64_t source_patience_ms = 60'000;
 constexpr std::int64_t unknown_goal = INT64_MAX;
 
@@ -26,6 +26,7 @@ struct progress_gauge {
   std::optional<std::int64_t> done{};      ///< empty: it could not be read
   std::int64_t activity = 0;               ///< changes with any other sign of progress
   std::int64_t stable_goal = unknown_goal; ///< where the first open transaction begins
+  bool has_deadline = true;
   // Kept by stream_progress.
   std::optional<std::int64_t> still_since_ms{};
   bool is_given_up = false;
@@ -34,19 +35,45 @@ struct progress_gauge {
 };
 
 struct progress_stage {
-  enum class kind : std::uint8_t { sources, upstream, peers, tables, own };
+  enum class kind : std::uint8_t { sources, upstream, calls, windows, peers, tables, own };
 
   kind what = kind::own;
   std::string actor{};                                        ///< of the upstream
   std::map<client::named_partition, progress_gauge> gauges{}; ///< a source has its name in place of a topic
   std::set<std::int64_t> open_ms{}; ///< the start and end of the window that each instance closes next
+  bool is_in_cycle = false;         ///< its actor also reads what this one writes
 };
+
+/// The goals of a stage, as they were when a wait entered it.
+class stage_goals {
+public:
+  /// A goal that was unknown, or whose partition was truncated, is replaced by a later one.
+  bool is_reached(const client::named_partition& key, const progress_gauge& gauge) {
+    auto& goal = goals_.try_emplace(key, gauge.goal).first->second;
+    goal = std::min(goal, gauge.goal);
+    return gauge.done >= goal;
+  }
+
+private:
+  std::map<client::named_partition, std::int64_t> goals_;
+};
+
+/// The event times of an actor's instances.
+struct shared_times {
+  std::int64_t latest_ms = 0;
+  std::int64_t leap_ms = 0; ///< a lone one; see watermark.hpp
+
+  friend bool operator==(const shared_times&, const shared_times&) = default;
+};
+
+/// The actor that has each time as the start or the end of an open window.
+using open_times = std::map<std::int64_t, std::string>;
 
 struct input_survey {
   progress_stage ends{};  ///< of the inputs and tables; `done` is how far an input is forwarded
   bool is_shared = false; ///< it has the partitions of all instances, and their commits
   std::map<client::named_partition, std::map<std::int32_t, std::int64_t>> cuts{}; ///< of each input, if shared
-  std::int64_t event_ms = 0; ///< the latest that any instance has committed
+  shared_times times{};                                                           ///< as committed
   std::optional<std::vector<progress_stage>> upstream{};
   std::string hidden_actor{}; ///< an upstream actor that the ACLs hide
   bool lacks_commits = false;
@@ -59,7 +86,8 @@ struct round_start {
   std::optional<std::int64_t> event_ms{};      ///< starts a round of event time
   std::optional<intake_round> records{};       ///< starts one of the intake
   std::optional<std::int32_t> rescale_stage{}; ///< time stands still, and the inputs end at these cuts
-  std::set<std::int64_t> open_ms{}; ///< kept by stream_progress: those of the stages that the round has passed
+  std::int64_t leap_ms = 0;                    ///< a lone one, with event_ms
+  open_times open_ms{}; ///< kept by stream_progress: those of the stages that the round has passed
 };
 
 struct progress_times {
@@ -67,7 +95,8 @@ struct progress_times {
   std::int64_t timers_ms = INT64_MIN;  ///< likewise, without the partitions that have exceeded timer_patience_ms
   std::int64_t settled_ms = INT64_MIN; ///< as handled_ms, for everything that has entered the upstream
   std::int64_t event_ms = 0;           ///< the watermark may move up to here
-  std::set<std::int64_t> open_ms{};    ///< times that the results of open upstream windows may have, as of settled_ms
+  std::int64_t leap_ms = 0;            ///< as of settled_ms
+  open_times open_ms{};                ///< times that the results of open upstream windows may have, as of settled_ms
 };
 
 /// How far the instance is when a survey ends.
@@ -84,7 +113,7 @@ public:
     std::int64_t still_since_ms = 0;
   };
 
-  stream_progress(const client::partition_set& own, std::string repartition_topic);
+  stream_progress(const client::partition_set& own, std::string repartition_topic, bool waits_for_upstream = false);
 
   /// Returns the latest round of the intake that has ended.
   std::optional<intake_round> add(const round_start& start, const input_survey& survey, const own_progress& own,
@@ -115,7 +144,7 @@ private:
   struct round {
     round_start start;
     std::size_t stage = 0;
-    std::map<client::named_partition, std::int64_t> goals{};
+    stage_goals goals{};
   };
   struct series {
     std::deque<round> rounds;
@@ -131,8 +160,12 @@ private:
   /// Returns the latest round that has ended. Without a new survey, only the last stage can be passed.
   std::optional<round_start> advance(series& of, const std::vector<progress_stage*>& stages, bool is_surveyed);
   void advance_time(bool is_surveyed);
+  /// The stages of the upstream that a series awaits, followed by the instances and `last`.
+  std::vector<progress_stage*> stages_for(const series& of, progress_stage& last);
+  void set_upstream_size(std::size_t size);
 
   const std::string repartition_topic_;
+  const bool waits_for_upstream_;
   std::vector<progress_stage> upstream_;
   progress_stage peers_{progress_stage::kind::peers};
   progress_stage tables_{progress_stage::kind::tables}; ///< and whether the ends of its own partitions are known

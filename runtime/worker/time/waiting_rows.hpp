@@ -25,6 +25,11 @@ public:
   /// Since when the oldest row waits, and its id; -1 and 0 if there is none.
   using age = std::pair<std::int64_t, std::uint64_t>;
   age oldest() const { return by_age_.empty() ? age{-1, 0} : *by_age_.begin(); }
+  /// Of the rows that have begun to wait after `after_ms`; INT64_MAX if there is none.
+  std::int64_t oldest_since(std::int64_t after_ms) const {
+    const auto found = by_age_.upper_bound({after_ms, UINT64_MAX});
+    return found == by_age_.end() ? INT64_MAX : found->first;
+  }
 
 private:
   using holder = std::optional<std::string>; ///< a key, or nothing for event time
