@@ -10,6 +10,8 @@
 #include <troupe/blocking.hpp>
 #include <troupe/transactional_producer.hpp>
 
+#include <ranges>
+
 namespace troupe::command {
 
 namespace {
@@ -129,7 +131,8 @@ result<void> await_in_view(const admin_client& admin, const std::vector<admin_cl
   const auto& cluster = admin.access();
   const client::awaited<bool> has_all;
   const auto watcher = cluster.system().spawn([=](caf::event_based_actor* self) -> caf::behavior {
-    self->send(cluster.views, view_subscription{caf::actor_cast<view_subscriber>(self)});
+    const auto names = topic_scope::of(topics | std::views::transform(&admin_client::topic_info::name));
+    self->send(cluster.views, view_subscription{caf::actor_cast<view_subscriber>(self), names, true});
     return {[=](const view_update& update) {
       for (const auto& wanted : topics)
         if (const auto* topic = update.view->image->find_topic(wanted.name);

@@ -87,7 +87,8 @@ private:
 
   void await_topics() {
     missing_ = {errc::timed_out, "no broker of the cluster has responded"};
-    self_->send(settings_.access.views, view_subscription{caf::actor_cast<view_subscriber>(self_)});
+    self_->send(settings_.access.views,
+                view_subscription{caf::actor_cast<view_subscriber>(self_), topic_scope::of(what_.topics)});
     supervision::run_after(self_, topics_patience, [this] {
       if (missing_)
         close(*missing_);

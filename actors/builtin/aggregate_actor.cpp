@@ -40,6 +40,7 @@ public:
 
   /// Also checks the record, so that a dead letter has its original key and offset.
   new_key key_of(const message& input) {
+    const auto releaser = current_->releaser();
     auto& record = fields_of(input);
     if ((!input.has_value() && needs_value()) || !record.meets(options_->where))
       return {std::string{detail::excluded_key}};
@@ -59,6 +60,7 @@ public:
     if (!input.has_value() || !options_->closing.late.empty() || input.header(idempotency_header)
         || !std::ranges::all_of(needed_, is_inside_value))
       return std::nullopt;
+    const auto releaser = current_->releaser();
     auto& record = fields_of(input);
     std::string text = "{";
     try {
@@ -75,6 +77,7 @@ public:
   }
 
   event_time time_of(const message& input) {
+    const auto releaser = current_->releaser();
     try {
       return {time_in(fields_of(input))};
     } catch (const decode_error&) {
@@ -89,6 +92,7 @@ public:
       return;
     if (group != input.key())
       throw decode_error{"an ask", input.value(), "its key is not that of its group"};
+    const auto releaser = current_->releaser();
     if (windows_)
       return add_to_windows(fields_of(input), in);
     const auto updated = add_to_running_totals(fields_of(input), in);

@@ -39,6 +39,7 @@ public:
         || (steps.exclude && contains_match(input.value(), *steps.exclude)))
       return;
     auto& record = *record_;
+    const auto releaser = record.releaser();
     record.reset(input);
     // A tombstone must still delete its key in the outputs, unless that key comes from the value.
     if (input.has_value() ? !parse(record) : std::ranges::any_of(steps.key, is_inside_value))
@@ -57,6 +58,8 @@ public:
     }
     for (const auto& topic : in.outputs())
       in.send(topic, output);
+    if (printed_.size() > kept_json_max_bytes)
+      std::string{}.swap(printed_);
   }
 
 private:

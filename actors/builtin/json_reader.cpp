@@ -93,6 +93,7 @@ json_reader::json_reader(json_reader&& other) noexcept = default;
 json_reader::~json_reader() = default;
 
 void json_reader::read(std::string_view text, json::value& document) {
+  has_read_long_text_ |= text.size() > kept_json_max_bytes;
   if (!text.starts_with('{') || text.size() > ordinary_json_max_bytes || !parser_->read_object(text, document))
     document = schema_client::document_of(text);
 }

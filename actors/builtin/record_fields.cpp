@@ -36,6 +36,13 @@ void record_fields::reset(const message& input) {
   is_key_decoded_ = is_value_decoded_ = false;
 }
 
+void record_fields::release() {
+  if (reader_.release(key_, value_) || (input_.has_value() && input_.value().size() > kept_json_max_bytes)) {
+    value_ = {};
+    reset({});
+  }
+}
+
 void record_fields::revisit(const message& input) {
   // `input_` pins its bytes, so their address identifies them.
   const auto keeps_value = is_value_decoded_ && input.has_value() && input.value().data() == input_.value().data();

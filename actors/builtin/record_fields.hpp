@@ -24,6 +24,11 @@ class record_fields {
 public:
   explicit record_fields(message input, null_rules nulls = {}) : input_(std::move(input)), nulls_(std::move(nulls)) {}
 
+  /// Frees the memory of a long record when it goes out of scope.
+  auto releaser() {
+    auto release = [](record_fields* self) { self->release(); };
+    return std::unique_ptr<record_fields, decltype(release)>{this};
+  }
   /// Continues with another record, and reuses the memory of this one.
   void reset(const message& input);
   /// Likewise, but keeps the decoded value if `input` is the current record again.
@@ -48,6 +53,8 @@ public:
   [[noreturn]] void reject(const field_path& field, const std::string& why) const;
 
 private:
+  void release();
+
   message input_;
   null_rules nulls_;
   json_reader reader_;

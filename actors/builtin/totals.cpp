@@ -197,6 +197,7 @@ std::string totals::add(state before, record_fields& record) {
         worker::append_sized(text, kind + one.field.name);
         worker::append_sized(text, *sketch);
       }
+  reader_.release(earlier_);
   return text;
 }
 

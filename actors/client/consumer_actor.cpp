@@ -1,11 +1,13 @@
 #include "actors/client/consumer_actor.hpp"
 
+#include "actors/client/member_seed.hpp"
 #include "actors/remote/partition_calls.hpp"
 #include "runtime/base/option_check.hpp"
 
 #include <algorithm>
 #include <chrono>
 #include <exception>
+#include <ranges>
 
 #include <spdlog/spdlog.h>
 
@@ -20,16 +22,17 @@ constexpr supervision::child_spec handler_spec{.name = "handler", .policy = supe
 } // namespace
 
 void consumer_state::start(const cluster_access& cluster, consumer_options options, handler_factory make_handler) {
-  prepare(cluster, std::move(options));
+  const auto topics = topic_scope::of(options.assignments | std::views::transform(&assignment::topic));
+  prepare(cluster, std::move(options), topics);
   supervise(std::move(make_handler));
 }
 
-void consumer_state::prepare(const cluster_access& cluster, consumer_options options) {
+void consumer_state::prepare(const cluster_access& cluster, consumer_options options, const topic_scope& topics) {
   cluster_ = cluster;
   options_ = std::move(options);
   core_.emplace(options_);
   added_.resize(options_.assignments.size());
-  self_->send(cluster_.views, view_subscription{self_});
+  self_->send(cluster_.views, view_subscription{self_, topics});
   self_->delayed_send(self_, review_every, consumer_review{});
 }
 
@@ -46,7 +49,7 @@ std::int64_t consumer_state::now_ms() const { return timer_.now_ms(); }
 
 void consumer_state::start_in_group(const cluster_access& cluster, const group_consumer_options& options,
                                     handler_factory make_handler, bool handles_notices) {
-  prepare(cluster, options.consumer);
+  prepare(cluster, options.consumer, scope_of(options.group));
   member_ = spawn_group_member(self_->system(), cluster, options.group, self_).value();
   self_->monitor(member_);
   group_.emplace(self_, *core_, options, handles_notices, group_hooks());
@@ -69,6 +72,8 @@ consumer_group_hooks consumer_state::group_hooks() {
 }
 
 consumer_state::lane_id consumer_state::add_assigned(const named_partition& partition, start_point from) {
+  // An assignor may go beyond the subscription.
+  self_->send(cluster_.views, view_subscription{self_, topic_scope::only(partition.topic)});
   auto* topic = view_->image->find_topic(partition.topic);
   auto* known = topic ? topic->find_partition(partition.partition) : nullptr;
   if (!known || known->leader_epoch < from.last_epoch) // a commit may have been copied from another cluster

@@ -63,7 +63,7 @@ private:
 
   std::int64_t now_ms() const;
   void step();
-  void prepare(const cluster_access& cluster, consumer_options options);
+  void prepare(const cluster_access& cluster, consumer_options options, const topic_scope& topics);
   void supervise(handler_factory make_handler);
   consumer_group_hooks group_hooks();
   lane_id add_assigned(const named_partition& partition, start_point from);

@@ -4,6 +4,7 @@
 #include "actors/scheduler/deadline_timer.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "runtime/base/option_check.hpp"
+#include "runtime/client/consumer_protocol.hpp"
 #include "runtime/client/group/member_core.hpp"
 #include "runtime/wire/metadata.hpp"
 #include <troupe/group_member.hpp>
@@ -50,7 +51,7 @@ public:
     cluster_ = cluster;
     listener_ = listener;
     core_.emplace(std::move(options), member_seed(cluster, self_->id()));
-    self_->send(cluster_.views, view_subscription{self_});
+    self_->send(cluster_.views, view_subscription{self_, scope_of(core_->state().options)});
     self_->monitor(listener_);
     self_->monitor(cluster_.views);
     self_->set_down_handler([this](caf::down_msg& down) {
@@ -67,12 +68,12 @@ public:
           core_->disconnect(std::move(m.what));
           step();
         },
-        [this](member_reply& m) {
-          core_->on_response(m.id, m.response, timer_.now_ms());
-          step();
-        },
+        [this](member_reply& m) { on_reply(std::move(m)); },
         [this](const view_update& m) {
+          view_ = m.view;
           core_->on_image(m.view->image);
+          for (auto& reply : std::exchange(held_joins_, {}))
+            on_reply(std::move(reply));
           step();
         },
         [this](rebalance_done& m) {
@@ -105,6 +106,21 @@ private:
     auto promise = waiting[ticket] = self_->make_response_promise<T>();
     step();
     return promise;
+  }
+
+  /// The leader assigns the topics of all members, so it first needs a view of those.
+  void on_reply(member_reply reply) {
+    const auto* joined = reply.response ? std::get_if<wire::join_group_response>(&*reply.response) : nullptr;
+    if (joined != nullptr) {
+      auto topics = topic_scope::none();
+      for (const auto& one : joined->members)
+        topics.add(topic_scope::of(read_subscription(one.metadata.view()).value_or(member_subscription{}).topics));
+      self_->send(cluster_.views, view_subscription{self_, topics});
+      if (!view_->covers(topics))
+        return held_joins_.push_back(std::move(reply));
+    }
+    core_->on_response(reply.id, reply.response, timer_.now_ms());
+    step();
   }
 
   /// The core sends nothing until it has metadata, so it would never learn that the cluster rejects the credentials.
@@ -173,6 +189,8 @@ private:
   cluster_access cluster_;
   group_listener listener_;
   std::optional<member_core> core_;
+  view_ptr view_;
+  std::vector<member_reply> held_joins_;
   promises<offsets_committed> commits_;
   promises<committed_fetched> fetches_;
   std::vector<caf::typed_response_promise<member_closed>> closers_;

@@ -46,7 +46,7 @@ void producer_state::start(const cluster_access& cluster, producer_options optio
   topics_.emplace(options_, *core_);
   if (transactions)
     transactions_.emplace(self_, cluster_, options_, *transactions, *core_, *topics_);
-  self_->send(cluster_.views, view_subscription{self_});
+  self_->send(cluster_.views, view_subscription{self_, topics_->take_new_names(), true});
   step();
 }
 
@@ -238,6 +238,8 @@ void producer_state::on_producer_id(const producer_id_reply& reply) {
 
 void producer_state::step(std::int64_t now) {
   do {
+    if (auto topics = topics_->take_new_names(); !topics.names->empty())
+      self_->send(cluster_.views, view_subscription{self_, std::move(topics), true});
     core_->advance(now);
     ask_for_producer_id(now);
     create_topics(now);

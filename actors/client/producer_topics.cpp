@@ -15,8 +15,10 @@ constexpr std::int64_t create_topics_every_ms = 1'000;
 
 producer_topics::producer_topics(const producer_options& options, producer_core& core)
     : options_(options), core_(core) {
-  if (!options.topic.empty())
+  if (!options.topic.empty()) {
     indexes_[options.topic] = 0;
+    new_names_ = topic_scope::only(options.topic);
+  }
   report_missing(0);
 }
 
@@ -31,9 +33,8 @@ result<topic_index> producer_topics::index_of(const std::string& name, std::int6
     return fail(errc::invalid_argument, "a producer writes to at most " + std::to_string(topics_max) + " topics");
   auto index = indexes_[name] = core_.add_topic(name);
   topics_.emplace_back();
+  new_names_.names->insert(name);
   refresh(index, now_ms);
-  if (missing_.contains(index))
-    create_at_ms_ = INT64_MIN;
   return index;
 }
 
@@ -65,13 +66,15 @@ void producer_topics::refresh(topic_index index, std::int64_t now_ms) {
 }
 
 void producer_topics::report_missing(topic_index index) {
-  if (view_->image->version().value() == 0)
+  const auto is_looked_up = !view_->covers(topic_scope::only(core_.topic_name(index)));
+  core_.set_looked_up(index, is_looked_up);
+  if (view_->image->version().value() == 0 || is_looked_up)
     return core_.topic_missing({errc::timed_out, "no broker responded within max_block_ms"}, index);
   core_.topic_missing({errc::unknown_topic_or_partition,
                        "there is no topic '" + core_.topic_name(index) + "'" + topics_[index].creation_error},
                       index);
-  if (options_.allow_auto_create_topics)
-    missing_.insert(index);
+  if (options_.allow_auto_create_topics && missing_.insert(index).second)
+    create_at_ms_ = INT64_MIN;
 }
 
 std::optional<std::int64_t> producer_topics::creation_due_ms() const {

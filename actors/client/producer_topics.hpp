@@ -37,6 +37,8 @@ public:
 
   /// Adds the topic if it is new. An empty name stands for producer_options::topic.
   result<topic_index> index_of(const std::string& name, std::int64_t now_ms);
+  /// Of the topics that were added since the last call. The views must cover them.
+  topic_scope take_new_names() { return std::exchange(new_names_, topic_scope::none()); }
   void on_view(view_ptr view, std::int64_t now_ms);
   void on_created(const controller_reply& reply);
 
@@ -63,6 +65,7 @@ private:
   view_ptr view_ = std::make_shared<broker_view>();
   std::vector<known_topic> topics_{1};
   std::map<std::string, topic_index> indexes_;
+  topic_scope new_names_ = topic_scope::none();
   std::set<topic_index> missing_;
   std::int64_t create_at_ms_ = INT64_MIN;
 };

@@ -45,12 +45,13 @@ public:
 
   share_internal::behavior_type start(const cluster_access& cluster, share_options options,
                                       const share_worker& worker) {
+    const auto topics = scope_of(options);
     core_.emplace(std::move(options), member_seed(cluster, self_->id()));
     self_->monitor(worker_ = worker);
     cluster_ = cluster;
     self_->monitor(cluster_.views);
     self_->set_down_handler([this](const caf::down_msg& down) { on_down(down); });
-    self_->send(cluster_.views, view_subscription{self_});
+    self_->send(cluster_.views, view_subscription{self_, topics});
     return {
         [this](const view_update& update) {
           core_->on_image(update.view->image);

@@ -7,6 +7,7 @@
 #include "actors/interface/node_health.hpp"
 #include "actors/interface/session_messages.hpp"
 #include "actors/interface/share_reply.hpp"
+#include "actors/interface/topic_scope.hpp"
 #include "actors/interface/transaction_messages.hpp"
 #include "runtime/metadata/image.hpp"
 
@@ -48,6 +49,11 @@ struct broker_view {
   std::shared_ptr<const isolation> isolated{};
 
   view_versions versions{};
+
+  /// The topics that a gateway has asked for; null: all. The image says nothing about the others.
+  std::shared_ptr<const topic_scope> scope{};
+
+  bool covers(const topic_scope& topics) const { return !scope || scope->includes(topics); }
 
   /// Clients must neither use this partition here, nor be told its leader.
   bool is_in_doubt(const metadata::partition& state) const { return isolated && isolated->affects(state); }
@@ -95,9 +101,11 @@ struct view_update {
 
 using view_subscriber = caf::typed_actor<caf::reacts_to<view_update>>;
 
-/// Asks for the newest view now and for each later one.
+/// Asks for the newest view and for each later one, as far as they cover `topics`. A further subscription adds topics.
 struct view_subscription {
   view_subscriber subscriber;
+  topic_scope topics{};
+  bool is_producer = false; ///< it must learn of new partitions within a second, or a rescale could reorder records
 };
 
 /// Knows where partitions are: a node's partition manager, or the gateway to a node elsewhere.

@@ -10,6 +10,8 @@
 
 namespace troupe {
 
+class metadata_watch;
+
 /// A client stops writing when this many bytes await credit.
 constexpr std::size_t stream_window_bytes = limits::mib;
 
@@ -18,6 +20,7 @@ struct open_stream {
   node_id broker{-1}; ///< -1: any
   security::principal principal{};
   caf::actor client{};
+  std::weak_ptr<const metadata_watch> watch{}; ///< served by this node for as long as `client` lives
 };
 
 struct stream_frame {

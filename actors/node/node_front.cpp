@@ -67,6 +67,8 @@ void node_front_state::answer_all_busy() {
 }
 
 void node_front_state::subscribe(const view_subscription& subscription) {
+  if (subscription.topics.names && std::ranges::count(subscribers_, subscription.subscriber) > 0)
+    return; // its views cover all topics
   self_->monitor(subscription.subscriber);
   subscribers_.push_back(subscription.subscriber);
   self_->send(subscription.subscriber, view_update{view_});

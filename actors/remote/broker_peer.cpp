@@ -3,6 +3,8 @@
 #include "actors/remote/error_codes.hpp"
 #include "runtime/client/fetch_session.hpp"
 
+#include <troupe/blocking.hpp>
+
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -14,7 +16,8 @@ namespace {
 /// Connections on which reads wait. While one of them is left, rounds may be long: it takes whoever comes
 /// next.
 constexpr std::size_t waiting_slots_max = 8;
-constexpr std::int64_t round_ms = 500;
+/// Rounds grow with the time since a reader has last arrived, because a reader that arrives needs a free slot.
+constexpr std::int64_t round_min_ms = 500;
 constexpr std::int64_t last_round_ms = 50;
 constexpr std::size_t round_max_bytes = 1 * limits::mib;
 constexpr std::size_t round_partition_max_bytes = 256 * limits::kib;
@@ -85,6 +88,7 @@ void peer_state::on_reply(proxied_reply& message) {
   if (known_clients_.emplace(client, request.reply_to.address()).second)
     self_->monitor(request.reply_to);
   watches_.watch({{partition->id, partition_id{partition->partition}}, client}, partition, request, end);
+  active_ms_ = client::monotonic_ms(self_->system());
   begin_rounds();
 }
 
@@ -119,6 +123,8 @@ void peer_state::send_round(std::size_t slot, fetch_watches::round_number round,
   auto done = [me = peer_actor{self_}, slot, round](result<wire::fetch_response> answer) {
     caf::anon_send(me, round_over{slot, round, std::move(answer)});
   };
+  const auto round_ms =
+      std::min(std::max(client::monotonic_ms(self_->system()) - active_ms_, round_min_ms), settings_.round_max_ms);
   auto call = await_call(changes.wanted, slot + 1 == waiting_slots_max ? last_round_ms : round_ms, round_max_bytes,
                          round_partition_max_bytes, std::move(done), std::move(changes.request));
   self_->send(slots_[slot].link, link_call{std::move(call)});
@@ -126,9 +132,12 @@ void peer_state::send_round(std::size_t slot, fetch_watches::round_number round,
 
 void peer_state::on_round(round_over& message) {
   slots_[message.slot].busy = false;
-  for (auto& woken : watches_.end(message.round, message.answer))
+  const auto wakeups = watches_.end(message.round, message.answer);
+  for (const auto& woken : wakeups)
     self_->send(woken.to, fetch_wakeup{woken.tag});
   slots_[message.slot].session->on_response(message.answer);
+  if (wakeups.empty() && slots_.size() == waiting_slots_max && slots_.back().busy)
+    return; // its readers and those of the last slot share the next round, which ends the short rounds
   if (slots_[message.slot].session->is_open())
     resume_round(message.slot, message.round);
   begin_rounds();

@@ -66,6 +66,7 @@ struct peer_settings {
   link_factory open = open_link;
   peer_owner owner;
   std::int32_t node = -1;
+  std::int64_t round_max_ms = 500;
 };
 
 class peer_state {
@@ -112,6 +113,7 @@ private:
   std::vector<waiting_slot> slots_;
   fetch_watches watches_;
   fetch_watches::round_number last_round_ = 0;
+  std::int64_t active_ms_ = 0;                             ///< when a reader has last begun to wait
   std::map<caf::actor_id, caf::actor_addr> known_clients_; ///< that are monitored
 };
 

@@ -66,7 +66,7 @@ void broker_routes::connect(peer_due message) {
     return;
   auto& peer = known->second;
   peer.actor = self_->spawn(broker_peer, peer_settings{peer.where, pipeline_options_of(options_), peer.attempt, open_,
-                                                       owner(), message.node});
+                                                       owner(), message.node, options_.fetch_max_wait_ms});
   self_->monitor(peer.actor);
 }
 

@@ -174,8 +174,11 @@ call_ptr call_of(const Other&, const command_done&) {
 
 } // namespace
 
-call_ptr metadata_call(std::function<void(result<wire::metadata_response>)> done) {
+call_ptr metadata_call(std::function<void(result<wire::metadata_response>)> done, const topic_scope& topics) {
   wire::metadata_request request;
+  if (topics.names)
+    for (request.topics.emplace(); const auto& name : *topics.names)
+      request.topics->emplace_back().name = name;
   request.allow_auto_topic_creation = false;
   return make_call<wire::metadata_response>(std::move(request), {}, std::move(done));
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/interface/controller_messages.hpp"
+#include "actors/interface/topic_scope.hpp"
 #include "actors/remote/request_call.hpp"
 #include "runtime/wire/metadata.hpp"
 
@@ -9,8 +10,7 @@
 
 namespace troupe::remote {
 
-/// All topics and brokers.
-call_ptr metadata_call(std::function<void(result<wire::metadata_response>)> done);
+call_ptr metadata_call(std::function<void(result<wire::metadata_response>)> done, const topic_scope& topics = {});
 
 /// What became of a command. The code says whether there is a reply of the command's kind.
 struct command_outcome {

@@ -27,9 +27,11 @@ cluster_connection connect_in_node(caf::actor_system& system, const caf::actor& 
   settings.options.client_id = std::move(client_id);
   settings.servers = {any_native_broker()};
   settings.open = native_links(listener, principal);
-  // Neither costs a system call.
   settings.options.reconnect_backoff_max_ms = 200;
-  settings.options.metadata_max_age_ms = 200;
+  // The node tells it of each change, including a broker that hangs.
+  settings.watch = std::make_shared<metadata_watch>();
+  settings.options.metadata_max_age_ms = 30'000;
+  settings.options.fetch_max_wait_ms = 5'000;
   return {system, std::move(settings)};
 }
 

@@ -13,6 +13,9 @@ namespace troupe::remote {
 namespace {
 
 constexpr std::size_t partitions_per_second_of_age = 1000;
+constexpr std::int64_t eager_age_ms = 1'000;
+constexpr std::int64_t watched_eager_age_ms = 200;
+constexpr std::int64_t watched_age_min_ms = 25;
 
 } // namespace
 
@@ -58,25 +61,53 @@ void gateway_state::start(gateway_settings settings) {
 }
 
 void gateway_state::subscribe(const view_subscription& subscription) {
-  self_->monitor(subscription.subscriber);
-  subscribers_.push_back(subscription.subscriber);
-  self_->send(subscription.subscriber, view_update{view_});
+  auto [entry, is_new] = subscribers_.try_emplace(subscription.subscriber.id(), subscription);
+  entry->second.topics.add(subscription.topics);
+  if (is_new)
+    self_->monitor(subscription.subscriber);
+  if (is_new && view_->covers(subscription.topics))
+    self_->send(subscription.subscriber, view_update{view_});
+  if (!asked_.includes(subscription.topics))
+    on_change();
+  else if (is_new && subscription.is_producer && !settings_.watch)
+    set_age_timer();
+}
+
+topic_scope gateway_state::wanted_topics() const {
+  auto all = topic_scope::none();
+  for (const auto& [id, one] : subscribers_)
+    all.add(one.topics);
+  return all;
 }
 
 std::chrono::milliseconds gateway_state::backoff(std::size_t attempt) const {
   return reconnect_backoff(settings_.options, attempt);
 }
 
-// Only refreshes that repeat set the alarm anew.
 void gateway_state::on_refresh(refresh_due message) {
   if (message.only_once)
     refresh_sent_ = false;
   refresh(false);
-  if (message.only_once)
-    return;
-  auto age_ms = settings_.options.metadata_max_age_ms
-                + static_cast<std::int64_t>(picture_.image->partition_count() / partitions_per_second_of_age) * 1'000;
-  self_->delayed_send(self_, std::chrono::milliseconds{age_ms}, refresh_due{});
+  set_age_timer();
+}
+
+void gateway_state::on_change() {
+  changed_ms_ = age_timer_.now_ms();
+  on_refresh({});
+}
+
+/// The broker that it asks may lag behind the node that has told of a change, so the questions thin out gradually.
+void gateway_state::set_age_timer() {
+  const auto now_ms = age_timer_.now_ms();
+  auto age_ms = settings_.options.metadata_max_age_ms;
+  if (settings_.watch)
+    age_ms = std::min({age_ms, std::max((now_ms - changed_ms_) / 2, watched_age_min_ms),
+                       lacks_route_ ? watched_eager_age_ms : INT64_MAX});
+  else if (lacks_route_ || !asked_.names || picture_.image->topic_count() < asked_.names->size()
+           || std::ranges::any_of(subscribers_, [](const auto& one) { return one.second.is_producer; }))
+    age_ms = std::min(age_ms, eager_age_ms);
+  age_timer_.set(now_ms + age_ms
+                 + static_cast<std::int64_t>(picture_.image->partition_count() / partitions_per_second_of_age) * 1'000);
 }
 
 void gateway_state::on_trouble(const std::string& why) {
@@ -95,18 +126,25 @@ void gateway_state::take(const cluster_picture& picture) {
 void gateway_state::publish() {
   auto view = std::make_shared<broker_view>();
   view->image = picture_.image;
+  view->scope = scope_;
+  lacks_route_ = false;
   routes_->begin();
   {
     route_editor edit{view->routes};
     picture_.image->for_each_topic([&](const metadata::topic& topic) {
-      edit.set(topic.id, routes_->route(picture_.image->share_topic(topic.id), metadata::no_leader, nullptr));
+      auto routes = routes_->route(picture_.image->share_topic(topic.id), metadata::no_leader, nullptr);
+      lacks_route_ |= std::ranges::any_of(*routes, [](const auto& one) { return !one; });
+      edit.set(topic.id, std::move(routes));
     });
   }
   routes_->finish();
   view->readers = routes_->readers();
   view_ = std::move(view);
-  for (auto& subscriber : subscribers_)
-    self_->send(subscriber, view_update{view_});
+  for (auto& [id, one] : subscribers_)
+    if (view_->covers(one.topics))
+      self_->send(one.subscriber, view_update{view_});
+  changed_ms_ = age_timer_.now_ms();
+  set_age_timer();
   announce_if_ready();
 }
 
@@ -132,7 +170,7 @@ void gateway_state::on_down(const caf::down_msg& down) {
   else if (routes_->on_down(down))
     lose_broker();
   else
-    std::erase_if(subscribers_, [&](auto& one) { return one.address() == down.source; });
+    subscribers_.erase(down.source.id());
 }
 
 // If it is dead, others lead what it led: at once, or as soon as the one that is asked has heard of it.
@@ -149,8 +187,8 @@ void gateway_state::end(const caf::error& why) {
     self_->demonitor(control_.address());
     self_->send_exit(control_, why);
   }
-  for (auto& subscriber : subscribers_)
-    self_->demonitor(subscriber.address());
+  for (auto& [id, one] : subscribers_)
+    self_->demonitor(one.subscriber.address());
   routes_->end();
   release(round_ + 1, errc::shutting_down);
   self_->quit(why);
@@ -179,6 +217,7 @@ gateway_actor::behavior_type gateway(gateway_actor::stateful_pointer<gateway_sta
       [](const link_slow&) {}, // answer_due looks after the control link
       [state](peer_due m) { state->connect_peer(m); },
       [state](const proxies_retired& m) { state->retire(m); },
+      [state](metadata_changed) { state->on_change(); },
   };
 }
 

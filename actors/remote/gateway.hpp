@@ -3,11 +3,15 @@
 // room.
 //
 //   control link -> metadata -> image -> broker_routes -> view
+//
+// It asks only for the topics that its subscribers have named.
 #pragma once
 
+#include "actors/interface/metadata_watch.hpp"
 #include "actors/remote/broker_routes.hpp"
 #include "actors/remote/cluster_calls.hpp"
 #include "actors/remote/cluster_picture.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
 #include <troupe/cluster_access.hpp>
 
 #include <condition_variable>
@@ -48,6 +52,7 @@ struct gateway_settings {
   std::vector<server_address> servers;
   link_factory open = open_link;
   std::shared_ptr<gateway_report> report = std::make_shared<gateway_report>();
+  std::shared_ptr<metadata_watch> watch{}; ///< null outside a node
 };
 
 /// INTERNAL: the answer to a question for metadata.
@@ -79,7 +84,8 @@ using gateway_actor =
                      caf::reacts_to<peer_trouble>, caf::reacts_to<metadata_stale>, caf::reacts_to<link_up>,
                      caf::reacts_to<link_trouble>, caf::reacts_to<metadata_arrived>, caf::reacts_to<command_answered>,
                      caf::reacts_to<refresh_due>, caf::reacts_to<control_due>, caf::reacts_to<answer_due>,
-                     caf::reacts_to<link_slow>, caf::reacts_to<peer_due>, caf::reacts_to<proxies_retired>>;
+                     caf::reacts_to<link_slow>, caf::reacts_to<peer_due>, caf::reacts_to<proxies_retired>,
+                     caf::reacts_to<metadata_changed>>;
 
 class gateway_state {
 public:
@@ -109,6 +115,8 @@ public:
   void lose_broker();
   /// A broker said something that does not go with the metadata.
   void on_stale();
+  /// The metadata have changed, or may have.
+  void on_change();
 
 private:
   static constexpr std::size_t soon_max = 10;
@@ -121,6 +129,8 @@ private:
   };
 
   // gateway.cpp
+  topic_scope wanted_topics() const;
+  void set_age_timer();
   void take(const cluster_picture& picture);
   void publish();
   void announce_if_ready();
@@ -154,7 +164,12 @@ private:
   std::uint64_t version_ = 0;
   std::optional<broker_routes> routes_;
   view_ptr view_ = std::make_shared<broker_view>();
-  std::vector<view_subscriber> subscribers_;
+  std::map<caf::actor_id, view_subscription> subscribers_;
+  topic_scope asked_ = topic_scope::none();  ///< by the last question
+  std::shared_ptr<const topic_scope> scope_; ///< of latest_
+  bool lacks_route_ = false;
+  std::int64_t changed_ms_ = 0; ///< the last sign of a change
+  deadline_timer age_timer_{self_, [this] { on_refresh({}); }};
 };
 
 gateway_actor::behavior_type gateway(gateway_actor::stateful_pointer<gateway_state> self, gateway_settings settings);

@@ -44,7 +44,8 @@ void gateway_state::connect_control() {
   auto options = pipeline_options_of(settings_.options);
   // One host after the other, each time round by the next one of its addresses.
   control_ = settings_.open(self_->system(), {candidates[control_count_ % candidates.size()], options,
-                                              control_count_ / candidates.size(), caf::actor_cast<caf::actor>(self_)});
+                                              control_count_ / candidates.size(), caf::actor_cast<caf::actor>(self_),
+                                              -1, settings_.watch});
   self_->monitor(control_);
   ++control_count_;
   expect_answer(0);
@@ -77,7 +78,7 @@ void gateway_state::on_link_up(const link_up& message) {
     return;
   control_up_ = true;
   settings_.report->set_rejected({});
-  refresh(false);
+  on_change();
 }
 
 void gateway_state::on_link_trouble(const link_trouble& message) {
@@ -124,10 +125,13 @@ void gateway_state::refresh(bool later) {
   asking_ = true;
   ask_again_ = false;
   auto round = ++round_;
-  auto call = metadata_call([me = gateway_actor{self_}, round](result<wire::metadata_response> answer) {
+  asked_ = wanted_topics();
+  if (settings_.watch)
+    settings_.watch->set(self_->address(), asked_);
+  auto done = [me = gateway_actor{self_}, round](result<wire::metadata_response> answer) {
     caf::anon_send(me, metadata_arrived{round, std::move(answer)});
-  });
-  self_->send(control_, link_call{std::move(call)});
+  };
+  self_->send(control_, link_call{metadata_call(done, asked_)});
   expect_answer(round);
 }
 
@@ -153,7 +157,7 @@ void gateway_state::on_metadata(metadata_arrived& message) {
     return;
   }
   behind_ = 0;
-  auto is_news = !latest_ || *latest_ != *message.answer;
+  auto is_news = !latest_ || *latest_ != *message.answer || *scope_ != asked_;
   unhelpful_ = is_news ? 0 : unhelpful_ + std::exchange(complained_, false);
   if (is_news) {
     soon_left_ = soon_max;
@@ -164,6 +168,7 @@ void gateway_state::on_metadata(metadata_arrived& message) {
     }
     ++version_;
     latest_ = std::move(*message.answer);
+    scope_ = std::make_shared<const topic_scope>(asked_);
     take(*picture);
   }
   release(message.round, errc::none);

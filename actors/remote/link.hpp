@@ -12,6 +12,10 @@
 
 #include <caf/all.hpp>
 
+namespace troupe {
+class metadata_watch;
+}
+
 namespace troupe::remote {
 
 /// To a link: sends a request. A link that is not connected yet keeps it.
@@ -51,7 +55,8 @@ struct link_settings {
   /// Counts the attempts: each takes the next one of a host's addresses.
   std::size_t attempt = 0;
   caf::actor owner;
-  std::int32_t node = -1; ///< the broker at `server`; -1: not known
+  std::int32_t node = -1;                      ///< the broker at `server`; -1: not known
+  std::weak_ptr<const metadata_watch> watch{}; ///< for a native link
 };
 
 /// How links are made: by open_link(), or over a native stream.

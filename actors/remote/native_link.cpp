@@ -1,5 +1,7 @@
 #include "actors/remote/native_link.hpp"
 
+#include "actors/scheduler/deadline_timer.hpp"
+
 #include <optional>
 
 namespace troupe::remote {
@@ -18,7 +20,7 @@ public:
     pipeline_.emplace(settings_.options, clock_ns());
     self_->set_down_handler([this](caf::down_msg&) { lose("the connection was closed"); });
     talk_to(listener);
-    self_->send(listener, open_stream{node_id{settings_.node}, who, self_});
+    self_->send(listener, open_stream{node_id{settings_.node}, who, self_, settings_.watch});
     pump();
     return {
         [this](stream_frame& m) { on_frame(m); },
@@ -26,7 +28,6 @@ public:
           pipeline_->submit(m.call);
           pump();
         },
-        [this](caf::tick_atom) { on_tick(); },
         [this](link_leave) {
           is_leaving_ = true;
           pump();
@@ -36,7 +37,7 @@ public:
   }
 
 private:
-  static constexpr std::chrono::milliseconds tick_interval{100};
+  static constexpr std::int64_t tick_ms = 100;
   static constexpr std::int64_t slow_ms = 500;
 
   std::int64_t clock_ns() const { return std::chrono::nanoseconds{self_->clock().now().time_since_epoch()}.count(); }
@@ -61,7 +62,6 @@ private:
   }
 
   void on_tick() {
-    is_ticking_ = false;
     if (auto in_time = pipeline_->tick(clock_ns()); !in_time)
       return lose(in_time.error().detail);
     if (pipeline_->late_ms(clock_ns()) >= slow_ms)
@@ -80,8 +80,8 @@ private:
     }
     if (is_leaving_ && pipeline_->is_idle())
       self_->quit();
-    else if ((!pipeline_->is_ready() || !pipeline_->is_idle()) && !std::exchange(is_ticking_, true))
-      self_->delayed_send(self_, tick_interval, caf::tick_atom::value);
+    else if (!pipeline_->is_ready() || !pipeline_->is_idle())
+      timer_.set(timer_.now_ms() + tick_ms + std::max<std::int64_t>(pipeline_->patience_left_ms(clock_ns()), 0));
   }
 
   // Calls fail when they are destroyed, whether in the pipeline or in the mailbox.
@@ -98,7 +98,7 @@ private:
   std::size_t unconfirmed_bytes_ = 0;
   bool is_open_ = false;
   bool is_leaving_ = false;
-  bool is_ticking_ = false;
+  deadline_timer timer_{self_, [this] { on_tick(); }};
 };
 
 } // namespace

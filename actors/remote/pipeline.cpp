@@ -138,12 +138,12 @@ result<void> pipeline::tick(std::int64_t now_ns) {
   return {};
 }
 
-std::int64_t pipeline::late_ms(std::int64_t now_ns) const {
+std::int64_t pipeline::patience_left_ms(std::int64_t now_ns) const {
   if (expected_.empty())
     return 0;
   auto& oldest = expected_.front();
   auto patience_ms = oldest.call ? oldest.call->what().patience_ms() : 0;
-  return std::max<std::int64_t>(0, (now_ns - oldest.written_ns) / ns_per_ms - patience_ms);
+  return patience_ms - (now_ns - oldest.written_ns) / ns_per_ms;
 }
 
 } // namespace troupe::remote

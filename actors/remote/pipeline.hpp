@@ -55,7 +55,9 @@ public:
   bool is_ready() const noexcept { return ready_; }
   /// For how long the oldest request has been waiting beyond what its answer may be kept back; 0: nothing
   /// waits.
-  std::int64_t late_ms(std::int64_t now_ns) const;
+  std::int64_t late_ms(std::int64_t now_ns) const { return std::max<std::int64_t>(0, -patience_left_ms(now_ns)); }
+  /// For how much longer the answer to the oldest request may be kept back; negative once it is late.
+  std::int64_t patience_left_ms(std::int64_t now_ns) const;
   std::size_t unanswered() const noexcept { return expected_.size(); }
   bool has_unwritten() const noexcept { return !waiting_.empty(); }
   /// No call is under way.

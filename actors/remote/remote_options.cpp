@@ -37,6 +37,7 @@ result<void> check(const remote_options& o) {
   all.add(in_range("request_timeout_ms", o.request_timeout_ms, 1, day_ms));
   all.add(in_range("reconnect_backoff_ms", o.reconnect_backoff_ms, 1, hour_ms));
   all.add(in_range("reconnect_backoff_max_ms", o.reconnect_backoff_max_ms, o.reconnect_backoff_ms, hour_ms));
+  all.add(in_range("fetch_max_wait_ms", o.fetch_max_wait_ms, 1, 60'000));
   all.add(in_range("metadata_max_age_ms", o.metadata_max_age_ms, 1, day_ms));
   all.add(in_range("buffer_memory_bytes", o.buffer_memory_bytes, 1, 64 * limits::gib));
   all.add(check_security(o.security));

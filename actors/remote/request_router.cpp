@@ -70,7 +70,7 @@ public:
 
   caf::behavior start(router_settings settings) {
     settings_ = std::move(settings);
-    self_->send(settings_.views, view_subscription{caf::actor_cast<view_subscriber>(self_)});
+    self_->send(settings_.views, view_subscription{caf::actor_cast<view_subscriber>(self_), topic_scope::none()});
     self_->set_down_handler([this](caf::down_msg& down) { close(down.source.id(), "the connection was closed"); });
     return {
         [this](routed_request& m) {

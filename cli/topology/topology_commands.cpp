@@ -172,10 +172,18 @@ private:
     return exit_done;
   }
 
+  /// For a topic that was created since the plan, as by a node that starts with the same file.
+  bool differs_now(const topology::change& created) const {
+    const auto planned = reconcile(admin_, file_, {.registry = options_.registry});
+    return !planned || !planned->problems.empty() || std::ranges::any_of(planned->steps, [&](const step& one) {
+      return one.change.kind == created.kind && one.change.name == created.name && one.change.action != created.action;
+    });
+  }
+
   int run_steps() const {
     std::size_t count = 0;
     for (auto& one : steps_) {
-      if (auto done = one.run(); !done)
+      if (auto done = one.run(); !done && (done.error() != errc::topic_already_exists || differs_now(one.change)))
         return report(to_, "cannot " + change_title(one.change) + ": " + sentence_of(done.error())
                                + "; apply again to continue");
       if (arguments_.is_json)

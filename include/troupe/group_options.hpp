@@ -38,6 +38,9 @@ struct group_options {
   std::int64_t retry_backoff_ms = 100;     ///< retries start after 10 ms and slow down to this
   /// False: partitions_assigned comes without `committed`, and does not wait for open transactions.
   bool fetch_committed_offsets = true;
+  /// Classic protocol: lets Troupe's coordinator hold each heartbeat until a rebalance begins, for up to a fifth of the
+  /// session. The member then learns of a rebalance at once, with few heartbeats. Other brokers ignore it.
+  bool holds_heartbeats = false;
 };
 
 /// Error invalid_argument: the detail names the option.

@@ -375,14 +375,22 @@ void producer_core::consider_due(std::optional<std::int64_t> at) noexcept {
     due_at_ms_ = at;
 }
 
+void producer_core::set_looked_up(topic_index topic, bool is_looked_up) {
+  auto& state = topics_[topic];
+  if (std::exchange(state.is_looked_up, is_looked_up) && !state.waiting.empty())
+    consider_due(state.waiting.front().taken_ms + options_.max_block_ms);
+}
+
 void producer_core::expire(std::int64_t now_ms) {
+  constexpr std::int64_t lookup_patience_ms = 1'000;
   due_at_ms_.reset();
   std::erase_if(awaited_, [&](topic_index topic) {
     auto& waiting = topics_[topic].waiting;
-    for (; !waiting.empty() && waiting.front().taken_ms + options_.max_block_ms <= now_ms; waiting.pop_front())
+    const auto block_ms = std::max(options_.max_block_ms, topics_[topic].is_looked_up ? lookup_patience_ms : 0);
+    for (; !waiting.empty() && waiting.front().taken_ms + block_ms <= now_ms; waiting.pop_front())
       fail_one(waiting.front().run, waiting.front().generation, topics_[topic].why_missing);
     if (!waiting.empty())
-      consider_due(waiting.front().taken_ms + options_.max_block_ms);
+      consider_due(waiting.front().taken_ms + block_ms);
     return waiting.empty();
   });
   std::erase_if(active_, [](lane* which) {

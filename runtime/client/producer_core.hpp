@@ -60,6 +60,8 @@ public:
   bool has_topic(topic_index topic = 0) const noexcept { return partition_count(topic) > 0; }
   /// What is said of records that have waited for the topic in vain.
   void topic_missing(error why, topic_index topic = 0) { topics_[topic].why_missing = std::move(why); }
+  /// While a broker is being asked for the topic, its records wait for a moment even if max_block_ms is shorter.
+  void set_looked_up(topic_index topic, bool is_looked_up);
   std::int32_t partition_count(topic_index topic = 0) const noexcept { return topics_[topic].partition_count; }
   /// The partition has another leader than before, or (false) none for now.
   void leader_changed(partition_id of, bool is_reachable, topic_index topic = 0);
@@ -134,6 +136,7 @@ private:
     std::int32_t sticky = 0; ///< the partition for records without a key
     std::deque<waiting_record> waiting{};
     error why_missing{errc::unknown_topic_or_partition, {}};
+    bool is_looked_up = false;
 
     lane*& at(std::int32_t partition) { return lanes[static_cast<std::size_t>(partition)]; }
     bool is_reachable(std::int32_t partition) const { return reachable[static_cast<std::size_t>(partition)] == true; }

@@ -86,6 +86,7 @@ struct sync_group_reply {
 struct heartbeat {
   member_name who;
   std::int32_t generation = -1;
+  std::int32_t max_wait_ms = 0; ///< for a rebalance, before the reply says that there is none
 };
 struct heartbeat_reply {};
 

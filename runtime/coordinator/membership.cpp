@@ -92,7 +92,7 @@ void membership::ask(ticket who, heartbeat& what, const group_context& context, 
   if (consumer_)
     reply(who, serve(*consumer_, context, what), out);
   else
-    out.answers.push_back({who, classic_.beat(what, context.now), heartbeat_reply{}});
+    classic_.beat(who, what, context.now, out);
 }
 
 void membership::ask(ticket who, leave_group& what, const group_context& context, group_output& out) {

@@ -53,7 +53,9 @@ constexpr std::array actor_option_rows{
                "Receives records that keep failing. Without it, a stream skips no record, and a queue discards them."),
     actor_number("max.attempts", "3", 1, 1'000, "Attempts to handle a record before it goes to the dead-letter topic."),
     actor_number("handler.timeout.ms", "30000", 1, INT32_MAX, "A handler that runs longer has failed."),
-    actor_number(commit_interval_key, "100", 1, 30'000, "The time between commits."),
+    actor_number(
+        commit_interval_key, "100", 1, 30'000,
+        "The longest time between commits. Unless it is set, an instance also commits when it runs out of input."),
     actor_number("store.max.bytes", "268435456", 1, INT64_MAX,
                  "The size limit of an instance's state. On disk, the default means no limit."),
     actor_choice("store", "memory,disk",

@@ -13,6 +13,8 @@ struct heartbeat_request {
   std::int32_t generation_id = 0;
   std::string member_id;
   std::optional<std::string> group_instance_id;
+  /// Troupe's own: the coordinator may hold the response this long, but not once a rebalance begins.
+  std::int32_t max_wait_ms = 0;
 
   bool operator==(const heartbeat_request&) const = default;
 };
@@ -23,6 +25,7 @@ void describe(F& f, heartbeat_request& m) {
   f("generation_id", m.generation_id);
   f("member_id", m.member_id);
   f("group_instance_id", m.group_instance_id, since(3));
+  f("max_wait_ms", m.max_wait_ms, since(4).tagged(1000));
 }
 
 struct heartbeat_response {

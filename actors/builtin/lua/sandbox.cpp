@@ -17,6 +17,8 @@ constexpr std::string_view chunk_name = "=script";
 constexpr std::string_view line_prefix = "script:";
 constexpr int instructions_per_check = 100;
 constexpr std::size_t error_max_bytes = 1'000;
+/// Lua collects only while it runs, so the garbage of a large record would stay until further records arrive.
+constexpr std::size_t garbage_max_bytes = 512 << 10;
 
 std::chrono::nanoseconds read_clock(clockid_t clock) {
   timespec now{};
@@ -191,8 +193,10 @@ std::optional<script_failure> sandbox::run(const action& body) {
     failure = describe_failure(status);
     replace_thread();
   }
-  if (status == LUA_ERRMEM || used_bytes_ > limits_.memory_bytes / 2)
+  if (status == LUA_ERRMEM || used_bytes_ > std::min(limits_.memory_bytes / 2, 2 * live_bytes_ + garbage_max_bytes)) {
     lua_gc(main_.get(), LUA_GCCOLLECT);
+    live_bytes_ = used_bytes_;
+  }
   return failure;
 }
 

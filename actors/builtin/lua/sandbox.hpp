@@ -58,6 +58,7 @@ private:
 
   script_limits limits_;
   std::size_t used_bytes_ = 0;
+  std::size_t live_bytes_ = 0; ///< after the last full collection
   const action* running_ = nullptr;
   std::chrono::nanoseconds checked_at_{};
   std::optional<std::chrono::nanoseconds> cpu_deadline_;

@@ -151,6 +151,7 @@ void script::run(const current_call& call, const sandbox::action& body) {
   call_ = call;
   const auto failure = sandbox_.run(body);
   call_ = {};
+  reader_.release(input_document_, other_document_);
   if (!failure)
     return;
   if (!failure->cause)

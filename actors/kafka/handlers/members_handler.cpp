@@ -102,7 +102,8 @@ public:
   void start(const operation_context& context, const wire::request_header&, wire::heartbeat_request& request) {
     ask(context, std::move(request.group_id),
         coordinator::heartbeat{{std::move(request.member_id), std::move(request.group_instance_id)},
-                               request.generation_id});
+                               request.generation_id,
+                               std::min<std::int32_t>(request.max_wait_ms, coordinator_timeout_ms / 2)});
   }
 
 private:

@@ -236,9 +236,10 @@ private:
            const metadata_request::metadata_request_topic& wanted) {
     auto by_id = !wanted.topic_id.is_zero();
     auto found = by_id ? find_topic(context.view, wanted.topic_id) : find_topic(context.view, wanted.name.value_or(""));
+    const auto allows = context.environment.audits_metadata ? &permissions::check : &permissions::has;
     auto is_denied = (found.topic || !by_id)
-                     && !client.check(acl_operation::describe, acl_resource::topic,
-                                      found.topic ? found.topic->name : wanted.name.value_or(""));
+                     && !(client.*allows)(acl_operation::describe, acl_resource::topic,
+                                          found.topic ? found.topic->name : wanted.name.value_or(""));
     if (found.topic && !is_denied) {
       add(client, *found.topic);
       return;

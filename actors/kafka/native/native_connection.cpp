@@ -2,6 +2,7 @@
 
 #include "actors/kafka/server/latest_view.hpp"
 #include "actors/kafka/server/session_behavior.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
 
 #include <deque>
 #include <optional>
@@ -33,12 +34,11 @@ public:
         session_->on(message);
       pump();
     };
-    return session_handlers(
-        deliver, [this](stream_frame& frame) { on_frame(frame); }, [this](caf::tick_atom) { on_tick(); });
+    return session_handlers(deliver, [this](stream_frame& frame) { on_frame(frame); });
   }
 
 private:
-  static constexpr std::chrono::milliseconds tick_interval{100};
+  static constexpr std::int64_t tick_ms = 100;
 
   void on_frame(stream_frame& frame) {
     if (frame.what == stream_frame::kind::closed)
@@ -49,7 +49,6 @@ private:
   }
 
   void on_tick() {
-    is_ticking_ = false;
     view_->update();
     session_->tick();
     pump();
@@ -66,11 +65,12 @@ private:
     if (session_->failed()) {
       self_->send(client_, stream_frame::closing(session_->failure()));
       self_->quit();
-    } else if ((!session_->idle() || !input_.empty()) && !std::exchange(is_ticking_, true)) {
-      self_->delayed_send(self_, tick_interval, caf::tick_atom::value);
     }
+    const auto rest_ns = !input_.empty() ? 0 : session_->idle() ? INT64_MAX : session_->rest_ns();
+    if (rest_ns < INT64_MAX)
+      timer_.set(timer_.now_ms() + std::max(tick_ms, rest_ns / ns_per_ms));
     view_->watch();
-    if (!is_ticking_)
+    if (rest_ns > 0)
       view_->release();
   }
 
@@ -89,7 +89,7 @@ private:
   std::optional<view_follower> view_;
   std::deque<bytes> input_; ///< bounded by the client's window
   std::uint32_t owed_bytes_ = 0;
-  bool is_ticking_ = false;
+  deadline_timer timer_{self_, [this] { on_tick(); }};
 };
 
 } // namespace

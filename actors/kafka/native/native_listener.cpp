@@ -1,6 +1,7 @@
 #include "actors/kafka/native/native_listener.hpp"
 
 #include "actors/interface/connected_peers.hpp"
+#include "actors/interface/metadata_watch.hpp"
 #include "actors/kafka/native/native_connection.hpp"
 #include "actors/kafka/server/latest_view.hpp"
 #include "runtime/client/stream_head.hpp"
@@ -12,6 +13,9 @@ namespace troupe::kafka {
 
 namespace {
 
+/// They need no descriptors. An idle actor has about three to each broker.
+constexpr std::size_t native_connections_max = 10 * limits::connections_max;
+
 class native_listener_state {
 public:
   static inline const char* name = "native_listener";
@@ -22,17 +26,16 @@ public:
   caf::behavior start(node_id here, const peer_gate_actor& gate, const metadata_cache_actor& cache) {
     here_ = here;
     gate_ = gate;
-    if (gate_) {
+    if (gate_)
       self_->send(gate_, peer_subscription{peer_service::client, caf::actor_cast<peer_client>(self_)});
-      self_->send(cache, metadata_subscription{caf::actor_cast<metadata_subscriber>(self_)});
-    }
+    self_->send(cache, metadata_subscription{caf::actor_cast<metadata_subscriber>(self_)});
     self_->set_down_handler([this](caf::down_msg& down) { on_down(down.source); });
     return {
         [this](stream_frame& m) { relay(self_->current_sender()->id(), std::move(m)); },
         [this](peer_received& m) { on_received(m); },
         [this](const open_stream& m) { open(m); },
         [this](const peer_status& m) { on_status(m); },
-        [this](const metadata_update& m) { image_ = m.image; },
+        [this](const metadata_update& m) { on_metadata(m); },
         [this](const view_update& m) { on_view(m); },
         [this](serve_streams& m) { serve(std::move(m)); },
     };
@@ -72,6 +75,13 @@ private:
       caf::anon_send_exit(connection, caf::exit_reason::user_shutdown);
   }
 
+  void on_metadata(const metadata_update& update) {
+    image_ = update.image;
+    for (const auto& [client, weak] : watches_)
+      if (const auto watch = weak.lock())
+        watch->tell(*update.delta, *image_);
+  }
+
   void on_view(const view_update& update) {
     latest_->set(update.view);
     if (!broker_ || !interrupts_requests(*std::exchange(broker_->view, update.view), *update.view))
@@ -83,11 +93,12 @@ private:
   result<caf::actor> accept(const security::principal& who, const caf::actor& client) {
     if (!broker_)
       return fail(errc::busy, "the broker is not running");
-    if (connections_.size() >= limits::connections_max)
+    if (connections_.size() >= native_connections_max)
       return fail(errc::busy, "the broker has too many native connections");
     auto environment = broker_->sessions;
     environment.principal = who;
     environment.client_address = who.host;
+    environment.audits_metadata = who.is_console;
     if (who.is_console) { // its requests are not counted, but it may ask for the clients' traffic
       environment.metrics = std::make_shared<kafka_metrics>();
       environment.metrics->connections = broker_->sessions.metrics->connections;
@@ -108,6 +119,10 @@ private:
 
   void open(const open_stream& request) {
     auto refuse = [&](std::string_view why) { self_->send(request.client, stream_frame::closing(why)); };
+    if (!request.watch.expired()) {
+      self_->monitor(request.client);
+      watches_[request.client.id()] = request.watch;
+    }
     auto node = request.broker.value() < 0 ? any_broker() : request.broker;
     if (node == here_) {
       if (auto accepted = accept(request.principal, request.client); !accepted)
@@ -193,6 +208,7 @@ private:
     if (broker_ && source == broker_->views.address())
       stop_serving();
     connections_.erase(source.id());
+    watches_.erase(source.id());
     relay(source.id(), stream_frame::closing("the connection was closed"));
   }
 
@@ -202,6 +218,7 @@ private:
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   std::optional<serve_streams> broker_;
   std::map<caf::actor_id, caf::actor> connections_;
+  std::map<caf::actor_id, std::weak_ptr<const metadata_watch>> watches_;
   std::shared_ptr<latest_view> latest_ = std::make_shared<latest_view>();
   connected_peers peers_;
   std::map<stream_key, stream_end> ends_; ///< of streams that cross a peer link

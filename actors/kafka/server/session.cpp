@@ -298,9 +298,16 @@ bool session::awaits_metadata() const {
 
 // A Fetch has a timer of its own.
 std::int64_t session::rest_ns() const {
+  constexpr std::int64_t heartbeat_rest_ms = 5'000; // the coordinator may hold it, and it times out much later
+  auto count = [this](wire::api_key key) {
+    return std::ranges::count(slots_, key, [](const slot& one) { return one.header.key; });
+  };
+  const auto heartbeats = count(wire::api_key::heartbeat);
   if (frames_.missing_bytes() > 0 || unsent() > 0 || has_output()
-      || std::ranges::any_of(slots_, [](const slot& one) { return one.header.key != wire::api_key::fetch; }))
+      || count(wire::api_key::fetch) + heartbeats < std::ssize(slots_))
     return 0;
+  if (heartbeats > 0)
+    return heartbeat_rest_ms * ns_per_ms;
   return slots_.empty() ? idle_max_ns_of(*environment_.options) : INT64_MAX;
 }
 

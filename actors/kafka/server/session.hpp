@@ -121,6 +121,8 @@ struct session_environment {
   mutable topic_grants writable = {};
   idle_partitions* idle = nullptr; ///< set by the session
   std::weak_ptr<objects::object_store> store = {};
+  /// False for actors, which also ask for topics that they can do without.
+  bool audits_metadata = true;
 };
 
 class session {

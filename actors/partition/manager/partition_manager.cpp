@@ -267,6 +267,8 @@ void partition_manager_state::publish() {
 }
 
 void partition_manager_state::subscribe(const view_subscription& subscription) {
+  if (subscription.topics.names && std::ranges::count(subscribers_, subscription.subscriber) > 0)
+    return; // its views cover all topics
   self_->monitor(subscription.subscriber);
   subscribers_.push_back(subscription.subscriber);
   self_->send(subscription.subscriber, view_update{view_});

@@ -19,7 +19,8 @@ step_settings step_settings_of(const handler_settings& handler) {
           .trials = handler.trials,
           .commit_interval_ms = definition.is_queue() ? 0 : definition.commit_interval_ms,
           .has_dead_letter_topic = !definition.dead_letter_topic.empty(),
-          .concurrency = handler.has_own_thread ? static_cast<std::size_t>(handler.type.traits().concurrency) : 0};
+          .concurrency = handler.has_own_thread ? static_cast<std::size_t>(handler.type.traits().concurrency) : 0,
+          .commits_when_idle = !definition.is_queue() && !definition.has_commit_interval()};
 }
 
 step_driver::step_driver(caf::event_based_actor* self, supervision::supervisor& children, output_writer& writer,

@@ -43,6 +43,20 @@ std::map<std::string, std::string> repartition_configs() {
           {"message.timestamp.type", "CreateTime"}};
 }
 
+topic_scope topics_of(const placed_settings& actor) {
+  const auto& definition = actor.definition;
+  auto all = topic_scope::none();
+  for (const auto* names : {&definition.inputs, &definition.tables, &definition.outputs})
+    all.add(topic_scope::of(*names));
+  if (!definition.dead_letter_topic.empty())
+    all.names->insert(definition.dead_letter_topic);
+  if (actor.node || actor.has_changelog()) // elsewhere, a missing topic causes polling and may be audited
+    all.names->insert(metadata::changelog_topic(definition.name));
+  if (actor.node || actor.is_keyed())
+    all.names->insert(metadata::repartition_topic(definition.name));
+  return all;
+}
+
 std::int32_t partition_count(const metadata::metadata_image& image, const std::string& topic) {
   const auto* found = image.find_topic(topic);
   return found != nullptr ? static_cast<std::int32_t>(found->partitions.size()) : 0;

@@ -16,6 +16,9 @@ struct changelog_shape {
 /// Its records keep their timestamps, and the instances delete what they have handled.
 std::map<std::string, std::string> repartition_configs();
 
+/// Those that it uses, or would if they existed.
+topic_scope topics_of(const placed_settings& actor);
+
 /// 0 if the topic does not exist.
 std::int32_t partition_count(const metadata::metadata_image& image, const std::string& topic);
 

@@ -8,7 +8,7 @@ namespace troupe::worker {
 
 namespace {
 
-/// Members learn of a rebalance from a heartbeat, so this is part of the failover time.
+/// The pause after a heartbeat. Members learn of a rebalance from a heartbeat, so it is part of the failover time.
 constexpr std::int64_t ownership_heartbeat_ms = 200;
 
 /// Only these can run every instance, because they may have migrated any.
@@ -102,6 +102,7 @@ client::group_options ownership_options(const placed_settings& actor) {
   options.user_data = announce_version(actor.version());
   options.session_timeout_ms = actor.session_timeout_ms;
   options.heartbeat_interval_ms = ownership_heartbeat_ms;
+  options.holds_heartbeats = true;
   options.rebalance_timeout_ms = actor.stop_timeout_ms + actor.session_timeout_ms;
   options.fetch_committed_offsets = false; // an instance must first fence the open transaction of its predecessor
   return options;

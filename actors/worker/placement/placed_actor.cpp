@@ -63,13 +63,14 @@ public:
       if (!children_.on_down(down) && down.source == actor_->cluster->views)
         self_->quit(down.reason);
     });
-    self_->send(views, view_subscription{caf::actor_cast<view_subscriber>(self_)});
+    self_->send(views, view_subscription{caf::actor_cast<view_subscriber>(self_), topics_of(*actor_)});
     topics_.check();
     if (actor_->node && !actor_->definition.is_queue() && !actor_->definition.inputs.empty())
       stalls_.start();
     return {
         [this](const view_update& update) {
           shared_image_->set(update.view->image);
+          surveys_.follow(update.view);
           topics_.follow(update.view->image);
         },
         [this](const client::partitions_assigned& notice) { on_assigned(notice); },
@@ -396,7 +397,7 @@ private:
   std::set<std::int32_t> standby_for_;
   standbys standbys_{self_, children_, actor_, [this] { announce(); }};
   stall_watch stalls_{self_, *actor_, {[this] { return shared_image_->get(); }, [this] { return watched_inputs(); }}};
-  survey_batcher surveys_{self_, *actor_, [this] { return shared_image_->get(); }};
+  survey_batcher surveys_{self_, *actor_};
   caf::error exit_reason_;
   bool is_announcing_ = false;
   bool is_outdated_ = false;

@@ -64,8 +64,7 @@ private:
   void read_upstream() {
     wall_ms_ = actor_.wall_ms();
     if (query_.has_upstream) {
-      graph_ = actor_.actors->graph();
-      upstream_ = graph_->upstream_of(actor_.definition.name);
+      upstream_ = query_.graph->upstream_of(actor_.definition.name);
       std::erase_if(upstream_, [](const auto* one) { return one->is_queue; });
     }
     if (upstream_.empty())
@@ -129,7 +128,7 @@ private:
   /// awaited.
   std::vector<progress_stage> upstream_stages() {
     std::vector<progress_stage> stages(1, {progress_stage::kind::sources});
-    const auto downstream = graph_->downstream_of(actor_.definition.name);
+    const auto downstream = query_.graph->downstream_of(actor_.definition.name);
     auto is_hidden = [this](const std::string& topic) { return image_->find_topic(topic) == nullptr; };
     for (const auto* one : upstream_) {
       if (hidden_.contains(one->name) || std::ranges::any_of(one->inputs, is_hidden)) {
@@ -154,7 +153,6 @@ private:
   metadata::image_ptr image_;
   survey_query query_;
   std::function<void(const survey_ptr&)> done_;
-  std::shared_ptr<const actor_graph> graph_;
   actor_graph::actor_list upstream_;
   std::map<std::string, actor_view> views_;
   std::set<std::string> hidden_;
@@ -184,10 +182,26 @@ void survey_batcher::request(const survey_query& query) {
     start_next();
 }
 
+void survey_batcher::follow(view_ptr view) {
+  view_ = std::move(view);
+  if (!is_busy_)
+    start_next();
+}
+
 void survey_batcher::start_next() {
-  if (is_busy_ = !waiting_.empty(); !is_busy_)
+  auto topics = topic_scope::none();
+  next_.graph = next_.has_upstream ? actor_.actors->graph() : nullptr;
+  for (const auto* one : next_.graph ? next_.graph->upstream_of(actor_.definition.name) : actor_graph::actor_list{}) {
+    topics.add(topic_scope::of(one->inputs));
+    topics.names->insert(metadata::repartition_topic(one->name));
+  }
+  if (!subscribed_.includes(topics)) {
+    subscribed_.add(topics);
+    self_->send(actor_.cluster->views, view_subscription{caf::actor_cast<view_subscriber>(self_), topics});
+  }
+  if (is_busy_ = !waiting_.empty() && view_->covers(topics); !is_busy_)
     return;
-  take_survey(self_, actor_, image_(), std::exchange(next_, {}),
+  take_survey(self_, actor_, view_->image, std::exchange(next_, {}),
               [this, served = std::exchange(waiting_, {})](const survey_ptr& survey) {
                 for (const auto& instance : served)
                   self_->send(instance, survey);

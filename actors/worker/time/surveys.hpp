@@ -10,8 +10,9 @@ namespace troupe::worker {
 struct survey_query {
   std::optional<client::partition_set> own{}; ///< empty: a shared survey
   bool has_upstream = false;
-  bool finds_transactions = false; ///< which takes another request
-  bool is_retry = false;           ///< the previous survey could not read a group's commits
+  bool finds_transactions = false;            ///< which takes another request
+  bool is_retry = false;                      ///< the previous survey could not read a group's commits
+  std::shared_ptr<const actor_graph> graph{}; ///< with has_upstream; set by the survey_batcher
 };
 
 using survey_ptr = std::shared_ptr<const input_survey>;
@@ -26,8 +27,10 @@ void take_survey(caf::event_based_actor* self, const placed_settings& actor, met
 /// Lets the instances of a node share their surveys. Each gets one that has begun after its request.
 class survey_batcher {
 public:
-  survey_batcher(caf::event_based_actor* self, const placed_settings& actor, std::function<metadata::image_ptr()> image)
-      : self_(self), actor_(actor), image_(std::move(image)) {}
+  survey_batcher(caf::event_based_actor* self, const placed_settings& actor) : self_(self), actor_(actor) {}
+
+  /// `self` is a view_subscriber, whose subscription this extends to the topics of the actors upstream.
+  void follow(view_ptr view);
 
   /// For the sender of the current message.
   void request(const survey_query& query);
@@ -37,7 +40,8 @@ private:
 
   caf::event_based_actor* self_;
   const placed_settings& actor_;
-  std::function<metadata::image_ptr()> image_;
+  view_ptr view_ = std::make_shared<broker_view>();
+  topic_scope subscribed_ = topic_scope::none();
   survey_query next_;
   std::vector<caf::actor> waiting_;
   bool is_busy_ = false;

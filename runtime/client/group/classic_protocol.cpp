@@ -54,8 +54,10 @@ std::optional<member_request> classic_protocol::next_request(std::int64_t now_ms
     member_.release_all();
   if (must_join_ && member_.is_settled())
     return join_request();
+  const auto wait_ms = member_.options.holds_heartbeats && !must_join_ ? member_.options.session_timeout_ms / 5 : 0;
   if (who.generation >= 0 && now_ms >= member_.heartbeat_at_ms)
-    return wire::heartbeat_request{who.group_id, who.generation, who.member_id, who.instance_id};
+    return wire::heartbeat_request{who.group_id, who.generation, who.member_id, who.instance_id,
+                                   static_cast<std::int32_t>(wait_ms)};
   return std::nullopt;
 }
 

@@ -22,6 +22,7 @@ public:
   std::optional<member_request> next_request(std::int64_t now_ms) override;
   error on_response(const member_response& response, std::int64_t now_ms) override;
   void on_change() override;
+  bool must_join() const override { return must_join_; }
   std::optional<member_request> leave_request(bool remove_static_member) override;
 
 private:

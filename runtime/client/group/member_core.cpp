@@ -204,6 +204,8 @@ void member_core::send(request_slot& slot, std::optional<member_request> body) {
     return;
   auto& options = member_.options;
   request next{++last_request_, std::move(*body), options.request_timeout_ms, INT16_MAX, slot.is_retrying()};
+  if (const auto* beat = std::get_if<wire::heartbeat_request>(&next.body); &slot == &protocol_slot_)
+    is_heartbeat_held_ = beat != nullptr && beat->max_wait_ms > 0;
   if (&slot != &protocol_slot_) {
     next.max_version = offset_queue::max_version;
   } else if (std::holds_alternative<wire::join_group_request>(next.body)
@@ -224,6 +226,8 @@ std::optional<std::int64_t> member_core::session_end_ms() const {
 }
 
 void member_core::run_protocol(std::int64_t now_ms) {
+  if (is_heartbeat_held_ && protocol_->must_join())
+    protocol_slot_.abandon();
   if (member_.image && failure_ == errc::none && phase_ < phase::leaving && protocol_slot_.is_free(now_ms))
     send(protocol_slot_, protocol_->next_request(now_ms));
 }

@@ -95,7 +95,8 @@ private:
   std::uint64_t ticket_ = 0;     ///< whose outcome the current step waits for
   std::int64_t deadline_ms_ = 0; ///< of the acknowledgement, or of the close
   std::uint64_t last_request_ = 0;
-  bool is_rebalancing_ = false; ///< JoinGroup or SyncGroup is in flight, which suspends the session timeout
+  bool is_rebalancing_ = false;    ///< JoinGroup or SyncGroup is in flight, which suspends the session timeout
+  bool is_heartbeat_held_ = false; ///< the last request of the protocol lets the coordinator wait
   std::int64_t heard_ms_ = 0;
   std::optional<std::int64_t> warn_at_ms_; ///< while requests keep failing
   error failure_;

@@ -70,6 +70,7 @@ public:
   virtual error on_response(const member_response& response, std::int64_t now_ms) = 0;
   /// The image, the subscribed topics or the user data may have changed.
   virtual void on_change() = 0;
+  virtual bool must_join() const { return false; }
   virtual std::optional<member_request> leave_request(bool remove_static_member) = 0;
 };
 

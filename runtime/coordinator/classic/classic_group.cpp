@@ -124,6 +124,21 @@ errc classic_group::beat(const heartbeat& what, moment now) {
   return state_ == group_state::preparing_rebalance ? errc::rebalance_in_progress : errc::none;
 }
 
+void classic_group::beat(ticket who, const heartbeat& what, moment now, group_output& out) {
+  const auto code = beat(what, now);
+  if (code != errc::none || state_ != group_state::stable || what.max_wait_ms <= 0)
+    return out.answers.push_back({who, code, heartbeat_reply{}});
+  auto& asker = members_.at(what.who.member);
+  answer_beat(asker, errc::none, out);
+  asker.beating = who;
+  wake_at(asker.beat_ends_ms = now.ms + std::min(what.max_wait_ms, asker.session_timeout_ms / 3));
+}
+
+void classic_group::answer_beat(member& of, errc code, group_output& out) {
+  if (of.beating)
+    out.answers.push_back({*std::exchange(of.beating, {}), code, heartbeat_reply{}});
+}
+
 errc classic_group::admit_commit(const member_name& who, std::int32_t generation, moment now) {
   if (generation < 0 && state_ == group_state::empty)
     return errc::none;

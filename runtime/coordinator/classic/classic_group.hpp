@@ -50,6 +50,8 @@ public:
   void join(ticket who, join_group& what, random_source& ids, moment now, group_output& out);
   void sync(ticket who, const sync_group& what, moment now, group_output& out);
   errc beat(const heartbeat& what, moment now);
+  /// In a stable group the answer waits for up to heartbeat::max_wait_ms, and at most a third of the session.
+  void beat(ticket who, const heartbeat& what, moment now, group_output& out);
   leave_group_reply leave(const leave_group& what, moment now, group_output& out);
   /// Whether an offset may be committed; a sign of life, too.
   errc admit_commit(const member_name& who, std::int32_t generation, moment now);
@@ -96,8 +98,10 @@ private:
     std::int64_t expires_ms = 0;
     std::optional<ticket> joining; ///< waits for the others
     std::optional<ticket> syncing; ///< waits for the leader
-    bool is_new = false;           ///< has been in no generation yet
-    bool owes_sync = false;        ///< has not asked for its assignment
+    std::optional<ticket> beating; ///< waits for a rebalance
+    std::int64_t beat_ends_ms = 0;
+    bool is_new = false;    ///< has been in no generation yet
+    bool owes_sync = false; ///< has not asked for its assignment
   };
   using member_map = std::map<std::string, member>;
 
@@ -132,6 +136,7 @@ private:
   errc check(const member_name& who, std::int32_t generation) const;
   const bytes& metadata_of(const member& one) const;
   std::optional<std::set<std::string>> subscription_of(const member& one) const;
+  static void answer_beat(member& of, errc code, group_output& out);
   void sign_of_life(member& from, moment now) { from.expires_ms = now.ms + from.session_timeout_ms; }
   void wake_at(std::int64_t ms) { due_ms_ = due_ms_ < ms ? due_ms_ : ms; }
 

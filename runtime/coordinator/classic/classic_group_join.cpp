@@ -121,6 +121,7 @@ void classic_group::replace_static(ticket who, join_group& what, std::string id,
   node.key() = id;
   auto& one = members_.insert(std::move(node)).position->second;
   one.who.member = id;
+  answer_beat(one, errc::fenced_instance, out);
   if (one.joining) {
     --joining_;
     out.answers.push_back({*std::exchange(one.joining, {}), errc::fenced_instance, join_group_reply{}});

@@ -37,6 +37,9 @@ std::int64_t classic_group::initial_delay_ms() const {
 void classic_group::prepare(moment now, group_output& out) {
   for (auto& [id, one] : members_) {
     one.owes_sync = false;
+    if (one.beating)
+      sign_of_life(one, now);
+    answer_beat(one, errc::rebalance_in_progress, out);
     if (!one.syncing)
       continue;
     sign_of_life(one, now);
@@ -128,6 +131,7 @@ std::string classic_group::vote() const {
 
 void classic_group::remove(member_map::iterator gone, errc why, group_output& out) {
   auto& one = gone->second;
+  answer_beat(one, why, out);
   if (one.joining) {
     --joining_;
     out.answers.push_back({*one.joining, why, join_group_reply{}});
@@ -156,6 +160,13 @@ void classic_group::members_changed(moment now, group_output& out) {
 
 void classic_group::tick(moment now, group_output& out) {
   due_ms_ = never_ms;
+  for (auto& [id, one] : members_) {
+    if (one.beating && one.beat_ends_ms <= now.ms) {
+      sign_of_life(one, now); // the member counts its session from the response
+      answer_beat(one, errc::none, out);
+    }
+    wake_at(one.beating ? one.beat_ends_ms : never_ms);
+  }
   if (expire(now, out))
     members_changed(now, out);
   else

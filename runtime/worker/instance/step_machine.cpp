@@ -9,6 +9,8 @@ namespace {
 constexpr std::int64_t trial_poll_ms = 100;
 /// Steps run on for this long while a caller waits, or a stream of reads and asks would leave them no time.
 constexpr std::int64_t read_patience_ms = 10;
+/// Under load, the commits of an instance that has run out of input take at most a tenth of its time.
+constexpr std::int64_t rest_per_commit_max = 9;
 
 } // namespace
 
@@ -34,7 +36,7 @@ void step_machine::decide() {
   if (is_committing_)
     return;
   if (checkpoint_since_ms_ && !has_uncommitted())
-    last_commit_ms_ = seen_.now_ms - std::exchange(checkpoint_since_ms_, {}).value_or(0);
+    note_commit_time();
   if (crash_) {
     on_crash(*crash_);
     abandon();
@@ -71,8 +73,12 @@ void step_machine::run_next() {
     wake_at(retry_at_ms_);
   if (is_backing_off() || seen_.holds_records ? run_other_records() : run_records() || on_idle())
     return;
-  if (!run_timers() && seen_.has_idle_timer && is_caught_up())
+  if (run_timers())
+    return;
+  if (seen_.has_idle_timer && is_caught_up())
     run({.what = handler_step::kind::timers, .is_input_idle = true});
+  else if (settings_.commits_when_idle && work_ > 0 && has_uncommitted() && has_read_all())
+    commit_when_idle();
 }
 
 bool step_machine::run_timers() {
@@ -120,6 +126,8 @@ void step_machine::returned(handler_step step, std::int64_t now_ms) {
     has_flush_ = step.has_flush;
     history_.status->set_state(instance_state::running);
   }
+  work_ +=
+      static_cast<std::int64_t>(step.handled + (step.has_outputs || step.has_store_changes ? step.timers_fired : 0));
   has_replies_ |= step.has_replies;
   needs_flush_ = has_flush_ && step.what != flush;
   if (step.has_outputs)
@@ -149,6 +157,18 @@ void step_machine::back_off(const handler_step& step) {
 void step_machine::schedule_commit() {
   if (!is_commit_due_ && !commit_at_ms_ && settings_.commit_interval_ms > 0)
     commit_at_ms_ = seen_.now_ms + settings_.commit_interval_ms;
+}
+
+void step_machine::commit_when_idle() {
+  commit_by(std::max(seen_.now_ms, rests_until_ms_));
+  must_decide_again_ = seen_.now_ms >= rests_until_ms_;
+}
+
+/// The more records a commit has had, the longer the instance waits for company for the next one.
+void step_machine::note_commit_time() {
+  last_commit_ms_ = seen_.now_ms - std::exchange(checkpoint_since_ms_, {}).value_or(0);
+  const auto rests = std::clamp<std::int64_t>(std::exchange(work_, 0) - 1, 0, rest_per_commit_max);
+  rests_until_ms_ = seen_.now_ms + rests * std::max<std::int64_t>(last_commit_ms_, 1);
 }
 
 bool step_machine::checkpoint() {

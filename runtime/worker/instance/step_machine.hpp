@@ -24,7 +24,8 @@ struct step_settings {
   std::shared_ptr<trial_gate> trials;
   std::int64_t commit_interval_ms = 100;
   bool has_dead_letter_topic = false;
-  std::size_t concurrency = 0; ///< 0: no effect::prepare
+  std::size_t concurrency = 0;    ///< 0: no effect::prepare
+  bool commits_when_idle = false; ///< the interval is only an upper bound
 };
 
 /// What the actor sees when it calls advance().
@@ -107,6 +108,8 @@ protected:
   virtual bool on_idle() { return false; }
   /// Every input is read to its end and handled.
   virtual bool is_caught_up() { return false; }
+  /// Every input is read to its end.
+  virtual bool has_read_all() const { return false; }
   virtual bool is_on_trial() const { return false; }
   /// Takes over the progress of a step. Nothing if it has failed and takes all uncommitted work with it.
   virtual std::optional<output_source> take_result(handler_step& step) = 0;
@@ -166,6 +169,8 @@ private:
   void decide();
   void run_next();
   bool run_timers();
+  void commit_when_idle();
+  void note_commit_time();
   std::int64_t caller_patience_ms() const;
   void back_off(const handler_step& step);
   void fail_handler(const handler_failure& failure, failure_cause cause, bool lost_work);
@@ -195,6 +200,8 @@ private:
   std::optional<std::int64_t> commit_at_ms_;
   std::optional<std::int64_t> checkpoint_since_ms_;
   std::int64_t last_commit_ms_ = 0; ///< how long it took
+  std::int64_t work_ = 0;           ///< the records and timers with an effect since the last commit
+  std::int64_t rests_until_ms_ = INT64_MIN;
   bool is_commit_due_ = false;
   bool is_committing_ = false;
   bool has_readers_ = false;

@@ -75,7 +75,7 @@ void stream_machine::confirm_pause(const client::named_partition& input) { input
 
 const client::offset_map& stream_machine::positions() const noexcept { return input_->queue().positions(); }
 
-bool stream_machine::is_caught_up() { return input_->is_empty() && std::ranges::includes(at_end_, partitions_); }
+bool stream_machine::is_caught_up() { return input_->is_empty() && has_read_all(); }
 
 const batch_cursor* stream_machine::find_records() {
   return input_->next({is_backing_off(), seen().holds_records, is_trying_alone_}, seen().now_ms);

@@ -47,6 +47,7 @@ private:
   bool run_other_records() override;
   bool on_idle() override;
   bool is_caught_up() override;
+  bool has_read_all() const override { return std::ranges::includes(at_end_, partitions_); }
   bool is_on_trial() const override { return is_trying_alone_ || crashes_.is_on_trial(); }
   std::optional<output_source> take_result(handler_step& step) override;
   void on_stop_request() override { finish(false); }

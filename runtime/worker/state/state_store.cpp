@@ -1,6 +1,7 @@
 #include "runtime/worker/state/state_store.hpp"
 
 #include "runtime/worker/calls/call_rows.hpp"
+#include "runtime/worker/state/sized_text.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -55,6 +56,10 @@ void state_table::update_indexes(const entry& at, const std::optional<std::strin
     times_->erase({read_time(*current), &at});
   if (value)
     times_->emplace(read_time(*value), &at);
+  if (owned_ && current)
+    owned_->erase({split_sized(at.first).text, read_time(*current), at.first});
+  if (owned_ && value)
+    owned_->emplace(split_sized(at.first).text, read_time(*value), at.first);
 }
 
 std::optional<std::string> state_table::replace(entry& at, std::optional<std::string> value) {
@@ -175,6 +180,25 @@ std::optional<state_row> state_table::earliest() {
   return state_row{first->first, *first->second.value};
 }
 
+std::optional<state_row> state_table::earliest_of(std::string_view owner) {
+  if (!owned_) {
+    earliest(); // the two indexes are updated together
+    owned_.emplace();
+    for (const auto* one : sorted_entries())
+      owned_->emplace(split_sized(one->first).text, read_time(*one->second.value), one->first);
+  }
+  if (backed_ && !loaded_owners_.contains(owner)) {
+    const auto prefix = sized(owner);
+    for (auto row = first_from(key_order::bytes, prefix); row && row->key.starts_with(prefix);)
+      row = first_after(key_order::bytes, load(std::string{row->key})->first);
+    store_->cached_bytes_ += entry_bytes(*loaded_owners_.emplace(owner).first, "");
+  }
+  const auto first = owned_->lower_bound({owner, INT64_MIN, {}});
+  if (first == owned_->end() || std::get<0>(*first) != owner)
+    return std::nullopt;
+  return state_row{std::get<2>(*first), *find(std::get<2>(*first))};
+}
+
 void state_table::set_aside(std::string_view key) {
   if (const auto* found = load(key); times_ && found != nullptr && found->second.value)
     times_->erase({read_time(*found->second.value), found});
@@ -191,6 +215,8 @@ void state_table::drop_cache() {
     loaded_until_ = std::min(loaded_until_, {times_->begin()->first, times_->begin()->second->first});
   has_all_times_ = false;
   keys_.reset();
+  owned_.reset();
+  loaded_owners_.clear();
   if (times_)
     times_->clear();
   cells_.clear();

@@ -72,6 +72,8 @@ public:
   std::optional<state_row> first_after(key_order order, std::string_view key);
   /// Of a table whose values start with a time: the row with the lowest one, and of those the lowest key.
   std::optional<state_row> earliest();
+  /// Likewise, among the rows whose keys start with sized(owner). It includes those that are set aside.
+  std::optional<state_row> earliest_of(std::string_view owner);
   /// Leaves the row out of earliest() until put_back(), or until it is changed or read from the backend again.
   void set_aside(std::string_view key);
   void put_back(std::string_view key);
@@ -108,6 +110,8 @@ private:
       return a.first != b.first ? a.first < b.first : a.second->first < b.second->first;
     }
   };
+  /// The owner's name, the time and the key.
+  using owned_entry = std::tuple<std::string_view, std::int64_t, std::string_view>;
   using key_index = std::set<const entry*, by_key>;
 
   /// The key's cell, which is read from the backend if needed. Null only without one.
@@ -128,6 +132,8 @@ private:
   mutable std::unordered_map<std::string, cell, key_hash, std::equal_to<>> cells_;
   mutable std::optional<key_index> keys_;
   mutable std::optional<std::set<timed_entry, by_time>> times_;
+  mutable std::optional<std::set<owned_entry>> owned_;
+  std::set<std::string, std::less<>> loaded_owners_; ///< all their rows are in `cells_`
   std::unique_ptr<backed_rows> backed_;
   /// The backend's rows with a lower time and key are in `cells_`, or all of them are.
   backed_rows::timed_key loaded_until_{INT64_MIN, {}};

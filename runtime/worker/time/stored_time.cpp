@@ -337,14 +337,15 @@ std::optional<due_row> stored_time::find_due(std::string_view key, const key_dea
     const auto first = table != nullptr && until_ms != INT64_MIN ? table->earliest() : std::nullopt;
     if (!first || bounded_time(first->value) > until_ms)
       return;
-    const auto has_one_row = table == timers_[0] || table == event_timers_[0];
-    const auto candidates = has_one_row || split_sized(first->key).text == key
-                                ? std::vector{std::string{has_one_row ? key : first->key}}
-                                : rows_of_key(stores_, table->name(), key);
-    for (const auto& row_key : candidates)
-      if (const auto due_ms = time_of_key(table, row_key);
-          due_ms && *due_ms <= until_ms && (!found || *due_ms < found->due_ms()))
-        found = due_row{table, row_key, *table->find(row_key), domain};
+    auto row = first;
+    if (table == timers_[0] || table == event_timers_[0]) {
+      const auto* value = table->find(key);
+      row = value != nullptr ? std::optional{state_row{key, *value}} : std::nullopt;
+    } else if (split_sized(first->key).text != key) {
+      row = table->earliest_of(key);
+    }
+    if (row && bounded_time(row->value) <= until_ms && (!found || bounded_time(row->value) < found->due_ms()))
+      found = due_row{table, std::string{row->key}, std::string{row->value}, domain};
   };
   for (auto* table : event_tables_)
     if (waiting && waiting->holds_records())

@@ -1,0 +1,49 @@
+// How a node tells a client inside it that the metadata of its topics have changed. Thread-safe.
+#pragma once
+
+#include "actors/interface/topic_scope.hpp"
+#include "runtime/metadata/image.hpp"
+
+#include <mutex>
+
+#include <caf/all.hpp>
+
+namespace troupe {
+
+/// To the client. The broker that it asks may learn of the change a little later.
+struct metadata_changed {};
+
+} // namespace troupe
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::metadata_changed)
+
+namespace troupe {
+
+class metadata_watch {
+public:
+  void set(caf::actor_addr client, topic_scope topics) {
+    const std::lock_guard lock{mutex_};
+    client_ = std::move(client);
+    topics_ = std::move(topics);
+  }
+
+  /// `image` is the one after the change.
+  void tell(const metadata::metadata_delta& delta, const metadata::metadata_image& image) const {
+    const std::lock_guard lock{mutex_};
+    auto is_changed = [&](const metadata::topic_change& one) {
+      const auto* topic = one.created || !one.partitions.empty() ? image.find_topic(one.id) : nullptr;
+      return topic != nullptr && topics_.contains(topic->name);
+    };
+    auto is_removed = [this](const metadata::topic_ptr& one) { return topics_.contains(one->name); };
+    if (delta.everything || delta.security || !delta.brokers.empty() || std::ranges::any_of(delta.topics, is_changed)
+        || std::ranges::any_of(delta.removed_topics, is_removed))
+      caf::anon_send(caf::actor_cast<caf::actor>(client_), metadata_changed{});
+  }
+
+private:
+  mutable std::mutex mutex_;
+  caf::actor_addr client_;
+  topic_scope topics_;
+};
+
+} // namespace troupe
