@@ -61,6 +61,7 @@ public:
         [this](state_read& asked) { on_read(std::move(asked.read)); },
         [this](const survey_ptr& survey) { progress_.add(*survey); },
         [this](drain_calls) { drain(caf::actor_cast<caf::actor>(self_->current_sender())); },
+        [this](event_time_active) { progress_.follow_others(); },
         [this](freeze_input) { freeze(); },
         [this](finish_work) { finish(); },
     };

@@ -51,6 +51,8 @@ struct calls_drained {
 };
 /// To a draining instance that may no longer see all records of its keys or tables: its input and its time stop.
 struct freeze_input {};
+/// To a placed actor and its instances: an instance with a watermark has handled something, on any node.
+struct event_time_active {};
 
 caf::actor spawn_instance(caf::actor_system& system, instance_settings settings);
 
@@ -60,3 +62,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::identity_changed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::drain_calls)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::calls_drained)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::freeze_input)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::worker::event_time_active)

@@ -92,6 +92,10 @@ public:
         },
         [this](caf::update_atom, const std::string& why) { step_aside(why); },
         [this](const survey_query& query) { surveys_.request(query); },
+        [this](event_time_active notice) {
+          for (const auto& [number, one] : instances_)
+            self_->send(one.running, notice);
+        },
         [this](calls_drained notice) { on_drained(notice.instance); },
         [this](finish_work) { finish({}); },
     };

@@ -3,6 +3,7 @@
 #include "actors/supervision/supervisor.hpp"
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/asks/read_router.hpp"
+#include "actors/worker/instance/instance.hpp"
 #include "actors/worker/instance/state_actor.hpp"
 #include "actors/worker/placement/member_evictor.hpp"
 #include "actors/worker/placement/ownership.hpp"
@@ -271,6 +272,7 @@ private:
     if (now != report_) {
       report_ = std::move(now);
       settings_.board->set(report_);
+      announce_activity(report_);
       auto text = bytes::copy_of(encode_report(report_));
       for (auto node : connected_.nodes())
         send_to(node, text);
@@ -278,6 +280,16 @@ private:
     is_reporting_ = !hosted_.empty() || !report_.instances.empty();
     if (is_reporting_)
       supervision::run_after(self_, report_interval, [this] { report(); });
+  }
+
+  void announce_activity(const node_report& of) {
+    std::map<std::string, std::uint64_t> sums;
+    for (const auto& one : of.instances)
+      if (one.watermark_ms >= 0)
+        sums[one.actor] += one.handled + static_cast<std::uint64_t>(one.watermark_ms);
+    for (auto before = std::exchange(activity_[of.node], sums); const auto& [actor, sum] : sums)
+      if (before[actor] != sum)
+        self_->send(running_actor(actor), event_time_active{});
   }
 
   /// The nodes that must return before this one may risk a crash: the other brokers, and a voter's other voters.
@@ -328,6 +340,7 @@ private:
 
   void take_report(node_report theirs) {
     types_->on_report(theirs);
+    announce_activity(theirs);
     claims_[theirs.node] = theirs.trial;
     trials_->remember(theirs.crashed);
     directory_->set_messages(theirs.node, theirs.messages);
@@ -349,8 +362,9 @@ private:
   std::map<std::string, hosted_actor> hosted_;
   connected_peers connected_{peer_protocol::features};
   std::shared_ptr<trial_gate> trials_ = std::make_shared<trial_gate>(settings_.gate != nullptr);
-  std::map<std::int32_t, trial_claim> claims_; ///< of the connected nodes
-  std::set<std::string> paused_;               ///< including the actors that cannot run here
+  std::map<std::int32_t, trial_claim> claims_;                            ///< of the connected nodes
+  std::map<std::int32_t, std::map<std::string, std::uint64_t>> activity_; ///< by node and actor
+  std::set<std::string> paused_;                                          ///< including the actors that cannot run here
   std::optional<type_resolver> types_;
   std::optional<member_evictor> evictor_;
   std::shared_ptr<actor_directory> directory_ = std::make_shared<actor_directory>();

@@ -16,6 +16,7 @@ constexpr std::int64_t commit_survey_pause_ms = 40;
 constexpr std::int64_t timer_survey_pause_ms = 100;
 constexpr std::int64_t event_survey_pause_ms = 200;
 constexpr std::int64_t long_survey_pause_ms = 500;
+constexpr std::int64_t idle_survey_pause_ms = 10'000;
 constexpr std::int64_t obstacle_interval_ms = 1'000;
 
 /// The words about time are the same for all inputs of an instance, except for those that it has just got.
@@ -157,11 +158,20 @@ void progress_tracker::request_survey(bool is_urgent) {
   requested_pause_ms_ = std::min(requested_pause_ms_.value_or(INT64_MAX), is_urgent ? urgent_ms : long_survey_pause_ms);
 }
 
+void progress_tracker::follow_others() {
+  active_ms_ = timer_.now_ms();
+  if (wanted_.follows_others)
+    poll();
+}
+
 /// The longer the intake has waited, the less often it asks.
 std::optional<std::int64_t> progress_tracker::survey_pause_ms() const {
   auto pause_ms = requested_pause_ms_.value_or(INT64_MAX);
+  const auto& actor = *instance_.actor;
+  const auto are_others_idle =
+      actor.node && surveyed_ms_ > active_ms_ + actor.definition.commit_interval_ms + idle_survey_pause_ms / 2;
   if (wanted_.is_wanted || wanted_.follows_others)
-    pause_ms = std::min(pause_ms, event_survey_pause_ms);
+    pause_ms = std::min(pause_ms, are_others_idle && !wanted_.is_wanted ? idle_survey_pause_ms : event_survey_pause_ms);
   if (core_.has_intake_round() || (lanes_ != nullptr && lanes_->wants_round())) {
     const auto usual_ms = lanes_->is_round_shared() ? commit_survey_pause_ms : short_survey_pause_ms;
     const auto backoff_ms = core_.has_intake_round() ? 1 + (surveyed_ms_ - intake_moved_ms_) / 4 : 0;

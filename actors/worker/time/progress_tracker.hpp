@@ -29,6 +29,8 @@ public:
   void add(const input_survey& survey);
   /// Nothing: the backlog of all rescales is handled.
   void enter_rescale_stage(std::optional<std::int32_t> stage);
+  /// The times of other instances may move for a while. An idle instance otherwise reads them only rarely.
+  void follow_others();
   /// No further survey counts.
   void freeze() { is_frozen_ = true; }
 
@@ -69,6 +71,7 @@ private:
   std::optional<std::int32_t> rescale_stage_;
   std::optional<std::int64_t> requested_pause_ms_;
   std::int64_t surveyed_ms_ = INT64_MIN;
+  std::int64_t active_ms_ = timer_.now_ms();      ///< of any instance
   std::int64_t intake_moved_ms_ = 0;              ///< when its last round has ended, or its only one has begun
   std::int64_t waiting_surveys_ = 0;              ///< during which its records have awaited their turn
   std::pair<std::string, std::int64_t> obstacle_; ///< at the last look, and the progress until then

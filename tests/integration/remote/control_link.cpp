@@ -1,6 +1,7 @@
 #define CAF_SUITE control_link
 #include "actors/remote/broker_peer.hpp"
 #include "actors/remote/gateway.hpp"
+#include "runtime/metadata/records.hpp"
 #include "runtime/wire/codec.hpp"
 
 #include "caf/test/dsl.hpp"
@@ -62,8 +63,7 @@ struct fixture : test_coordinator_fixture<> {
     return seen->link;
   }
 
-  void start(std::vector<remote::server_address> servers) {
-    remote::gateway_settings settings;
+  void start(std::vector<remote::server_address> servers, remote::gateway_settings settings = {}) {
     settings.servers = std::move(servers);
     settings.open = [this](caf::actor_system&, remote::link_settings wanted) { return open(std::move(wanted)); };
     gateway = sys.spawn(remote::gateway, std::move(settings));
@@ -94,9 +94,31 @@ struct fixture : test_coordinator_fixture<> {
     sched.run();
   }
 
+  view_subscriber view_into(view_ptr& view, topic_scope topics, bool is_producer = false) {
+    auto viewer = sys.spawn([&view](view_subscriber::pointer) -> view_subscriber::behavior_type {
+      return {[&view](const view_update& m) { view = m.view; }};
+    });
+    anon_send(gateway, view_subscription{viewer, std::move(topics), is_producer});
+    sched.run();
+    return viewer;
+  }
+
+  /// With one broker that leads "orders". Returns the number of questions for metadata.
+  int serve(std::chrono::milliseconds time) {
+    auto questions = 0;
+    for (; time > 0ms; time -= 10ms, advance_time(10ms)) {
+      questions += static_cast<int>(links.at(0)->calls.size());
+      answer(0, led_in(1));
+      for (; connected < links.size(); ++connected)
+        anon_send(links[connected]->settings.owner, remote::link_up{links[connected]->link});
+    }
+    return questions;
+  }
+
   std::string server(std::size_t which) { return links.at(which)->settings.server.host; }
 
   std::vector<std::shared_ptr<seen_link>> links;
+  std::size_t connected = 0; ///< by serve()
   remote::gateway_actor gateway;
 };
 
@@ -223,13 +245,10 @@ CAF_TEST(a node whose metadata stay old although brokers contradict them is left
 
 CAF_TEST(a node that tells of earlier leaders than are known is asked again) {
   start({{"one", 1}});
+  view_ptr view;
+  const auto viewer = view_into(view, {});
   connect(0);
   answer(0, led_in(5));
-  view_ptr view;
-  auto viewer = sys.spawn([&view](view_subscriber::pointer) -> view_subscriber::behavior_type {
-    return {[&view](const view_update& m) { view = m.view; }};
-  });
-  anon_send(gateway, view_subscription{viewer});
   auto known_epoch = [&] { return view->image->find_topic("orders")->partitions[0].leader_epoch.value(); };
   anon_send(gateway, remote::metadata_stale{});
   sched.run();
@@ -244,6 +263,51 @@ CAF_TEST(a node that tells of earlier leaders than are known is asked again) {
     answer(0, led_in(4));
   }
   CAF_CHECK_EQUAL(known_epoch(), 4); // the cluster was set back, as it seems
+  anon_send_exit(viewer, caf::exit_reason::user_shutdown);
+}
+
+CAF_TEST(a subscriber gets no view that lacks its topics) {
+  start({{"one", 1}});
+  serve(100ms);
+  view_ptr view;
+  const auto viewer = view_into(view, topic_scope::only("orders"));
+  CAF_CHECK(view == nullptr);
+  CAF_CHECK_EQUAL(serve(10ms), 1);
+  CAF_REQUIRE(view != nullptr);
+  CAF_CHECK(view->covers(topic_scope::only("orders")) && !view->covers(topic_scope::only("other")));
+  anon_send_exit(viewer, caf::exit_reason::user_shutdown);
+}
+
+CAF_TEST(it asks every second only for a producer or a pattern or a missing topic) {
+  start({{"one", 1}});
+  view_ptr view;
+  for (const auto& [topics, is_producer, questions] : {std::tuple{topic_scope::only("orders"), false, 2},
+                                                       {topic_scope::only("orders"), true, 10},
+                                                       {topic_scope::of(std::array{"orders", "other"}), false, 10},
+                                                       {topic_scope{}, false, 10}}) {
+    const auto viewer = view_into(view, topics, is_producer);
+    serve(6s);
+    CAF_CHECK_EQUAL(serve(10s), questions);
+    anon_send_exit(viewer, caf::exit_reason::user_shutdown);
+  }
+}
+
+CAF_TEST(inside a node it asks when its own topics change) {
+  const auto watch = std::make_shared<metadata_watch>();
+  start({{"one", 1}}, {.options = {.metadata_max_age_ms = 30'000}, .watch = watch});
+  view_ptr view;
+  const auto viewer = view_into(view, topic_scope::only("orders"), true);
+  serve(90s);
+  CAF_CHECK_EQUAL(serve(60s), 2);
+  for (const std::string name : {"other", "orders"}) {
+    const std::vector<metadata::record> records{metadata::topic_record{name, topic_id{{9}}}};
+    const auto change =
+        metadata::apply(metadata::metadata_image::empty(), records, metadata::metadata_version{1}).value();
+    watch->tell(change.delta, *change.image);
+    sched.run();
+    CAF_CHECK_EQUAL(serve(10ms), name == "orders" ? 1 : 0);
+  }
+  CAF_CHECK_GREATER(serve(200ms), 2); // the broker may not have had the change yet
   anon_send_exit(viewer, caf::exit_reason::user_shutdown);
 }
 

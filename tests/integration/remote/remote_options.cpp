@@ -35,6 +35,7 @@ const wrong_value wrong[] = {
     {"reconnect_backoff_ms", [](r& o) { o.reconnect_backoff_ms = o.reconnect_backoff_max_ms = 3'600'001; }},
     {"reconnect_backoff_max_ms", [](r& o) { o.reconnect_backoff_max_ms = o.reconnect_backoff_ms - 1; }},
     {"reconnect_backoff_max_ms", [](r& o) { o.reconnect_backoff_max_ms = 3'600'001; }},
+    {"fetch_max_wait_ms", [](r& o) { o.fetch_max_wait_ms = 0; }},
     {"metadata_max_age_ms", [](r& o) { o.metadata_max_age_ms = 0; }},
     {"metadata_max_age_ms", [](r& o) { o.metadata_max_age_ms = 86'400'001; }},
     {"buffer_memory_bytes", [](r& o) { o.buffer_memory_bytes = 0; }},

@@ -85,3 +85,12 @@ CAF_TEST(options that have no effect are refused) {
     CAF_CHECK(!read.problems().empty());
   }
 }
+
+CAF_TEST(a time of day is the next one) {
+  auto actor = delaying({{"time", "at"}, {"time_format", "%H:%M"}});
+  for (const auto* time : {"00:30", "06:30", "12:30", "18:30"})
+    actor.handle("in", {time, R"({"at":")" + std::string{time} + R"("})"});
+  CAF_CHECK_EQUAL(keys_after(actor, 1s), "");
+  actor.advance(24h);
+  CAF_CHECK_EQUAL(actor.sent("out").size(), 4U);
+}

@@ -24,7 +24,12 @@ offset_map orders_at(std::int64_t next) { return {{{"orders", partition_id{0}}, 
 
 /// Plays the coordinator of a member that has just been given its id.
 struct scripted_member {
-  scripted_member() {
+  explicit scripted_member(bool holds_heartbeats = false)
+      : core{{.group_id = "billing",
+              .topics = {"orders"},
+              .protocol = group_protocol::classic,
+              .holds_heartbeats = holds_heartbeats},
+             1} {
     core.on_image(image_with_orders(3));
     CAF_CHECK_EQUAL(sends<wire::join_group_request>().member_id, "");
     joined(-1, "", error_code::member_id_required);
@@ -84,7 +89,7 @@ struct scripted_member {
     core.acknowledge(notice.id, {}, now_ms);
   }
 
-  member_core core{{.group_id = "billing", .topics = {"orders"}, .protocol = group_protocol::classic}, 1};
+  member_core core;
   std::deque<member_core::effect> effects;
   std::map<wire::api_key, std::uint64_t> ids;
   std::int64_t now_ms = 1'000;
@@ -118,6 +123,18 @@ CAF_TEST(an eager member rejoins only after it has revoked and committed) {
   CAF_CHECK(commits() == 5 && is_quiet());
   committed(error_code::none);
   CAF_CHECK_EQUAL(sends<wire::join_group_request>().member_id, "me");
+}
+
+CAF_TEST(a member that must join does not wait for its held heartbeat) {
+  scripted_member holding{true};
+  holding.lead();
+  holding.now_ms += 3'000;
+  CAF_CHECK_EQUAL(holding.sends<wire::heartbeat_request>().max_wait_ms, 9'000);
+  holding.core.set_user_data("changed");
+  CAF_CHECK_EQUAL(holding.sends<wire::heartbeat_request>().max_wait_ms, 0); // while it revokes
+  holding.respond(wire::heartbeat_response{});
+  holding.core.acknowledge(holding.next<member_core::revoked>().id, {}, holding.now_ms);
+  CAF_CHECK_EQUAL(holding.sends<wire::join_group_request>().member_id, "me");
 }
 
 CAF_TEST(a follower assigns nothing and an unknown member starts over) {

@@ -200,3 +200,25 @@ CAF_TEST(placed actors do not wait for the whole initial delay) {
   s.pass(100);
   CAF_CHECK_EQUAL(s.code(joined), "none");
 }
+
+CAF_TEST(a heartbeat that may wait is answered when its time ends or a rebalance begins) {
+  group_story s;
+  const auto ids = s.stable(2);
+  auto beat = [&](std::size_t who, std::int32_t wait_ms) { return s.ask(heartbeat{{ids[who], {}}, 1, wait_ms}); };
+  const auto timed = beat(0, 2'000);
+  const auto endless = beat(1, INT32_MAX);
+  s.pass(1'999);
+  CAF_CHECK_EQUAL(s.code(timed), "waits");
+  s.pass(1);
+  CAF_CHECK_EQUAL(s.code(timed), "none");
+  s.pass(1'333); // a third of the session
+  CAF_CHECK_EQUAL(s.code(endless), "none");
+
+  const auto replaced = beat(0, 2'000);
+  const auto held = beat(0, 2'000);
+  const auto of_leaver = beat(1, 2'000);
+  CAF_CHECK_EQUAL(s.code(replaced) + " " + s.code(held), "none waits");
+  s.leave(ids[1]);
+  CAF_CHECK_EQUAL(s.code(held) + " " + s.code(of_leaver), "rebalance_in_progress unknown_member");
+  CAF_CHECK_EQUAL(s.code(beat(0, 2'000)), "rebalance_in_progress");
+}

@@ -187,6 +187,22 @@ CAF_TEST(inputs with different partition counts are pointed out) {
   CAF_CHECK_EQUAL(summary(), "+u[partitions: 3]+a[inputs: t,u][type: copy]");
 }
 
+CAF_TEST(inputs of unequal depth and a new type for existing state are pointed out) {
+  for (auto& [id, worker] : actual.workers)
+    worker = {worker.name, {"copy", "ledger", "other"}, {"ledger"}};
+  desired.topics["parsed"] = {3};
+  desired.actors["parser"] = {"parser", "copy", {"t"}, {"parsed"}};
+  auto& ledger = desired.actors["ledger"] = {"ledger", "ledger", {"parsed", "t"}};
+  CAF_CHECK(summary().find("wait_for_upstream = true keeps their order") != std::string::npos);
+  ledger.wait_for_upstream = true;
+  CAF_CHECK(summary().find("keeps their order") == std::string::npos);
+  actual.actors["ledger"] = ledger;
+  actual.topics["ledger-changelog"] = actual.topics["t"];
+  CAF_CHECK(summary().find("abandons its timers") == std::string::npos);
+  ledger.type = "other";
+  CAF_CHECK(summary().find("abandons its timers") != std::string::npos);
+}
+
 CAF_TEST(an actor cannot use its own changelog) {
   for (const auto* key : {"inputs", "outputs", "dead.letter.topic"}) {
     CAF_CHECK(metadata::parse_actor("a", {{"type", "copy"}, {key, "b-changelog"}}).has_value());

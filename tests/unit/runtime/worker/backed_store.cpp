@@ -92,6 +92,37 @@ CAF_TEST(a store on disk behaves as one in memory through commits and restarts) 
   }
 }
 
+CAF_TEST(the earliest timer of a key is that of a scan in memory and on disk) {
+  random_source random{1};
+  disk_instance tested{std::make_shared<simulated_backends>()};
+  state_store in_memory{SIZE_MAX};
+  for (int step = 0; step < 2'000; ++step) {
+    const auto key = std::to_string(random.below(12));
+    const auto name = "n" + std::to_string(random.below(20));
+    const auto due_ms = static_cast<std::int64_t>(random.below(50));
+    const auto choice = random.below(20);
+    for (auto* store : {&tested.store, &in_memory}) {
+      stored_time times{*store};
+      if (choice < 12)
+        CAF_REQUIRE(times.schedule(key, time_domain::wall, due_ms, name));
+      else if (choice < 17)
+        times.unschedule(key, name);
+      else if (choice < 18)
+        store->roll_back();
+      else // large, so that the cache is dropped now and then
+        CAF_REQUIRE(store->table("t").set(key, std::string(500'000, ' ')));
+      std::pair<std::int64_t, std::string> scanned{30, ""};
+      for (const auto& row_key : rows_of_key(*store, named_timer_table, key))
+        scanned = std::min(scanned, {read_time(*store->table(named_timer_table).find(row_key)), row_key});
+      CAF_REQUIRE_EQUAL(times.find_due(key, {.timers_ms = 29}).value_or(due_row{}).key, scanned.second);
+    }
+    if (choice == 19) {
+      tested.commit();
+      in_memory.accept();
+    }
+  }
+}
+
 CAF_TEST(uncommitted changes do not reach the disk and ask for a commit when they are large) {
   auto disk = std::make_shared<simulated_backends>();
   {

@@ -98,7 +98,8 @@ struct scripted {
 
 struct running_instance : scripted<stream_machine> {
   explicit running_instance(bool flushes = false, std::size_t concurrency = 0)
-      : scripted(step_settings_for(false, concurrency), stream_settings{}) {
+      : running_instance(step_settings_for(false, concurrency), flushes) {}
+  running_instance(step_settings settings, bool flushes) : scripted(std::move(settings), stream_settings{}) {
     has_flush = flushes;
     machine.assign({step_input}, false);
     CAF_REQUIRE_EQUAL(effects(), "commit"); // the probation
@@ -300,4 +301,31 @@ CAF_TEST(a queue that finishes handles what it has acquired) {
   CAF_CHECK_EQUAL(run.returns(1), "records 1");
   CAF_CHECK_EQUAL(run.returns(1), "accept 0 accept 1 acquire 0, stop");
   CAF_CHECK_EQUAL(run.returns(), "end");
+}
+
+CAF_TEST(an instance that has run out of input commits at once unless its last commit had company) {
+  auto settings = step_settings_for(false);
+  settings.commits_when_idle = true;
+  running_instance one{settings, false};
+  std::int64_t next = 0;
+  auto handles = [&](std::int64_t count) {
+    one.receives(std::exchange(next, next + count), count);
+    CAF_CHECK_EQUAL(one.returns(static_cast<std::uint64_t>(count)), ""); // more may be on its way
+    CAF_REQUIRE(one.machine.add_notice({.what = client::partition_notice::kind::end_of_partition,
+                                        .topic = step_input.topic,
+                                        .partition = step_input.partition,
+                                        .next = offset{next}},
+                                       false));
+    return one.effects();
+  };
+  for (const auto& [count, rest_ms] : {std::pair{1, 0}, {1, 0}, {3, 0}, {50, 4}, {1, 18}, {1, 0}}) {
+    auto effects = handles(count);
+    if (rest_ms > 0) {
+      CAF_CHECK_EQUAL(effects + one.after(rest_ms - 1), "");
+      effects = one.after(1);
+    }
+    CAF_CHECK_EQUAL(effects, "commit " + std::to_string(next));
+    one.after(2);
+    CAF_CHECK_EQUAL(one.committed(), "");
+  }
 }

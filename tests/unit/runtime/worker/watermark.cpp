@@ -1,0 +1,156 @@
+#define CAF_SUITE watermark
+#include "caf/test/unit_test.hpp"
+
+#include "runtime/base/random.hpp"
+#include "runtime/worker/time/watermark.hpp"
+
+using namespace troupe;
+using namespace troupe::worker;
+
+namespace {
+
+constexpr std::int64_t start_ms = 1'600'000'000'000;
+constexpr std::int64_t month_ms = std::int64_t{30} * 86'400'000;
+
+/// Its event times are a year behind its clock, and count from start_ms.
+struct instance {
+  explicit instance(watermark_settings settings = {}, watermark_surroundings around = {}) : seen(around) {
+    seen.wall_ms = start_ms + 12 * month_ms;
+    settings.takes_windows = true;
+    core.load({});
+    core.update(reached, seen);
+    core.start(settings, false, seen.wall_ms);
+    CAF_REQUIRE(core.begin(std::nullopt, seen.wall_ms));
+    reads(0);
+    ends_round();
+  }
+
+  std::int64_t mark() { return times.watermark().value_or(0) - start_ms; }
+
+  void reads(std::int64_t time_ms, std::optional<std::int64_t> next_ms = {}) {
+    core.observe({start_ms + time_ms}, seen.wall_ms, [&] { return next_ms ? start_ms + *next_ms : -1; });
+    core.end_step(seen.wall_ms);
+  }
+
+  void has_timer(std::int64_t time_ms) {
+    CAF_REQUIRE(times.schedule(std::to_string(time_ms), time_domain::event, start_ms + time_ms));
+  }
+
+  /// Returns the timers that have fired.
+  std::string ends_round(std::int64_t after_ms = 200) {
+    const auto wanted = core.update(reached, seen);
+    reached.event_ms = wanted.latest_ms;
+    reached.handled_ms = reached.settled_ms = seen.wall_ms += after_ms;
+    request = core.update(reached, seen);
+    std::string fired;
+    for (core.catch_up(seen.wall_ms, {}); const auto due = times.take_due({}); core.catch_up(seen.wall_ms, {}))
+      fired += due->key + " ";
+    return fired;
+  }
+
+  state_store stores{1 << 20};
+  stored_time times{stores};
+  watermark core{stores, times};
+  watermark_surroundings seen;
+  progress_times reached;
+  round_request request;
+};
+
+} // namespace
+
+CAF_TEST(records move it only while they come in the order in which they have entered) {
+  instance one;
+  one.reads(5);
+  CAF_CHECK(one.core.mode() == watermark::movement::by_records && one.mark() == 5);
+  for (const auto cause : {&watermark_surroundings::has_upstream, &watermark_surroundings::has_gap}) {
+    const auto before = one.mark();
+    one.seen.*cause = true;
+    one.core.update(one.reached, one.seen);
+    one.reads(before + 10);
+    CAF_CHECK(one.core.mode() == watermark::movement::by_rounds && one.mark() == before);
+    CAF_CHECK(one.core.update(one.reached, one.seen).is_wanted);
+    one.ends_round();
+    CAF_CHECK(one.mark() == before + 10 && !one.request.is_wanted);
+    one.seen.*cause = false;
+    one.core.update(one.reached, one.seen);
+    CAF_CHECK(one.core.mode() == watermark::movement::by_records);
+  }
+}
+
+CAF_TEST(after a round it is at the latest time in whatever order the records came) {
+  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+    random_source random{seed};
+    instance one{{.closes_in_rounds = true}};
+    std::int64_t latest_ms = 0;
+    for (int round = 0; round < 5; ++round) {
+      const auto before = one.mark();
+      for (auto count = random.below(20); count > 0; --count) {
+        const auto time_ms = static_cast<std::int64_t>(random.below(event_time_leap_ms));
+        latest_ms = std::max(latest_ms, time_ms);
+        one.reads(time_ms);
+      }
+      CAF_CHECK_EQUAL(one.mark(), before);
+      one.ends_round();
+      CAF_CHECK_EQUAL(one.mark(), latest_ms);
+    }
+  }
+}
+
+CAF_TEST(a round stops at the open window of an earlier actor) {
+  instance one{{.has_time_of = true}, {.has_upstream = true}};
+  one.has_timer(60);
+  one.reads(100);
+  one.reached.open_ms = {{start_ms + 50, "earlier"}};
+  CAF_CHECK_EQUAL(one.ends_round(), "");
+  CAF_CHECK(one.mark() == 50 && one.request.is_wanted && one.request.open_actor == "earlier");
+  one.reached.open_ms.clear();
+  CAF_CHECK_EQUAL(one.ends_round(), "60 ");
+  CAF_CHECK_EQUAL(one.mark(), 100);
+}
+
+CAF_TEST(a leap counts if a second record confirms it and not if an earlier time follows) {
+  for (const auto in_rounds : {false, true}) {
+    instance one{{.closes_in_rounds = in_rounds}};
+    one.reads(month_ms, 7);
+    one.reads(7);
+    one.ends_round(5'000);
+    CAF_CHECK_EQUAL(one.mark(), 7);
+    one.reads(month_ms, month_ms + 1);
+    one.reads(month_ms + 1);
+    one.ends_round();
+    CAF_CHECK_EQUAL(one.mark(), month_ms + 1);
+  }
+}
+
+CAF_TEST(a lone leap closes what is due and makes no later record late) {
+  instance one{{.closes_in_rounds = true}};
+  one.has_timer(10);
+  one.has_timer(2 * month_ms);
+  one.reads(month_ms);
+  CAF_CHECK_EQUAL(one.ends_round(999), "");
+  CAF_CHECK_EQUAL(one.core.settled_ms(), 0);
+  CAF_CHECK_EQUAL(one.ends_round(1), "10 ");
+  CAF_CHECK(one.mark() == 10 && one.core.has_news() && one.core.marks().lone == start_ms);
+  one.has_timer(30);
+  one.reads(20);
+  CAF_CHECK_EQUAL(one.ends_round(5'000), "");
+  CAF_CHECK(one.mark() == 20 && one.core.marks().leap == 0);
+}
+
+CAF_TEST(full stores close the oldest windows without a round) {
+  instance one{{.closes_in_rounds = true, .store_limit_bytes = 1'000}};
+  for (std::int64_t time_ms = 1; one.stores.size_bytes() < 750; ++time_ms) {
+    one.reads(time_ms);
+    CAF_CHECK(one.mark() == 0 && !one.core.take_relief());
+    one.has_timer(time_ms);
+  }
+  one.reads(100);
+  CAF_CHECK(one.mark() == 1 && one.core.take_relief());
+}
+
+CAF_TEST(a time ahead of the clock moves nothing) {
+  instance one;
+  one.reads(13 * month_ms, 13 * month_ms);
+  one.ends_round(5'000);
+  CAF_CHECK_EQUAL(one.mark(), 0);
+}
