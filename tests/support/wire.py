@@ -78,9 +78,9 @@ class Reader:
             raise ValueError(f"{len(self.data) - self.at} bytes too many in the answer")
 
 
-def fetch_body(topic, partition, offset, max_wait_ms=100, min_bytes=1, max_bytes=1 << 20):
+def fetch_body(topic, partition, offset, max_wait_ms=100, min_bytes=1, max_bytes=1 << 20, read_committed=False):
     """Fetch v4 of one partition."""
-    body = struct.pack(">iiiib", -1, max_wait_ms, min_bytes, max_bytes, 0) + struct.pack(">i", 1) + string(topic)
+    body = struct.pack(">iiiib", -1, max_wait_ms, min_bytes, max_bytes, read_committed) + struct.pack(">i", 1) + string(topic)
     return body + struct.pack(">iiqi", 1, partition, offset, max_bytes)
 
 
@@ -287,9 +287,9 @@ class Connection:
         r.end()
         return answers[0][1][0][1:]
 
-    def fetch(self, topic, partition, offset, max_wait_ms=100, min_bytes=1, max_bytes=1 << 20):
+    def fetch(self, topic, partition, offset, max_wait_ms=100, min_bytes=1, max_bytes=1 << 20, read_committed=False):
         """(error, high watermark, [Batch])"""
-        r = self.call(FETCH, 4, fetch_body(topic, partition, offset, max_wait_ms, min_bytes, max_bytes))
+        r = self.call(FETCH, 4, fetch_body(topic, partition, offset, max_wait_ms, min_bytes, max_bytes, read_committed))
         r.number("i")
 
         def one():

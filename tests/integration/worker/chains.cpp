@@ -3,6 +3,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/application/actor_wait.hpp"
+#include "actors/operations/topic_changes.hpp"
 #include "tests/integration/worker/shop.hpp"
 
 #include <filesystem>
@@ -91,7 +92,7 @@ CAF_TEST(an actor that has long been idle learns at once of a new input or parti
   CAF_REQUIRE(cluster.admin.create_topic({"later", 1}));
   CAF_CHECK_LESS(cluster.delay_of("later").count(), 2'000);
   cluster.advance(10min);
-  CAF_REQUIRE(cluster.admin.add_partitions("later", 2));
+  CAF_REQUIRE(command::add_partitions(cluster.admin, "later", 2, false));
   CAF_CHECK(cluster.run_until([&] { return cluster.instances("one").size() == 2; }, 1s));
 }
 

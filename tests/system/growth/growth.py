@@ -19,6 +19,7 @@ import time
 
 import kinds
 import login_storm
+import node
 import process
 import secure_node
 import wire
@@ -145,6 +146,42 @@ def logins():
         f"{count:,} in {time.monotonic() - began:.0f} s, each with {cost.cpu_ms / count:.1f} CPU ms and "
         f"{cost.memory_mb * 1000 / count:.0f} KB; the slowest produce took {slowest_s:.2f} s"
     )
+
+
+def cost_of_actors(count):
+    """Exactly-once copies with topics of their own: the CPU seconds of their start, and what they take when idle."""
+    with tempfile.TemporaryDirectory(prefix="troupe-growth-") as folder, node.Node(pathlib.Path(folder)) as broker:
+        topology = pathlib.Path(folder, "actors.toml")
+        topology.write_text(
+            "".join(
+                f'[[topic]]\nname = "in{n}"\n[[topic]]\nname = "out{n}"\n[[actor]]\nname = "copy{n}"\ntype = "copy"\n'
+                f'inputs = ["in{n}"]\noutputs = ["out{n}"]\nguarantee = "exactly-once"\n'
+                for n in range(count)
+            )
+        )
+        broker.run("apply", topology, deadline_s=600)
+        with broker.connect(120) as client:
+            for n in range(count):
+                client.produce(f"in{n}", 0, kinds.SMALL)
+            for n in range(count):
+                check(client.fetch(f"out{n}", 0, 0, 100_000)[2], f"actor copy{n} has copied nothing")
+        start_s = usage([broker]).cpu_ms / 1000
+        time.sleep(60)  # until they have closed the connections and ended the checks of their start
+        before = usage([broker])
+        time.sleep(30)
+        after = usage([broker])
+    return start_s, since(before, after).cpu_ms / 300, after.memory_mb
+
+
+@cases.case
+def actors():
+    """An idle actor costs no more beside many others."""
+    with machine:
+        costs = {count: cost_of_actors(count) for count in (10, 100, int(1000 * SCALE))}
+    *_, some, many = (idle / count for count, (_, idle, _) in costs.items())
+    check(many <= 2 * some, f"an idle actor's percentage of a core grows from {some:.3f} to {many:.3f}")
+    text = "{:,} start in {:.1f} CPU s, and idle with {:.1f} % of a core and {:.0f} MB"
+    return "; ".join(text.format(count, *cost) for count, cost in costs.items())
 
 
 def sizing_example():

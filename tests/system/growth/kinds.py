@@ -93,8 +93,7 @@ class AbortedTransactions(Kind):
         transaction_wire.Producer(self.broker, TOPIC).run(*[False] * len(numbers))
 
     def step(self, number):
-        body = bytearray(wire.fetch_body(TOPIC, 0, 2 * number, max_bytes=100))
-        body[16] = 1  # read_committed
+        body = wire.fetch_body(TOPIC, 0, 2 * number, max_bytes=100, read_committed=True)
         response = self.client.call(wire.FETCH, 4, body)
         response.take(8), response.string(), response.take(26)
         check(response.number("i") > 0, "a fetch named no aborted transaction")
