@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/poll_timer.hpp"
+#include "actors/application/actor_wait.hpp"
 #include "actors/application/committed_state.hpp"
 #include "actors/worker/commit/output_buffer.hpp"
 #include "actors/worker/placement/actor_topics.hpp"
@@ -112,7 +113,9 @@ public:
     if (checked && only_checks)
       checked = plan(false);
     else if (checked)
-      checked = while_stopped(admin_, name_, [this] { return plan(true).and_then([this] { return carry_out(); }); });
+      checked = await_upstream().and_then([this] {
+        return while_stopped(admin_, name_, [this] { return plan(true).and_then([this] { return carry_out(); }); });
+      });
     if (checked)
       return report_;
     return fail(checked.error().code,
@@ -121,6 +124,18 @@ public:
   }
 
 private:
+  /// A record that is still on its way would land behind the cuts, and so behind later records of other inputs.
+  result<void> await_upstream() {
+    constexpr std::int64_t upstream_patience_ms = 600'000;
+    return list_actors(admin_).and_then([this](const actors_by_name& actors) {
+      auto earlier = with_upstream(actors, {name_});
+      std::erase(earlier, name_);
+      return earlier.empty() || !actors.at(name_).wait_for_upstream
+                 ? result<void>{}
+                 : await_actors(admin_, earlier, upstream_patience_ms).map([](const auto&) {});
+    });
+  }
+
   result<void> check() {
     auto target = find_recovery_target(admin_, name_);
     if (!target)

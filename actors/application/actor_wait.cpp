@@ -40,7 +40,7 @@ public:
     worker::stage_goals goals;
     return poll([&]() -> result<void> {
       const auto stages = read_stages(passed);
-      for (; stages && next < stages->size(); ++next, goals = {}) {
+      for (; stages && next < stages->size(); ++next, goals.enter_next_stage()) {
         auto open = (*stages)[next];
         std::erase_if(open.gauges, [&](const auto& one) { return goals.is_reached(one.first, one.second); });
         if (!open.gauges.empty())

@@ -210,7 +210,8 @@ handler_type aggregate_type() {
         traits.closes_in_rounds = true;
         traits.has_time_of = options.contains("time");
         traits.ignores_order = options.contains("window") && !options.contains("last"); // running totals show each step
-      });
+      })
+      .for_options({}); // for a test_handler
 }
 
 } // namespace troupe::builtin

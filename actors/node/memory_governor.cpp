@@ -1,5 +1,7 @@
 #include "actors/node/memory_governor.hpp"
 
+#include "runtime/memory/free_memory.hpp"
+
 #include <caf/send.hpp>
 #include <malloc.h>
 #include <spdlog/spdlog.h>
@@ -17,10 +19,7 @@ constexpr std::int64_t over_budget_warning_interval_ms = 600'000;
 // malloc_trim() leaves the free top of each thread's arena alone, so that must stay small relative to the budget.
 memory_governor::memory_governor(std::shared_ptr<node_memory> pools)
     : pools_(std::move(pools)), control_(pools_->plan) {
-  auto kept_bytes = static_cast<int>(std::min<std::int64_t>(pools_->plan.budget_bytes / 48, limits::gib));
-  ::mallopt(M_MMAP_THRESHOLD, std::min(kept_bytes, 32 << 20)); // glibc's maximum
-  ::mallopt(M_TRIM_THRESHOLD, kept_bytes);
-  ::mallopt(M_TOP_PAD, std::min(kept_bytes, 64 << 20)); // or an arena calls mprotect() for each batch that it grows by
+  memory::keep_free_memory(static_cast<int>(std::min<std::int64_t>(pools_->plan.budget_bytes / 48, limits::gib)));
   if (auto limit = pools_->process.cgroup_bytes; limit && pools_->plan.budget_bytes > *limit)
     spdlog::warn("node: memory_bytes is {} MiB, but the cgroup allows only {} MiB: the kernel may kill the node",
                  pools_->plan.budget_bytes >> 20, *limit >> 20);

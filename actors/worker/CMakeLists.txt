@@ -4,7 +4,7 @@ if(NOT TROUPE_ROCKSDB_INCLUDE_DIR)
   message(FATAL_ERROR "RocksDB's headers were not found: install librocksdb-dev, or set TROUPE_ROCKSDB_INCLUDE_DIR")
 endif()
 troupe_library(actors/worker
-  DEPENDS actors/client actors/interface actors/remote actors/scheduler actors/supervision runtime/base runtime/client runtime/metadata runtime/record
+  DEPENDS actors/client actors/interface actors/remote actors/scheduler actors/supervision runtime/base runtime/client runtime/memory runtime/metadata runtime/record
           runtime/security runtime/wire runtime/worker
   LINK spdlog::spdlog ${CMAKE_DL_LIBS})
 if(TROUPE_SANITIZE MATCHES undefined)

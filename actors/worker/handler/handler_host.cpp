@@ -2,11 +2,13 @@
 
 #include "actors/scheduler/actor_status.hpp"
 #include "actors/scheduler/blocking_pool.hpp"
+#include "actors/scheduler/deadline_timer.hpp"
 #include "actors/worker/handler/caf_handler.hpp"
 #include "actors/worker/handler/record_steps.hpp"
 #include "actors/worker/instance/state_actor.hpp"
 #include "actors/worker/intake/repartition.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/memory/free_memory.hpp"
 #include "runtime/worker/state/state_version.hpp"
 
 #include <troupe/blocking.hpp>
@@ -21,6 +23,9 @@ namespace {
 
 /// A process gives this many handlers a thread of their own, whether they ask for it or not. The others share the pool.
 constexpr int own_threads_max = 32;
+/// Decoding can take a hundred times a record's size. After records of this size, a pause returns that to the system.
+constexpr std::size_t large_record_bytes = 64 << 10;
+constexpr std::int64_t large_record_pause_ms = 1'000;
 
 std::atomic<int> handlers_with_own_thread{0};
 
@@ -267,6 +272,8 @@ private:
 
   /// A record that leaves the handler intact costs neither a restart nor a commit.
   bool route(const message& input) override {
+    if (settings_.has_own_thread && input.value().size() > large_record_bytes)
+      memory_timer_.set(release_at_ms_ = memory_timer_.now_ms() + large_record_pause_ms);
     try {
       return record_steps::route(input);
     } catch (const decode_error& thrown) {
@@ -286,6 +293,13 @@ private:
       ++step_.undecodable;
       return true;
     }
+  }
+
+  void release_memory() {
+    if (memory_timer_.now_ms() < release_at_ms_)
+      memory_timer_.set(release_at_ms_);
+    else
+      memory::release_free_memory();
   }
 
   /// False if the step yields instead, so that a slow prepare() holds up no commit, read or timer.
@@ -324,6 +338,8 @@ private:
   client::partition_set told_;
   caf_handler* actor_ = nullptr; ///< `handler_`, if that is a CAF actor
   std::string migration_;        ///< while one runs
+  std::int64_t release_at_ms_ = 0;
+  deadline_timer memory_timer_{self_, [this] { release_memory(); }};
   const bool is_detached_ = has_own_thread(self_);
 };
 

@@ -44,6 +44,7 @@ progress_tracker::progress_tracker(caf::event_based_actor* self, const instance_
 /// Without state, an entity may be rebuilding it from the partitions that its keys had before their topic grew.
 void progress_tracker::start(const client::offset_map& committed, call_state& state) {
   core_.move_to(committed);
+  follow_graph();
   const auto& actor = instance_.actor->definition;
   if (instance_.actor->has_changelog() && instance_.image && !actor.inputs.empty())
     state.event_time().load(committed_ = joined_marks(committed, actor.restart_epoch));
@@ -74,6 +75,16 @@ void progress_tracker::follow_graph() {
   surroundings_.has_source = std::ranges::any_of(upstream, [](const auto* one) { return one->inputs.empty(); });
   surroundings_.has_stamping_upstream = std::ranges::any_of(upstream, &actor_graph::actor::stamps_with_input_time);
   has_downstream_ = !graph_->downstream_of(actor.definition.name).empty();
+  if (lanes_ == nullptr || !actor.definition.wait_for_upstream)
+    return;
+  std::set<std::uint8_t> written;
+  for (std::uint8_t rank = 0; const auto& topic : actor.definition.inputs) {
+    if (std::ranges::any_of(upstream, [&](const auto* one) { return std::ranges::count(one->outputs, topic) > 0; }))
+      written.insert(rank);
+    ++rank;
+  }
+  for (const auto& input : instance_.partitions)
+    lanes_->partition(input).set_interleaved(written);
 }
 
 void progress_tracker::update(call_state& state) {

@@ -89,6 +89,11 @@ void input_lane::add_time(std::int64_t time_ms) {
   at->time_ms = at->origin.lane == unordered_lane ? -1 : time_ms;
   if (at->time_ms < 0 || at->is_ask)
     return;
+  if (at->is_interleaved) {
+    for (; earlier > 0 && ((--at)->time_ms > time_ms || at->is_ask); --earlier)
+      at->time_ms = std::min(at->time_ms, time_ms);
+    return;
+  }
   for (; earlier > 0 && (--at)->is_ask; --earlier)
     at->time_ms = std::min(at->time_ms, time_ms);
   if (earlier == 0)
@@ -196,6 +201,7 @@ void input_lanes::add(const client::record_batch& batch) {
   const input_lane* previous = nullptr;
   for (auto at = batch.begin(), end = batch.end(); at != end && at->offset < limit_; ++at) {
     auto item = lane_item_of(settings_, *at);
+    item.is_interleaved = interleaved_.contains(item.origin.input);
     auto& lane = lane_of(*at, item.origin);
     item.is_adjacent = std::exchange(previous, nullptr) == &lane;
     if (!lane.is_receiving || at->offset < lane.read || (!committed_lanes_.empty() && is_handled(*at)))
@@ -246,8 +252,9 @@ bool input_lanes::has_heads(offset end) const {
   end = std::min(end, limit_);
   if (settings_.is_repartition && settings_.forwarding_lane != 0 && front_ < end) // it may have further lanes
     return false;
-  return std::ranges::all_of(
-      lanes_, [&](const auto& lane) { return lane.size() > 0 || lane.read >= end || is_forwarding(lane); });
+  return std::ranges::all_of(lanes_, [&](const auto& lane) {
+    return (lane.is_interleaved() ? is_full(lane, 2) : lane.size() > 0) || lane.read >= end || is_forwarding(lane);
+  });
 }
 
 client::group_offset input_lanes::position() const {

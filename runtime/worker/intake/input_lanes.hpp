@@ -42,8 +42,9 @@ public:
     std::int64_t time_ms = 0; ///< by which it is merged
     record_origin origin{};
     bool is_ask = false;
-    bool is_awaited = false;  ///< by a caller
-    bool is_adjacent = false; ///< to the previous item, in one batch
+    bool is_awaited = false;     ///< by a caller
+    bool is_adjacent = false;    ///< to the previous item, in one batch
+    bool is_interleaved = false; ///< its input has the outputs of several instances or calls, in any order
   };
 
   input_lane(std::int64_t lane_id, offset first) : id(lane_id), read(first) {}
@@ -65,7 +66,11 @@ public:
   void drop();
 
   /// Whether the item has its final time, which depends on its successor.
-  bool is_timed(std::size_t index) const { return timed_ >= std::min(items_.size(), taken_ + index + 2); }
+  bool is_timed(std::size_t index) const {
+    return timed_ >= (is_interleaved() ? items_.size() : std::min(items_.size(), taken_ + index + 2));
+  }
+  /// Whether its next records may hide earlier ones. Each then counts as early as the earliest one behind it.
+  bool is_interleaved() const { return !items_.empty() && items_.back().is_interleaved; }
   std::vector<input_slice> untimed() const;
   /// For the first item that has none. A negative one lets it go first.
   void add_time(std::int64_t time_ms);
@@ -98,6 +103,8 @@ public:
   const std::deque<input_lane>& lanes() const noexcept { return lanes_; }
   bool is_forwarding(const input_lane& lane) const { return has_forwarding_lane() && &lane == &lanes_.back(); }
 
+  /// The ranks of the inputs whose records are interleaved.
+  void set_interleaved(std::set<std::uint8_t> ranks) { interleaved_ = std::move(ranks); }
   void resume(const client::group_offset& committed);
   /// The partition seems to end at a cut of a rescale. Up to that of the first stage, it is divided as before.
   void set_limit(offset limit, bool is_first_stage);
@@ -108,7 +115,8 @@ public:
 
   /// How far the partition has been read.
   offset front() const noexcept { return front_; }
-  /// Whether each lane that is not forwarded has a record waiting, or has none before `end`.
+  /// Whether each lane that is not forwarded has a record waiting, or has none before `end`. An interleaved one must
+  /// be half full instead.
   bool has_heads(offset end) const;
   bool has_read() const noexcept { return has_read_; }
   /// Whether the reader has found nothing after front().
@@ -139,6 +147,7 @@ private:
 
   lane_settings settings_;
   std::deque<input_lane> lanes_;
+  std::set<std::uint8_t> interleaved_;
   lane_offsets committed_lanes_;
   client::group_offset batch_end_; ///< of the latest batch, for its leader epoch
   offset front_{0};

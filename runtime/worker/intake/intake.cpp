@@ -153,7 +153,7 @@ const intake::barrier* intake::find_barrier(contest& next, std::int64_t now_ms) 
 bool intake::has_all_heads(const barrier* within, std::int64_t now_ms) {
   for (std::size_t index = 0; index < partitions_.size(); ++index) {
     const auto& one = partitions_[index];
-    if (one.settings().forwarding_lane == 0 && one.lanes().front().size() > 0)
+    if (one.settings().forwarding_lane == 0 && one.lanes().front().size() > 0 && !one.lanes().front().is_interleaved())
       continue;
     const auto known_end = merges_ && !one.is_at_end() ? offset{INT64_MAX} : one.front();
     if (one.has_heads(within != nullptr ? within->ends[index] : known_end) || overdue_.contains(index))

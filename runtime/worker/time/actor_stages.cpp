@@ -87,11 +87,17 @@ bool reads_repartition_topic(const actor_view& actor) {
 std::vector<progress_stage> stages_of(const actor_view& actor, const listed_ends& listed) {
   using measured = std::pair<std::int64_t, std::int64_t>;
   std::int64_t latest_ms = 0;
-  for (const auto& [instance, work] : actor.work.value_or(work_by_instance{}))
+  progress_gauge idleness{actor.work ? 0 : unknown_goal, INT64_MAX - 1};
+  for (const auto& [instance, work] : actor.work.value_or(work_by_instance{})) {
     latest_ms = std::max(latest_ms, work.event_ms);
-  const auto settling = work_stage(actor, stage_kind::windows, [](const auto& work) {
+    idleness = {std::max(idleness.goal, work.now_ms + idle_horizon_ms), std::min(*idleness.done, work.idle_due_ms - 1)};
+  }
+  // The horizon counts from when the input was handled, however long the windows take to settle.
+  const client::named_partition idle_key{actor.name, stage_goals::lasting_gauge};
+  auto settling = work_stage(actor, stage_kind::windows, [](const auto& work) {
     return measured{work.now_ms, work.settled_ms};
   });
+  settling.gauges[idle_key] = {idleness.goal, INT64_MAX};
   auto closing = work_stage(actor, stage_kind::windows, [latest_ms](const auto& work) {
     return measured{work.shared != 0 ? latest_ms : work.event_ms, work.event_due_ms - 1};
   });
@@ -107,9 +113,7 @@ std::vector<progress_stage> stages_of(const actor_view& actor, const listed_ends
           settling,
           settling, // the other instances learn what the first round has decided
           std::move(closing),
-          work_stage(actor, stage_kind::windows, [](const auto& work) {
-            return measured{work.now_ms + idle_horizon_ms, work.idle_due_ms - 1};
-          })};
+          {stage_kind::windows, actor.name, {{idle_key, idleness}}}};
 }
 
 } // namespace troupe::worker

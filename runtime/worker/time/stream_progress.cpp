@@ -193,7 +193,7 @@ std::optional<round_start> stream_progress::advance(series& of, const std::vecto
     for (; one->stage < stages.size() && (is_surveyed || one->stage + 1 == stages.size())
            && has_passed(of, *one, *stages[one->stage]);
          ++one->stage) {
-      one->goals = {};
+      one->goals.enter_next_stage();
       for (const auto time_ms : stages[one->stage]->open_ms)
         one->start.open_ms.emplace(time_ms, stages[one->stage]->actor);
     }

@@ -53,6 +53,12 @@ public:
     goal = std::min(goal, gauge.goal);
     return gauge.done >= goal;
   }
+  void enter_next_stage() {
+    std::erase_if(goals_, [](const auto& one) { return one.first.partition != lasting_gauge; });
+  }
+
+  /// The goal of a gauge with this partition in its key holds for all later stages.
+  static constexpr partition_id lasting_gauge{-1};
 
 private:
   std::map<client::named_partition, std::int64_t> goals_;

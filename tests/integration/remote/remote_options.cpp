@@ -55,7 +55,7 @@ CAF_TEST(every option is refused by its name when it is out of range) {
   remote_options good;
   CAF_CHECK(check(good).has_value());
   // Another field does not compile here, and wants its rows above.
-  [[maybe_unused]] auto& [servers, id, connect, request, backoff, backoff_max, age, buffer, secured] = good;
+  [[maybe_unused]] auto& [servers, id, connect, request, backoff, backoff_max, age, buffer, secured, wait] = good;
   for (auto& one : wrong) {
     remote_options options;
     one.set(options);

@@ -119,8 +119,11 @@ private:
     story_ = std::string{"node = [{count = 1}"} + (random_.one_in(3) ? ", {roles = 'worker'}" : "")
              + "]\ntopic = [{name = 'out'}, {name = 'replies'}";
     for (const auto& topic : drawn_.topics)
-      story_ += ", {name = '" + topic + "', partitions = "
-                + encoded(partitions_[topic] = 1 + static_cast<std::int32_t>(random_.below(3))) + "}";
+      story_ +=
+          ", {name = '" + topic + "', partitions = "
+          + encoded(partitions_[topic] =
+                        1 + static_cast<std::int32_t>(random_.below(drawn_.single_partitions.contains(topic) ? 1 : 3)))
+          + "}";
     return "allow_scripts = true\ngroup_initial_rebalance_delay_ms = 0\nallowed_urls = ['" + service_.url()
            + "']\nfile_directories = ['" + logs_.string() + "']\n" + (story_ += "]");
   }
@@ -229,10 +232,15 @@ private:
   /// The earlier actors go on writing its input meanwhile. Another rescale may follow at once.
   void rescale() {
     const auto& chosen = any_actor();
-    const auto& actor = chosen.type == "http" || chosen.options.contains("keeps_state") ? chosen : actors_.back();
+    const auto is_keyed = chosen.type == "http" || chosen.options.contains("keeps_state");
+    const auto& actor = is_keyed && drawn_.merge != scenario::merging::sorted ? chosen : actors_.back();
     const auto count = std::max(partitions_[actor.inputs.front()], partitions_[actor.inputs.back()]) + 1;
-    const auto is_written_by_test = std::ranges::any_of(
-        drawn_.entries, [&](const auto& entry) { return std::ranges::count(actor.inputs, entry.topic) > 0; });
+    const auto is_written_by_test = (actor.wait_for_upstream && actor.inputs.size() > 1)
+                                    || std::ranges::any_of(drawn_.entries, [&](const auto& entry) {
+                                         return std::ranges::count(actor.inputs, entry.topic) > 0;
+                                       });
+    if (actor.wait_for_upstream) // the rescale waits for the earlier actors
+      release();
     note("rescale " + actor.name + " to " + encoded(count));
     auto access = cluster_.client().access();
     access.run_until = [&, wait = access.run_until](const auto& done, auto limit) {

@@ -26,8 +26,18 @@ public:
     int files = 0; ///< 0: a producer writes the topic
   };
 
+  /// The two cases in which wait_for_upstream keeps the order of two branches.
+  enum class merging : std::uint8_t {
+    none,
+    sorted,       ///< each stage has one instance and makes no calls, so each partition is in the order of time
+    causes_first, ///< any stages in the first branch, whose records precede those of the second, which has none
+  };
+
   scenario(std::uint64_t seed, random_source& random) : last(last_types[seed % last_types.size()]), random_(random) {
     has_table_ = is_ordered() && random.one_in(2);
+    branches_ = random.one_in(2) ? 1 : 2;
+    if (is_ordered() && branches_ == 2)
+      merge = random.one_in(2) ? merging::sorted : merging::causes_first;
     draw_topology();
     draw_events();
   }
@@ -40,7 +50,9 @@ public:
     const auto needs_device = last == "caller" || (is_ordered() && (last != "rekeyed" || actors.size() > 1));
     return needs_device ? one.device : encoded(one.route);
   }
-  std::int64_t timestamp_of(const event& one) const { return last == "monitor" || last == "lua" ? one.at : -1; }
+  std::int64_t timestamp_of(const event& one) const {
+    return last == "monitor" || last == "lua" || merge == merging::sorted ? one.at : -1;
+  }
 
   results expected() const {
     if (is_ordered())
@@ -84,7 +96,9 @@ public:
   }
 
   const std::string last;
-  std::vector<entry> entries; ///< by event::side
+  merging merge = merging::none;
+  std::set<std::string> single_partitions; ///< topics
+  std::vector<entry> entries;              ///< by event::side
   std::vector<std::string> topics{"prices"};
   std::vector<actor_definition> actors; ///< each after those that write its inputs
   std::vector<event> events;
@@ -110,13 +124,21 @@ private:
                       .outputs = {add_topic()},
                       .guarantee = actor_guarantee::exactly_once,
                       .options = std::move(options)});
+    if (merge == merging::sorted && !input.empty()) {
+      if (std::ranges::any_of(entries, [&](const auto& one) { return one.topic == input && one.files == 0; })) {
+        actors.back().placement = metadata::actor_placement::singleton;
+        actors.back().wait_for_upstream = true;
+      } else {
+        single_partitions.insert(input);
+      }
+    }
     return topics.back();
   }
 
   /// Only the first four kinds keep a device's order and timestamps.
   std::string add_stage(const std::string& input) {
     const auto output = "t" + encoded(topics.size());
-    switch (random_.below(is_ordered() ? 4 : last == "caller" ? 5 : 6)) {
+    switch (random_.below(merge == merging::sorted ? 3 : is_ordered() ? 4 : last == "caller" ? 5 : 6)) {
     case 0:
       return add_actor("copy", "copy", input);
     case 1:
@@ -135,6 +157,8 @@ private:
 
   /// Returns its last topic.
   std::string add_branch(int side, bool shares_entry) {
+    if (side > 0 && merge == merging::causes_first)
+      return entries.emplace_back(entry{add_topic()}).topic;
     if (side > 0 && shares_entry)
       entries.push_back(entries.front());
     else if (random_.one_in(3) && (last == "aggregate" || last == "rollup" || last == "timed"))
@@ -159,8 +183,8 @@ private:
   }
 
   void draw_topology() {
-    const auto branches = random_.one_in(2) ? 1 : 2;
-    const auto shares_entry = branches == 2 && random_.one_in(4);
+    const auto branches = branches_;
+    const auto shares_entry = branches == 2 && merge != merging::causes_first && random_.one_in(4);
     actor_definition end{
         .name = last, .type = last, .outputs = {"out", "replies"}, .guarantee = actor_guarantee::exactly_once};
     for (int side = 0; side < branches; ++side)
@@ -187,16 +211,19 @@ private:
   void draw_events() {
     constexpr std::int64_t month_ms = std::int64_t{30} * 86'400'000;
     const auto wrong_id = !is_ordered() && last != "caller" && random_.one_in(2) ? 3 + random_.below(27) : 0;
+    std::map<std::string, int> sides;
     std::int64_t at = 1'600'000'020'000;
     for (std::uint64_t id = 1; id <= 30; ++id) {
       at += 1 + static_cast<std::int64_t>(random_.below(random_.one_in(5) ? 40'000 : 3'000));
       const auto* other = has_table_ && random_.one_in(2) ? "price" : "delete";
-      const event next{std::ssize(events),
-                       "d" + encoded(random_.below(devices)),
-                       at,
-                       random_.one_in(4) ? other : "beat",
-                       static_cast<int>(random_.below(entries.size())),
-                       static_cast<int>(random_.below(20))};
+      event next{std::ssize(events),
+                 "d" + encoded(random_.below(devices)),
+                 at,
+                 random_.one_in(4) ? other : "beat",
+                 static_cast<int>(random_.below(entries.size())),
+                 static_cast<int>(random_.below(20))};
+      if (merge == merging::causes_first)
+        next.side = sides[next.device] |= random_.one_in(3) ? 1 : 0;
       if (id == wrong_id)
         events.push_back({1'000, next.device, at + month_ms, "wrong", next.side, next.route});
       events.push_back(next);
@@ -204,12 +231,13 @@ private:
     end_ms_ = at + 2 * rollup_ms;
     for (auto time_ms : {end_ms_ + rollup_ms, end_ms_ + 2 * rollup_ms}) // each closes the windows of one stage
       for (int device = 0; device < devices; ++device)
-        for (int side = 0; side < std::ssize(entries); ++side)
+        for (int side = merge == merging::causes_first ? 1 : 0; side < std::ssize(entries); ++side)
           events.push_back({std::ssize(events), "d" + encoded(device), ++time_ms, "end", side, device});
   }
 
   random_source& random_;
   bool has_table_ = false;
+  int branches_ = 1;
   std::int64_t end_ms_ = 0; ///< later windows have only the records that close the others
 };
 

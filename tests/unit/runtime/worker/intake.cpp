@@ -119,6 +119,32 @@ struct backlog_run {
 
 } // namespace
 
+CAF_TEST(no record overtakes an earlier one that an interleaved input has further back) {
+  for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+    random_source random{seed};
+    std::array<std::vector<client::new_record>, 2> logs;
+    for (std::int64_t time_ms = 1; time_ms <= 40; ++time_ms)
+      logs.at(static_cast<std::size_t>(time_ms % 2)).push_back(record_at(time_ms));
+    for (auto& one : logs[0])
+      std::swap(one, logs[0][random.below(logs[0].size())]);
+    intake lanes{merging({names.begin(), names.end()})};
+    lanes.partition(names[0]).set_interleaved({0});
+    lanes.add(batch_of(1, 0, logs[1]));
+    lanes.add_end(names[1], offset{20});
+    for (std::int64_t next = 0; const auto& one : logs[0]) {
+      lanes.add(batch_of(0, next++, {one}));
+      CAF_CHECK(!lanes.take(0));
+    }
+    lanes.add_end(names[0], offset{20});
+    std::vector<std::int64_t> times;
+    while (const auto slice = lanes.take(0))
+      handle(lanes, slice, times);
+    CAF_REQUIRE_EQUAL(times.size(), 40U);
+    for (auto at = times.begin(); at != times.end(); ++at)
+      CAF_CHECK(*at % 2 == 0 || *std::min_element(at, times.end()) == *at);
+  }
+}
+
 CAF_TEST(a backlog is handled once and in order in bounded memory through restarts) {
   for (std::uint64_t seed = 1; seed <= test::seeds_wanted(10); ++seed) {
     backlog_run run{seed};

@@ -22,6 +22,7 @@ struct instance {
     core.start(settings, false, seen.wall_ms);
     CAF_REQUIRE(core.begin(std::nullopt, seen.wall_ms));
     reads(0);
+    ends_round(1'000); // the first time of all counts after a quiet second
     ends_round();
   }
 
