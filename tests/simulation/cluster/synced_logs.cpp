@@ -44,6 +44,8 @@ void synced_logs::note_copy(node_id node, const topic_partition& partition, cons
 void synced_logs::take(node_id node, log& into, const topic_partition& partition, std::int64_t base,
                        std::string_view batch) {
   into.erase(into.lower_bound(base), into.end());
+  if (batch.empty() && !into.empty() && into.rbegin()->second.end > base) // a truncation never splits a batch
+    into.erase(std::prev(into.end()));
   if (auto view = record::batch_view::parse(batch)) {
     auto mark = mark_of(*view);
     into.emplace(mark.base, mark);

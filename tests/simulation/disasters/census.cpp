@@ -6,6 +6,7 @@
 #include "runtime/record/record_view.hpp"
 #include "runtime/record/transaction_marker.hpp"
 #include "runtime/storage/directories/set_aside.hpp"
+#include "runtime/storage/spool/spool_format.hpp"
 #include "runtime/tier/history.hpp"
 #include "runtime/tier/layout.hpp"
 #include "tests/simulation/cluster/stored.hpp"
@@ -105,6 +106,26 @@ void census_taker::add_disks(const std::string& cluster, const std::vector<membe
       }
     if (is_complete && !replicas.empty())
       into.push_back(common_to(replicas));
+  }
+}
+
+void census_taker::add_spools(const std::string& cluster, const std::vector<member*>& nodes, census& into) const {
+  for (auto* node : nodes) {
+    const auto disk = node->disk().durable_copy();
+    const auto folder = node->options().data_directory + "/spool";
+    std::map<topic_partition, durable_log> logs;
+    for (const auto& name : disk->list(folder).value_or(std::vector<std::string>{})) {
+      const auto file = disk->content(folder + '/' + name).value_or("");
+      for (std::size_t at = 0; at < storage::spool_table_bytes(file.size()); at += storage::spool_descriptor_bytes) {
+        const auto slot = storage::decode_spool_descriptor(std::string_view{file}.substr(at));
+        const auto data = slot && slot->position < file.size() ? file.substr(slot->position, slot->size_bytes) : "";
+        if (const auto batch = record::batch_view::parse(data); batch && batch->crc_ok())
+          logs[slot->partition].batches[batch->base_offset().value()] = data;
+      }
+    }
+    for (const auto& [name, log] : logs)
+      if (auto where = place_of(name))
+        into.push_back({cluster, *where, on_a_replica, std::make_shared<object_records>(records_in(log))});
   }
 }
 

@@ -30,6 +30,8 @@ public:
   /// What these nodes have. `image` says which of them are the replicas of a partition.
   void add_disks(const std::string& cluster, const std::vector<member*>& nodes, const metadata::metadata_image& image,
                  census& into) const;
+  /// The batches of cached topics that have reached the disk, but no log.
+  void add_spools(const std::string& cluster, const std::vector<member*>& nodes, census& into) const;
   void add_set_aside(const std::string& cluster, const std::vector<member*>& nodes, census& into) const;
   /// A command has listed what the heads now in that partition's folder lead to.
   void note_listed_heads(const std::string& folder);

@@ -113,6 +113,10 @@ void conservation::disk_wiped(const std::string& cluster) {
   });
 }
 
+void conservation::undo_deletions(const std::string& cluster, const census& left) {
+  for_each_account(cluster, left, [](const finding& one) { one.state.is_deleted &= !one.has_copy(); });
+}
+
 void conservation::survive(const std::string& cluster, const census& left, const choices& chosen) {
   for_each_account(cluster, left, [&](const finding& one) {
     const auto choice = chosen(one.record.where);

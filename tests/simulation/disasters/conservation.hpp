@@ -53,6 +53,8 @@ public:
   void caches_lost(const std::string& cluster) { caches_lost_ms_[cluster] = now_ms_(); }
   /// It may have had the only synced copy of records that the other replicas still cache. They must stay readable.
   void disk_wiped(const std::string& cluster);
+  /// A disaster has left these copies from before a deletion, so their records may come back.
+  void undo_deletions(const std::string& cluster, const census& left);
   /// Asks the oracle what the cluster owes, now that only `left` is left.
   void survive(const std::string& cluster, const census& left, const choices& chosen);
 

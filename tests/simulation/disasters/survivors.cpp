@@ -25,6 +25,9 @@ census survivors_with_disks(driver& runs, const site& victim, const std::vector<
                             const metadata::metadata_image& image) {
   census left;
   runs.copies.add_disks(victim.drawn.name, nodes, image, left);
+  census spooled; // a start may replay them, but owes none
+  runs.copies.add_spools(victim.drawn.name, nodes, spooled);
+  runs.world.records.undo_deletions(victim.drawn.name, spooled);
   runs.copies.add_heads(left, [&](const found_object& one) {
     if (is_stopped_copy(runs, victim, one))
       return in_stopped_copy;
