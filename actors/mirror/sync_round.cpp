@@ -95,9 +95,41 @@ void sync_round::read_metadata() {
     for (auto& topic : response.topics)
       if (auto name = topic.name)
         survey_.topics[*name] = std::move(topic);
+    confirm_missing_topics();
   };
   stage_.ask<wire::metadata_response>(ports_.source, {}, wire::metadata_request{{}, false}, take,
                                       [this](const error& why) { report("read the source's metadata", why); });
+}
+
+// A broker that is cut off from its controllers serves old metadata for as long as that lasts. So a mirror's topic is
+// missing only if every broker that it lists says so.
+void sync_round::confirm_missing_topics() {
+  wire::metadata_request request{std::vector<wire::metadata_request::metadata_request_topic>{}, false};
+  auto is_missing = [this](const std::string& name) {
+    const auto* local = image_->find_topic(name);
+    const auto listed = survey_.topics.find(name);
+    return local && local->is_mirror() && local->mirror->link == link_.name
+           && (listed == survey_.topics.end() || listed->second.topic_id != local->mirror->source_topic);
+  };
+  image_->for_each_topic([&](const metadata::topic& local) {
+    if (is_missing(local.name))
+      request.topics->push_back({{}, local.name});
+  });
+  if (request.topics->empty())
+    return;
+  auto take = [this, is_missing](wire::metadata_response& response) {
+    for (auto& topic : response.topics)
+      if (const auto name = topic.name.value_or("");
+          is_missing(name) && topic.topic_id == image_->find_topic(name)->mirror->source_topic)
+        survey_.topics[name] = std::move(topic);
+  };
+  auto doubt = [this, is_missing, asked = *request.topics](const error&) {
+    for (const auto& topic : asked)
+      if (is_missing(*topic.name))
+        survey_.topics[*topic.name].error_code = wire::number(wire::error_code::broker_not_available);
+  };
+  for (const auto broker : source_brokers_)
+    stage_.ask<wire::metadata_response>(ports_.source, client::destination::broker(broker), request, take, doubt);
 }
 
 void sync_round::read_details() {

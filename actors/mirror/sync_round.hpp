@@ -43,6 +43,7 @@ public:
 
 private:
   void read_metadata();
+  void confirm_missing_topics();
   void read_details();
   void read_configs(const std::vector<std::string>& topics);
   void read_acls();

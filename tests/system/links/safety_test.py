@@ -3,9 +3,11 @@
 import shutil
 import time
 
+import node
 import process
 import wire
-from linked import Link, records, single_node, values
+from fault_proxy import Proxy
+from linked import SETTINGS, Link, records, single_node, values
 from report import Cases, check, check_contains, check_equal, main
 
 cases = Cases("link safety")
@@ -126,6 +128,35 @@ def nothing_is_deleted_where_that_is_disabled(primary, standby):
     check_equal((values(standby, "state"), folder.exists()), (["1", "2"], False), "the records and the export")
     primary.run("topic", "delete", "state")
     check_contains(primary.log_text(), "1 partition(s)) by DeleteTopics, requested by User:ANONYMOUS at 127.0.0.1")
+
+
+@cases.case
+def a_topic_counts_as_deleted_only_when_every_source_broker_says_so(_, standby):
+    port = process.free_port()
+    with Proxy(port) as proxy:
+        source = node.Node(process.workdir("doubted"), port, settings=SETTINGS)
+        source.argv = lambda: [
+            f"{word},advertised=127.0.0.1:{proxy.port}" if word == source.address else word
+            for word in node.Node.argv(source)
+        ]
+        with source:
+            source.create_topic("doubted")
+            link = Link(standby, "doubted").create(source, "doubt.*").catch_up()
+            link("pause")
+            asked = []
+
+            def asks_for_it(data):
+                is_metadata = bytes(data[4:6]) == b"\0\3" and b"\x08doubted" in bytes(data)
+                asked.extend([True] * is_metadata)
+                return is_metadata
+
+            proxy.drops = asks_for_it
+            source.run("topic", "delete", "doubted")
+            process.wait_until(lambda: len(asked) > 10, 60, "several attempts")
+            check("deleted at the source" not in link("status", code=None), "a deletion that is not confirmed")
+            proxy.drops = lambda _: False
+            link.until(lambda status: "deleted at the source" in str(status))
+            link("delete", "--yes")
 
 
 if __name__ == "__main__":
