@@ -274,7 +274,7 @@ void consumer::take(const question& asked, int node,
 
 void consumer::tell_log_start(const question& asked, const records_read& event) {
   auto& plan = world_.drawn;
-  if (plan.deletions || plan.has(feature::compaction) || plan.clock_jumps)
+  if (plan.deletions || (plan.tiering && plan.tiering->disables) || plan.has(feature::compaction) || plan.clock_jumps)
     return; // other reasons to remove, and other opinions of what is old
   auto youngest =
       plan.retention ? world_.clock.wall().value() - plan.nodes.front().log_retention_ms : no_timestamp.value();

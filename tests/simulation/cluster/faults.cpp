@@ -1,5 +1,6 @@
 #include "tests/simulation/cluster/faults.hpp"
 
+#include "config/node/data_directories.hpp"
 #include "tests/simulation/cluster/stored.hpp"
 #include "tests/simulation/journal_rot.hpp"
 
@@ -79,6 +80,7 @@ void faults::strike() {
   add(plan_.partitions && cuts_.empty(), [this] { partition_network(); });
   add(plan_.abandons, [this] { abandon_stop(any_to_lose()); });
   add(plan_.hold_ups, [this] { hold_up(); });
+  add(plan_.moves_journals, [this] { at(random_.one_in(2) ? 0 : any()).take_snapshot(); });
   add(plan_.partition_deaths, [this] { at(any_to_lose()).kill_an_actor(); });
   add(plan_.clock_jumps, [this] {
     auto node = any();
@@ -91,6 +93,7 @@ void faults::strike() {
   add(may_damage && plan_.wipes && plan_.rollbacks && may_wipe(), [this] { roll_back(); });
   add(may_damage && plan_.rot, [this] { rot(any()); });
   add(may_damage && plan_.full_disks && random_.one_in(3), [this] { fill_disk(any_to_lose()); });
+  add(may_damage && plan_.tiering && plan_.tiering->runs_short, [this] { run_short(any()); });
   add(may_damage && plan_.failing_disks && random_.one_in(3), [this] { fail_disk(any_to_lose()); });
   if (!choices.empty())
     choices[random_.below(choices.size())]();
@@ -247,6 +250,13 @@ void faults::roll_back() {
     return;
   const auto& broker = *newest_->find_broker(at(node).id());
   if (copy_ && copy_->node == node && broker.served_epoch > copy_->taken_in) {
+    auto has_volume = [&](const auto& disk) {
+      return std::ranges::all_of(config::data_directories_of(at(node).options()), [&](const std::string& directory) {
+        return !journal_folder(disk, directory).starts_with(directory);
+      });
+    };
+    if (has_volume(*copy_->disk) && has_volume(*at(node).disk().durable_copy())) // only the data volume goes back
+      copy_->disk = with_journal_volume(*copy_->disk, at(node).disk());
     wipe(node, std::move(copy_->disk));
     copy_.reset();
     return;
@@ -321,6 +331,17 @@ void faults::fill_disk(int node) {
   auto& disk = at(node).disk();
   disk.set_capacity(disk.used_bytes() + random_.below(40'000));
   of(node).room_again_at_ms = in(10'000);
+}
+
+/// Less than a tenth is free, so that uploaded segments leave the disk, but writes go on for a while.
+void faults::run_short(int node) {
+  if (of(node).room_again_at_ms > 0)
+    return;
+  report_.note("the disk of node " + std::to_string(at(node).id().value()) + " is short of space");
+  auto& disk = at(node).disk();
+  const auto journal_file_bytes = static_cast<std::uint64_t>(at(node).options().journal_file_bytes);
+  disk.set_capacity(disk.used_bytes() + disk.used_bytes() / 16 + journal_file_bytes / 2);
+  of(node).room_again_at_ms = in(4'000);
 }
 
 void faults::make_room(int node) {

@@ -77,6 +77,7 @@ private:
   void roll_back();
   void rot(int node);
   void fill_disk(int node);
+  void run_short(int node);
   void make_room(int node);
   void fail_disk(int node);
   /// An operation of its disk has failed in this life.

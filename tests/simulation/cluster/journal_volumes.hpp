@@ -9,6 +9,10 @@ namespace troupe::simulation::cluster {
 /// The folder with the journal of a data directory. Costs no operation.
 std::string journal_folder(const test::simulated_file_system& disk, const std::string& directory);
 
+/// A copy of `data` in which the journal volume is that of `journal`.
+std::unique_ptr<test::simulated_file_system> with_journal_volume(const test::simulated_file_system& data,
+                                                                 const test::simulated_file_system& journal);
+
 /// One node's choice of the journal's place, from one start to the next.
 class journal_volumes {
 public:
@@ -20,20 +24,23 @@ public:
   static std::string path_at_home(const test::simulated_file_system& disk, const config::node_options& node,
                                   const std::string& path);
 
-  /// Takes a snapshot of the volume.
-  void started(const test::simulated_file_system& disk);
-  /// The first directory's journal has a new group with entries.
-  void written() { is_snapshot_behind_ = true; }
-  /// Unless the node has stopped in order, its anchor may lack the last groups.
-  void forget_snapshot() { snapshot_.reset(); }
-  /// Opens a copy of the stopped node's disk with a missing, empty, foreign or stale volume. Returns what was wrong.
+  /// Opens a copy of the stopped node's disk with a missing, empty or foreign volume. Returns what was wrong.
   std::string try_bad_volume(const test::simulated_file_system& disk, const config::node_options& node);
+  /// Returns what is wrong with the disk of a node that has just stopped in order.
+  static std::string check_stopped(const test::simulated_file_system& disk, const config::node_options& node);
+
+  /// Takes a snapshot of both volumes. Opens the data volume of this one with the journal volume of the previous one,
+  /// and the other way round. Returns what was wrong.
+  std::string take_snapshot(const test::simulated_file_system& disk, const config::node_options& node);
+  /// The first directory's journal has written this group.
+  void written(std::string_view group);
+  void forget_snapshot() { snapshot_.reset(); }
 
 private:
   random_source random_;
   bool has_volume_ = true;
   std::unique_ptr<test::simulated_file_system> snapshot_;
-  bool is_snapshot_behind_ = false;
+  bool has_truncated_ = false; ///< since that snapshot
 };
 
 } // namespace troupe::simulation::cluster

@@ -3,7 +3,6 @@
 #include "actors/kafka/server/session.hpp"
 #include "actors/node/node_memory.hpp"
 #include "runtime/memory/producer_pool.hpp"
-#include "runtime/storage/journal/journal_format.hpp"
 #include "runtime/worker/state/simulated_backends.hpp"
 
 #include <algorithm>
@@ -58,20 +57,27 @@ void member::wipe(std::unique_ptr<test::simulated_file_system> copy) {
     if (path.find("/journal/") == std::string::npos)
       return;
     auto at_home = journal_volumes::path_at_home(*disk_, options(), path);
-    if (auto header = storage::decode_journal_group_header(data);
-        header && header->entry_count > 0 && at_home.starts_with(options().data_directory + '/'))
-      journal_volumes_.written();
+    if (at_home.starts_with(options().data_directory + '/'))
+      journal_volumes_.written(data);
     watched_.journal_written(at_home, data);
   };
+}
+
+void member::fail_if(const std::string& problem) {
+  if (!problem.empty())
+    parts_.report.fail(outcome::correctness, "node " + std::to_string(id().value()) + ": " + problem);
+}
+
+void member::take_snapshot() {
+  note("its volumes get a snapshot");
+  fail_if(journal_volumes_.take_snapshot(*disk_, options()));
 }
 
 config::node_options member::options_for_start() {
   auto wanted = options();
   if (!parts_.drawn.moves_journals)
     return wanted;
-  if (auto problem = journal_volumes_.try_bad_volume(*disk_, wanted); !problem.empty())
-    parts_.report.fail(outcome::correctness, "node " + std::to_string(id().value()) + ": " + problem);
-  journal_volumes_.forget_snapshot();
+  fail_if(journal_volumes_.try_bad_volume(*disk_, wanted));
   wanted.journal_directory = journal_volumes_.draw(*disk_);
   note(wanted.journal_directory.empty() ? "has its journal in the data directory" : "has a journal volume");
   return wanted;
@@ -98,8 +104,6 @@ bool member::start() {
     return false;
   }
   note("life " + std::to_string(lives_) + " begins");
-  if (parts_.drawn.moves_journals && !parts_.drawn.failing_disks)
-    journal_volumes_.started(*disk_);
   if (const auto& caching = parts_.drawn.caching; caching && caching->disk_ms > 0 && !is_disk_healed_)
     parts_.blocking.slow_down(process_number_, [takes_ms = caching->disk_ms](std::string_view kind,
                                                                              const std::string& path) {
@@ -195,8 +199,8 @@ void member::with_child(const std::string& name, const std::function<void(const 
 void member::crash(bool power_cut) {
   note(power_cut ? "power cut" : "crash");
   auto has_failed = !has_ended() || !process_.end_reason()->empty();
-  if (has_failed)
-    journal_volumes_.forget_snapshot();
+  if (!has_failed && !disk_->is_off() && disk_->capacity_bytes({}) == 0 && !parts_.drawn.failing_disks)
+    fail_if(journal_volumes::check_stopped(*disk_, options()));
   end_front();
   caf::anon_send_exit(std::exchange(observer_, nullptr), caf::exit_reason::user_shutdown);
   was_ready_ = false;

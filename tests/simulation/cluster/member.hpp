@@ -47,6 +47,8 @@ public:
   /// Kills a child of the root or of the broker.
   void kill_child(const std::string& name);
   void hand_over_leadership();
+  /// Checks what a backup of the data volume and the journal volume, one after the other, would restore.
+  void take_snapshot();
   void stall_checkpoints_until(std::int64_t end_ms);
   void pause();
   void go_on();
@@ -89,6 +91,7 @@ private:
   bool has_lost_writes();
   config::node_options options_for_start();
   void note(const std::string& line);
+  void fail_if(const std::string& problem);
   void end_front();
   void observe();
 

@@ -359,7 +359,8 @@ std::string tiering_plan::to_string() const {
                           {is_late, ", late puts"},
                           {starts_late, ", enabled late"},
                           {stops_copying, ", copying stopped"},
-                          {disables, ", disabled"}})
+                          {disables, ", disabled"},
+                          {runs_short, ", short of space"}})
     text += on ? what : "";
   return text;
 }

@@ -54,6 +54,7 @@ struct tiering_plan {
   bool starts_late = false;   ///< topics are created without tiering or backups
   bool stops_copying = false; ///< a client sets remote.log.copy.disable for a while
   bool disables = false;      ///< a client disables tiering for a while, which deletes records
+  bool runs_short = false;    ///< disks are nearly full for some seconds
 
   bool is_always_on() const { return !starts_late && !disables; }
   std::string to_string() const;
@@ -146,7 +147,7 @@ struct plan {
   int brokers() const;
 
   bool tests(caching_plan::test kind) const { return caching && caching->kind == kind; }
-  bool removes_records() const { return deletions || retention; }
+  bool removes_records() const { return deletions || retention || (tiering && tiering->disables); }
   std::string to_string() const;
 };
 

@@ -20,8 +20,7 @@ void local_log_checker::learn(const metadata::image_ptr& image) {
     for (std::int32_t i = 0; const auto& state : topic.partitions) {
       auto& known = partitions_[{topic.id, partition_id{i}}];
       known.name = topic.name + "-" + std::to_string(i++);
-      if (state.tier->is_tiered())
-        known.tiered_end = std::max(known.tiered_end, state.tier->end);
+      known.tiered_end = state.tier->end;
       for (auto node : state.replicas)
         if (!known.replicas.empty() && std::ranges::count(known.replicas, node) == 0 && !known.logs.contains(node))
           known.begin_copy(node);

@@ -1,5 +1,5 @@
-// What must hold for the replicas' logs beside an object store. None removes a record before its upload is committed,
-// and a new one copies only what the others still have on their disks.
+// What must hold for the replicas' logs beside an object store. None lacks a record that is neither in the store nor
+// deleted, also after tiering was turned off. A new one copies only what the others still have on their disks.
 #pragma once
 
 #include "runtime/metadata/image.hpp"
@@ -29,7 +29,7 @@ private:
   struct partition_logs {
     std::string name;
     std::vector<node_id> replicas;
-    offset tiered_end{0}; ///< the highest so far
+    offset tiered_end{0}; ///< or, while tiering is off, the log start
     std::map<node_id, local_log> logs;
 
     void begin_copy(node_id node);

@@ -37,7 +37,7 @@ known_log known_log_of(const transaction_checker& transactions, std::int32_t par
 }
 
 bool removes_untiered(const plan& drawn) {
-  return (drawn.removes_records() || drawn.has(feature::links) || drawn.incarnation > 0)
+  return (drawn.deletions || drawn.retention || drawn.has(feature::links) || drawn.incarnation > 0)
          && !drawn.tiering->is_always_on();
 }
 

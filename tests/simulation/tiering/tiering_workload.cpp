@@ -126,8 +126,12 @@ void plan_tiering(plan& drawn, random_source& random) {
     tiering.*fault = random.one_in(2);
   tiering.starts_late = random.one_in(5);
   tiering.stops_copying = random.one_in(5);
-  tiering.disables = !drawn.has(feature::compaction) && random.one_in(4);
-  drawn.deletions |= tiering.disables;
+  tiering.disables = !drawn.has(feature::compaction) && random.one_in(3);
+  // A full disk can cost a write cache, and a lasting fault may have taken the other replicas.
+  tiering.runs_short = !drawn.caching && drawn.lasting_faults.empty() && random.one_in(tiering.disables ? 2 : 4);
+  drawn.full_disks |= tiering.runs_short;
+  if (tiering.runs_short && tiering.disables)
+    tiering.local_ms = -2; // only a shortage evicts, so replicas have records that the store has too
   if (random.one_in(3))
     drawn.reassignments = drawn.elections = true;
   auto segment_ms = std::to_string(between(random, 200, 3'000));
