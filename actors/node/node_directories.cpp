@@ -6,9 +6,7 @@
 #include "config/node/data_directories.hpp"
 #include "runtime/base/cluster_lineage.hpp"
 #include "runtime/base/random.hpp"
-#include "runtime/storage/journal/journal_volume.hpp"
 
-#include <filesystem>
 #include <future>
 
 #include <spdlog/spdlog.h>
@@ -186,11 +184,6 @@ result<void> open_extra_directories(node_parts& parts, storage::data_directory& 
   std::vector<storage::data_directory*> opened{&first};
   for (std::size_t i = 1; i < extras->size(); ++i)
     opened.push_back((*extras)[i] ? &*(*extras)[i] : nullptr);
-  if (const auto& volume = parts.options.journal_directory; !volume.empty())
-    for (const auto& folder : storage::orphaned_journals(*parts.ports.files, volume))
-      spdlog::warn("storage: no data directory uses the journal {}: check that the right data volumes are mounted, and "
-                   "otherwise delete it",
-                   folder);
   if (survey.has_older_copy)
     spdlog::warn("storage: an extra data directory is an older copy than the one that this node last used");
   parts.storage_kept &= !survey.has_older_copy;
@@ -248,12 +241,8 @@ void collect_directories(const directory_board& board, metrics::sink& to) {
         if (const std::optional<std::uintmax_t> value = value_of(one))
           to.sample({{"directory", one.path}}, static_cast<double>(*value));
   };
-  auto space = [](std::uintmax_t std::filesystem::space_info::*part) {
-    return [part](const directory_board::summary& one) -> std::optional<std::uintmax_t> {
-      std::error_code failed;
-      auto value = one.responds() ? std::filesystem::space(one.path, failed).*part : 0;
-      return one.responds() && !failed ? std::optional{value} : std::nullopt;
-    };
+  auto space = [](std::optional<std::uint64_t> directories::directory_condition::*part) {
+    return [part](const directory_board::summary& one) { return one.responds() ? one.condition.*part : std::nullopt; };
   };
   family("troupe_data_directory_online", "1 while the data directory works, 0 once it has failed.",
          [](const auto& one) { return one.is_online ? 1u : 0u; });
@@ -267,9 +256,20 @@ void collect_directories(const directory_board& board, metrics::sink& to) {
   family("troupe_data_directory_future_replicas", "Replicas that are moving into the data directory.",
          [](const auto& one) { return one.futures; });
   family("troupe_data_directory_size_bytes", "Size of each data directory's file system.",
-         space(&std::filesystem::space_info::capacity));
+         space(&directories::directory_condition::size_bytes));
   family("troupe_data_directory_available_bytes", "Free space on each data directory's file system.",
-         space(&std::filesystem::space_info::available));
+         space(&directories::directory_condition::available_bytes));
+  const auto& first = all.front().condition;
+  if (first.size_bytes && first.available_bytes) {
+    to.gauge("troupe_disk_size_bytes", "Size of the data directory's file system.",
+             static_cast<double>(*first.size_bytes));
+    to.gauge("troupe_disk_available_bytes", "Free space on the data directory's file system.",
+             static_cast<double>(*first.available_bytes));
+  }
+  if (to.family("troupe_journal_volume_available_bytes", metrics::family_kind::gauge,
+                "Free space on the file system of journal_directory, if that is set.")
+      && first.journal_available_bytes)
+    to.sample({}, static_cast<double>(*first.journal_available_bytes));
 }
 
 } // namespace troupe

@@ -1,6 +1,7 @@
 #include "actors/node/node_health_checks.hpp"
 
 #include "actors/broker/data_directory.hpp"
+#include "actors/node/directory_upkeep.hpp"
 #include "actors/node/health_monitor.hpp"
 #include "actors/supervision/tree.hpp"
 #include "config/node/data_directories.hpp"
@@ -9,8 +10,6 @@
 #include "runtime/memory/producer_pool.hpp"
 #include "runtime/metrics/warning_board.hpp"
 #include "runtime/security/authorizer.hpp"
-#include "runtime/storage/directories/set_aside.hpp"
-#include "runtime/storage/journal/journal_anchor.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -20,7 +19,6 @@ namespace {
 
 constexpr auto probe_interval = std::chrono::milliseconds{500};
 constexpr auto probe_interval_while_slow = std::chrono::milliseconds{50};
-constexpr std::int64_t aside_writing_max_ms = 10'000;
 /// Enough for about a thousand metadata changes.
 constexpr std::uint64_t disk_reserve_max_bytes = 8 * limits::mib;
 
@@ -68,63 +66,6 @@ std::function<bool()> presence_check(const node_parts& parts, std::size_t index)
     if (!present && index > 0)
       fail_directory(*board, index, present.error().detail);
     return present.has_value();
-  };
-}
-
-/// Writes stop when the next journal file does not fit beside the half of one that records leave free. Another half
-/// is the margin for what arrives between two probes.
-bool is_nearly_full(const storage::watched_disk& disk, const storage::file_system& files) {
-  return disk.is_low()
-         || files.free_bytes(disk.options().directory).value_or(UINT64_MAX) < 4 * disk.options().free_min_bytes;
-}
-
-/// Deletes what was set aside after a day, or the oldest tenth while the disk is nearly full, and publishes the size
-/// of the rest.
-std::function<void()> set_aside_upkeep(const node_parts& parts, std::size_t index) {
-  return
-      [board = parts.directories, index, disk = parts.ports.disks[index], files = parts.ports.files,
-       clock = parts.ports.clock, phase = parts.watch.phase, entries = std::vector<storage::aside_entry>{}]() mutable {
-        if (auto listed = storage::list_aside(*files, disk->options().directory, entries))
-          entries = std::move(*listed);
-        std::uint64_t size_bytes = 0;
-        auto needed = !entries.empty() && is_nearly_full(*disk, *files) ? std::ssize(entries) / 10 + 1 : 0;
-        for (const auto& one : entries) {
-          auto age_ms = clock->wall() - one.time;
-          // A node that is starting has not compared its clock yet.
-          auto has_expired =
-              *phase == admin::node_phase::ready && clock->expiry_wall() - one.time >= storage::aside_retention_ms;
-          auto is_being_written = one.reason.empty() && age_ms < aside_writing_max_ms;
-          if ((has_expired || (!is_being_written && needed-- > 0)) && files->remove_all(one.path))
-            spdlog::warn("disk_prober: deleted {}, because {}: {}", one.path,
-                         has_expired ? "a day has passed" : "the disk is nearly full", one.reason);
-          else
-            size_bytes += one.size_bytes + one.reason.size(); // so an entry that had no room shows too
-        }
-        board->lock()->condition(index).set_aside_bytes = size_bytes;
-      };
-}
-
-/// The journal reuses its files, so writes stop only when it needs another one.
-std::function<void()> journal_volume_check(const node_parts& parts) {
-  return [volume = parts.options.journal_directory, files = parts.ports.files, board = parts.watch.warnings,
-          clock = parts.ports.clock, file_bytes = static_cast<std::uint64_t>(parts.options.journal_file_bytes)] {
-    if (files->free_bytes(volume).value_or(UINT64_MAX) >= file_bytes + file_bytes / 2)
-      return;
-    const auto text = "the journal volume " + volume + " has no room for another journal file, so writes may stop";
-    if (board->post("journal", text, clock->monotonic_ns() / ns_per_ms))
-      spdlog::warn("disk_prober: {}", text);
-  };
-}
-
-std::function<void()> directory_upkeep(const node_parts& parts, std::size_t index) {
-  const auto& journal = index == 0 ? parts.journal : parts.extra_directories[index - 1].journal;
-  return [anchor = journal ? journal->options().anchor : nullptr, check_volume = journal_volume_check(parts),
-          tend_set_aside = set_aside_upkeep(parts, index)] {
-    if (anchor) {
-      anchor->tend();
-      check_volume();
-    }
-    tend_set_aside();
   };
 }
 

@@ -10,6 +10,21 @@
 
 namespace troupe {
 
+namespace {
+
+/// The first offsets that are missing before a batch of the journal.
+std::optional<std::pair<offset, offset>> first_gap(const storage::recovered_partition& recovered) {
+  auto end = std::max(recovered.checkpoint.flushed_end, recovered.checkpoint.log_start);
+  for (const auto& batch : recovered.tail) {
+    if (batch.facts.base > end)
+      return std::pair{end, batch.facts.base};
+    end = std::max(end, batch.facts.end());
+  }
+  return std::nullopt;
+}
+
+} // namespace
+
 // --- life cycle and roles ---
 
 void partition_state::start(partition_environment environment, partition_start from) {
@@ -22,13 +37,18 @@ void partition_state::start(partition_environment environment, partition_start f
   context_.connected = std::move(from.connected);
   resumes_ = from.revived;
   auto begins_at = from.recovered.begins_at;
+  const auto gap = first_gap(from.recovered);
   replica_.open(std::move(from.recovered));
   features_.start(parts(), from.revived);
   if (from.revived) // the leader may already count what this log has
     replica_.copied_from(from.role.state.leader);
   clear_leader_metrics(); // an earlier actor may have crashed as the leader
-  if (begins_at)          // first of all: its role waits
+  if (begins_at) {        // first of all: its role waits
     truncation_.begin(*begins_at, true);
+  } else if (gap && from.role.state.replicas.size() > 1) { // replication could neither fill the gap nor pass it
+    truncation_.set_aside_from(gap->second, "the journal has lost the records before them");
+    truncation_.begin(gap->first, false);
+  }
   play(from.role);
   replica_.attach();
   account_for_memory();

@@ -4,8 +4,8 @@
 #include "actors/scheduler/actor_callback.hpp"
 #include "actors/scheduler/blocking_section.hpp"
 #include "actors/scheduler/loop_jobs.hpp"
-#include "runtime/storage/journal/journal_anchor.hpp"
 #include "runtime/storage/journal/journal_format.hpp"
+#include "runtime/storage/journal/journal_volume.hpp"
 #include "runtime/storage/log/partition_recovery.hpp"
 #include "runtime/storage/segment/segment_store.hpp"
 
@@ -455,11 +455,14 @@ void disk_state::stop(const caf::error& reason) {
   if (done)
     if (auto sealed = journal_->seal(); !sealed)
       done = tl::unexpected<error>(std::move(sealed.error()));
-  if (const auto& anchor = journal_->options().anchor)
-    if (auto stored = anchor->store(); !stored)
-      spdlog::error("disk: failed to note the journal's end in the data directory: {}", stored.error().message());
   if (!done)
     spdlog::error("disk: failed to write the journal during shutdown: {}", done.error().message());
+  if (const auto& options = journal_->options(); options.anchor && (done || storage::may_pass(done.error()))) {
+    if (auto left = storage::leave_journal_volume(*files_, options))
+      spdlog::info("disk: the journal is back in {}; its volume is no longer needed", directory_);
+    else
+      spdlog::error("disk: the next start needs the journal {}: {}", options.directory, left.error().message());
+  }
   self_->quit(reason);
 }
 

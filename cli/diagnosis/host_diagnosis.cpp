@@ -91,7 +91,8 @@ public:
       check_files(node);
       for (const auto& directory : config::data_directories_of(node)) {
         check_disk(directory, node.slow_disk_ms);
-        if (auto found = storage::find_journal(storage::posix_file_system(), {directory + "/journal"});
+        if (auto found =
+                storage::find_journal(storage::posix_file_system(), {directory + "/journal"}, node.journal_directory);
             !found && found.error() == errc::invalid_argument)
           add("disk", level::warning, found.error().detail);
       }

@@ -99,9 +99,10 @@ int run_recover(const recover_arguments& arguments, const streams& to) {
     return report_usage(to, error{errc::invalid_argument, "--keep needs an object_store in the node's configuration"});
   auto& fs = storage::posix_file_system();
   for (const auto& directory : config::data_directories_of(*node))
-    if (auto found = storage::check_journal_volume(fs, {directory + "/journal"});
-        !found && found.error() == errc::invalid_argument)
-      report(to, "warning: " + directory + " lacks its newest records: " + found.error().detail);
+    if (auto found = storage::find_journal(fs, {directory + "/journal"}, node->journal_directory);
+        found ? !found->mismatch.empty() : found.error() == errc::invalid_argument)
+      report(to, "warning: " + directory
+                     + " lacks its newest records: " + (found ? found->mismatch : found.error().detail));
   if (arguments.rejoins) {
     auto plan = recovery::plan_rejoin(fs, node->data_directory, node_id{node->node_id});
     if (!plan)

@@ -27,6 +27,10 @@ struct directory_condition {
   bool is_hung = false;             ///< even asking for its free space may block
   std::uint64_t promised_bytes = 0; ///< that replicas on their way here have yet to write
   std::uint64_t set_aside_bytes = 0;
+  /// As last measured. A request for metrics must not ask a disk, which may hang.
+  std::optional<std::uint64_t> size_bytes{};
+  std::optional<std::uint64_t> available_bytes{};
+  std::optional<std::uint64_t> journal_available_bytes{}; ///< on the journal's volume, if it has one
 };
 
 struct directory {

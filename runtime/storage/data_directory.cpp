@@ -44,27 +44,20 @@ result<directory_meta> adopt_meta(file_system& fs, const data_directory_options&
 
 std::string damage_path(const std::string& directory) { return directory + "/damage"; }
 
-struct lock_pair final : file_lock {
-  std::shared_ptr<file_lock> directory;
-  std::shared_ptr<file_lock> journal;
-};
-
-/// Completes `options.journal`, and adds the lock of a journal on another volume to the directory's.
-result<void> prepare_journal(file_system& fs, data_directory_options& options, bool was_locked, data_directory& out) {
+/// Completes `options.journal`. A mismatch is noted at once, because placing the journal overwrites what shows it.
+result<void> prepare_journal(file_system& fs, data_directory_options& options, data_directory& out) {
   options.journal.directory = options.path + "/journal";
   options.journal.directory_id = out.meta.directory_id;
-  auto placed = place_journal(fs, options.journal, {options.journal_volume, options.fresh_directory_id, !was_locked});
-  if (!placed)
-    return fail(std::move(placed));
-  options.journal = std::move(placed->options);
-  if (options.journal.anchor && options.when_journal_placed)
-    options.when_journal_placed(options.journal.directory);
-  if (placed->lock) {
-    auto both = std::make_shared<lock_pair>();
-    both->journal = std::move(placed->lock);
-    both->directory = std::exchange(out.lock, both);
-  }
-  return {};
+  auto note = [&](const std::string& mismatch) {
+    out.report.damage.push_back(mismatch);
+    return write_file_atomically(fs, damage_path(options.path), mismatch + '\n');
+  };
+  return place_journal(fs, options.journal, {options.journal_volume, options.fresh_directory_id, note})
+      .map([&](journal_options&& placed) {
+        options.journal = std::move(placed);
+        if (options.journal.anchor && options.when_journal_placed)
+          options.when_journal_placed(options.journal.directory);
+      });
 }
 
 class recovery {
@@ -316,7 +309,11 @@ private:
     for (auto& name : unflushed_)
       out_.partitions.try_emplace(name);
     for (auto& [name, to] : out_.partitions) {
-      if (auto missing = partitions_.at(name).tail.complete(name, to))
+      auto& tail = partitions_.at(name).tail;
+      if (may_be_mixed_ && tail.drop_other_history(to.checkpoint))
+        report(name.to_string() + ": the journal's batches from offset "
+               + std::to_string(to.checkpoint.flushed_end.value()) + " on do not continue the segments, and are lost");
+      if (auto missing = tail.complete(name, to))
         report(std::move(*missing));
       read_append_times(fs_, options_.path, name, to.checkpoint);
       out_.report.replayed_batches += to.tail.size();
@@ -335,6 +332,8 @@ private:
   std::set<topic_partition> unflushed_;                      // those that the checkpoint does not have
   std::set<topic_partition> flushed_;                        // those whose segments go on behind the checkpoint
   bool is_extended_ = false;
+  /// The journal and the checkpoint may be from snapshots that were taken one after the other.
+  const bool may_be_mixed_ = options_.journal.anchor || !out_.report.damage.empty();
   bool is_incremental_ = false;
   bool lacks_copy_ = false;
   std::pair<const topic_partition, replayed>* last_ = nullptr;
@@ -356,7 +355,6 @@ result<data_directory> open_data_directory(file_system& fs, data_directory_optio
     return fail(std::move(made));
   data_directory out;
   out.path = options.path;
-  const auto was_locked = options.lock != nullptr;
   out.lock = std::move(options.lock);
   if (!out.lock) {
     auto lock = fs.lock(options.path + "/lock");
@@ -368,7 +366,7 @@ result<data_directory> open_data_directory(file_system& fs, data_directory_optio
   if (!meta)
     return fail(std::move(meta));
   out.meta = std::move(*meta);
-  if (auto prepared = prepare_journal(fs, options, was_locked, out); !prepared)
+  if (auto prepared = prepare_journal(fs, options, out); !prepared)
     return fail(std::move(prepared));
   if (options.when_owned)
     options.when_owned();

@@ -49,7 +49,7 @@ struct data_directory_options {
   /// Of a new directory: see directory_meta.
   std::int16_t metadata_level = 0;
   bool is_extra = false;
-  /// The directory of another volume below which the journal is to be; empty: in `path`. It is moved if it is not.
+  /// The directory of another volume below which the journal is to be; empty: in `path`.
   std::string journal_volume = {};
   /// Called with the journal's folder on that volume, before the journal is opened.
   std::function<void(const std::string&)> when_journal_placed = {};

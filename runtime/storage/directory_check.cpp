@@ -54,10 +54,10 @@ result<journal_report> inspect_journal(file_system& fs, const std::string& direc
   journal_options options;
   options.directory = directory + "/journal";
   options.directory_id = meta->directory_id;
-  auto folder = find_journal(fs, options);
-  if (!folder)
-    return fail(std::move(folder));
-  options.directory = std::move(*folder);
+  auto found = find_journal(fs, options);
+  if (!found)
+    return fail(std::move(found));
+  options.directory = std::move(found->folder);
   auto seen = journal::inspect(fs, options, replay);
   if (!seen && seen.error().code == errc::not_found)
     return journal_report{};
@@ -345,11 +345,10 @@ result<directory_totals> verify_directory(file_system& fs, const std::string& di
   if (!journal)
     return fail(std::move(journal));
   check.finish();
-  if (auto matches = check_journal_volume(fs, {directory + "/journal"}); !matches)
-    counted({"journal", 0, matches.error().detail});
-  const auto has_files = find_journal(fs, {directory + "/journal"}).and_then([&](const std::string& folder) {
-    return has_journal_files(fs, folder);
-  });
+  const auto found = find_journal(fs, {directory + "/journal"});
+  if (found && !found->mismatch.empty())
+    counted({"journal", 0, found->mismatch});
+  const auto has_files = found.and_then([&](const found_journal& one) { return has_journal_files(fs, one.folder); });
   if (!has_files.value_or(true) && totals.partitions > 0)
     counted({"journal", 0, "the journal is gone, with the records that were not in segments yet"});
   totals.journal_groups = journal->groups;

@@ -135,7 +135,8 @@ void check_anchor(std::string_view data) {
   slot.resize(block_size_bytes);
   store_checksum_trailer(slot.data(), slot.size());
   if (auto found = decode_anchor(std::string(block_size_bytes, '\0') + slot))
-    CHECK(decode_anchor(encode_anchor(*found, {}).value()) == found);
+    if (auto again = encode_anchor(*found, {})) // it reserves room for the numbers to grow
+      CHECK(decode_anchor(*again) == found);
 }
 
 void check_journal_headers(std::string_view data) {

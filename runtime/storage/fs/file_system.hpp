@@ -65,6 +65,12 @@ public:
   virtual ~file_lock() = default;
 };
 
+/// Tells a file from its copy, and one file system from another. All zeros: not known.
+struct file_identity {
+  std::uint64_t device = 0; ///< may change with each mount
+  std::uint64_t inode = 0;
+};
+
 class file_system {
 public:
   virtual ~file_system() = default;
@@ -99,6 +105,7 @@ public:
   virtual std::string boot_id() const { return {}; }
   /// The same for the file system that holds `path`, which also loses them when it fails and is mounted again.
   virtual std::string mount_id(const std::string& /*path*/) const { return boot_id(); }
+  virtual file_identity identity(const std::string& /*path*/) const { return {}; }
   /// Gives a file a second name, durable once that directory is synced. Not every file system can.
   virtual result<void> link(const std::string& from, const std::string& /*to*/) {
     return fail(errc::invalid_argument, "cannot link " + from);

@@ -430,6 +430,11 @@ public:
     return boot.empty() || superblock.empty() ? "" : boot + '/' + superblock;
   }
 
+  file_identity identity(const std::string& path) const override {
+    struct stat info;
+    return ::stat(path.c_str(), &info) == 0 ? file_identity{info.st_dev, info.st_ino} : file_identity{};
+  }
+
   result<void> link(const std::string& from, const std::string& to) override {
     if (::link(from.c_str(), to.c_str()) != 0)
       return failure(errno, "link", from + " to " + to);

@@ -148,6 +148,7 @@ public:
   std::uint64_t capacity_bytes(const std::string& path) const override { return plain_.capacity_bytes(path); }
   std::string boot_id() const override { return plain_.boot_id(); }
   std::string mount_id(const std::string& path) const override { return plain_.mount_id(path); }
+  file_identity identity(const std::string& path) const override { return plain_.identity(path); }
   result<void> link(const std::string& from, const std::string& to) override { return plain_.link(from, to); }
 
 private:

@@ -228,6 +228,7 @@ private:
   result<journal_file> create_file();
   result<void> write_header(journal_file& target);
   result<void> recycle(journal_file_number& which);
+  result<journal_file_number> oldest_anchored();
   result<void> fill(journal_file& target, std::uint64_t from, std::size_t most);
   std::string path_of(journal_file_number number) const;
   std::size_t files_in_all() const noexcept { return ledger_.files() + spares_.size() + strays_.size(); }

@@ -3,6 +3,8 @@
 #include "runtime/base/checksum_trailer.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/storage/journal/journal_format.hpp"
+#include <limits>
+#include <tuple>
 
 namespace troupe::storage {
 
@@ -18,11 +20,17 @@ constexpr std::size_t slot_text_bytes = block_size_bytes - slot_text_at - checks
 
 std::size_t position_of_slot(std::size_t slot) { return (1 + slot) * block_size_bytes; }
 
+/// 0.7.0 reads only the paths.
+std::string slot_text(const journal_place& place) {
+  return place.folder + '\0' + place.leftover + '\0' + std::to_string(place.oldest) + '\0' + std::to_string(place.inode)
+         + '\0';
+}
+
 std::string encode_slot(const journal_place& place) {
   std::string block(slot_text_at, '\0');
   store_be(block.data(), place.sequence);
   store_be(block.data() + slot_session_at, place.session);
-  block += place.folder + '\0' + place.leftover;
+  block += slot_text(place);
   block.resize(block_size_bytes - checksum_trailer_bytes);
   append_checksum_trailer(block);
   return block;
@@ -32,25 +40,29 @@ std::optional<journal_place> decode_slot(std::string_view file, std::size_t slot
   auto block = file.substr(std::min(file.size(), position_of_slot(slot)));
   if (!has_checksum_trailer(block, block_size_bytes))
     return std::nullopt;
-  auto paths = strings::split(block.substr(slot_text_at, slot_text_bytes), '\0');
-  if (paths.size() < 3 || paths[0].empty())
+  auto parts = strings::split(block.substr(slot_text_at, slot_text_bytes), '\0');
+  if (parts.size() < 3 || parts[0].empty())
     return std::nullopt;
-  return journal_place{std::string{paths[0]}, std::string{paths[1]}, load_be<std::uint64_t>(block.data()),
-                       load_be<std::uint32_t>(block.data() + slot_session_at)};
+  parts.resize(4);
+  return journal_place{std::string{parts[0]},
+                       std::string{parts[1]},
+                       load_be<std::uint64_t>(block.data()),
+                       load_be<std::uint32_t>(block.data() + slot_session_at),
+                       strings::to_number<std::uint64_t>(parts[2]).value_or(0),
+                       strings::to_number<std::uint64_t>(parts[3]).value_or(0)};
 }
 
 std::size_t newer_slot(std::string_view file) {
   auto first = decode_slot(file, 0);
   auto second = decode_slot(file, 1);
-  return second && (!first || std::pair{second->session, second->sequence} > std::pair{first->session, first->sequence})
-             ? 1
-             : 0;
+  auto age = [](const journal_place& one) { return std::tuple{one.session, one.sequence, one.oldest}; };
+  return second && (!first || age(*second) > age(*first)) ? 1 : 0;
 }
 
 } // namespace
 
 result<std::string> encode_anchor(const journal_place& place, const std::array<std::uint8_t, 16>& directory_id) {
-  if (place.folder.size() + place.leftover.size() + 2 > slot_text_bytes)
+  if (slot_text(place).size() + std::numeric_limits<std::uint64_t>::digits10 > slot_text_bytes)
     return fail(errc::too_large, "the path of the journal is too long: " + place.folder + ' ' + place.leftover);
   std::string file(block_size_bytes, '\0');
   encode({anchor_version, directory_id, journal_anchor_number, anchor_bytes}, file.data());
@@ -71,28 +83,40 @@ result<journal_place> read_anchor(file_system& fs, const std::string& home) {
     return fail(std::move(file));
   if (auto place = decode_anchor(*file))
     return *place;
-  return fail(errc::corrupt, path + " should say where the journal is; to give up the journal's records, delete it");
+  return fail(errc::corrupt, path + " should say where the journal is, but is corrupt");
 }
 
-journal_anchor::journal_anchor(file_system& fs, std::string home, journal_place place)
-    : fs_(fs), home_(std::move(home)), folder_(std::move(place.folder)), stored_(place.sequence),
-      session_(place.session) {}
+journal_anchor::journal_anchor(file_system& fs, std::string home, journal_place place, std::unique_ptr<file_lock> lock)
+    : fs_(fs), home_(std::move(home)), stored_oldest_(place.oldest), stored_(std::move(place)), lock_(std::move(lock)) {
+}
 
 // In both slots, so that one corrupt slot does not make the journal look newer than its data directory.
 result<void> journal_anchor::begin_session(std::uint32_t session) {
   const std::lock_guard lock{mutex_};
-  session_ = std::max(session_, session);
-  return write_slot(stored_).and_then([this] { return write_slot(stored_); });
+  auto next = stored_;
+  next.session = std::max(next.session, session);
+  return write_slot(next).and_then([&] { return write_slot(next); });
+}
+
+journal_file_number journal_anchor::release_below(journal_file_number oldest) noexcept {
+  released_ = oldest.value();
+  return journal_file_number{stored_oldest_.load()};
 }
 
 result<void> journal_anchor::store() {
   const std::lock_guard lock{mutex_};
-  const std::uint64_t sequence = noted_;
-  return sequence > stored_ ? write_slot(sequence) : result<void>{};
+  return store_locked();
+}
+
+result<void> journal_anchor::store_locked() {
+  auto next = stored_;
+  next.sequence = std::max(next.sequence, noted_.load());
+  next.oldest = std::max(next.oldest, released_.load());
+  return is_closed_ || next == stored_ ? result<void>{} : write_slot(next);
 }
 
 // The slots take turns, so that a torn write leaves the previous content.
-result<void> journal_anchor::write_slot(std::uint64_t sequence) {
+result<void> journal_anchor::write_slot(const journal_place& place) {
   if (!next_slot_) {
     auto file = read_file(fs_, anchor_path(home_), anchor_bytes);
     if (!file)
@@ -101,23 +125,31 @@ result<void> journal_anchor::write_slot(std::uint64_t sequence) {
   }
   auto slot = *next_slot_;
   return fs_.open(anchor_path(home_), {.write = true, .data_sync = true})
-      .and_then([&](const auto& to) {
-        return to->write_at(position_of_slot(slot), encode_slot({folder_, "", sequence, session_}));
-      })
+      .and_then([&](const auto& to) { return to->write_at(position_of_slot(slot), encode_slot(place)); })
       .map([&] {
-        stored_ = sequence;
+        stored_ = place;
+        stored_oldest_ = place.oldest;
         next_slot_ = 1 - slot;
       });
 }
 
 void journal_anchor::tend() {
-  if (has_failed_)
+  const std::lock_guard lock{mutex_};
+  if (has_failed_ || is_closed_)
     return;
-  if (!fs_.exists(journal_mark_path(folder_)).value_or(true))
-    failure_ = "the journal " + folder_ + " was removed or unmounted while the node was running";
-  else if (auto stored = store(); !stored && !may_pass(stored.error()))
+  if (!fs_.exists(journal_mark_path(stored_.folder)).value_or(true))
+    failure_ = "the journal " + stored_.folder + " was removed or unmounted while the node was running";
+  else if (auto stored = store_locked(); !stored && !may_pass(stored.error()))
     failure_ = stored.error().message();
   has_failed_ = !failure_.empty();
+}
+
+result<void> journal_anchor::close() {
+  const std::lock_guard lock{mutex_};
+  auto stored = store_locked();
+  is_closed_ = true;
+  lock_.reset();
+  return stored;
 }
 
 } // namespace troupe::storage

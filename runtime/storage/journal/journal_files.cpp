@@ -2,6 +2,7 @@
 #include "runtime/storage/journal/journal.hpp"
 
 #include "runtime/base/check.hpp"
+#include "runtime/storage/journal/journal_anchor.hpp"
 #include "runtime/storage/journal/journal_format.hpp"
 
 #include <algorithm>
@@ -180,6 +181,19 @@ result<void> journal::begin_next_file() {
   return {};
 }
 
+/// A snapshot of the data directory must name every file that is recycled after it. The journal waits for the data
+/// volume only when it has run out of files; otherwise the anchor is stored in the background.
+result<journal_file_number> journal::oldest_anchored() {
+  const auto& anchor = options_.anchor;
+  if (!anchor)
+    return ledger_.oldest();
+  if (anchor->release_below(ledger_.oldest()) < ledger_.oldest() && spares_.empty()
+      && files_in_all() >= options_.files_max)
+    if (auto stored = anchor->store(); !stored)
+      return fail(std::move(stored));
+  return anchor->release_below(ledger_.oldest());
+}
+
 result<std::size_t> journal::release() {
   if (poison_)
     return tl::unexpected<error>(*poison_);
@@ -196,7 +210,13 @@ result<std::size_t> journal::release() {
     if (!sealed && sealed.error() != errc::no_space)
       return broken(std::move(sealed).error());
   }
-  numbers.assign(strays_.begin(), std::ranges::find_if(strays_, is_named));
+  const auto anchored = oldest_anchored();
+  if (!anchored)
+    return broken(anchored.error());
+  auto is_needed = [&](journal_file_number one) {
+    return is_named(one) || (one >= *anchored && one < ledger_.oldest());
+  };
+  numbers.assign(strays_.begin(), std::ranges::find_if(strays_, is_needed));
   strays_.erase(strays_.begin(), strays_.begin() + std::ssize(numbers));
   for (auto next = numbers.begin(); next != numbers.end(); ++next)
     if (auto recycled = recycle(*next); !recycled) {

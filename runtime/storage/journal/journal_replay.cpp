@@ -2,6 +2,7 @@
 
 #include "runtime/base/compact_bytes.hpp"
 #include "runtime/record/batch_view.hpp"
+#include "runtime/storage/log/epoch_cache.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -12,6 +13,8 @@ bool journal_tail::add(const journal_entry& entry, offset flushed_end) {
   while (!batches_.empty() && batches_.back().facts.end() > entry.base_offset)
     batches_.pop_back();
   cut_ = entry.is_truncation() ? std::optional{entry.next_offset} : std::nullopt;
+  if (entry.base_offset < flushed_end || (entry.is_truncation() && entry.base_offset == flushed_end))
+    last_flushed_epoch_ = no_leader_epoch;
   if (entry.flushed) {
     flushed_ = flushed_segments{entry.next_offset, entry.flushed->base};
     return true;
@@ -21,9 +24,13 @@ bool journal_tail::add(const journal_entry& entry, offset flushed_end) {
       flushed_->end = std::min(flushed_->end, entry.next_offset);
     return true;
   }
-  if (entry.next_offset <= flushed_end)
+  if (entry.next_offset < flushed_end)
     return true;
   auto view = record::batch_view::parse(entry.batch.view());
+  if (view && entry.base_offset < flushed_end)
+    last_flushed_epoch_ = view->partition_leader_epoch();
+  if (entry.next_offset == flushed_end)
+    return true;
   if (!view || view->base_offset() != entry.base_offset || view->next_offset() != entry.next_offset)
     return false;
   batches_.push_back({compacted(entry.batch), facts_of(*view)});
@@ -31,7 +38,18 @@ bool journal_tail::add(const journal_entry& entry, offset flushed_end) {
 }
 
 void journal_tail::drop_below(offset end) {
+  last_flushed_epoch_ = no_leader_epoch;
   std::erase_if(batches_, [&](const tail_batch& batch) { return batch.facts.base < end; });
+}
+
+bool journal_tail::drop_other_history(const partition_checkpoint& stored) {
+  const auto epoch = epoch_cache{stored.epochs}.epoch_at(stored.flushed_end - 1);
+  const auto differs = !batches_.empty() && stored.log_start < stored.flushed_end && epoch != no_leader_epoch
+                       && (batches_.front().facts.epoch < epoch
+                           || (last_flushed_epoch_ != no_leader_epoch && last_flushed_epoch_ != epoch));
+  if (differs)
+    batches_.clear();
+  return differs;
 }
 
 offset journal_tail::begin_of_batch_at(offset end) const noexcept {

@@ -27,6 +27,10 @@ public:
   const std::vector<tail_batch>& batches() const noexcept { return batches_; }
   /// Puts it behind what the checkpoint says. A sentence for a person if records are missing there.
   std::optional<std::string> complete(const topic_partition& name, recovered_partition& found);
+  /// Before complete(), for a journal that may be older or newer than the checkpoint. Drops the batches if a truncation
+  /// between the two has replaced them, or the end of the segments. Returns whether there were such batches.
+  bool drop_other_history(const partition_checkpoint& stored);
+
   const std::optional<flushed_segments>& flushed() const noexcept { return flushed_; }
   /// Where the batch begins that goes on behind `end`; `end` if there is none. The log may start within a batch.
   offset begin_of_batch_at(offset end) const noexcept;
@@ -34,7 +38,8 @@ public:
 private:
   std::vector<tail_batch> batches_; ///< by offset
   std::optional<flushed_segments> flushed_;
-  std::optional<offset> cut_; ///< by the newest entry: to there
+  std::optional<offset> cut_;                         ///< by the newest entry: to there
+  leader_epoch last_flushed_epoch_ = no_leader_epoch; ///< of the last record of the segments, if the journal has it
 };
 
 /// For a person: that the entry's batch was skipped.

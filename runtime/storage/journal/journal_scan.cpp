@@ -183,7 +183,7 @@ private:
         run.reset();
         deliver(state, *header, reader.at(position, header->length_bytes));
         position += header->length_bytes;
-        scan_.end_position = position;
+        scan_.end_position = state.groups_end = position;
         scan_.is_file_left = header->kind == journal_group_kind::last;
         limit = scan_.is_file_left ? position : limit_of(state);
         continue;

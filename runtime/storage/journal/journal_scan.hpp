@@ -20,6 +20,7 @@ struct journal_scan {
     std::uint64_t size_bytes = 0;
     bool header_intact = false;
     bool has_groups = false;
+    std::uint64_t groups_end = 0; ///< the position after its last valid group
   };
 
   journal_report report;

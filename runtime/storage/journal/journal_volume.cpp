@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <set>
 
 namespace troupe::storage {
 
@@ -26,16 +27,10 @@ std::string absolute_home(const std::string& home) {
   return directories::normal_path(std::filesystem::absolute(home, ignored).string());
 }
 
-/// `journal/` in the data directory that has last opened the folder; empty if none has.
+/// `journal/` in the data directory that has created the folder; empty if that is not known.
 result<std::string> owner_of(file_system& fs, const std::string& folder) {
   auto owner = read_file(fs, owner_path(folder), owner_max_bytes);
   return !owner && owner.error() == errc::not_found ? "" : owner;
-}
-
-/// An anchor that cannot be read may name it too.
-bool is_named_by(file_system& fs, const std::string& home, const std::string& folder) {
-  const auto place = read_anchor(fs, home);
-  return !place || name_of_folder(place->folder) == name_of_folder(folder);
 }
 
 /// What the names of all folders of one data directory begin with.
@@ -43,59 +38,118 @@ std::string own_prefix(const journal_options& options) {
   return std::string{folder_prefix} + topic_id{options.directory_id}.to_string() + '.';
 }
 
-tl::unexpected<error> refuse_volume(const journal_options& options, const std::string& folder, const std::string& why,
-                                    const char* advice = "Mount the volume that has the matching ") {
-  return fail(errc::invalid_argument, "the journal volume " + volume_of(folder) + " is " + why + ". " + advice + folder
-                                          + "; to give up the journal's records instead, delete "
-                                          + anchor_path(options.directory));
+/// A journal, and how it relates to the anchor of its data directory.
+struct scanned_journal : found_journal {
+  journal_scan scan{};
+
+  std::uint64_t first_file() const {
+    const auto first = std::ranges::find_if(scan.files, &journal_scan::file_state::has_groups);
+    return first == scan.files.end() ? 0 : first->number.value();
+  }
+};
+
+/// Empty if the journal has all that the anchor needs, and nothing of a later start. Recovery reports a damaged one.
+std::string mismatch_of(const scanned_journal& found, const journal_place& place) {
+  const auto& scan = found.scan;
+  const auto subject = "the journal " + found.folder + " is ";
+  const auto is_intact = scan.report.damage.empty();
+  if (is_intact && scan.last_sequence < place.sequence)
+    return subject + "older than its data directory: groups " + std::to_string(scan.last_sequence + 1) + " to "
+           + std::to_string(place.sequence) + " are missing, with records that were written after it was copied";
+  if (is_intact && place.oldest != 0 && found.first_file() > place.oldest)
+    return subject + "newer than its data directory: files " + std::to_string(place.oldest) + " to "
+           + std::to_string(found.first_file() - 1)
+           + " are missing, with records from before and after that directory was copied";
+  if (name_of_folder(found.folder) != name_of_folder(place.folder)
+      || (place.session != 0 && scan.last_session > place.session))
+    return subject + "from another start of the node than its data directory, so records may be missing";
+  return {};
 }
 
-/// Says why the folder is not there.
-tl::unexpected<error> refuse_absent(const file_system& fs, const journal_options& options, const std::string& folder) {
-  auto names = fs.list(volume_of(folder));
-  if (!names && names.error() != errc::not_found)
-    return fail(std::move(names));
-  if (!names)
-    return refuse_volume(options, folder, "missing");
-  auto has = [&](std::string_view prefix) {
-    return std::ranges::any_of(*names, [&](const std::string& name) { return name.starts_with(prefix); });
-  };
-  if (const auto name = name_of_folder(folder); has(name.substr(0, name.find('.') + 1)))
-    return refuse_volume(options, folder, "stale: it has only an earlier journal of this data directory");
-  return refuse_volume(options, folder,
-                       has(folder_prefix) ? "foreign: it has only other data directories' journals" : "empty");
+tl::unexpected<error> refuse_absent(const file_system& fs, const journal_options& options, const std::string& volume) {
+  const auto names = fs.list(volume);
+  const auto has_journals =
+      names && std::ranges::any_of(*names, [](const std::string& name) { return name.starts_with(folder_prefix); });
+  const auto* state = !names ? "missing" : has_journals ? "foreign: it has no journal of this data directory" : "empty";
+  return fail(errc::invalid_argument,
+              "the journal volume " + volume + " is " + state
+                  + ". The node did not stop in order, so its newest records are only in its journal. Mount the volume "
+                    "that it last ran with, or unmount this one if it ran without. Only if that journal is lost, give "
+                    "up its records: delete "
+                  + anchor_path(options.directory));
 }
 
-/// Refuses a journal that is not the one that the anchor describes. A damaged one keeps its intact records instead.
-result<journal_scan> scan_matching(file_system& fs, const journal_options& options, const journal_place& place) {
-  auto there = options;
-  if (place.folder != journal_place::inside)
-    there.directory = place.folder;
-  auto found = scan_journal(fs, there, [](journal_file_number, const journal_entry&) {});
-  if (found && place.session != 0 && found->last_session > place.session)
-    return refuse_volume(options, place.folder, "newer than the data directory, which must be an older copy",
-                         "Restore the data directory that matches ");
-  if (!found || found->last_sequence >= place.sequence)
-    return found;
-  if (found->files.empty())
-    return refuse_volume(options, place.folder, "empty: the journal's files are gone");
-  if (!found->report.damage.empty())
-    return found;
-  return refuse_volume(options, place.folder,
-                       "stale: the journal ends with group " + std::to_string(found->last_sequence)
-                           + ", but had reached group " + std::to_string(place.sequence));
+/// The folders that may have the journal: that of the anchor where the option says, and where it was. Failing that, any
+/// of this data directory, because the volume may be a snapshot from another start.
+result<std::vector<std::string>> candidates_for(file_system& fs, const std::string& prefix, const journal_place& place,
+                                                const std::string& volume) {
+  std::vector<std::string> named;
+  std::vector<std::string> others;
+  for (const auto& where : std::set{volume, volume_of(place.folder)}) {
+    auto names = where.empty() ? std::vector<std::string>{} : fs.list(where);
+    if (!names && names.error() != errc::not_found)
+      return fail(std::move(names));
+    for (const auto& name : names.value_or(std::vector<std::string>{})) {
+      const auto folder = (std::filesystem::path{where} / name).string();
+      const auto is_named = name == name_of_folder(place.folder);
+      auto& list = is_named ? named : others;
+      if (is_named || (name.starts_with(prefix) && has_journal_files(fs, folder).value_or(true)))
+        list.insert(where == volume ? list.begin() : list.end(), folder);
+    }
+  }
+  return named.empty() ? others : named;
 }
 
-result<void> copy_journal_file(file_system& fs, const std::string& from, const std::string& to) {
+/// The first candidate that matches, or else the newest. `place` is an error if the anchor cannot be read.
+result<scanned_journal> locate_journal(file_system& fs, const journal_options& options,
+                                       const result<journal_place>& place, const std::string& volume) {
+  const auto known = place.value_or(journal_place{});
+  const auto is_inside = known.folder == journal_place::inside;
+  const auto has_files = has_journal_files(fs, options.directory);
+  if (!has_files || (!place && place.error() != errc::corrupt))
+    return tl::unexpected{has_files ? place.error() : has_files.error()};
+  if (place && is_inside && *has_files)
+    return scanned_journal{{options.directory}};
+  const auto name = name_of_folder(known.folder);
+  auto candidates =
+      candidates_for(fs, is_inside ? own_prefix(options) : name.substr(0, name.find('.') + 1), known, volume);
+  if (!candidates)
+    return fail(std::move(candidates));
+  std::optional<scanned_journal> best;
+  auto progress = [](const journal_scan& one) { return std::pair{one.last_session, one.last_sequence}; };
+  for (auto there = options; const auto& folder : *candidates) {
+    there.directory = folder;
+    auto scan = scan_journal(fs, there, [](journal_file_number, const journal_entry&) {});
+    if (!scan)
+      return fail(std::move(scan));
+    scanned_journal found{{folder}, std::move(*scan)};
+    found.mismatch = mismatch_of(found, known);
+    if (found.mismatch.empty())
+      return found;
+    if (!best || progress(found.scan) > progress(best->scan))
+      best = std::move(found);
+  }
+  if (best)
+    return std::move(*best);
+  if (!place)
+    return fail(errc::corrupt, place.error().detail
+                                   + ": set journal_directory to the journal's volume, or delete the "
+                                     "file to give up the journal's records");
+  if (is_inside)
+    return scanned_journal{{options.directory}};
+  return refuse_absent(fs, options, volume.empty() ? volume_of(known.folder) : volume);
+}
+
+result<void> copy_journal_file(file_system& fs, const std::string& from, const std::string& to, std::uint64_t end) {
   auto source = fs.open(from, {});
   if (!source)
     return fail(std::move(source));
   auto target = fs.open(to, {.create = true, .write = true});
   if (!target)
     return fail(std::move(target));
-  std::string buffer(journal_copy_step_bytes, '\0');
+  std::string buffer(std::min<std::uint64_t>(journal_copy_step_bytes, end), '\0');
   for (std::uint64_t position = 0;;) {
-    auto got = (*source)->read_at(position, buffer.data(), buffer.size());
+    auto got = (*source)->read_at(position, buffer.data(), std::min<std::uint64_t>(buffer.size(), end - position));
     if (!got)
       return fail(std::move(got));
     if (*got == 0)
@@ -106,6 +160,19 @@ result<void> copy_journal_file(file_system& fs, const std::string& from, const s
   }
 }
 
+/// Copies only the groups, unless there is damage that the next recovery has to see.
+result<void> copy_journal(file_system& fs, const journal_scan& scan, const std::string& from, const std::string& to) {
+  const auto is_whole = !scan.report.damage.empty() || scan.last_sequence == 0;
+  auto done = scan.is_marked
+                  ? copy_journal_file(fs, journal_mark_path(from), journal_mark_path(to), limits::block_size_bytes)
+                  : result<void>{};
+  for (const auto& file : scan.files)
+    if (done && (is_whole || file.has_groups))
+      done = copy_journal_file(fs, file.path, to + '/' + journal_file_name(file.number),
+                               is_whole ? file.size_bytes : file.groups_end);
+  return done.and_then([&] { return fs.sync_directory(to); });
+}
+
 class journal_placer {
 public:
   journal_placer(file_system& fs, journal_options options, const journal_wish& wish)
@@ -113,73 +180,52 @@ public:
         volume_(wish.volume.empty() ? "" : directories::normal_path(wish.volume)),
         home_(absolute_home(options_.directory)) {}
 
-  result<placed_journal> run() {
-    auto stored = read_anchor(fs_, options_.directory);
-    if (!stored)
-      return fail(std::move(stored));
-    place_ = stored_ = std::move(*stored);
-    auto done = is_inside() ? result<void>{} : follow_volume();
-    if (done && !is_inside())
-      done = owner_of(fs_, place_.folder).map([](const auto&) {});
-    if (done && !(is_inside() && volume_.empty()))
-      done = check();
-    if (done && place_ != journal_place{})
+  result<journal_options> run() {
+    auto done = find();
+    const auto keeps_source = !is_inside() && (is_copy_ || !found_.mismatch.empty());
+    if (done && !found_.mismatch.empty())
+      done = wish_.on_mismatch(found_.mismatch);
+    if (done && place_ != journal_place{} && found_.mismatch.empty())
       done = remove_leftover();
-    if (done && (volume_ != (is_inside() ? "" : volume_of(place_.folder)) || has_other_owner(place_.folder)))
-      done = move().and_then([this] { return remove_leftover(); });
-    if (done && !is_inside() && owner_of(fs_, place_.folder).value_or("") != home_)
-      done = write_file_atomically(fs_, owner_path(place_.folder), home_);
+    if (done && (keeps_source || volume_ != (is_inside() ? "" : volume_of(found_.folder))))
+      done = move(keeps_source);
+    else if (done && !is_inside())
+      describe_found(found_.folder); // begin_session() writes it in place, which a full disk allows
     if (done && !is_inside()) {
-      options_.anchor = std::make_shared<journal_anchor>(fs_, options_.directory, place_);
-      done = options_.anchor->begin_session(last_session_ + 1);
+      options_.anchor = std::make_shared<journal_anchor>(fs_, options_.directory, place_, std::move(lock_));
+      done = options_.anchor->begin_session(found_.scan.last_session + 1);
+      options_.directory = place_.folder;
     }
-    if (!done)
-      return fail(std::move(done));
-    options_.directory = path_of(place_.folder);
-    return placed_journal{std::move(options_), std::move(lock_)};
+    return done.map([this] { return std::move(options_); });
   }
 
 private:
-  bool is_inside() const { return place_.folder == journal_place::inside; }
-  std::string path_of(const std::string& folder) const {
-    return folder == journal_place::inside ? options_.directory : folder;
-  }
+  bool is_inside() const { return found_.folder == options_.directory; }
 
-  /// This data directory is then a copy, which must leave the original's journal as it is.
-  bool has_other_owner(const std::string& folder) const {
-    const auto owner = folder == journal_place::inside ? "" : owner_of(fs_, folder);
-    return !owner || (!owner->empty() && *owner != home_ && is_named_by(fs_, *owner, folder));
-  }
-
-  /// The volume may have been mounted at another path, which the option then names.
-  result<void> follow_volume() {
-    auto there = fs_.exists(place_.folder);
-    if (there && !*there && !volume_.empty()) {
-      auto moved = (std::filesystem::path{volume_} / name_of_folder(place_.folder)).string();
-      there = fs_.exists(moved);
-      if (there.value_or(false))
-        place_.folder = std::move(moved);
-    }
-    if (!there)
-      return fail(std::move(there));
-    return *there ? lock(place_.folder) : refuse_absent(fs_, options_, place_.folder);
-  }
-
-  /// A copy of the data directory names the same folder.
-  result<void> lock(const std::string& folder) {
-    if (!wish_.takes_lock || folder == journal_place::inside)
+  result<void> find() {
+    const auto stored = read_anchor(fs_, options_.directory);
+    auto found = locate_journal(fs_, options_, stored, volume_);
+    if (!found)
+      return fail(std::move(found));
+    found_ = std::move(*found);
+    if (stored)
+      stored_ = place_ = *stored;
+    is_copy_ = place_.inode != 0 && place_.inode != fs_.identity(options_.directory).inode;
+    if (is_inside())
       return {};
-    return fs_.lock(folder + "/lock").map([this](auto held) { lock_ = std::move(held); });
-  }
-
-  result<void> check() {
-    return scan_matching(fs_, options_, place_).map([this](const journal_scan& found) {
-      last_session_ = found.last_session;
-      place_.sequence = std::min(place_.sequence, found.last_sequence); // only if recovery will report damage
+    return lock(found_.folder).and_then([this] { return owner_of(fs_, found_.folder); }).map([this](const auto& owner) {
+      is_copy_ |= !owner.empty() && owner != home_;
     });
   }
 
+  /// A copy of a running node's data directory names the same folder.
+  result<void> lock(const std::string& folder) {
+    return fs_.lock(folder + "/lock").map([this](auto held) { lock_ = std::move(held); });
+  }
+
   result<void> store() {
+    if (place_.folder == journal_place::inside && place_.leftover.empty())
+      place_ = {};
     if (place_ == stored_)
       return {};
     auto path = anchor_path(options_.directory);
@@ -191,40 +237,43 @@ private:
     return done.map([this] { stored_ = place_; });
   }
 
-  /// The files of the journal itself, without a lock or the anchor.
-  result<std::vector<std::string>> files_in(const std::string& folder) const {
-    return fs_.list(folder).map([&](std::vector<std::string> names) {
-      std::erase_if(names, [&](const std::string& name) {
-        return !parse_journal_file_name(name) && folder + '/' + name != journal_mark_path(folder);
-      });
-      return names;
-    });
+  /// The journal that was found is now in `folder`.
+  void describe_found(const std::string& folder) {
+    const auto& scan = found_.scan;
+    place_ = {folder,
+              "",
+              std::min(place_.sequence, scan.last_sequence), // lower only after damage or a mismatch
+              std::max(place_.session, scan.last_session),
+              found_.first_file(),
+              fs_.identity(options_.directory).inode};
   }
 
   result<void> empty_home() {
-    auto names = files_in(options_.directory);
+    auto names = fs_.list(options_.directory);
     if (!names)
       return fail(std::move(names));
     for (const auto& name : *names)
-      if (auto removed = fs_.remove(options_.directory + '/' + name); !removed)
-        return removed;
+      if (const auto path = options_.directory + '/' + name;
+          parse_journal_file_name(name) || path == journal_mark_path(options_.directory))
+        if (auto removed = fs_.remove(path); !removed)
+          return removed;
     return fs_.sync_directory(options_.directory);
   }
 
   result<void> remove_leftover() {
     // A killed process may have left the anchor's name in a cache only.
     auto done = fs_.sync_directory(options_.directory);
-    auto leftover = std::exchange(place_.leftover, "");
-    if (done && leftover == journal_place::inside)
+    const auto leftover = std::exchange(place_.leftover, "");
+    if (done && leftover == journal_place::inside) {
       done = empty_home();
-    else if (done && !leftover.empty() && fs_.exists(leftover).value_or(false) && !has_other_owner(leftover))
-      done = fs_.remove_all(leftover).and_then([&] { return fs_.sync_directory(volume_of(leftover)); });
+    } else if (done && !leftover.empty() && !is_copy_ && fs_.exists(leftover).value_or(false)) {
+      if (const auto owner = owner_of(fs_, leftover); owner && (owner->empty() || *owner == home_))
+        done = fs_.remove_all(leftover).and_then([&] { return fs_.sync_directory(volume_of(leftover)); });
+    }
     return done.and_then([this] { return store(); });
   }
 
   std::string new_folder() const {
-    if (volume_.empty())
-      return std::string{journal_place::inside};
     auto name = own_prefix(options_) + strings::hex({reinterpret_cast<const char*>(wish_.token.data()), 6});
     auto folder = (std::filesystem::path{volume_} / name).string();
     while (fs_.exists(folder).value_or(false))
@@ -232,30 +281,43 @@ private:
     return folder;
   }
 
+  result<void> prepare(const std::string& target) {
+    if (target == options_.directory)
+      return empty_home().and_then(
+          [&] { return check_room(fs_, target, found_.scan.report.size_bytes, options_.disk_reserve_bytes); });
+    return fs_.make_directories(target).and_then([&] { return lock(target); }).and_then([&] {
+      return write_file_atomically(fs_, owner_path(target), home_);
+    });
+  }
+
   /// The source stays whole until the anchor names the complete copy.
-  result<void> move() {
-    place_.leftover = new_folder();
-    const auto from = path_of(place_.folder);
-    const auto to = path_of(place_.leftover);
+  result<void> move(bool keeps_source) {
+    const auto from = found_.folder;
+    const auto to = volume_.empty() ? options_.directory : new_folder();
+    auto in_anchor = [&](const std::string& folder) {
+      return folder == options_.directory ? std::string{journal_place::inside} : folder;
+    };
+    auto scan =
+        is_inside() ? scan_journal(fs_, options_, [](journal_file_number, const journal_entry&) {}) : found_.scan;
+    if (!scan)
+      return fail(std::move(scan));
+    found_.scan = std::move(*scan);
     const auto source_lock = std::move(lock_);
-    auto names = fs_.make_directories(options_.directory)
-                     .and_then([this] { return store(); })
-                     .and_then([&] { return fs_.make_directories(to); })
-                     .and_then([this] { return lock(place_.leftover); })
-                     .and_then([&] { return files_in(from); });
-    auto done = names.map([](const auto&) {});
-    for (std::size_t i = 0; done && i < names->size(); ++i)
-      done = copy_journal_file(fs_, from + '/' + (*names)[i], to + '/' + (*names)[i]);
-    if (done)
-      done = fs_.sync_directory(to);
+    place_.folder = place_.folder == journal_place::inside ? in_anchor(from) : place_.folder;
+    place_.leftover = in_anchor(to);
+    auto done = fs_.make_directories(options_.directory)
+                    .and_then([this] { return store(); })
+                    .and_then([&] { return prepare(to); })
+                    .and_then([&] { return copy_journal(fs_, found_.scan, from, to); });
     if (!done) {
       static_cast<void>(remove_leftover()); // or else the next start does
       return fail(done.error().code, "cannot move the journal from " + from + " to " + to + ": " + done.error().detail);
     }
-    std::swap(place_.folder, place_.leftover);
-    if (is_inside())
-      place_ = {place_.folder, place_.leftover};
-    return store();
+    found_.folder = to;
+    is_copy_ = false;
+    describe_found(in_anchor(to));
+    place_.leftover = keeps_source ? "" : in_anchor(from);
+    return store().and_then([this] { return remove_leftover(); });
   }
 
   file_system& fs_;
@@ -263,35 +325,31 @@ private:
   const journal_wish& wish_;
   const std::string volume_;
   const std::string home_;
+  scanned_journal found_;
   journal_place place_;
-  journal_place stored_; ///< what the anchor says
-  std::uint32_t last_session_ = 0;
-  std::shared_ptr<file_lock> lock_;
+  std::optional<journal_place> stored_; ///< what the anchor says; nothing if it is corrupt
+  bool is_copy_ = false;                ///< of a data directory whose original may need the same journal
+  std::unique_ptr<file_lock> lock_;
 };
 
 } // namespace
 
-result<placed_journal> place_journal(file_system& fs, journal_options options, const journal_wish& wish) {
+result<journal_options> place_journal(file_system& fs, journal_options options, const journal_wish& wish) {
   return journal_placer{fs, std::move(options), wish}.run();
 }
 
-result<std::string> find_journal(file_system& fs, const journal_options& options) {
-  return read_anchor(fs, options.directory).and_then([&](const journal_place& place) -> result<std::string> {
-    if (place.folder == journal_place::inside)
-      return options.directory;
-    if (!fs.exists(place.folder).value_or(true))
-      return refuse_absent(fs, options, place.folder);
-    return place.folder;
-  });
+result<void> leave_journal_volume(file_system& fs, journal_options options) {
+  const auto anchor = std::exchange(options.anchor, nullptr);
+  options.directory = anchor->home();
+  const journal_wish wish{
+      .on_mismatch = [](const std::string& why) -> result<void> { return fail(errc::corrupt, why); }};
+  return anchor->close().and_then([&] { return place_journal(fs, options, wish); }).map([](const auto&) {});
 }
 
-result<void> check_journal_volume(file_system& fs, const journal_options& options) {
-  const auto found =
-      find_journal(fs, options).and_then([&](const auto&) { return read_anchor(fs, options.directory); });
-  return found.and_then([&](const journal_place& place) {
-    return place.folder == journal_place::inside ? result<void>{}
-                                                 : scan_matching(fs, options, place).map([](const journal_scan&) {});
-  });
+result<found_journal> find_journal(file_system& fs, const journal_options& options, const std::string& volume) {
+  return locate_journal(fs, options, read_anchor(fs, options.directory),
+                        volume.empty() ? "" : directories::normal_path(volume))
+      .map([](found_journal&& found) { return std::move(found); });
 }
 
 std::vector<std::string> orphaned_journals(file_system& fs, const std::string& volume) {
@@ -299,7 +357,8 @@ std::vector<std::string> orphaned_journals(file_system& fs, const std::string& v
   for (const auto& name : fs.list(volume).value_or(std::vector<std::string>{})) {
     const auto folder = (std::filesystem::path{volume} / name).string();
     const auto owner = name.starts_with(folder_prefix) ? owner_of(fs, folder).value_or("") : "";
-    if (!owner.empty() && !is_named_by(fs, owner, folder))
+    const auto place = owner.empty() ? fail(errc::not_found, folder) : read_anchor(fs, owner);
+    if (place && name_of_folder(place->folder) != name && name_of_folder(place->leftover) != name)
       orphans.push_back(folder);
   }
   return orphans;

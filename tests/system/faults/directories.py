@@ -6,6 +6,7 @@ import struct
 import urllib.request
 
 import load
+import node
 import process
 import wire
 from cluster import Cluster
@@ -116,3 +117,16 @@ def a_second_disk_hangs():
         finally:
             orders.withdraw()
         process.wait_until(lambda: led() == 1, 90, "the leadership to return", step_s=0.2)
+
+
+@cases.case
+def metrics_are_served_while_the_journal_volume_hangs():
+    folder = pathlib.Path(process.workdir("volume-hang"))
+    orders = Orders(folder)
+    settings = {"journal_directory": folder / "data", "admin_listener": f"127.0.0.1:{process.free_port()}"}
+    with node.Node(folder, data=folder / "healthy", settings=settings, env=orders.env) as broker:
+        orders.give("stall-space")
+        try:
+            check("\ntroupe_journal_volume_available_bytes " in _page(broker, "/metrics"), "the last measurement")
+        finally:
+            orders.withdraw()

@@ -6,6 +6,7 @@
 //                   sync-eio    fsync, fdatasync and synced writes fail with EIO; the data is not written
 //                   no-space    writes and preallocations fail with ENOSPC
 //                   stall       writes and syncs wait for as long as the order stands
+//                   stall-space  so do questions for free space
 
 #include <cerrno>
 #include <cstdio>
@@ -15,6 +16,7 @@
 #include <fcntl.h>
 #include <string>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -98,4 +100,12 @@ extern "C" int posix_fallocate(int fd, off_t at, off_t size) {
     return error;
   static auto* const original = real<int(int, off_t, off_t)>("posix_fallocate");
   return original(fd, at, size);
+}
+
+extern "C" int statvfs(const char* path, struct statvfs* facts) {
+  const char* folder = std::getenv("SHIM_FOLDER");
+  while (folder && std::string{path}.starts_with(folder) && order() == "stall-space")
+    ::usleep(20'000);
+  static auto* const original = real<int(const char*, struct statvfs*)>("statvfs");
+  return original(path, facts);
 }

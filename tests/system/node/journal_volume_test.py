@@ -6,6 +6,7 @@ import re
 import shutil
 
 import admin_http
+import cluster
 import node
 import process
 from commands import troupe
@@ -57,50 +58,101 @@ def the_journal_moves_with_the_option_and_keeps_every_record():
 
 
 @cases.case
-def a_wrong_volume_is_named_and_giving_it_up_is_explicit():
+def after_an_orderly_stop_any_empty_volume_will_do():
+    with VolumeNode() as broker:
+        broker.restart(broker.volume)
+        check_contains(broker.log_text(), "is on the same file system as")
+        broker.create_topic("events")
+        broker.write(10)
+        check_equal(broker.stop(), 0, "the exit code")
+        check_equal(list(broker.volume.iterdir()), [], "what is left on the volume")
+        broker.volume.rmdir()
+        check_equal(broker.start().read(), broker.written, "the records")
+
+
+@cases.case
+def after_a_crash_a_missing_volume_is_named_and_giving_it_up_is_explicit():
     with VolumeNode() as broker:
         broker.restart(broker.volume)
         broker.create_topic("events")
         broker.write(10)
-        broker.stop()
-        snapshot, current = shutil.copytree(broker.volume, broker.folder / "snapshot"), broker.folder / "current"
-        broker.start().write(10)
-        broker.stop()
-        broker.volume.rename(current)
+        broker.kill()
+        current = broker.volume.rename(broker.folder / "current")
         check_contains(broker.refusal(), f"the journal volume {broker.volume} is missing")
         for command in ("doctor",), ("recover", "--dry-run"):
             check_contains(troupe(*command, "--data", broker.data, code=None).text, f"{broker.volume} is missing")
         broker.volume.mkdir()
-        check_contains(broker.refusal(), "is empty")
-        snapshot.replace(broker.volume)
         said = broker.refusal()
-        check_contains(said, "is stale")
-        anchor = pathlib.Path(re.search(r"delete (\S+\.journal)", said)[1])
-        broker.volume.rename(snapshot)
-        current.rename(broker.volume)
+        check_contains(said, "is empty")
+        current.replace(broker.volume)
         check_equal(broker.start().read(), broker.written, "the records on the right volume")
         broker.kill()
-        anchor.unlink()
+        shutil.rmtree(broker.volume)
+        pathlib.Path(re.search(r"delete (\S+\.journal)", said)[1]).unlink()
         check_contains(troupe("log", "verify", broker.data, code=1).text, "the journal is gone")
-        check_contains(
-            broker.start().log_text(),
-            "is gone, with the records that were not in segments yet",
-            "no data directory uses the journal",
-        )
+        check_contains(broker.start().log_text(), "is gone, with the records that were not in segments yet")
 
 
 @cases.case
-def a_data_directory_that_was_restored_alone_is_named():
+def snapshots_in_either_order_start_with_their_records():
+    for first in "data", "volume":
+        with VolumeNode() as broker:
+            broker.restart(broker.volume)
+            broker.create_topic("events")
+            broker.write(10)
+            broker.kill()
+            restored = getattr(broker, first)
+            snapshot = shutil.copytree(restored, broker.folder / "snapshot")
+            broker.start().write(10)
+            broker.stop()
+            broker.start().kill()
+            shutil.rmtree(restored)
+            snapshot.rename(restored)
+            check_equal(broker.start().read()[:10], broker.written[:10], f"the records with an older {first}")
+            check_contains(broker.log_text(), "its data directory", "no data directory uses the journal")
+
+
+@cases.case
+def a_replica_fetches_what_an_older_data_volume_and_a_newer_journal_both_lack():
+    settings = {"journal_file_bytes": 2 << 20, "journal_files": 3}
+    nodes = cluster.Cluster(process.workdir("journal-gap"), 2, settings, controllers=1)
+    restored, other = nodes.members
+    restored.lines.append(f'journal_directory = "{nodes.folder / "volume"}"')
+    nodes.write()
+    lines = [f"{number:01000}" for number in range(12_020)]
+    with nodes:
+        nodes.create_topic("events", 1, 2, {"min.insync.replicas": 1})
+        nodes.produce("events", lines[:10])
+        restored.kill()
+        snapshot = shutil.copytree(restored.data, nodes.folder / "snapshot")
+        restored.start()
+        nodes.await_settled("events")
+        for first in range(10, len(lines), 100):  # small enough for the journal
+            nodes.produce("events", lines[first : first + 100])
+        restored.kill()
+        shutil.rmtree(restored.data)
+        snapshot.rename(restored.data)
+        check_contains(restored.start().log_text(), "is newer than its data directory: files")
+        nodes.await_settled("events")
+        check_contains(restored.log_text(), "the journal has lost the records before them")
+        other.stop()
+        check(restored.consume("events").out.split() == lines, "the records of the restored replica")
+
+
+@cases.case
+def a_copy_at_the_same_path_leaves_the_journal_to_its_original():
     with VolumeNode() as broker:
         broker.restart(broker.volume)
         broker.create_topic("events")
-        broker.stop()
-        backup = shutil.copytree(broker.data, broker.folder / "backup")
-        broker.start().write(10)
+        broker.write(10)
+        broker.kill()
+        original = broker.data.rename(broker.folder / "original")
+        shutil.copytree(original, broker.data)
+        check_equal(broker.start().read(), broker.written, "the records of the copy")
         broker.stop()
         shutil.rmtree(broker.data)
-        backup.rename(broker.data)
-        check_contains(broker.refusal(), "is newer than the data directory", "Restore the data directory that matches")
+        original.rename(broker.data)
+        check_equal(broker.start().read(), broker.written, "the records of the original")
 
 
 @cases.case

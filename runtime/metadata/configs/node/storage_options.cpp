@@ -34,8 +34,8 @@ constexpr node_row storage_rows[] = {
     node_row{"journal_files", integer, &node_options::journal_files, 2, 1024, "",
              "Maximum number of journal files; limits recovery time.", described},
     node_row{"journal_directory", text, &node_options::journal_directory, 0, 0, "",
-             "An absolute path on a volume for the journal; by default it is in the data directory. The next start "
-             "moves the journal when this changes."},
+             "An absolute path on a volume for the journal; by default it is in the data directory. An orderly stop "
+             "moves the journal back there."},
     node_row{"slow_disk_ms", duration, &node_options::slow_disk_ms, 0, int32_max, "",
              "A node whose synced writes take longer than this for three seconds hands over its leaderships. 0: never.",
              described},

@@ -1,9 +1,11 @@
 #define CAF_SUITE journal_volume
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/storage/directory_check.hpp"
 #include "runtime/storage/journal/journal_anchor.hpp"
 #include "runtime/storage/journal/journal_format.hpp"
+#include "runtime/storage/journal/journal_replay.hpp"
 #include "runtime/storage/journal/journal_volume.hpp"
 #include "tests/unit/runtime/storage/log/log_workshop.hpp"
 
@@ -38,6 +40,21 @@ struct volume_node {
   }
 
   void close() { directory.reset(); }
+
+  result<void> stop_in_order() {
+    const auto options = directory->journal->options();
+    auto left = directory->journal->seal().and_then([&] { return leave_journal_volume(disk, options); });
+    close();
+    return left;
+  }
+
+  std::string damage() const { return strings::join(directory->report.damage, "; "); }
+
+  /// As a flush and its checkpoint do for the journal.
+  void release_all() {
+    directory->journal->checkpointed(log_partition(0), offset{written});
+    CHECK(directory->journal->release().has_value());
+  }
 
   result<journal_sequence> try_write() {
     auto batch = make_batch({.base = written});
@@ -84,7 +101,9 @@ struct volume_node {
     return std::ranges::all_of(std::array{"/wal", "", "/other"}, [&](const char* volume) {
       auto why = open(volume);
       CAF_MESSAGE(why);
-      return why.find("the journal volume /wal is " + word) != std::string::npos;
+      return why.find(*volume == '\0' || std::string{volume} == "/wal" ? "the journal volume /wal is " + word
+                                                                       : "the journal volume /other is missing")
+             != std::string::npos;
     });
   }
 
@@ -130,6 +149,71 @@ CAF_TEST(a move survives a crash at each of its steps and leaves one journal) {
         CAF_REQUIRE_EQUAL(node.disk.exists(anchor_path("data/journal")).value(), !last.empty());
         CAF_REQUIRE_EQUAL(has_journal_files(node.disk, "data/journal").value(), last.empty());
       }
+}
+
+CAF_TEST(an orderly stop leaves nothing on the volume and survives a crash at each of its steps) {
+  for (std::uint64_t step = 0, has_finished = false; !has_finished; ++step) {
+    volume_node node{step};
+    CAF_REQUIRE_EQUAL(node.open("/wal"), "");
+    node.write(20);
+    node.disk.crash_after(step);
+    has_finished = node.stop_in_order() && !node.disk.is_off();
+    if (step % 3 != 0)
+      node.disk.power_cut(node.random);
+    node.disk.restart();
+    node.disk.crash_after(UINT32_MAX);
+    if (has_finished) {
+      CAF_CHECK(node.names_in("/wal").empty());
+      CAF_REQUIRE(node.disk.remove_all("/wal"));
+    }
+    CAF_REQUIRE_EQUAL(node.open(has_finished ? "/new" : "/wal"), "");
+    CAF_REQUIRE(node.is_whole());
+  }
+}
+
+CAF_TEST(a stop without room in the data directory leaves the journal on its volume) {
+  node_on_volume node;
+  node.disk.fail_always("write", "data/journal/0", errc::no_space);
+  CAF_CHECK(!node.stop_in_order());
+  node.disk.clear_failures();
+  CAF_REQUIRE_EQUAL(node.open("/wal"), "");
+  CAF_CHECK(node.is_whole());
+  CAF_CHECK_EQUAL(node.folder(), node.place);
+}
+
+CAF_TEST(a copy that cannot see its original leaves the journal alone too) {
+  volume_node node;
+  CAF_REQUIRE_EQUAL(node.open("/wal", "/data"), "");
+  node.write(20);
+  node.close();
+  const std::string copy = "/copy";
+  node.put(copy + "/journal", node.save("/data/journal"));
+  node.disk.plant_file(copy + "/meta", node.disk.content("/data/meta").value());
+  CAF_REQUIRE(node.disk.rename("/data", "/hidden"));
+  CAF_REQUIRE_EQUAL(node.open("/wal", copy), "");
+  CAF_CHECK(node.is_whole());
+  CAF_REQUIRE(node.stop_in_order());
+  CAF_REQUIRE(node.disk.rename("/hidden", "/data"));
+  CAF_REQUIRE_EQUAL(node.open("/wal", "/data"), "");
+  CAF_CHECK(node.is_whole());
+}
+
+CAF_TEST(batches that a truncation has replaced do not continue the segments) {
+  auto drops = [](std::int32_t stored_epoch, std::initializer_list<batch_plan> journaled) {
+    partition_checkpoint stored;
+    stored.flushed_end = offset{2};
+    stored.epochs = {{leader_epoch{stored_epoch}, offset{0}}};
+    journal_tail tail;
+    for (const auto& plan : journaled) {
+      const auto batch = make_batch(plan);
+      tail.add({log_partition(0), batch.facts.base, batch.facts.end(), batch.data, {}}, stored.flushed_end);
+    }
+    return tail.drop_other_history(stored) && tail.batches().empty();
+  };
+  CAF_CHECK(!drops(3, {{.base = 1, .epoch = 3}, {.base = 2, .epoch = 4}}));
+  CAF_CHECK(!drops(3, {{.base = 2, .epoch = 3}}));
+  CAF_CHECK(drops(3, {{.base = 2, .epoch = 2}}));                          // an older journal
+  CAF_CHECK(drops(3, {{.base = 1, .epoch = 4}, {.base = 2, .epoch = 4}})); // a newer one
 }
 
 CAF_TEST(a move to a volume without room fails and loses nothing) {
@@ -198,8 +282,6 @@ CAF_TEST_FIXTURE_SCOPE(bad_volumes, node_on_volume)
 CAF_TEST(a missing or empty or foreign volume is named and the right one still opens) {
   close();
   auto saved = save(place);
-  put(place, {});
-  CAF_CHECK(refuses("empty"));
   CAF_REQUIRE(disk.remove_all("/wal"));
   CAF_CHECK(refuses("missing"));
   CAF_REQUIRE(disk.make_directories("/wal") && disk.make_directory(std::string{"/wal"} + "/lost+found"));
@@ -214,42 +296,86 @@ CAF_TEST(a missing or empty or foreign volume is named and the right one still o
   CAF_CHECK(is_whole());
 }
 
-CAF_TEST(a volume that lacks one group is stale) {
+CAF_TEST(an older volume starts with what it has and names the missing groups) {
   for (int round = 0; round < 3; ++round) { // each slot of the anchor, and a restart between
+    place = folder();
     auto older = save(place);
     write(1);
     close();
-    auto current = save(place);
     put(place, older);
-    CAF_CHECK(refuses("stale"));
     CAF_CHECK_EQUAL(verify_directory(disk, "data", [](const finding&) {}).value().findings, 1u);
-    put(place, current);
     CAF_REQUIRE_EQUAL(open("/wal"), "");
-    CAF_CHECK(is_whole());
+    CAF_CHECK(damage().find("is older than its data directory: groups") != std::string::npos);
+    CAF_CHECK_EQUAL(directory->partitions[log_partition(0)].tail.back().facts.end(), offset{--written});
+    CAF_CHECK(save(place) == older);
+    CAF_REQUIRE_EQUAL(open("/wal"), "");
+    CAF_CHECK(damage().empty() && directory->report.damage_untold);
   }
 }
 
-CAF_TEST(a backup of the data directory alone does not pass with the later journal) {
-  close();
-  auto backup = save("data/journal");
-  CAF_REQUIRE_EQUAL(open("/wal"), "");
+CAF_TEST(a file is recycled only once the anchor says so and an older data volume names it) {
+  const auto backup = save("data/journal");
+  const auto first = place + '/' + journal_file_name(journal_file_number{1});
+  release_all();
+  CAF_CHECK(disk.exists(first).value());
+  directory->journal->options().anchor->tend();
+  release_all();
+  CAF_CHECK(!disk.exists(first).value());
   close();
   put("data/journal", backup);
-  CAF_CHECK(refuses("newer"));
+  CAF_REQUIRE_EQUAL(open("/wal"), "");
+  CAF_CHECK(damage().find("is newer than its data directory: files 1 to") != std::string::npos);
 }
 
-CAF_TEST(a journal that was given up is kept and never passes for the next one) {
+CAF_TEST(a journal that runs out of files stores the anchor itself) {
+  for (int i = 0; i < 1'000; ++i) {
+    CAF_REQUIRE(try_write());
+    release_all();
+  }
+}
+
+CAF_TEST(snapshots from two starts keep all that the journal has) {
+  const auto data = save("data/journal");
+  const auto journal = save(place);
+  CAF_REQUIRE(stop_in_order());
+  CAF_REQUIRE_EQUAL(open("/wal"), "");
+  const auto later_place = folder();
   close();
-  auto saved = save(place);
+  const auto later_data = save("data/journal");
+  const auto later_journal = save(later_place);
+  auto restores = [&](const folder_content& home, const std::string& where, const folder_content& files) {
+    close();
+    CHECK(disk.remove_all("/wal").has_value());
+    put("data/journal", home);
+    put(where, files);
+    return open("/wal").empty() && !damage().empty()
+           && directory->partitions[log_partition(0)].tail.size() == static_cast<std::size_t>(written);
+  };
+  CAF_CHECK(restores(data, later_place, later_journal));
+  CAF_CHECK(restores(later_data, place, journal));
+}
+
+CAF_TEST(deleting the anchor gives up no journal that is still there) {
+  close();
   CAF_REQUIRE(disk.remove(anchor_path("data/journal")));
   CAF_REQUIRE_EQUAL(open("/wal"), "");
-  CAF_CHECK_EQUAL(directory->report.damage.size(), 1u);
-  CAF_CHECK(directory->partitions.empty());
-  CAF_CHECK(save(place) == saved);
-  auto next = folder();
+  CAF_CHECK_EQUAL(directory->partitions[log_partition(0)].tail.size(), 20u);
   close();
-  CAF_REQUIRE(disk.remove_all(next));
-  CAF_CHECK(refuses("stale"));
+  CAF_REQUIRE(disk.remove_all("/wal") && disk.remove(anchor_path("data/journal")));
+  CAF_REQUIRE_EQUAL(open("/wal"), "");
+  CAF_CHECK(damage().find("is gone") != std::string::npos);
+}
+
+CAF_TEST(the journal is where the option says unless that copy is older) {
+  const auto older = save(place);
+  const auto copy = "/moved" + place.substr(4);
+  close();
+  put(copy, older);
+  CAF_REQUIRE_EQUAL(open("/moved"), "");
+  CAF_CHECK_EQUAL(folder(), copy);
+  write(1);
+  CAF_REQUIRE_EQUAL(open("/wal"), "");
+  CAF_CHECK(is_whole());
 }
 
 CAF_TEST(a volume may be mounted at another path) {
@@ -270,7 +396,9 @@ CAF_TEST(one corrupt block of the anchor loses nothing) {
   }
   close();
   disk.plant_file(path, std::string(3 * block_size_bytes, 'x'));
-  CAF_CHECK(open("/wal").find("should say where the journal is") != std::string::npos);
+  CAF_CHECK(open("").find("should say where the journal is") != std::string::npos);
+  CAF_REQUIRE_EQUAL(open("/wal"), "");
+  CAF_CHECK_EQUAL(directory->partitions[log_partition(0)].tail.size(), 20u);
 }
 
 CAF_TEST(nothing is acknowledged once the volume has vanished) {
