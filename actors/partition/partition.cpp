@@ -79,6 +79,8 @@ void partition_state::play(const partition_role& role) {
   if (goes_on) {
     if (leader_)
       leader_->metadata_changed();
+    if (follower_ && has_log())
+      follower_->follow_log_start();
   } else if (!has_log()) {
     next_role_ = role;
   } else if (role.state.leader == context_.environment.self) {
@@ -287,6 +289,11 @@ void partition_state::on_remembered_producers(replication::remembered_producers&
 void partition_state::on_producer_pressure(const replication::producer_pressure& message) {
   if (leader_ && message.epoch == context_.role.state.leader_epoch)
     replica_.limit_producer_idleness(message.idle_limit_ms);
+}
+
+void partition_state::on_eviction_request(const replication::eviction_request& message) {
+  if (leader_ && message.epoch == context_.role.state.leader_epoch)
+    features_.each(&partition_feature::on_eviction_request, message.end);
 }
 
 /// From the append_forwarder of a former leader.

@@ -68,6 +68,7 @@ public:
   void on_replicated_end(const replication::replicated_end& message);
   void on_remembered_producers(replication::remembered_producers& message);
   void on_producer_pressure(const replication::producer_pressure& message);
+  void on_eviction_request(const replication::eviction_request& message);
   void on_connection(const replica_connection& message);
   void on_proposal(const isr_answered& message);
   void on_cut(const cut_done& message) { on_truncation(truncation_.on_cut(message)); }

@@ -54,6 +54,7 @@ partition_internal::behavior_type partition(partition_internal::stateful_pointer
       [state](const replicated_end_told& m) { state->on_replicated_end(m.what); },
       [state](replication::remembered_producers& m) { state->on_remembered_producers(m); },
       [state](const replication::producer_pressure& m) { state->on_producer_pressure(m); },
+      [state](const replication::eviction_request& m) { state->on_eviction_request(m); },
   };
 }
 

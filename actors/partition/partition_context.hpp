@@ -74,6 +74,8 @@ struct partition_environment {
   std::shared_ptr<memory::producer_pool> producers = {}; ///< null: their number has no limit
   /// Whether metadata.version lets leaders tell followers which producers to forget. Set by the partition manager.
   std::shared_ptr<std::atomic<bool>> shares_producers = std::make_shared<std::atomic<bool>>(false);
+  /// Whether metadata.version has committed local starts. Set by the partition manager.
+  std::shared_ptr<std::atomic<bool>> commits_local_starts = std::make_shared<std::atomic<bool>>(false);
 };
 
 /// Written only by the partition actor. Its components hold a const reference.
@@ -109,6 +111,14 @@ struct partition_context {
   metadata::tier_kind wanted_tier() const;
   /// Whether the metadata decide where the log starts, or are about to.
   bool is_tiered() const { return options.remote_storage || tier().is_tiered(); }
+  /// Whether they already do.
+  bool has_committed_start() const { return tier().is_tiered(); }
+  /// No replica of a tiered partition removes the records from here on.
+  offset local_start_max() const {
+    return !tier().is_tiered()                 ? offset{INT64_MAX}
+           : *environment.commits_local_starts ? std::max(tier().start, role.state.local_start)
+                                               : tier().end;
+  }
   /// Whether replicas may acknowledge records that a crash would lose.
   bool acknowledges_unsynced() const { return options.write_caching; }
   /// Empty, unless only a coordinator may append to this topic.

@@ -57,6 +57,8 @@ public:
   virtual void on_truncated() {}
   /// Only in a leader.
   virtual void on_high_watermark() {}
+  /// Only in a leader: a follower asks for the local records below that offset to go.
+  virtual void on_eviction_request(offset /*end*/) {}
   /// The reply to a read with a part of own_read.
   virtual void on_read(fetch_reply& /*reply*/) {}
 

@@ -209,7 +209,7 @@ using partition_internal = partition_actor::extend<
     caf::reacts_to<replicated_end_told>, caf::reacts_to<check_done>, caf::reacts_to<scan_step>,
     caf::reacts_to<transaction_reply>, caf::reacts_to<fetch_reply>, caf::reacts_to<posted_job>,
     caf::reacts_to<mirror_request>, caf::reacts_to<replication::remembered_producers>,
-    caf::reacts_to<replication::producer_pressure>>;
+    caf::reacts_to<replication::producer_pressure>, caf::reacts_to<replication::eviction_request>>;
 
 /// A partition as it is on disk, for an actor that takes the place of one that died.
 struct partition_recalled {
@@ -428,6 +428,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::late_append_answered)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::replicated_end_told)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::replication::remembered_producers)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::replication::producer_pressure)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::replication::eviction_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::late_append_overdue)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::patch_done)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::patch_order)

@@ -35,6 +35,10 @@ public:
           commits_.insert_or_assign(name, std::move(m));
           ask_controller();
         },
+        [this](const metadata::commit_local_starts::item& m) {
+          local_starts_.insert_or_assign({m.topic, m.partition}, m);
+          ask_controller();
+        },
         [this](const metadata_update& m) { on_metadata(m); },
         [this](const controller_reply&) {
           --unanswered_;
@@ -94,6 +98,12 @@ private:
       return;
     if (auto report = store_report())
       ask(std::move(*report));
+    metadata::commit_local_starts starts{settings_.self, *epoch_};
+    for (; !local_starts_.empty() && starts.starts.size() < commits_per_request;
+         local_starts_.erase(local_starts_.begin()))
+      starts.starts.push_back(local_starts_.begin()->second);
+    if (!starts.starts.empty())
+      ask(std::move(starts));
     if (commits_.empty() && purged_.empty())
       return;
     metadata::commit_tiers request{settings_.self, *epoch_, {}, std::exchange(purged_, {})};
@@ -126,6 +136,7 @@ private:
   std::optional<tier::cluster_keeper> keeper_;
   std::optional<metadata::broker_epoch> epoch_;
   std::map<topic_partition, metadata::tier_commit> commits_;
+  std::map<topic_partition, metadata::commit_local_starts::item> local_starts_;
   topic_partition last_sent_;
   std::vector<topic_id> purged_;
   int unanswered_ = 0;

@@ -491,6 +491,20 @@ struct commit_tiers {
   std::vector<topic_id> purged = {}; ///< retired topics whose objects are gone
 };
 
+/// Raises partition::local_start, but not above the tiered end. Only the current leader may, and it repeats the command
+/// until its metadata show the result. Answered with a fencing_reply. Since metadata.version 14.
+struct commit_local_starts {
+  struct item {
+    topic_id topic;
+    partition_id partition;
+    troupe::leader_epoch leader_epoch;
+    offset start;
+  };
+  node_id node;
+  broker_epoch epoch;
+  std::vector<item> starts = {};
+};
+
 /// A leader has found a head that its partition's state, with this sequence, does not account for.
 struct foreign_head {
   topic_id topic;
@@ -544,7 +558,7 @@ struct command
           report_sickness, report_replicas, report_connections, move_replicas, alter_placement, report_load,
           describe_moves, register_unsynced_broker, commit_tiers, restore_topic, alter_link, sync_link, commit_mirrors,
           report_logs, report_directory_load, report_sick_directories, report_cordon, report_store, attach_store,
-          abandon_histories>> {
+          abandon_histories, commit_local_starts>> {
   using compiled_variant::compiled_variant;
 };
 struct reply

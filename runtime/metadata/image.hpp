@@ -76,6 +76,7 @@ struct partition {
   std::vector<node_id> sick = {};
   std::int64_t move_bytes = -1; ///< about what each of `adding` has to store; -1: the leader has not reported it
   troupe::leader_epoch unclean_epoch = no_leader_epoch; ///< the last one whose leader may have lacked committed records
+  offset local_start{0}; ///< while it is tiered, replicas remove their records below this, and no others
 
   bool is_reassigned() const { return !adding.empty() || !removing.empty(); }
   /// How many replicas the partition is to have: those that a reassignment adds count once it is done.

@@ -197,6 +197,9 @@ public:
   result<void> on(const unclean_election_record& r) {
     return change_partition(r, "election in unknown partition", [&r](partition& p) { p.unclean_epoch = r.epoch; });
   }
+  result<void> on(const local_start_record& r) {
+    return change_partition(r, "local start of unknown partition", [&r](partition& p) { p.local_start = r.start; });
+  }
   result<void> on(const unsynced_replicas_record& r) {
     return change_partition(r, "unsynced replicas of unknown partition",
                             [&r](partition& p) { p.unsynced = r.unsynced; });

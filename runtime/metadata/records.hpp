@@ -339,18 +339,27 @@ struct deleted_name_record {
   friend bool operator==(const deleted_name_record&, const deleted_name_record&) = default;
 };
 
+/// Sets partition::local_start. Since metadata.version 14.
+struct local_start_record {
+  topic_id topic;
+  partition_id partition;
+  offset start;
+  friend bool operator==(const local_start_record&, const local_start_record&) = default;
+};
+
 /// The position in this list is the tag on disk: new ones go to the end, none is ever taken out.
-struct record : compiled_variant<std::variant<
-                    cluster_record, feature_level_record, register_broker_record, fence_broker_record,
-                    unfence_broker_record, topic_record, partition_record, partition_change_record, remove_topic_record,
-                    topic_config_record, producer_ids_record, broker_config_record, shut_down_broker_record,
-                    unregister_broker_record, broker_epoch_record, broker_room_record, actor_record,
-                    group_config_record, acl_record, credential_record, quota_record, client_metrics_record,
-                    excluded_brokers_record, broker_sickness_record, offline_replicas_record, broker_drain_record,
-                    broker_absence_record, partition_placement_record, move_settings_record, unsynced_replicas_record,
-                    tier_record, retired_topic_record, link_record, topic_mirror_record, mirror_progress_record,
-                    store_writer_record, directory_sickness_record, sick_replicas_record, broker_cordon_record,
-                    move_size_record, store_ownership_record, unclean_election_record, deleted_name_record>> {
+struct record
+    : compiled_variant<std::variant<
+          cluster_record, feature_level_record, register_broker_record, fence_broker_record, unfence_broker_record,
+          topic_record, partition_record, partition_change_record, remove_topic_record, topic_config_record,
+          producer_ids_record, broker_config_record, shut_down_broker_record, unregister_broker_record,
+          broker_epoch_record, broker_room_record, actor_record, group_config_record, acl_record, credential_record,
+          quota_record, client_metrics_record, excluded_brokers_record, broker_sickness_record, offline_replicas_record,
+          broker_drain_record, broker_absence_record, partition_placement_record, move_settings_record,
+          unsynced_replicas_record, tier_record, retired_topic_record, link_record, topic_mirror_record,
+          mirror_progress_record, store_writer_record, directory_sickness_record, sick_replicas_record,
+          broker_cordon_record, move_size_record, store_ownership_record, unclean_election_record, deleted_name_record,
+          local_start_record>> {
   using compiled_variant::compiled_variant;
 };
 

@@ -29,6 +29,8 @@ void append_topic(std::vector<record>& records, const topic& t, metadata_level l
       records.push_back(unclean_election_record{t.id, next, p.unclean_epoch});
     if (p.tier)
       records.push_back(tier_record{t.id, next, *p.tier});
+    if (p.local_start != offset{0})
+      records.push_back(local_start_record{t.id, next, p.local_start});
     if (p.mirror)
       records.push_back(mirror_progress_record{t.id, next, *p.mirror});
     ++next;

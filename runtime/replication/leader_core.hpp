@@ -158,6 +158,8 @@ public:
   void hold(node_id follower, std::int64_t until_ms);
   /// Nor as long as there is no room on the way to it. A tick is due now and then, to look again.
   void set_room(node_id follower, bool is_there);
+  /// The metadata decide where the log starts, so a follower may be in sync with older records than the leader has.
+  void set_start_is_committed(bool is_committed) { is_start_committed_ = is_committed; }
   bool may_hold(node_id follower) const;
   /// Whether a fetch of that follower waits for records.
   bool is_parked(node_id follower) const;
@@ -286,6 +288,7 @@ private:
   std::vector<replica> replicas_;
   std::size_t parked_followers_ = 0;
   offset log_start_;
+  bool is_start_committed_ = false;
   offset epoch_start_;
   offset log_end_;
   offset handed_end_; ///< what followers may have

@@ -158,7 +158,8 @@ bool leader_core::is_lagging(const replica& r, std::int64_t now_ms) const {
 bool leader_core::may_join(const replica& r, std::int64_t now_ms) const {
   return r.durable_end >= high_watermark_ && r.durable_end >= epoch_start_ && r.epoch != no_broker_epoch
          && r.durable_epoch == r.epoch && r.epoch == r.registered && !r.fenced && r.distrusted != r.epoch
-         && r.known_log_start >= log_start_ && (r.is_waiting() || now_ms - r.fetched_ms <= lag_max_ms_);
+         && (r.known_log_start >= log_start_ || is_start_committed_)
+         && (r.is_waiting() || now_ms - r.fetched_ms <= lag_max_ms_);
 }
 
 bool leader_core::belongs(const replica& r, std::int64_t now_ms) const {

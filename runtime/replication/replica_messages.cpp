@@ -21,6 +21,7 @@ constexpr std::array<std::uint8_t, 3> fetch_kinds{fetch_kind, 8, 9}; ///< by fet
 constexpr std::uint8_t continued_records_kind = 10;
 constexpr std::uint8_t remembered_producers_kind = 11;
 constexpr std::uint8_t producer_pressure_kind = 12;
+constexpr std::uint8_t eviction_request_kind = 13;
 constexpr std::size_t message_max_bytes = 128;
 
 constexpr std::array<std::string_view, static_cast<std::size_t>(replica_code::last_code) + 1> code_names{
@@ -228,6 +229,13 @@ result<replica_message> read_pressure(read_cursor& in, const common_part& common
   return finish(in, common, m);
 }
 
+result<replica_message> read_eviction(read_cursor& in, const common_part& common, std::size_t body_size) {
+  eviction_request m{common.partition, common.epoch, offset{in.number<std::int64_t>()}};
+  if (in.ok() && (common.round != 0 || body_size != 0 || m.end < offset{0}))
+    return malformed("an eviction request with a round, a body or a negative offset");
+  return finish(in, common, m);
+}
+
 } // namespace
 
 std::string_view name(replica_code code) noexcept { return code_names[static_cast<std::size_t>(code)]; }
@@ -299,6 +307,12 @@ bytes encode(const producer_pressure& m) {
   return out.finish();
 }
 
+bytes encode(const eviction_request& m) {
+  message_writer out{eviction_request_kind, m.partition, m.epoch, 0};
+  out.number(m.end.value());
+  return out.finish();
+}
+
 result<replica_message> decode(std::string_view head, std::size_t body_size) {
   read_cursor in{head};
   auto version = in.number<std::uint8_t>();
@@ -326,6 +340,8 @@ result<replica_message> decode(std::string_view head, std::size_t body_size) {
     return read_remembered(in, common, body_size);
   if (kind == producer_pressure_kind)
     return read_pressure(in, common, body_size);
+  if (kind == eviction_request_kind)
+    return read_eviction(in, common, body_size);
   return malformed("unknown message type");
 }
 

@@ -22,6 +22,8 @@
 //                    end i64 | for each id, its difference from the previous one or from 0, as a varlong
 //   producer_pressure  version u8 = 1 | kind u8 = 12 | topic 16 B | partition i32 | leader epoch i32 | round u64 = 0 |
 //                    idle limit i64
+//   eviction_request  version u8 = 1 | kind u8 = 13 | topic 16 B | partition i32 | leader epoch i32 | round u64 = 0 |
+//                    end i64
 // clang-format on
 //
 // From metadata.version 11, kinds 8 and 9 are a replica_fetch with fetch_mode stream and acknowledgement, and kind 10
@@ -189,8 +191,19 @@ struct producer_pressure {
   friend bool operator==(const producer_pressure&, const producer_pressure&) = default;
 };
 
-using replica_message = std::variant<replica_fetch, replica_records, repair_fetch, repair_records, late_append,
-                                     late_appended, replicated_end, remembered_producers, producer_pressure>;
+/// Follower to leader, without a response: the follower lacks the records below `end`, or needs their space, so the
+/// leader should raise the partition's local start. Since metadata.version 14.
+struct eviction_request {
+  topic_partition partition;
+  leader_epoch epoch;
+  offset end;
+
+  friend bool operator==(const eviction_request&, const eviction_request&) = default;
+};
+
+using replica_message =
+    std::variant<replica_fetch, replica_records, repair_fetch, repair_records, late_append, late_appended,
+                 replicated_end, remembered_producers, producer_pressure, eviction_request>;
 
 bytes encode(const replica_fetch& message);
 bytes encode(const replica_records& message);
@@ -201,6 +214,7 @@ bytes encode(const late_appended& message);
 bytes encode(const replicated_end& message);
 bytes encode(const remembered_producers& message);
 bytes encode(const producer_pressure& message);
+bytes encode(const eviction_request& message);
 
 /// `body_size`: of the envelope's body, which must be as long as the head says. Errors: unsupported_version,
 /// end_of_input, malformed.

@@ -175,8 +175,6 @@ void archiver::take_step() {
     skip_sequences();
   else if (!others_.empty() && ports_.now_ms() >= watch_at_ms_)
     watch_other_heads();
-  else if (state_->is_tiered() && log_.log_start() > state_->end)
-    bridge_gap();
   else if (auto is_due = is_upload_due(); is_due || needs_trimming())
     begin_upload(is_due);
   else if (head_.start != state_->start && !defers_trimming())
@@ -295,8 +293,10 @@ void archiver::apply_retention() {
     start = retained_start(*manifest_, start, goal_.retention, log_.size_above(state_->end).at_least_bytes, now);
   auto rest = parts_from(manifest_->parts, start);
   is_retention_due_ = state_->has_records() && !rest.empty() && rest.front().is_page;
-  if (start == state_->end && log_.log_start() <= start)
-    start = std::max(start, log_.retained_start(goal_.retention, now, goal_.stable_end));
+  // Records that the log lacks above the tiered end have expired once later ones have.
+  if (auto local = log_.retained_start(goal_.retention, now, goal_.stable_end);
+      start == state_->end && (log_.log_start() <= start || local > log_.log_start()))
+    start = std::max(start, local);
   wanted_start_ = std::max(wanted_start_, start);
 }
 

@@ -120,7 +120,6 @@ private:
   std::uint64_t next_sequence() const { return std::max(state_->sequence + 1, rewrite_sequence_); }
   void note_upload();
   upload_ptr new_upload(bool with_data);
-  void bridge_gap();
   void begin_upload(bool with_data);
   void pause_rewrite(upload_ptr work);
   void rebase_rewrite(const metadata::tier_state& extended);

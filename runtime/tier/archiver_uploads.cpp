@@ -48,16 +48,6 @@ archiver::upload_ptr archiver::new_upload(bool with_data) {
   return work;
 }
 
-// Retention ran on this replica before tiering began, or it has lost segments. Empty batches stand for what is gone,
-// because a higher log start would delete the older records in the store, and a mirror's copy of the missing ones.
-void archiver::bridge_gap() {
-  auto work = new_upload(false);
-  auto epoch = std::max(state_->last_epoch, log_.epoch_at(log_.log_start() - 1));
-  work->builder = gap_object(state_->end, log_.log_start(), epoch, ports_.options.block_bytes());
-  work->draft.forget_transactions();
-  put_object(work);
-}
-
 void archiver::begin_upload(bool with_data) {
   auto work = new_upload(with_data);
   work->is_rewrite = with_data && needs_rewrite();

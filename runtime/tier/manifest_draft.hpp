@@ -19,8 +19,6 @@ public:
   void follow_transactions(const bytes& slice);
   /// At the end of that object, which is at or below the last stable offset of the log that `aborted` is from.
   void note_outcomes(offset end, const storage::finished_transactions& aborted);
-  /// Their markers are in a gap.
-  void forget_transactions() { content_.unfinished.clear(); }
   void add(part object, const std::vector<storage::epoch_start>& epochs);
 
   /// The newest data objects, if there are enough for a page. Those at the front stay, because retention needs them.

@@ -48,6 +48,7 @@ void check(const remembered_producers& m, std::size_t body_size) {
 }
 
 void check(const producer_pressure& m, std::size_t body_size) { CHECK(body_size == 0 && m.idle_limit_ms > 0); }
+void check(const eviction_request& m, std::size_t body_size) { CHECK(body_size == 0 && m.end >= offset{0}); }
 
 } // namespace
 

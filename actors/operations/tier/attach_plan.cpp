@@ -81,6 +81,8 @@ private:
     auto live = one_.live;
     if (one_.log && one_.log->end < own_.end) // the log cannot supply the rest
       live.local_start = own_.end;
+    if (one_.log)
+      live.epoch_before_local = storage::epoch_cache{one_.log->epochs}.epoch_at(live.local_start - 1);
     auto seed = run_.admin.access().seed.value_or(system_seed());
     return plan_repair(*run_.store.objects, folder_, live, cluster_.writer, seed, now_).map([this](auto&& planned) {
       one_.repair = planned;
@@ -166,11 +168,7 @@ offset_range partition_choice::on_disks() const {
 }
 
 std::vector<offset_range> partition_choice::lost_on_disks() const {
-  auto lost = repair ? repair->lost : std::vector<offset_range>{};
-  // A replica may have evicted records after an upload that the recovered metadata does not know.
-  if (keeps != kept_history::store && live.state.is_tiered() && live.local_start > live.state.end)
-    lost.push_back({live.state.end, live.local_start});
-  return lost;
+  return repair ? repair->lost : std::vector<offset_range>{};
 }
 
 result<std::vector<partition_choice>> plan_partition_choices(const upkeep& run, const live_store& cluster,

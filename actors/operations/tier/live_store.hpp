@@ -14,6 +14,10 @@ struct live_partition {
   bool is_undecided = false; ///< see wire::describe_tiers_response
   bool is_unwritten = false;
   bool is_loading = false;
+  leader_epoch epoch_before_local = no_leader_epoch; ///< of the record before `local_start`; needed only with a gap
+
+  /// Whether the leader's log starts above the tiered end.
+  bool has_gap() const { return state.is_tiered() && local_start > state.end; }
 };
 
 struct live_topic {

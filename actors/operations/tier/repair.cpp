@@ -242,13 +242,17 @@ result<std::optional<repair_plan>> plan_repair(objects::object_store& store, con
                                                const live_partition& partition, metadata::writer_token writer,
                                                std::uint64_t seed, timestamp_ms now,
                                                const std::set<std::string>& damaged) {
-  const auto& old = partition.state;
+  auto old = partition.state;
+  if (partition.has_gap()) { // the store should have those records too
+    old.end = partition.local_start;
+    old.last_epoch = std::max(old.last_epoch, partition.epoch_before_local);
+  }
   if (!old.has_records())
     return std::nullopt;
   if (!old.is_tiered())
     return plan_backup_repair(store, folder, old, damaged);
   const backup_reader reader{store};
-  auto current = reader.manifest(old.manifest);
+  auto current = old.manifest.empty() ? tier::manifest{} : reader.manifest(old.manifest);
   if (!current && !is_damage(current.error()))
     return fail(std::move(current));
   auto lost = current ? std::nullopt : tier::id_of(folder, old.manifest);
@@ -261,8 +265,11 @@ result<std::optional<repair_plan>> plan_repair(objects::object_store& store, con
   if (done = done.and_then([&] { return finder.add_unlisted(current.has_value()); }); !done)
     return fail(std::move(done));
 
-  repair_plan plan{current ? "objects that its manifest lists are missing or corrupt" : sentence_of(current.error())};
+  repair_plan plan{!current              ? sentence_of(current.error())
+                   : partition.has_gap() ? "its leader's log starts above the end of the store"
+                                         : "objects that its manifest lists are missing or corrupt"};
   auto& state = plan.state = old;
+  plan.raises_end = partition.has_gap();
   ++state.sequence;
   state.history.is_adopted = false;
   tier::begin_writer(state.history, writer, as_of_manifest.sequence + 1);
@@ -272,7 +279,7 @@ result<std::optional<repair_plan>> plan_repair(objects::object_store& store, con
   auto epoch = lost ? lost->epoch : std::max(old.last_epoch, leader_epoch{0});
   auto next_id = [&] { return tier::object_id{state.sequence, epoch, tier::nonce_of(writer, random.next())}; };
   auto listed = chain_objects(finder, folder, partition.local_start, next_id, now, plan);
-  if (current && state.end == old.end && plan.lost.empty())
+  if (current && state.end == partition.state.end && plan.lost.empty())
     listed.unfinished = current->unfinished;
   auto all = listed.parts.empty() ? tier::part{} : tier::summary_of(listed.parts);
   state.size_bytes = static_cast<std::int64_t>(all.data_bytes);

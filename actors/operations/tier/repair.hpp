@@ -25,10 +25,11 @@ struct repair_plan {
   std::vector<offset_range> lost{}; ///< consumers will skip them
   /// Above the old end: a newer head, on which `troupe tier attach` then decides.
   offset newer_end = no_offset;
-  /// To be committed. It ends lower than the old one if the leader's log has the rest.
+  /// To be committed. It ends where the leader's log has the rest, if that is lower or `raises_end`.
   metadata::tier_state state{};
   std::vector<new_object> objects{};     ///< to be stored before
   std::vector<std::string> dead_heads{}; ///< to be removed afterwards
+  bool raises_end = false;               ///< up to where the leader's log starts
 };
 
 /// Nothing if the partition needs no repair. `seed` makes the new keys unique. The `damaged` objects count as missing.

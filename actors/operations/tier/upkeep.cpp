@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/poll_timer.hpp"
 #include "actors/admin_client/tier_admin.hpp"
+#include "actors/operations/replica_logs.hpp"
 #include "actors/operations/tier/leader_writes.hpp"
 #include "actors/operations/tier/partition_check.hpp"
 #include "runtime/base/random.hpp"
@@ -27,6 +28,7 @@ result<bool> commit_repair(const upkeep& run, const partition_repair& repair) {
   if (repair.is_head_only)
     return true;
   wire::restore_topic_request request{repair.topic};
+  request.attaches = repair.plan.raises_end;
   request.repairs = {
       {repair.name.partition.value(), static_cast<std::int64_t>(state.sequence - 1), tier::encode_head(state)}};
   if (auto sent = restore_topic(run.admin, std::move(request)); !sent)
@@ -70,13 +72,35 @@ result<partition_checks> check_for_repair(const upkeep& run, const live_store& c
   return all;
 }
 
+/// Completes `live`. Returns why the records of its gap must not be given up; empty if no replica has any of them.
+std::string examine_gap(const upkeep& run, const partition_repair& repair, live_partition& live) {
+  const auto id = repair.name.partition;
+  const auto logs = describe_replica_logs(run.admin, {{repair.topic, {id}}});
+  const auto topic = run.admin.describe_topic(repair.topic).and_then([&](const auto& all) { return all.only({id}); });
+  if (!topic)
+    return sentence_of(topic.error());
+  for (const auto broker : topic->partitions.front().replicas) {
+    const auto log = logs.find({repair.topic, id, broker});
+    if (log == logs.end())
+      return "broker " + std::to_string(broker)
+             + " may have the records that its leader lacks: start it, or reassign the partition without it";
+    if (broker == live.leader)
+      live.epoch_before_local = storage::epoch_cache{log->second.epochs}.epoch_at(live.local_start - 1);
+    else if (std::max(log->second.start, live.state.end) < std::min(log->second.end, live.local_start))
+      return "broker " + std::to_string(broker) + " has records that its leader lacks: run `troupe cluster refill "
+             + repair.topic + " --partition " + std::to_string(id.value()) + " --node " + std::to_string(live.leader)
+             + '`';
+  }
+  return {};
+}
+
 /// Completes `repair`. Its cause stays empty if the partition needs none.
-result<void> plan_partition_repair(const upkeep& run, const live_store& cluster, const live_partition& live,
+result<void> plan_partition_repair(const upkeep& run, const live_store& cluster, live_partition live,
                                    const partition_check& found, partition_repair& repair) {
   const auto& state = live.state;
   const auto folder = tier::partition_folder(cluster.cluster_id, repair.name);
   std::set<std::string> damaged;
-  std::string refusal;
+  auto refusal = live.has_gap() ? examine_gap(run, repair, live) : "";
   for (const auto& one : found.damage) {
     if (one.base >= state.end || one.end <= state.start)
       continue;

@@ -21,6 +21,7 @@ constexpr std::size_t logs_per_report = 4'096;
 void partition_manager_state::update_features(const metadata_update& update) {
   *settings_.environment.allows_streams = update.image->level() >= metadata::metadata_level::release_0_5;
   *settings_.environment.allows_tiering = update.image->level() >= metadata::metadata_level::release_0_3;
+  *settings_.environment.commits_local_starts = update.image->level() >= metadata::metadata_level::release_0_8;
   if (const auto& tier = settings_.environment.tier) {
     tier->resources->writer = update.image->store_writer();
     tier->resources->owns_store = update.image->owns_store();

@@ -163,10 +163,8 @@ void follower_role::carry_out(replication::follower_effects effects, std::span<s
       replica_.publish_metrics();
       break;
     case kind::log_start:
-      // It goes there when it may: nothing above the high watermark is removed.
-      // The leader's local start does not tell whether the records below it are deleted or in the object store.
-      if (!truncation_.active())
-        replica_.evict_copy({std::min(effect.at, replica_.high_watermark())});
+      leader_start_ = effect.at;
+      follow_log_start();
       break;
     case kind::truncate:
       keep_if_committed(effect.at, loses_committed);
@@ -199,6 +197,14 @@ void follower_role::carry_out(replication::follower_effects effects, std::span<s
                                      core_.complaint()));
       break;
     }
+}
+
+// Nothing above the high watermark is removed. The leader's local start does not tell whether the records below it are
+// deleted or in the object store.
+void follower_role::follow_log_start() {
+  const auto start = std::min({leader_start_, replica_.high_watermark(), context_.local_start_max()});
+  if (!truncation_.active() && start > log().log_start())
+    replica_.evict_copy({start});
 }
 
 void follower_role::send_fetch() {

@@ -28,6 +28,8 @@ public:
   void on_leader_connection(bool connected) { carry_out(core_.connected(connected, context_.now_ms())); }
   void on_alarm();
   void options_changed();
+  /// Removes what the leader has removed, as far as the metadata allow.
+  void follow_log_start();
   void on_remembered_producers(replication::remembered_producers message);
   void report_producer_pressure() const;
 
@@ -60,6 +62,7 @@ private:
   replication::remembered_producers remembered_;      ///< its ids are kept until the log reaches its end
   replication::backlog_meter backlog_;
   std::optional<storage::log_origin> origin_; ///< of the response that is being handled
+  offset leader_start_;                       ///< as far as this log has reached it
   offset leader_high_watermark_;              ///< in the last response
   std::int64_t fetched_ms_ = 0;               ///< when the last fetch was sent
   std::optional<std::int64_t> caught_up_ms_;  ///< the log has all that was committed before this time

@@ -303,6 +303,7 @@ void leader_role::on_alarm() {
 
 void leader_role::metadata_changed() {
   shared_end_ = no_offset; // a follower may have restarted
+  core_.set_start_is_committed(context_.has_committed_start());
   if (context_.is_replicated()) {
     replica_.settle(core_.high_watermark());
     carry_out(core_.brokers(context_.role.brokers, context_.now_ms()));

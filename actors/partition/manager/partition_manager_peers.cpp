@@ -126,6 +126,8 @@ void partition_manager_state::on_peer(const peer_received& message) {
     self_->send(child->second, std::move(*remembered));
   } else if (auto* pressure = std::get_if<replication::producer_pressure>(&*decoded)) {
     self_->send(child->second, *pressure);
+  } else if (auto* eviction = std::get_if<replication::eviction_request>(&*decoded)) {
+    self_->send(child->second, *eviction);
   } else {
     self_->send(child->second, late_append_answered{std::get<replication::late_appended>(*decoded)});
   }

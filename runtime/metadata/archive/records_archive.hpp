@@ -253,6 +253,11 @@ void serialize(Archive& archive, deleted_name_record& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, local_start_record& r, unsigned version) {
+  fields<local_start_record>(archive, version, r.topic, r.partition, r.start);
+}
+
+template <class Archive>
 void serialize(Archive& archive, unclean_election_record& r, unsigned version) {
   fields<unclean_election_record>(archive, version, r.topic, r.partition, r.epoch);
 }
@@ -313,5 +318,6 @@ TROUPE_ARCHIVED_CLASS(store_writer_record, 1)
 TROUPE_ARCHIVED_CLASS(store_ownership_record, 1)
 TROUPE_ARCHIVED_CLASS(unclean_election_record, 1)
 TROUPE_ARCHIVED_CLASS(deleted_name_record, 1)
+TROUPE_ARCHIVED_CLASS(local_start_record, 1)
 TROUPE_ARCHIVED_CLASS(tier_record, 1)
 TROUPE_ARCHIVED_CLASS(retired_topic_record, 1)

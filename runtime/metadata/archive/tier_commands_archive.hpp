@@ -18,6 +18,16 @@ void serialize(Archive& archive, commit_tiers& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, commit_local_starts::item& r, unsigned version) {
+  fields<commit_local_starts::item>(archive, version, r.topic, r.partition, r.leader_epoch, r.start);
+}
+
+template <class Archive>
+void serialize(Archive& archive, commit_local_starts& r, unsigned version) {
+  fields<commit_local_starts>(archive, version, r.node, r.epoch, r.starts);
+}
+
+template <class Archive>
 void serialize(Archive& archive, restore_topic::item& r, unsigned version) {
   fields<restore_topic::item>(archive, version, r.partition, r.leader_epoch, r.state);
 }
@@ -63,3 +73,5 @@ TROUPE_ARCHIVED_CLASS(foreign_head, 1)
 TROUPE_ARCHIVED_CLASS(report_store, 1)
 TROUPE_ARCHIVED_CLASS(attach_store, 1)
 TROUPE_ARCHIVED_CLASS(abandon_histories, 1)
+TROUPE_ARCHIVED_CLASS(commit_local_starts::item, 1)
+TROUPE_ARCHIVED_CLASS(commit_local_starts, 1)

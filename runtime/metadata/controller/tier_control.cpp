@@ -107,8 +107,12 @@ fencing_reply tier_control::decide(const commit_tiers& what) {
     auto next = after_commit(*known->tier, commit);
     if (known->tier->is_tiered() && !next.is_tiered() && !allows_disabling(*image().find_topic(commit.topic)))
       continue;
+    if (known->tier->is_tiered() && !next.is_tiered()) // some replica may already lack the records below it
+      next.raise_start(known->local_start, no_leader_epoch);
     if (next == *known->tier || !changed.insert({commit.topic, commit.partition}).second)
       continue;
+    if (const auto kept = next.is_tiered() ? next.end : offset{0}; known->local_start > kept)
+      records.push_back(local_start_record{commit.topic, commit.partition, kept});
     if (next.history.is_adopted && next.manifest != known->tier->manifest)
       adopted[{commit.topic, commit.partition}] = std::min(next.last_epoch, leader_epoch{INT32_MAX - epoch_gap});
     records.push_back(tier_record{commit.topic, commit.partition, std::move(next)});
@@ -124,6 +128,24 @@ fencing_reply tier_control::decide(const commit_tiers& what) {
     const auto& state = *image().find_partition(name);
     add({with_leader_epoch(name, state, std::max(state.leader_epoch + 1, after_gap(last_epoch)))});
   }
+  return {};
+}
+
+fencing_reply tier_control::decide(const commit_local_starts& what) {
+  auto wrong = check_broker(what.node, what.epoch);
+  if (wrong.code == errc::none && image().level() < metadata_level::release_0_8)
+    wrong = {errc::unsupported_version, "a committed local start needs metadata.version 14"};
+  if (wrong.code != errc::none)
+    return {std::move(wrong)};
+  std::vector<record> records;
+  std::set<topic_partition> changed;
+  for (const auto& [topic, partition, epoch, start] : what.starts) {
+    const auto* known = image().find_partition({topic, partition});
+    if (known && known->leader == what.node && known->leader_epoch == epoch && known->tier->is_tiered()
+        && start > known->local_start && start <= known->tier->end && changed.insert({topic, partition}).second)
+      records.push_back(local_start_record{topic, partition, start});
+  }
+  add(std::move(records));
   return {};
 }
 

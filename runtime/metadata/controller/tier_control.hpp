@@ -11,6 +11,7 @@ public:
   using subject_control::subject_control;
 
   fencing_reply decide(const commit_tiers& what);
+  fencing_reply decide(const commit_local_starts& what);
   fencing_reply decide(const report_store& what);
   fencing_reply decide(const attach_store& what);
   fencing_reply decide(const abandon_histories& what);

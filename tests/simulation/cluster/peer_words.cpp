@@ -53,6 +53,8 @@ std::string words(const replication::remembered_producers& m) {
          + number(m.end.value());
 }
 
+std::string words(const replication::eviction_request& m) { return "evict below " + std::to_string(m.end.value()); }
+
 std::string words(const replication::producer_pressure& m) {
   return "producer pressure " + m.partition.to_string() + " idle limit " + number(m.idle_limit_ms);
 }

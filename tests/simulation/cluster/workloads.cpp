@@ -78,6 +78,8 @@ void workloads::write_everywhere() { site_.add_client<producer>(next_producer_++
 void workloads::recover() {
   driver_.heal();
   site_.cluster_checks.on(cluster_healed{});
+  if (plan_.tiering && !plan_.tiering->is_always_on()) // retention on another replica may have been ahead
+    close_tier_gaps(driver_, site_);
   for (auto& one : site_.clients)
     one->finish();
   write_everywhere();

@@ -1,56 +1,18 @@
 #include "tests/simulation/disasters/store_commands.hpp"
 
+#include "actors/admin_client/tier_admin.hpp"
+#include "actors/operations/refill.hpp"
 #include "actors/operations/tier/backup_reader.hpp"
 #include "runtime/base/cluster_lineage.hpp"
 #include "runtime/base/list_offset.hpp"
 #include "runtime/base/strings.hpp"
+#include "tests/simulation/disasters/bucket_view.hpp"
 #include "tests/simulation/tiering/store_checker.hpp"
 #include <spdlog/spdlog.h>
 
 namespace troupe::simulation::cluster {
 
 namespace {
-
-/// Answers at once and without faults, since commands block on their requests. Several threads may read it.
-class bucket_view final : public objects::object_store {
-public:
-  explicit bucket_view(objects::simulated_bucket& bucket) : bucket_(bucket) {}
-
-  void put(std::string, std::vector<bytes>, objects::completion<void>) override {
-    CHECK(false, "only brokers write objects");
-  }
-
-  void remove(std::vector<std::string>, objects::completion<void>) override {
-    CHECK(false, "only brokers remove objects");
-  }
-
-  void get(std::string key, std::optional<objects::byte_range> range, objects::completion<bytes> done) override {
-    auto found = bucket_.objects().find(key);
-    if (found == bucket_.objects().end())
-      return done(fail(errc::not_found, key));
-    auto content = found->second.view();
-    done(bytes::copy_of(range ? content.substr(range->position, range->size_bytes) : content));
-  }
-
-  void list(std::string folder, objects::completion<std::vector<objects::listed_object>> done) override {
-    std::vector<objects::listed_object> found;
-    for (const auto& [key, content] : bucket_.objects())
-      if (key.starts_with(folder))
-        found.push_back({key, content.size()});
-    done(std::move(found));
-  }
-
-  void list_folders(std::string folder, objects::completion<std::vector<std::string>> done) override {
-    std::set<std::string> names;
-    for (const auto& [key, content] : bucket_.objects())
-      if (auto slash = key.find('/', folder.size()); key.starts_with(folder) && slash != std::string::npos)
-        names.insert(key.substr(folder.size(), slash - folder.size()));
-    done(std::vector<std::string>{names.begin(), names.end()});
-  }
-
-private:
-  objects::simulated_bucket& bucket_;
-};
 
 command::opened_store open_bucket(driver& runs, const site& at, std::string cluster_id) {
   return {std::make_shared<bucket_view>(runs.world.store.bucket()), at.drawn.nodes.front().object_store,
@@ -102,11 +64,14 @@ std::string run_upkeep(driver& runs, site& at, const std::string& name, const co
   });
 }
 
+conservation::selection range_of(const std::string& topic, partition_id partition, command::offset_range range) {
+  return [named = place{original_of(topic), partition.value()}, range](const place& where, std::int64_t at) {
+    return where == named && offset{at} >= range.base && offset{at} < range.end;
+  };
+}
+
 conservation::selection planned_range(const command::partition_choice& one, command::offset_range range) {
-  return
-      [named = place{original_of(one.topic), one.name.partition.value()}, range](const place& where, std::int64_t at) {
-        return where == named && offset{at} >= range.base && offset{at} < range.end;
-      };
+  return range_of(one.topic, one.name.partition, range);
 }
 
 /// Whether the log may have records that were written without a look at the store, or has others than the store.
@@ -151,6 +116,31 @@ std::string repair_tiers(driver& runs, site& at) {
       return without_problems(problems);
     });
   });
+}
+
+void close_tier_gaps(driver& runs, site& at) {
+  auto has_gap = [](const command::live_topic& topic) {
+    return std::ranges::any_of(topic.partitions, &command::live_partition::has_gap);
+  };
+  auto close = [&](const command::upkeep& run) -> result<void> {
+    const auto cluster = command::describe_store(run, true);
+    if (!cluster || std::ranges::none_of(cluster->topics, has_gap))
+      return cluster.map([](const auto&) {});
+    for (const auto& one : command::plan_repairs(run).value_or(std::vector<command::partition_repair>{})) {
+      const auto* state = at.image().find_partition(one.name);
+      if (!one.plan.raises_end || !state)
+        continue;
+      if (one.refusal.find("troupe cluster refill") != std::string::npos) {
+        static_cast<void>(command::begin_refill(run.admin, {one.topic, one.name.partition, state->leader.value()}));
+      } else if (one.refusal.empty()) {
+        for (const auto& lost : one.plan.lost)
+          runs.world.records.check_gap(at.drawn.name, range_of(one.topic, one.name.partition, lost));
+        static_cast<void>(command::carry_out_repair(run, one));
+      }
+    }
+    return fail(errc::busy, "a leader lacks records");
+  };
+  runs.await("leaders without a gap", [&] { return run_upkeep(runs, at, "status", {}, close); });
 }
 
 attach_result attach_tiers(driver& runs, site& at, command::kept_history keep, const std::vector<std::string>& topics) {

@@ -22,6 +22,8 @@ restore_result restore_cluster(driver& runs, site& into, const std::string& sour
 restore_result restore_topic(driver& runs, site& at, const std::string& topic, const std::string& new_name);
 std::string cluster_id_of(const site& one);
 std::string repair_tiers(driver& runs, site& at);
+/// Follows the advice for each leader whose log starts above the tiered end: a refill, or else `tier repair`.
+void close_tier_gaps(driver& runs, site& at);
 attach_result attach_tiers(driver& runs, site& at, command::kept_history keep,
                            const std::vector<std::string>& topics = {});
 

@@ -38,6 +38,7 @@ leader_uploads::~leader_uploads() {
   ports_.board.erase(context_.name);
   whole_.set_manifest(nullptr);
   whole_.doubt_store(false);
+  whole_.resign();
   whole_.set_head_end(offset{INT64_MAX});
 }
 
@@ -51,7 +52,7 @@ tier::archiver_goal leader_uploads::goal() const {
   wanted.stable_end = std::min(replica_.last_stable(), replica_.log().durable_end());
   for (const auto& one : deletions_)
     wanted.start = std::max(wanted.start, one.before);
-  wanted.is_urgent = whole_.awaits_upload_for_space();
+  wanted.is_urgent = whole_.awaits_upload_for_space() || whole_.is_upload_requested();
   const auto& shared = *service_.resources;
   wanted.is_held = !shared.may_upload;
   wanted.is_eager = metadata::traits_of(context_.topic_name).is_backed_up_first;
@@ -85,6 +86,8 @@ void leader_uploads::publish_report() {
   auto report = archiver_.report();
   if (report.problem.empty())
     report.problem = whole_.eviction_problem();
+  if (report.problem.empty())
+    report.problem = whole_.gap_problem();
   if (!std::exchange(has_problem_, !report.problem.empty()) && has_problem_)
     context_.log_event(partition_event::tier_failed, "cannot use the object store: " + report.problem);
   report.topic = context_.topic_name;

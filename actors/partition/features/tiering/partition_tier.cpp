@@ -62,11 +62,6 @@ bool partition_tier::delays_leadership() {
     load_backup();
     return true;
   }
-  if (tier.is_tiered() && tier.has_records() && log.log_start() > tier.end)
-    context_.log_event(partition_event::tier_failed,
-                       "the local log starts at offset " + std::to_string(log.log_start().value())
-                           + ", above the tiered end " + std::to_string(tier.end.value())
-                           + "; the records between are lost unless the object store has a newer head");
   trust_store();
   return false;
 }
@@ -184,6 +179,12 @@ void partition_tier::review(bool leads) {
 void partition_tier::on_housekeeping(const housekeep& message) {
   if (message.expire && !truncation_.active())
     check_retention();
+}
+
+void partition_tier::on_eviction_request(offset end) {
+  whole_.on_eviction_request(end);
+  if (uploads_)
+    uploads_->advance();
 }
 
 void partition_tier::check_retention() {

@@ -26,6 +26,7 @@ public:
   void resign(std::vector<append_request>& /*held*/) override { resign(); }
   void on_housekeeping(const housekeep& message) override;
   void review(bool leads) override;
+  void on_eviction_request(offset end) override;
   void on_read(fetch_reply& reply) override;
   bool refuses_append(const append_request& request) override;
   bool takes_deletion(const delete_records_request& request) override;

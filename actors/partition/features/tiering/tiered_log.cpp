@@ -1,6 +1,7 @@
 #include "actors/partition/features/tiering/tiered_log.hpp"
 
 #include "actors/tier/actor_store.hpp"
+#include "runtime/metadata/node_list.hpp"
 #include "runtime/tier/presence_check.hpp"
 
 #include <algorithm>
@@ -158,9 +159,11 @@ whole_log::compaction_bounds tiered_log::compactable() const {
 bool tiered_log::evict_local(offset end) const {
   if (!context_.tier().is_tiered() || end > removable_end())
     return false;
-  auto from = std::max(start(), local().log_start());
+  if (*context_.environment.commits_local_starts && !is_elected())
+    return raise_local_start(end); // the leader checks the store
+  auto from = std::max({start(), local().log_start(), context_.role.state.local_start, checked_start_});
   if (end <= from)
-    return replica_.evict_copy({end});
+    return raise_local_start(end);
   if (!eviction_)
     eviction_ = std::make_shared<eviction>(context_, *context_.environment.tier->resources);
   if (std::exchange(eviction_->is_pending, true) || local().is_deleting())
@@ -169,13 +172,47 @@ bool tiered_log::evict_local(offset end) const {
   return true;
 }
 
+/// A leader commits it, and a follower asks its leader to. Before the upgrade is finalized, each replica evicts alone.
+bool tiered_log::raise_local_start(offset end) const {
+  const auto& state = context_.role.state;
+  const auto& environment = context_.environment;
+  if (!*environment.commits_local_starts)
+    return replica_.evict_copy({end});
+  if (end <= context_.local_start_max())
+    return true;
+  if (is_elected() && environment.tier) {
+    checked_start_ = std::max(checked_start_, end);
+    context_.self->send(
+        environment.tier->commits,
+        metadata::commit_local_starts::item{context_.name.topic, context_.name.partition, state.leader_epoch, end});
+  } else if (!is_elected() && state.leader != metadata::no_leader && environment.gate) {
+    context_.send_to_replica(state.leader, replication::eviction_request{context_.name, state.leader_epoch, end});
+  }
+  return state.leader != metadata::no_leader;
+}
+
+void tiered_log::on_eviction_request(offset end) {
+  requested_start_ = std::max(requested_start_, end);
+  if (const auto possible = std::min(end, removable_end()); possible > context_.local_start_max())
+    evict_local(possible);
+}
+
+std::string tiered_log::gap_problem() const {
+  const auto& tier = context_.tier();
+  if (!tier.is_tiered() || local().log_start() <= tier.end)
+    return {};
+  return fmt::format("offsets {} to {} are neither in the object store nor on the leader, so reads and uploads stop "
+                     "there; `troupe tier repair` says whether another replica has them",
+                     tier.end.value(), local().log_start().value() - 1);
+}
+
 /// Removes what the store has just shown. Of a check that has not come to its end, only whole segments count.
 void tiered_log::continue_eviction(bool leads) {
   auto& check = eviction_->check;
   auto end = std::min(check.take_shown_end(), removable_end());
   if (end > local().log_start() && end < check.wanted_end())
     end = local().segment_at(end).value_or(storage::segment_extent{}).base;
-  if (end > local().log_start() && context_.tier().is_tiered() && replica_.evict_copy({end}))
+  if (end > local().log_start() && context_.tier().is_tiered() && raise_local_start(end))
     evict_at_ms_ = context_.now_ms() + eviction_pause_ms;
   if (check.may_begin() && !local().is_deleting() && std::exchange(eviction_->is_pending, false))
     replica_.check_retention(leads); // which repeats a failed check, and finds what has expired meanwhile
@@ -189,11 +226,28 @@ bool tiered_log::awaits_upload_for_space() const {
          && oldest->size_bytes >= std::min<std::uint64_t>(limits::mib, local().options().segment_bytes / 2);
 }
 
+/// A replica can start above the committed start after an upgrade or a recovery, or if its retention was ahead of the
+/// leader's when tiering began. The others then follow it, as far as the store has the records.
+void tiered_log::follow_local_start() {
+  const auto& state = context_.role.state;
+  // Any other follower first compares its log with the leader's, and sets aside what the store may lack.
+  const auto may_trim = metadata::contains(state.isr, context_.environment.self) || context_.is_disk_filling();
+  if (const auto end = std::min(state.local_start, removable_end());
+      may_trim && end > local().log_start() && !replica_.has_flush_failed())
+    replica_.evict_copy({end});
+  const auto wanted = std::max(local().log_start(), checked_start_);
+  raise_local_start(is_elected() ? std::min(wanted, removable_end()) : wanted);
+}
+
 void tiered_log::trim_local(bool leads) {
   if (!context_.role.state.tier)
     return;
+  if (!context_.tier().is_tiered() || !is_elected())
+    resign();
   if (eviction_)
     continue_eviction(leads);
+  if (context_.tier().is_tiered() && *context_.environment.commits_local_starts)
+    follow_local_start();
   if (context_.is_disk_filling() && context_.now_ms() >= evict_at_ms_)
     if (auto end = end_for_space(local(), context_.environment.watched->shortage_bytes(), removable_end());
         end > local().log_start() && evict_local(end))
@@ -217,8 +271,9 @@ void tiered_log::trim_local(bool leads) {
 
 void tiered_log::fetch_remote(const fetch_request& request, fetch_reply reply) const {
   const auto& service = context_.environment.tier;
-  if (request.from >= context_.tier().end) { // the metadata here lag behind the leader's
-    reply.code = errc::offset_not_available;
+  if (request.from >= context_.tier().end) { // a follower's metadata may lag behind the leader's
+    reply.code = is_elected() ? errc::io_error : errc::offset_not_available;
+    reply.message = gap_problem();
   } else if (!service) {
     reply.code = errc::io_error;
     reply.message = "the records are in the object store, but this broker has no object_store";

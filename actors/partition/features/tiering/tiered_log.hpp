@@ -1,5 +1,6 @@
 // The whole log of a partition that uses the object store: the local log, and below it what only the store has. It
-// also removes the local records that the store has made unnecessary.
+// also removes the local records that the store has made unnecessary: the leader commits a local start, and every
+// replica trims its log to that.
 #pragma once
 
 #include "actors/partition/log/local_replica.hpp"
@@ -40,17 +41,28 @@ public:
   bool set_head_end(offset end) { return std::exchange(head_end_, end) != end; }
   /// Until then, the leader compacts only what its backup has.
   void delay_compaction(std::int64_t until_ms) { compact_all_at_ms_ = until_ms; }
-  /// Removes what the metadata say is deleted, and uploaded segments while the disk is filling.
+  /// Removes what the metadata allow, and asks for more while the disk is filling.
   void trim_local(bool leads);
+  /// In a leader.
+  void on_eviction_request(offset end);
+  /// Drops what was asked of this leadership.
+  void resign() { checked_start_ = requested_start_ = offset{0}; }
   /// The disk is filling, and the oldest segment is worth removing but not wholly uploaded.
   bool awaits_upload_for_space() const;
+  /// A follower lacks records that are not uploaded.
+  bool is_upload_requested() const { return requested_start_ > context_.tier().end; }
   /// Why the store has not shown the records that are to leave the disk. Empty: there is no such problem.
   std::string eviction_problem() const;
+  /// Empty unless the local log starts above the tiered end.
+  std::string gap_problem() const;
 
 private:
   struct eviction;
 
   void continue_eviction(bool leads);
+  void follow_local_start();
+  bool raise_local_start(offset end) const;
+  bool is_elected() const { return context_.role.state.leader == context_.environment.self; }
   bool may_be_remote(timestamp_ms timestamp) const;
   template <class Order>
   void ask_store(Order order, request_tag tag, const partition_client& reply_to) const;
@@ -60,6 +72,8 @@ private:
   local_replica& replica_;
   tier::manifest_ptr manifest_;
   mutable std::shared_ptr<eviction> eviction_; ///< null before the first one
+  mutable offset checked_start_; ///< the store has shown the records below it, so the leader may commit it
+  offset requested_start_;       ///< by a follower
   bool doubts_store_ = false;
   offset head_end_{INT64_MAX};
   offset tiered_end_;            ///< at the last trim_local()

@@ -127,6 +127,8 @@ public:
       return attach_store{static_cast<std::uint64_t>(number())};
     case 38:
       return abandon_histories{{static_cast<std::uint64_t>(number())}, {writer_token{8}}};
+    case 39:
+      return commit_local_starts{node(), epoch(), {{id(), partition(), leader_epoch{1}, offset{number()}}}};
     }
     CHECK(false, "a kind that there is not");
   }

@@ -137,6 +137,8 @@ public:
       return unclean_election_record{id(), partition_id{number()}, leader_epoch{number()}};
     case 42:
       return deleted_name_record{text(), text()};
+    case 43:
+      return local_start_record{id(), partition_id{number()}, offset{number()}};
     }
     CHECK(false, "a kind that there is not");
   }

@@ -95,6 +95,26 @@ CAF_TEST(configs that conflict with tiering are refused) {
   CAF_CHECK(refusal({{"retention.ms", "100"}, {"local.retention.ms", "101"}}, "plain").empty()); // as in 0.2.0
 }
 
+CAF_TEST(only the leader raises the local start and disabling makes it the log start) {
+  auto raises = [this](int node, int epoch, std::int64_t start) {
+    run<fencing_reply>(commit_local_starts{
+        node_id{node}, epoch_of(node), {{id, partition_id{0}, leader_epoch{epoch}, offset{start}}}});
+    return first("t").local_start == offset{start};
+  };
+  CAF_REQUIRE(send(1, 0, stored(1, 0, 10), 0));
+  CAF_CHECK(!raises(1, 0, 6));
+  commit({feature_level_record{"metadata.version", 14}});
+  CAF_CHECK(!raises(2, 0, 6) && !raises(1, 1, 6) && !raises(1, 0, 11));
+  CAF_CHECK(raises(1, 0, 8) && !raises(1, 0, 6));
+  CAF_REQUIRE(send(1, 0, stored(2, 0, 7), 1)); // a repair
+  CAF_CHECK_EQUAL(first("t").local_start, offset{7});
+  commit({topic_config_record{id, "remote.storage.enable", "false"},
+          topic_config_record{id, "remote.log.delete.on.disable", "true"}});
+  CAF_REQUIRE(send(1, 0, tier_state{tier_kind::none, 3, offset{2}, offset{2}}, 2)); // the leader has not trimmed yet
+  CAF_CHECK_EQUAL(first("t").tier->start, offset{7});
+  CAF_CHECK_EQUAL(first("t").local_start, offset{0});
+}
+
 CAF_TEST(a commit needs the current leader epoch and the previous sequence) {
   auto partition_epoch = first("t").partition_epoch;
   CAF_CHECK(send(1, 0, stored(1, 0, 10), 0));

@@ -100,6 +100,8 @@ CAF_TEST(remembered producers are any ascending ids and take a byte each when th
 CAF_TEST(producer pressure has a positive idle limit) {
   producer_pressure pressure{some_partition(), leader_epoch{4}, 360'000};
   CAF_CHECK(std::get<producer_pressure>(decode(encode(pressure).view(), 0).value()) == pressure);
+  const eviction_request eviction{some_partition(), leader_epoch{4}, offset{17}};
+  CAF_CHECK(std::get<eviction_request>(decode(encode(eviction).view(), 0).value()) == eviction);
   pressure.idle_limit_ms = 0;
   CAF_CHECK(code_of(encode(pressure).view(), 0) == errc::malformed);
 }

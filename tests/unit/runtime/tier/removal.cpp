@@ -1,6 +1,7 @@
 #define CAF_SUITE removal
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/tier/manifest_draft.hpp"
 #include "tests/unit/runtime/tier/tier_rig.hpp"
 
 using namespace troupe;
@@ -165,10 +166,12 @@ CAF_TEST(a leader that has lost local segments keeps the older records in the st
   elect_other();
   settle();
   CAF_CHECK(state().start == offset{0});
-  CAF_CHECK(state().end == log.log_end());
+  CAF_CHECK(state().end == offset{200});
   CAF_CHECK(joined(read(offset{198}, 1).value().slices) == joined(batches_in(offset{198}, offset{200})));
-  CAF_CHECK(read(offset{200}).value().next == offset{300});
-  CAF_CHECK(joined(read(offset{300}, 1).value().slices) == joined(batches_in(offset{300}, offset{302})));
+  goal.retention.age_ms = 1; // once later records have expired, so have the missing ones
+  current().check_retention();
+  settle();
+  CAF_CHECK(state().start > offset{300});
 }
 
 CAF_TEST(a gap is reported however many objects surround it) {
@@ -178,6 +181,17 @@ CAF_TEST(a gap is reported however many objects surround it) {
   leaders.clear();
   remove_local(offset{2'100});
   elect_other();
+  pass(1'000);
+  manifest_draft draft{*current().known_manifest(), state(), folder()}; // as `troupe tier repair` does
+  auto gap = gap_object(offset{2'000}, offset{2'100}, state().last_epoch, limits::kib).finish({});
+  gap.entry.id = {state().sequence + 1, state().last_epoch, nonce_of(goal.writer, 1)};
+  draft.add(gap.entry, gap.epochs);
+  const auto key = object_key(folder(), gap.entry.id, manifest_suffix);
+  objects::simulated_object_store store{bucket};
+  store.put(object_key(folder(), gap.entry.id, data_suffix), gap.content, [](const result<void>&) {});
+  store.put(key, {encode_manifest(draft.content())}, [](const result<void>&) {});
+  pass(100);
+  commit({metadata::tier_record{name.topic, name.partition, draft.state(key)}});
   write(1'000);
   settle();
   CAF_CHECK(!keys(".page").empty());
