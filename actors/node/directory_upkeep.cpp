@@ -1,6 +1,9 @@
 #include "actors/node/directory_upkeep.hpp"
 
 #include "runtime/directories/directory_board.hpp"
+#include "runtime/metadata/id_gaps.hpp"
+#include "runtime/metadata/image.hpp"
+#include "runtime/metadata/node_list.hpp"
 #include "runtime/storage/directories/set_aside.hpp"
 #include "runtime/storage/fs/watched_disk.hpp"
 #include "runtime/storage/journal/journal_anchor.hpp"
@@ -25,30 +28,51 @@ bool is_nearly_full(const storage::watched_disk& disk, const storage::file_syste
          || files.free_bytes(disk.options().directory).value_or(UINT64_MAX) < 4 * disk.options().free_min_bytes;
 }
 
-/// Deletes what was set aside after a day, or the oldest tenth while the disk is nearly full, and publishes the size
-/// of the rest.
+/// What becomes of an entry that was set aside, apart from a full disk.
+enum class aside_fate : std::uint8_t { expires, stays, is_replaced };
+
+/// The old log of a refill stays until its replica is in sync with a leader that had all committed records.
+aside_fate fate_of(const storage::aside_entry& entry, const metadata::image_ptr& image, node_id self) {
+  if (!entry.refill)
+    return aside_fate::expires;
+  if (!image)
+    return aside_fate::stays;
+  const auto& [name, epoch] = *entry.refill;
+  const auto* state = image->find_partition(name);
+  if (!state || !metadata::contains(state->replicas, self))
+    return aside_fate::expires;
+  const auto is_complete = metadata::contains(state->isr, self) && state->leader_epoch > epoch
+                           && state->unclean_epoch <= epoch
+                           && metadata::skipped_epochs(epoch, state->leader_epoch) == 0;
+  return is_complete ? aside_fate::is_replaced : aside_fate::stays;
+}
+
+/// Deletes what was set aside when its time has come, or the oldest tenth while the disk is nearly full, and publishes
+/// the size of the rest.
 std::function<void()> set_aside_upkeep(const node_parts& parts, std::size_t index) {
-  return
-      [board = parts.directories, index, disk = parts.ports.disks[index], files = parts.ports.files,
-       clock = parts.ports.clock, phase = parts.watch.phase, entries = std::vector<storage::aside_entry>{}]() mutable {
-        if (auto listed = storage::list_aside(*files, disk->options().directory, entries))
-          entries = std::move(*listed);
-        std::uint64_t size_bytes = 0;
-        auto needed = !entries.empty() && is_nearly_full(*disk, *files) ? std::ssize(entries) / 10 + 1 : 0;
-        for (const auto& one : entries) {
-          auto age_ms = clock->wall() - one.time;
-          // A node that is starting has not compared its clock yet.
-          auto has_expired =
-              *phase == admin::node_phase::ready && clock->expiry_wall() - one.time >= storage::aside_retention_ms;
-          auto is_being_written = one.reason.empty() && age_ms < aside_writing_max_ms;
-          if ((has_expired || (!is_being_written && needed-- > 0)) && files->remove_all(one.path))
-            spdlog::warn("disk_prober: deleted {}, because {}: {}", one.path,
-                         has_expired ? "a day has passed" : "the disk is nearly full", one.reason);
-          else
-            size_bytes += one.size_bytes + one.reason.size(); // so an entry that had no room shows too
-        }
-        board->lock()->condition(index).set_aside_bytes = size_bytes;
-      };
+  return [board = parts.directories, index, disk = parts.ports.disks[index], files = parts.ports.files,
+          clock = parts.ports.clock, phase = parts.watch.phase, self = node_id{parts.options.node_id},
+          entries = std::vector<storage::aside_entry>{}]() mutable {
+    if (auto listed = storage::list_aside(*files, disk->options().directory, entries))
+      entries = std::move(*listed);
+    std::uint64_t size_bytes = 0;
+    auto needed = !entries.empty() && is_nearly_full(*disk, *files) ? std::ssize(entries) / 10 + 1 : 0;
+    for (const auto& one : entries) {
+      const auto fate = fate_of(one, board->image(), self);
+      // A node that is starting has not compared its clock yet.
+      const auto has_expired = fate == aside_fate::expires && *phase == admin::node_phase::ready
+                               && clock->expiry_wall() - one.time >= storage::aside_retention_ms;
+      const auto is_being_written = one.reason.empty() && clock->wall() - one.time < aside_writing_max_ms;
+      if (fate == aside_fate::is_replaced && files->remove_all(one.path))
+        spdlog::info("disk_prober: deleted {}, because its replica is in sync again: {}", one.path, one.reason);
+      else if ((has_expired || (!is_being_written && needed-- > 0)) && files->remove_all(one.path))
+        spdlog::warn("disk_prober: deleted {}, because {}: {}", one.path,
+                     has_expired ? "a day has passed" : "the disk is nearly full", one.reason);
+      else
+        size_bytes += one.size_bytes + one.reason.size(); // so an entry that had no room shows too
+    }
+    board->lock()->condition(index).set_aside_bytes = size_bytes;
+  };
 }
 
 /// For the metrics, which report real disks only.

@@ -157,10 +157,11 @@ std::vector<std::string> warnings_of(const cluster_status& status) {
   for (const auto& node : status.nodes)
     for (const auto& disk : node.disks)
       if (disk.set_aside_bytes > 0)
-        warnings.push_back("node " + std::to_string(node.id) + " has set aside "
-                           + bytes_for_people(static_cast<double>(disk.set_aside_bytes))
-                           + " of records, which it deletes after a day: see `troupe log set-aside " + disk.directory
-                           + "` there");
+        warnings.push_back(
+            "node " + std::to_string(node.id) + " has set aside "
+            + bytes_for_people(static_cast<double>(disk.set_aside_bytes))
+            + " of records, which it deletes after a day, or when their refill is complete: see `troupe log set-aside "
+            + disk.directory + "` there");
   if (status.admin)
     warnings.insert(warnings.end(), status.admin->warnings.begin(), status.admin->warnings.end());
   return warnings;

@@ -1,6 +1,7 @@
 #include "actors/partition/partition.hpp"
 
 #include "actors/partition/follower/late_answer.hpp"
+#include "runtime/directories/replica_refill.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -90,6 +91,17 @@ void partition_state::play(const partition_role& role) {
   }
   truncation_.empty_former_replica();
   review_features();
+}
+
+// A later role waits for the truncation, so no leader counts the old log once the replica is online again.
+void partition_state::refill(const refill_order& order) {
+  if (current() != state::following || order.epoch != context_.role.state.leader_epoch || order.refill->outcome())
+    return;
+  if (replica_.is_new()) // it is being copied already
+    return order.refill->finish(order.epoch);
+  leave_role();
+  next_role_ = context_.role;
+  truncation_.begin_refill(order.refill);
 }
 
 partition_state::state partition_state::current() const {

@@ -63,6 +63,7 @@ public:
   void flush_wanted(flush_now how);
   void keep_house(const housekeep& message);
   void play(const partition_role& role);
+  void refill(const refill_order& order);
   void on_fetch(const replica_asked& message);
   void on_answer(const replica_answered& message);
   void on_replicated_end(const replication::replicated_end& message);

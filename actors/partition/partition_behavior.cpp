@@ -55,6 +55,7 @@ partition_internal::behavior_type partition(partition_internal::stateful_pointer
       [state](replication::remembered_producers& m) { state->on_remembered_producers(m); },
       [state](const replication::producer_pressure& m) { state->on_producer_pressure(m); },
       [state](const replication::eviction_request& m) { state->on_eviction_request(m); },
+      [state](const refill_order& m) { state->refill(m); },
   };
 }
 

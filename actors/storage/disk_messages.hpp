@@ -107,6 +107,15 @@ struct isr_answered {
   std::int32_t min_insync_replicas = 1;
 };
 
+class replica_refill;
+
+/// The replica is neither in sync nor eligible in that leader epoch, and is to set its log aside. It is repeated until
+/// the refill has an outcome.
+struct refill_order {
+  leader_epoch epoch;
+  std::shared_ptr<replica_refill> refill;
+};
+
 /// The answer to a cut_order.
 struct cut_done {
   result<storage::segment_cut_result> outcome;
@@ -209,7 +218,8 @@ using partition_internal = partition_actor::extend<
     caf::reacts_to<replicated_end_told>, caf::reacts_to<check_done>, caf::reacts_to<scan_step>,
     caf::reacts_to<transaction_reply>, caf::reacts_to<fetch_reply>, caf::reacts_to<posted_job>,
     caf::reacts_to<mirror_request>, caf::reacts_to<replication::remembered_producers>,
-    caf::reacts_to<replication::producer_pressure>, caf::reacts_to<replication::eviction_request>>;
+    caf::reacts_to<replication::producer_pressure>, caf::reacts_to<replication::eviction_request>,
+    caf::reacts_to<refill_order>>;
 
 /// A partition as it is on disk, for an actor that takes the place of one that died.
 struct partition_recalled {
@@ -408,6 +418,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::search_missed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::max_timestamp_known)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::flush_now)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::housekeep)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::refill_order)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::partition_role)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::replica_asked)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::replica_answered)

@@ -42,20 +42,22 @@ void flusher_state::add(flush_order& order) {
 }
 
 // A full disk must not stop the removal, which may be the only way to free space.
-bool flusher_state::set_aside(const storage::aside_request& request) {
+result<void> flusher_state::set_aside(const storage::aside_request& request) {
   auto kept = request.logs.empty() ? "" : segments_->set_aside(request);
   if (kept && !kept->empty())
-    spdlog::warn("flusher: {}; the records are set aside for a day in {}", request.reason, *kept);
+    spdlog::warn("flusher: {}; the records are set aside {} in {}", request.reason,
+                 request.refill_epoch ? "until it is in sync" : "for a day", *kept);
   else if (!kept && kept.error() == errc::io_error)
     die(kept.error());
   else if (!kept)
     spdlog::error("flusher: {}; not all records could be set aside: {}", request.reason, kept.error().message());
-  return !is_broken_;
+  return kept.map([](const std::string&) {});
 }
 
 // The files go once the checkpoint that does not know them is durable; nobody may read them from now on.
 void flusher_state::remove(const remove_partitions& message) {
-  if (!set_aside(message.aside))
+  static_cast<void>(set_aside(message.aside));
+  if (is_broken_)
     return;
   for (auto& partition : message.partitions) {
     segments_->remove_partition(partition);
@@ -197,8 +199,9 @@ void flusher_state::wake_after(std::chrono::milliseconds delay) {
 void flusher_state::cut(cut_order& order) {
   flush_all({});
   if (order.aside) {
-    if (set_aside(*order.aside))
-      self_->send(order.reply_to, cut_done{});
+    auto kept = set_aside(*order.aside);
+    if (!is_broken_)
+      self_->send(order.reply_to, cut_done{kept.map([] { return storage::segment_cut_result{}; })});
     return;
   }
   auto done = segments_->cut(order.request);

@@ -40,8 +40,7 @@ private:
   };
 
   void arm();
-  /// False after a fatal error.
-  bool set_aside(const storage::aside_request& request);
+  result<void> set_aside(const storage::aside_request& request);
   void answer(std::vector<client>& clients, std::vector<result<storage::flush_result>>& results);
   void count(const std::vector<storage::flush_request>& orders,
              const std::vector<result<storage::flush_result>>& results);

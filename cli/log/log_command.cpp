@@ -267,12 +267,13 @@ int show_set_aside(const log_arguments& arguments, const streams& to) {
       return report(to, "cannot read the data directory " + directory + ": " + entries.error().message());
     std::ranges::move(*entries, std::back_inserter(all));
   }
-  for (const auto& [path, time, reason, size_bytes] : all) {
+  for (const auto& [path, time, reason, size_bytes, refill] : all) {
     auto until = time + storage::aside_retention_ms;
     to.out << (arguments.is_json ? to_line(
                    {{"path", path}, {"size_bytes", size_bytes}, {"kept_until_ms", until.value()}, {"reason", reason}})
                                  : printable(path) + "  " + bytes_for_people(static_cast<double>(size_bytes))
-                                       + "  until " + utc_text(until) + "\n  " + printable(reason) + '\n');
+                                       + "  until " + (refill ? "its replica is in sync" : utc_text(until)) + "\n  "
+                                       + printable(reason) + '\n');
   }
   auto& text = arguments.is_json ? to.err : to.out;
   if (all.empty() || !arguments.frees) {

@@ -1,5 +1,7 @@
 #include "runtime/directories/directory_board.hpp"
 
+#include "runtime/directories/replica_refill.hpp"
+
 namespace troupe {
 
 void directory_board::on_change(std::function<void()> wake) {
@@ -20,6 +22,32 @@ void directory_board::request_move(const topic_partition& name, std::size_t targ
   requests_.insert(name);
   if (requests_.size() == 1)
     wake_();
+}
+
+std::shared_ptr<replica_refill> directory_board::request_refill(const topic_partition& name) {
+  const std::lock_guard lock{mutex_};
+  if (auto running = refill_of(name))
+    return running;
+  requests_.insert(name);
+  wake_();
+  return refills_[name] = std::make_shared<replica_refill>();
+}
+
+std::shared_ptr<replica_refill> directory_board::refill_of(const topic_partition& name) {
+  const std::lock_guard lock{mutex_};
+  std::erase_if(refills_, [](const auto& one) { return one.second->outcome().has_value(); });
+  const auto found = refills_.find(name);
+  return found == refills_.end() ? nullptr : found->second;
+}
+
+std::shared_ptr<const metadata::metadata_image> directory_board::image() const {
+  const std::lock_guard lock{mutex_};
+  return image_;
+}
+
+void directory_board::set_image(std::shared_ptr<const metadata::metadata_image> image) {
+  const std::lock_guard lock{mutex_};
+  image_.swap(image);
 }
 
 std::set<topic_partition> directory_board::take_requests() {

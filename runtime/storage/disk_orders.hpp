@@ -90,6 +90,8 @@ struct aside_request {
   timestamp_ms time{0};
   std::string reason{};
   std::vector<log> logs{};
+  /// Set for the one log of a replica that is refilled in that leader epoch. It is set aside wholly or not at all.
+  std::optional<leader_epoch> refill_epoch{};
 };
 
 /// What is left.

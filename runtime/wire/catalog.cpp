@@ -93,6 +93,7 @@ constexpr std::array extension_table{
     api_info{api_key::alter_link,                    "AlterLink",                   0, 0,  0,  0},
     api_info{api_key::describe_links,                "DescribeLinks",               0, 0,  0,  0},
     api_info{api_key::find_schema_registry,          "FindSchemaRegistry",          0, 0,  0,  0},
+    api_info{api_key::refill_replica,                "RefillReplica",               0, 0,  0,  0},
 };
 // clang-format on
 

@@ -90,6 +90,7 @@ enum class api_key : std::int16_t {
   alter_link = 16003,
   describe_links = 16004,
   find_schema_registry = 16005,
+  refill_replica = 16006,
 };
 
 struct api_info {

@@ -10,6 +10,7 @@
 #include "runtime/wire/find_schema_registry.hpp"
 #include "runtime/wire/list_config_resources.hpp"
 #include "runtime/wire/read_actor.hpp"
+#include "runtime/wire/refill_replica.hpp"
 #include "runtime/wire/restore_topic.hpp"
 
 namespace troupe::wire {
@@ -40,5 +41,7 @@ TROUPE_WIRE_MESSAGE(describe_links_request)
 TROUPE_WIRE_MESSAGE(describe_links_response)
 TROUPE_WIRE_MESSAGE(find_schema_registry_request)
 TROUPE_WIRE_MESSAGE(find_schema_registry_response)
+TROUPE_WIRE_MESSAGE(refill_replica_request)
+TROUPE_WIRE_MESSAGE(refill_replica_response)
 
 } // namespace troupe::wire

@@ -128,6 +128,7 @@ constexpr api_row extension_rows[] = {
     {api_key::alter_link, audited<rules::alter_link>, quota_class::request, handle_alter_link},
     {api_key::describe_links, checked<rules::describe_links>, quota_class::request, handle_describe_links},
     {api_key::find_schema_registry, allow_all, quota_class::request, handle_find_schema_registry},
+    {api_key::refill_replica, audited<rules::refill_replica>, quota_class::request, handle_refill_replica},
 };
 
 constexpr std::size_t keys_max = 128;

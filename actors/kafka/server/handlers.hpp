@@ -105,6 +105,7 @@ result<operation_ptr> handle_restore_topic(const operation_context&, const wire:
 result<operation_ptr> handle_describe_tiers(const operation_context&, const wire::request_header&, const bytes& body);
 result<operation_ptr> handle_alter_link(const operation_context&, const wire::request_header&, const bytes& body);
 result<operation_ptr> handle_describe_links(const operation_context&, const wire::request_header&, const bytes& body);
+result<operation_ptr> handle_refill_replica(const operation_context&, const wire::request_header&, const bytes& body);
 result<operation_ptr> handle_find_schema_registry(const operation_context&, const wire::request_header&,
                                                   const bytes& body);
 

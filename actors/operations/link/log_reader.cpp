@@ -105,7 +105,8 @@ result<log_chunk> cluster_log_reader::read(offset from, bool read_committed) {
   };
   auto send = [&](std::int32_t leader, const std::vector<std::int32_t>&) {
     topic_.partitions.front().leader = leader;
-    return admin_.call_broker<wire::fetch_response>(leader, request, fetch_by_name_version).and_then(take);
+    return admin_.call_broker<wire::fetch_response>(replica_.value_or(leader), request, fetch_by_name_version)
+        .and_then(take);
   };
   return admin_routing{admin_}.to_leaders(topic_, send).map([&] { return std::move(chunk); });
 }

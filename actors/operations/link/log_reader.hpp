@@ -51,11 +51,14 @@ public:
   result<log_chunk> read(offset from, bool read_committed) override;
   /// The first offset with this timestamp or a later one, or no_offset.
   result<offset> offset_at(timestamp_ms time, bool read_committed = false);
+  /// Later fetches go to that broker, whoever leads.
+  void read_only_from(std::int32_t broker) { replica_ = broker; }
 
 private:
   admin_client admin_;
   admin_client::topic_info topic_;
   std::int32_t fetch_bytes_;
+  std::optional<std::int32_t> replica_;
 };
 
 /// The topic with only its partition at this index.

@@ -106,7 +106,9 @@ void leader_role::carry_out(replication::effects effects) {
     case kind::lost_records:
       if (context_.acknowledges_unsynced()) // expected after an unclean stop, which the follower logs
         break;
-      if (std::ranges::count(context_.role.state.adding, node_id{static_cast<std::int32_t>(effect.who)}) > 0)
+      if (const node_id follower{static_cast<std::int32_t>(effect.who)};
+          std::ranges::count(context_.role.state.adding, follower) > 0
+          || std::ranges::count(context_.role.state.offline, follower) > 0)
         break; // it has restarted its copy
       context_.log_event(
           partition_event::follower_lost_records,

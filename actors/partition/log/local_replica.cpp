@@ -116,6 +116,12 @@ void local_replica::abandon_writes() {
   mark_durable(log_->log_end());
 }
 
+void local_replica::start_over() {
+  high_watermark_ = offset{0};
+  log_->settle(high_watermark_);
+  is_new_ = true;
+}
+
 void local_replica::write_out() {
   while (auto order = log_->next_for_journal())
     context_.self->send(

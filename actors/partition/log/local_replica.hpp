@@ -57,6 +57,8 @@ public:
   /// Every replica has the log below `end`. Holds for the current role.
   void set_replicated_end(offset end) { replicated_end_ = end; }
   void copied_from(node_id leader) { source_ = leader; }
+  /// Whether the log started empty, and has not been in sync since.
+  bool is_new() const { return is_new_; }
   /// Whether this is a new replica's partial copy that the current leader may be unable to continue: before this
   /// replica was added, that leader may have removed the tombstones and transaction markers for the copied records.
   bool may_miss_markers() const;
@@ -135,6 +137,8 @@ public:
 
   /// Stops waiting for the journal. Only before a truncation of the whole log.
   void abandon_writes();
+  /// Only before a truncation of the whole log to offset 0.
+  void start_over();
   std::optional<storage::segment_cut> truncate(offset end) { return log_->truncate(end); }
   void on_truncated(const cut_done& message) { log_->on_cut(message.outcome); }
   void begin_at(offset start, storage::log_origin origin) { send_order(log_->begin_with(start, std::move(origin))); }
@@ -167,8 +171,8 @@ private:
   offset high_watermark_;
   offset replicated_end_;
   node_id source_ = metadata::no_leader; ///< of the last replicated batch, if this process knows it
-  bool is_new_ = false;                  ///< the log started empty, and has not been in sync since
-  bool has_room_ = true;                 ///< in the journal
+  bool is_new_ = false;
+  bool has_room_ = true; ///< in the journal
   cache_budget::share_ptr memory_;
   std::optional<unflushed_budget::account> unflushed_;
   std::int64_t pooled_producers_ = 0; ///< what the producer pool counts for this replica

@@ -1,5 +1,6 @@
 #include "actors/partition/log/log_truncation.hpp"
 
+#include "runtime/directories/replica_refill.hpp"
 #include "runtime/metadata/id_gaps.hpp"
 
 #include <algorithm>
@@ -12,6 +13,11 @@ namespace troupe {
 void log_truncation::begin(offset at, bool whole_log) { start({at, whole_log}); }
 
 void log_truncation::begin_with(offset at, storage::log_origin origin) { start({at, true, std::move(origin)}); }
+
+void log_truncation::begin_refill(std::shared_ptr<replica_refill> refill) {
+  set_aside_from(log().log_start(), "the replica is being refilled");
+  start({.at = offset{0}, .anew = true, .refill = std::move(refill)});
+}
 
 void log_truncation::start(cutting cut) {
   cutting_ = std::move(cut);
@@ -69,6 +75,8 @@ log_truncation::progress log_truncation::advance() {
     if (begin_setting_aside())
       return progress::running;
     auto end = cut.at;
+    if (cut.refill)
+      replica_.start_over();
     if (!cut.anew) {
       cut.at = std::max(cut.at, log().log_start()); // which may have moved while this waited
       replica_.forget_deletions();                  // it is told of them again by whoever leads
@@ -111,9 +119,10 @@ void log_truncation::order_aside(offset from, offset end, const char* why, parti
     if (auto tail = log().read(std::max(from, log().flushed_end()), log().log_end(), SIZE_MAX, true))
       kept.tail = std::move(tail->batches);
   auto reason = fmt::format("{}, offsets {} to {}: {}", context_.label(), from.value(), end.value() - 1, why);
-  context_.self->send(
-      context_.environment.flusher,
-      cut_order{{}, std::move(reply_to), storage::aside_request{context_.latest_wall(), reason, {std::move(kept)}}});
+  storage::aside_request request{context_.latest_wall(), reason, {std::move(kept)}};
+  if (cutting_ && cutting_->refill)
+    request.refill_epoch = context_.role.state.leader_epoch;
+  context_.self->send(context_.environment.flusher, cut_order{{}, std::move(reply_to), std::move(request)});
 }
 
 log_truncation::progress log_truncation::on_flushed(const flush_done& message) {
@@ -123,7 +132,11 @@ log_truncation::progress log_truncation::on_flushed(const flush_done& message) {
 log_truncation::progress log_truncation::on_cut(const cut_done& message) {
   if (cutting_->where == cutting::step::setting_aside) {
     cutting_->where = cutting::step::waits;
-    return advance();
+    if (message.outcome || !cutting_->refill)
+      return advance();
+    cutting_->refill->finish(troupe::fail(message.outcome.error().code,
+                                          "the old log cannot be set aside: " + message.outcome.error().message()));
+    return finish();
   }
   replica_.on_truncated(message);
   return message.outcome ? finish() : fail(message.outcome.error());
@@ -152,6 +165,8 @@ log_truncation::progress log_truncation::finish() {
   }
   if (cutting_->anew) // what it never had has not expired here
     context_.counters->log_start.set(replica_.log_start().value());
+  if (cutting_->refill)
+    cutting_->refill->finish(context_.role.state.leader_epoch);
   cutting_.reset();
   repair_.set_suspended(false);
   context_.counters->truncation_steps.add_alone();

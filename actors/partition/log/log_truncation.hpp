@@ -25,6 +25,8 @@ public:
   void begin(offset at, bool whole_log);
   /// Removes all records. The log then starts at `at`, with what its earlier records had left behind.
   void begin_with(offset at, storage::log_origin origin);
+  /// Sets the whole log aside, and then starts it at offset 0. If that fails, the log stays. Finishes the refill.
+  void begin_refill(std::shared_ptr<replica_refill> refill);
   /// The next truncation first keeps a copy of the records from there on. `why` is a literal.
   void set_aside_from(offset from, const char* why) { aside_ = {from, why}; }
   /// Keeps a copy of the records below `end`, ahead of any later order to the flusher. Needs no truncation.
@@ -56,6 +58,7 @@ private:
     offset journal_end = {};
     bool abandons_writes = false; ///< as soon as no flush is in flight
     bool is_withdrawn = false;    ///< counts only until then
+    std::shared_ptr<replica_refill> refill = {};
   };
 
   void start(cutting cut);

@@ -44,6 +44,7 @@ void replica_directories::start(directory_settings settings, const partition_env
 
 void replica_directories::update(const metadata_update& update, bool everything) {
   image_ = update.image;
+  board().set_image(image_);
   store_names(*update.delta, everything);
   if (everything || update.delta->broker_configs)
     *move_rate_ =
@@ -96,7 +97,7 @@ void replica_directories::apply(std::set<topic_partition> names) {
 
 void replica_directories::review(const topic_partition& name) {
   const auto* state = image_->find_partition(name);
-  if (!state)
+  if (review_refill(name, state) || !state)
     return;
   auto is_replica = metadata::contains(state->replicas, node_);
   auto at = board().lock()->find(name);
@@ -301,6 +302,7 @@ caf::actor_id replica_directories::forget(const topic_partition& name, removals&
   recovered_->erase(name);
   resumed_.erase(name);
   waiting_.erase(name);
+  review_refill(name, nullptr);
   auto all = board().lock();
   if (auto home = all->find(name).home; all->is_online(home))
     into[home].partitions.push_back(name);

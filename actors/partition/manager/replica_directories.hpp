@@ -1,6 +1,6 @@
 // The partition manager's part in having several data directories: it places new replicas (replica_placement.cpp),
-// takes those of a failed directory offline and recreates them, and moves replicas (replica_moves.cpp). See
-// docs/design/storage.md.
+// takes those of a failed directory offline and recreates them, moves replicas (replica_moves.cpp) and refills them
+// (replica_refills.cpp). See docs/design/storage.md.
 #pragma once
 
 #include "actors/partition/partition_context.hpp"
@@ -103,6 +103,9 @@ private:
   };
 
   void review(const topic_partition& name);
+  /// True while a refill is in progress. `state` is null if the topic is deleted.
+  bool review_refill(const topic_partition& name, const metadata::partition* state);
+  std::string obstacle_to_refill(const topic_partition& name, const metadata::partition& state) const;
   void review_former(const topic_partition& name, const directories::location& at);
   void review_offline(const topic_partition& name, const metadata::partition& state, const directories::location& at);
   void review_online(const topic_partition& name, const metadata::partition& state);

@@ -27,6 +27,7 @@ struct aside_writer {
   const std::string& entry;
   const aside_request::log& log;
   std::uint64_t disk_reserve_bytes = 0;
+  bool is_removed_whole = false;
 
   result<void> make_folders() const {
     result<void> done;
@@ -86,7 +87,7 @@ struct aside_writer {
     auto done = make_folders();
     auto note = [&done](const result<void>& step) { done = done ? step : done; };
     for (auto name : names) {
-      auto may_be_shortened = log.segments && name.base <= log.from;
+      auto may_be_shortened = !is_removed_whole && log.segments && name.base <= log.from;
       if (may_be_shortened
           || !fs.link(segment_path(directory, log.partition, name), segment_path(entry, log.partition, name)))
         note(copy(name));
@@ -99,9 +100,13 @@ struct aside_writer {
 
 aside_entry read_aside(file_system& fs, const std::string& path, timestamp_ms time) {
   aside_entry entry{path, time, aside_reason(fs, path).value_or("")};
-  for (const auto& partition : list_partitions(fs, path).value_or(std::vector<topic_partition>{}))
+  const auto refill = read_file(fs, path + "/refill", limits::kib);
+  for (const auto& partition : list_partitions(fs, path).value_or(std::vector<topic_partition>{})) {
     for (auto name : list_segments(fs, path, partition).value_or(std::vector<segment_name>{}))
       entry.size_bytes += file_size_of(fs, segment_path(path, partition, name));
+    if (const auto epoch = strings::to_number<std::int32_t>(refill.value_or("")))
+      entry.refill = {partition, leader_epoch{*epoch}};
+  }
   return entry;
 }
 
@@ -114,10 +119,18 @@ result<std::string> set_aside(file_system& fs, const std::string& directory, con
     entry = aside_folder(directory) + '/' + std::to_string(request.time.value()) + '-' + std::to_string(number);
   result<void> done;
   for (const auto& log : request.logs)
-    if (auto written = aside_writer{fs, directory, entry, log, disk_reserve_bytes}.write(); !written)
+    if (auto written =
+            aside_writer{fs, directory, entry, log, disk_reserve_bytes, request.refill_epoch.has_value()}.write();
+        !written)
       done = std::move(written);
   if (!fs.exists(entry).value_or(true))
     return done.map([] { return std::string{}; });
+  if (done && request.refill_epoch)
+    done = write_file_atomically(fs, entry + "/refill", std::to_string(request.refill_epoch->value()));
+  if (!done && request.refill_epoch) { // the replica keeps its log
+    static_cast<void>(fs.remove_all(entry));
+    return fail(std::move(done));
+  }
   auto named = write_file_atomically(
       fs, entry + "/reason",
       request.reason + (done ? "" : " (INCOMPLETE: the disk was too full or damaged, so records are lost)"));

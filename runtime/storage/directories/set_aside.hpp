@@ -2,6 +2,7 @@
 // rule.
 //
 //   set-aside/<time>-<number>/reason      one line of text, written last
+//   set-aside/<time>-<number>/refill      of a refilled replica only: the leader epoch in which it was emptied
 //   set-aside/<time>-<number>/topics/...  segments as in a data directory, so `troupe log dump` reads them
 #pragma once
 
@@ -17,6 +18,8 @@ struct aside_entry {
   timestamp_ms time;
   std::string reason{}; ///< empty while it is being written
   std::uint64_t size_bytes = 0;
+  /// The replica and the leader epoch, if this is the old log of a refill.
+  std::optional<std::pair<topic_partition, leader_epoch>> refill{};
 };
 
 /// Durable on return. Returns the entry's path, which is empty if there were no records. Whole segments are linked, so

@@ -2,6 +2,10 @@
 #include "runtime/metadata/image.hpp"
 
 #include "actors/admin_client/placement_admin.hpp"
+#include "actors/operations/refill.hpp"
+#include "actors/operations/replica_logs.hpp"
+#include "config/node/data_directories.hpp"
+#include "runtime/storage/directories/set_aside.hpp"
 #include "tests/simulation/disasters/store_commands.hpp"
 
 namespace troupe::simulation::cluster {
@@ -33,6 +37,8 @@ void operator_steps::step() {
     delete_topic();
   else if (choice == 6 && drawn.tiering)
     copy_topic();
+  else if (choice > 6 && choice < 11 && !drawn.rot) // the replica may have the last intact copy of a batch
+    refill();
   else
     return;
   driver_.check_copies("after a step of the operator");
@@ -57,6 +63,59 @@ void operator_steps::change_config() {
   driver_.with_admin(cluster(), [&](admin_client& admin) {
     static_cast<void>(
         admin.alter_configs({.name = topic}, {{"segment.ms", std::to_string(300 + driver_.draw(3'000))}}));
+  });
+}
+
+void operator_steps::refill() {
+  const auto& drawn = cluster().drawn;
+  const auto* topic = cluster().image().find_topic(drawn.topics[driver_.world.random.below(drawn.topics.size())].name);
+  if (!topic || !cluster().faults.is_whole())
+    return;
+  const topic_partition name{topic->id,
+                             partition_id{static_cast<std::int32_t>(driver_.draw(std::ssize(topic->partitions)))}};
+  const auto replicas = topic->find_partition(name.partition)->replicas;
+  if (std::ssize(replicas) < (drawn.wipes || drawn.caching ? 3 : 2)) // another replica may lose its disk or cache
+    return;
+  auto& node = **std::ranges::find(cluster().nodes, replicas[driver_.world.random.below(replicas.size())], &member::id);
+  const command::refill_target target{topic->name, name.partition, node.id().value()};
+  auto has_old_log = [&] {
+    const auto disk = node.disk().durable_copy();
+    return std::ranges::any_of(config::data_directories_of(node.options()), [&](const std::string& directory) {
+      return std::ranges::any_of(storage::list_aside(*disk, directory).value(),
+                                 [&](const auto& one) { return one.refill && one.refill->first == name; });
+    });
+  };
+  result<leader_epoch> emptied = fail(errc::busy, "it was not sent");
+  auto had_records = false;
+  driver_.operate(cluster(), fmt::format("refill {}-{} on {}", target.topic, name.partition.value(), target.broker),
+                  [&](admin_client& admin) {
+                    emptied = command::check_refill(admin, target).and_then([&](const auto& found) {
+                      auto logs = command::describe_replica_logs(admin, {{target.topic, {name.partition}}});
+                      const auto& log = logs[{target.topic, name.partition, target.broker}];
+                      had_records = log.start < log.end && !drawn.removes_records()
+                                    && std::ranges::count(found.partitions.front().in_sync, target.broker) > 0;
+                      return command::begin_refill(admin, target);
+                    });
+                    return emptied.map([](leader_epoch) {});
+                  });
+  if (!emptied || (!had_records && !has_old_log()))
+    return;
+  auto was_in_sync = false;
+  auto is_over = [&] {
+    const auto* state = cluster().image().find_partition(name);
+    was_in_sync |= state && state->leader_epoch > *emptied && std::ranges::count(state->isr, node.id()) > 0;
+    return was_in_sync || !state || std::ranges::count(state->replicas, node.id()) == 0;
+  };
+  driver_.await("the copy of a refill", [&] {
+    if (!is_over() && !has_old_log() && !drawn.wipes && !drawn.full_disks)
+      driver_.world.report.fail(outcome::correctness, "refill: the old log is gone before the replica is in sync");
+    return driver_.run_until(is_over, 200) ? "" : "it is not in sync";
+  });
+  driver_.await("the end of a refill", [&] {
+    const auto* state = cluster().image().find_partition(name);
+    const auto is_kept =
+        !state || std::ranges::count(state->replicas, node.id()) == 0 || state->unclean_epoch > *emptied;
+    return is_kept || !has_old_log() ? "" : "the old log is still there";
   });
 }
 

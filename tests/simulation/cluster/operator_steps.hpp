@@ -18,6 +18,8 @@ private:
   site& cluster() { return driver_.first(); }
   void drain();
   void change_config();
+  /// Checks that the old log is kept until the replica is in sync, and no longer.
+  void refill();
   void delete_group();
   /// With a store, it may then restore the topic under another name.
   void delete_topic();

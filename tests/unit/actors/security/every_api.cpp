@@ -60,6 +60,7 @@ needs needs_of(wire::api_key key, wire::api_version version) {
       {"AlterLink", {{op::alter, on::cluster}}},
       {"DescribeLinks", {{op::describe, on::cluster}}},
       {"FindSchemaRegistry", {}},
+      {"RefillReplica", {{op::alter, on::cluster}}},
   };
   if (key == wire::api_key::add_partitions_to_txn && version >= 4)
     return {{op::cluster_action, on::cluster}};

@@ -48,6 +48,7 @@
 #include "runtime/wire/produce.hpp"
 #include "runtime/wire/raft_voters.hpp"
 #include "runtime/wire/read_actor.hpp"
+#include "runtime/wire/refill_replica.hpp"
 #include "runtime/wire/restore_topic.hpp"
 #include "runtime/wire/sasl.hpp"
 #include "runtime/wire/scram_credentials.hpp"
@@ -160,6 +161,7 @@ void for_each_api(F&& f) {
   f.template operator()<alter_link_request, alter_link_response>();
   f.template operator()<describe_links_request, describe_links_response>();
   f.template operator()<find_schema_registry_request, find_schema_registry_response>();
+  f.template operator()<refill_replica_request, refill_replica_response>();
 }
 
 /// Calls `f.operator()<message>(version)` for each message in each of its versions.
