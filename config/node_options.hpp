@@ -334,6 +334,8 @@ struct node_options {
   std::string http_allowed_origins{}; ///< separated by commas
   std::int32_t http_connections_max = 10'000;
 
+  std::string cluster_id_prefix{}; ///< empty: a new cluster may have any id, and an empty node joins any cluster
+
   bool is_worker_only() const { return roles == "worker"; }
   bool is_controller() const { return roles != "broker" && !is_worker_only(); }
   bool is_broker() const { return roles != "controller" && !is_worker_only(); }

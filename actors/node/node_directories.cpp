@@ -134,7 +134,7 @@ storage::data_directory_options directory_options(const node_parts& parts, std::
   wanted.node = node_id{options.node_id};
   wanted.fresh_directory_id = random_id(random);
   if (!has_peers(options)) // with peers it is theirs to know
-    wanted.fresh_cluster_id = topic_id{random_id(random)}.to_string();
+    wanted.fresh_cluster_id = new_cluster_id(options.cluster_id_prefix, topic_id{random_id(random)});
   wanted.journal.file_size_bytes = static_cast<std::uint64_t>(options.journal_file_bytes);
   wanted.journal.files_max = static_cast<std::size_t>(options.journal_files);
   // A small file gets smaller groups: a quarter of its size, in whole MiB.

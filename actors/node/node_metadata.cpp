@@ -33,6 +33,7 @@ metadata::controller_config controller_config_of(const node_parts& parts) {
   config.bootstrap_credentials = parts.ports.security->bootstrap_credentials();
   config.check_broker_config = check_dynamic_config;
   config.seed = parts.ports.seed;
+  config.cluster_id_prefix = parts.options.cluster_id_prefix;
   config.started_at = parts.ports.clock->wall();
   config.session_timeout_ms = parts.options.broker_session_timeout_ms;
   config.unclean_recovery_timeout_ms = parts.options.unclean_recovery_timeout_ms;
@@ -146,7 +147,7 @@ std::string admission_error(const node_parts& parts, const peer::welcome& welcom
                                  parts.ports.clock->monotonic_ns() / ns_per_ms);
   if (!verdict.empty())
     verdict += "; a data directory belongs to one cluster and one node: start with an empty one, or correct the node "
-               "id or the peer addresses";
+               "id, the peer addresses or the cluster id in its file";
   return verdict;
 }
 

@@ -70,6 +70,9 @@ peer::peer_settings peer_settings_of(const config::node_options& options, peer_i
   settings.self = node_id{options.node_id};
   settings.incarnation = incarnation;
   settings.cluster_id = cluster_id;
+  if (cluster_id.empty())
+    settings.expected_cluster =
+        options.existing_cluster_id.empty() ? options.cluster_id_prefix : options.existing_cluster_id;
   auto bound = config::parse_address(options.peer_listener).value_or(config::address{});
   settings.host = bound.host.empty() ? "0.0.0.0" : host_to_bind(bound, options);
   settings.port = bound.port;

@@ -199,7 +199,10 @@ void door::drop(attempt_id id) {
 }
 
 void door::set_cluster_id(std::string cluster_id) {
-  post([this, cluster_id = std::move(cluster_id)]() mutable { settings_.self.cluster_id = std::move(cluster_id); });
+  post([this, cluster_id = std::move(cluster_id)]() mutable {
+    settings_.self.cluster_id = std::move(cluster_id);
+    settings_.self.expected_cluster.clear();
+  });
 }
 
 void door::set_finalized(metadata::feature_levels levels) {

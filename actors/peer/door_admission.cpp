@@ -3,6 +3,24 @@
 
 namespace troupe::peer {
 
+namespace {
+
+/// Its cluster's id, or as much of that as its file says.
+std::string known_cluster(const greeting& who) {
+  return who.cluster_id.empty() ? who.expected_cluster : cluster_lineage::parse(who.cluster_id).cluster_id;
+}
+
+/// An empty node that expects a cluster connects only with nodes that name it. Any other might form another cluster,
+/// and send it those metadata. Empty: `who` names it.
+std::string doubt_of(const greeting& self, const greeting& who) {
+  if (known_cluster(who).starts_with(self.expected_cluster))
+    return {};
+  return "node " + std::to_string(who.node.value()) + " does not know its cluster yet, and node "
+         + std::to_string(self.node.value()) + " joins only " + self.expected_cluster;
+}
+
+} // namespace
+
 void door::on_greeting(attempt& one) {
   auto who = decode_greeting(one.shake.body());
   if (!who) {
@@ -20,6 +38,8 @@ void door::on_greeting(attempt& one) {
     objection = version_conflict(one.node, one.who.versions);
   if (!objection.empty()) {
     say(one, verdict_code::refused, std::move(objection));
+  } else if (auto doubt = doubt_of(settings_.self, one.who); !doubt.empty()) {
+    say(one, verdict_code::later, std::move(doubt));
   } else if (own_dial_goes_first(one)) {
     say(one, verdict_code::later, "the two nodes dialed each other; the other connection takes precedence");
   } else {
@@ -48,6 +68,8 @@ void door::on_verdict(attempt& one) {
     end(one, std::move(objection));
   } else if (auto conflict = version_conflict(said->mine.node, said->mine.versions); !conflict.empty()) {
     end(one, std::move(conflict)); // not turned_away: outdated peers must not make this node give up
+  } else if (auto doubt = doubt_of(settings_.self, said->mine); !doubt.empty()) {
+    end(one, std::move(doubt));
   } else {
     one.who = std::move(said->mine);
     one.who.session = one.session;
@@ -72,9 +94,17 @@ std::string door::objection_to(const attempt& one, const greeting& who) const {
                : "two processes run as " + name + ": every node of a cluster needs an id of its own";
   if (auto fenced = lineage_conflict(who); !fenced.empty())
     return fenced;
-  if (!who.cluster_id.empty() && !self.cluster_id.empty() && who.cluster_id != self.cluster_id)
-    return name + " belongs to the cluster " + who.cluster_id + ", node " + std::to_string(self.node.value())
-           + " to the cluster " + self.cluster_id;
+  const auto theirs = known_cluster(who);
+  const auto ours = known_cluster(self);
+  auto may_be = [](const greeting& one, const std::string& id) {
+    return one.cluster_id.empty() && id.starts_with(one.expected_cluster);
+  };
+  auto shown = [](const greeting& one) {
+    return one.cluster_id.empty() ? one.expected_cluster + "..." : one.cluster_id;
+  };
+  if ((who.cluster_id.empty() || who.cluster_id != self.cluster_id) && !may_be(who, ours) && !may_be(self, theirs))
+    return name + " belongs to the cluster " + shown(who) + ", node " + std::to_string(self.node.value())
+           + " to the cluster " + shown(self);
   if (who.machine_id == self.machine_id)
     return "CAF takes both processes for the same one (they share a network card and a process id): give the containers"
            " network cards or process ids of their own";

@@ -15,6 +15,7 @@ enum class frame_kind : std::uint8_t { greeting = 1, verdict = 2, commit = 3, ch
 
 /// Nobody's sentence or name is longer; what is gets cut, so that a frame always fits.
 constexpr std::size_t text_max_bytes = 256;
+constexpr std::string_view expected_cluster_feature = "cluster=";
 static_assert(3 * text_max_bytes + 64 <= greeting_max_bytes);
 
 void put_text(write_cursor& out, std::string_view text) {
@@ -77,8 +78,12 @@ void put_greeting(write_cursor& out, const greeting& from) {
   out.number(from.session);
   put_text(out, from.cluster_id);
   put_text(out, from.machine_id);
-  if (from.versions.are_announced())
-    put_versions(out, from.versions);
+  if (!from.versions.are_announced())
+    return;
+  auto versions = from.versions;
+  if (!from.expected_cluster.empty())
+    versions.features[std::string{expected_cluster_feature} + from.expected_cluster] = {0, 0};
+  put_versions(out, versions);
 }
 
 greeting take_greeting(read_cursor& in, std::uint16_t version) {
@@ -91,6 +96,12 @@ greeting take_greeting(read_cursor& in, std::uint16_t version) {
   from.machine_id = take_bytes(in);
   if (version == ranged_greeting_version)
     from.versions = take_versions(in);
+  std::erase_if(from.versions.features, [&](const auto& feature) {
+    const auto is_cluster = feature.first.starts_with(expected_cluster_feature);
+    if (is_cluster)
+      from.expected_cluster = feature.first.substr(expected_cluster_feature.size());
+    return is_cluster;
+  });
   return from;
 }
 

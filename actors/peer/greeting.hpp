@@ -18,6 +18,7 @@
 // Numbers are big-endian. The frame's version is only its layout, 4 or 5; later releases raise the protocol range
 // instead. A verdict has the version of the greeting, a commit always 4. The first release reads only version 4: a
 // dialer that is refused in version 4 redials at once with such a frame.
+// An expected cluster is sent as a feature named "cluster=" and that text, which older releases ignore.
 #pragma once
 
 #include "actors/interface/peer_messages.hpp"
@@ -38,11 +39,12 @@ struct greeting {
   node_id node;       ///< who speaks
   node_id wanted{-1}; ///< whom the dialer expects to find; -1: whoever it is
   peer_incarnation incarnation;
-  std::uint64_t session = 0;   ///< the dialer's choice, at random: names the connection
-  std::string cluster_id;      ///< empty: does not know yet
-  std::string machine_id;      ///< CAF's name of the process, as bytes
-  peer_versions versions = {}; ///< also decides the version of the frame
-  std::uint8_t channel = 0;    ///< above 0: a further connection for an existing session
+  std::uint64_t session = 0;         ///< the dialer's choice, at random: names the connection
+  std::string cluster_id;            ///< empty: does not know yet
+  std::string machine_id;            ///< CAF's name of the process, as bytes
+  peer_versions versions = {};       ///< also decides the version of the frame
+  std::uint8_t channel = 0;          ///< above 0: a further connection for an existing session
+  std::string expected_cluster = {}; ///< while `cluster_id` is empty: what it has to begin with
 
   friend bool operator==(const greeting&, const greeting&) = default;
 };

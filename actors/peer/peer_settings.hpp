@@ -28,7 +28,7 @@ struct peer_timeouts {
 struct peer_settings {
   node_id self;
   peer_incarnation incarnation; ///< random for each process
-  std::string cluster_id;       ///< empty: not known yet; then every cluster is taken for the own one
+  std::string cluster_id;       ///< empty: not known yet
   std::string host = "127.0.0.1";
   std::uint16_t port = 0; ///< 0: the system chooses
   /// Without, nodes talk on loopback addresses only.
@@ -42,6 +42,7 @@ struct peer_settings {
   std::shared_ptr<metrics::warning_board> warnings{}; ///< of bad links and failing lookups; may be null
   bool allows_plaintext = false;                      ///< also beyond loopback
   std::size_t connections = 1;                        ///< to each peer, unless the peer wants fewer
+  std::string expected_cluster{};                     ///< while `cluster_id` is empty: what it has to begin with
 };
 
 /// INTERNAL to whoever starts the gate: this node has learnt which cluster it belongs to. Those of others are cut off.

@@ -92,6 +92,7 @@ result<started_peers> start_peers(caf::actor_system& system, peer_settings setti
   environment->self = {
       settings.self, node_id{-1}, settings.incarnation, 0, settings.cluster_id, machine_id_of(system, system.node())};
   environment->self.versions = settings.versions;
+  environment->self.expected_cluster = settings.expected_cluster;
   environment->threads = std::make_shared<loop_threads>(system, "peer");
   if (auto started = environment->threads->resize(
           std::min(std::max(available_cpus() / 2, settings.connections), peer_threads_max));

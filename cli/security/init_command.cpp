@@ -33,6 +33,9 @@ std::string initial_topology(const init_arguments& arguments, const std::filesys
               + "\npeer_port = " + std::to_string(arguments.ports.peer_port)
               + "\nadmin_port = " + std::to_string(arguments.ports.admin_port) + '\n';
   text +=
+      "\n# The cluster's id begins with this. A node with an empty disk joins no other cluster.\ncluster_id_prefix = \""
+      + security::random_text(10) + "\"\n";
+  text +=
       "\n# Even out the brokers, and recreate the replicas of one that is away for 15 minutes.\nauto_balance = true\n";
   text += "\n# With an object_store, `troupe restore --topic` can bring a deleted topic back for so long.\n"
           "remote_deletion_delay_ms = \"1d\"\n";

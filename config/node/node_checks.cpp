@@ -13,6 +13,7 @@
 #include "runtime/directories/directory_paths.hpp"
 #include "runtime/security/http_client.hpp"
 
+#include <cctype>
 #include <filesystem>
 #include <utility>
 
@@ -196,6 +197,10 @@ void node_reading::check() {
     found.push_back({where("max_connections_per_ip_overrides"),
                      "'max_connections_per_ip_overrides' is " + quoted_value(options.max_connections_per_ip_overrides),
                      "write IP:COUNT, such as 10.0.0.7:200, or a list of them"});
+  if (const auto& prefix = options.cluster_id_prefix;
+      prefix.size() > 12 || !std::ranges::all_of(prefix, [](unsigned char c) { return std::isalnum(c) != 0; }))
+    found.push_back({where("cluster_id_prefix"), "'cluster_id_prefix' is " + quoted_value(prefix),
+                     "use up to 12 letters and digits"});
   if (auto problem = journal_directory_problem(options))
     found.push_back({where("journal_directory"), std::move(*problem), "name a directory on the journal's volume"});
   if (options.journal_file_bytes % static_cast<std::int64_t>(limits::block_size_bytes) != 0)

@@ -30,4 +30,9 @@ struct cluster_lineage {
   friend bool operator==(const cluster_lineage&, const cluster_lineage&) = default;
 };
 
+/// The random rest tells two clusters of one file apart, such as a lost one and the one that is restored from it.
+inline std::string new_cluster_id(const std::string& prefix, const topic_id& random) {
+  return random.to_string().replace(0, prefix.size(), prefix);
+}
+
 } // namespace troupe

@@ -1,10 +1,12 @@
 #include "runtime/metadata/controller/cluster_control.hpp"
+#include "runtime/base/cluster_lineage.hpp"
 
 namespace troupe::metadata {
 
 form_cluster_reply cluster_control::decide(const form_cluster& what) {
   if (image().cluster_id().empty()) {
-    add({cluster_record{what.cluster_id.empty() ? random_topic_id().to_string() : what.cluster_id}});
+    add({cluster_record{what.cluster_id.empty() ? new_cluster_id(config().cluster_id_prefix, random_topic_id())
+                                                : what.cluster_id}});
     add(features_.bootstrap(image()));
   }
   return {image().lineage()};

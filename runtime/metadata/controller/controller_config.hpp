@@ -33,6 +33,7 @@ struct controller_config {
   std::optional<broker_incarnation> own_incarnation = {}; ///< of a broker in this process
   timestamp_ms started_at{0};                             ///< the wall clock at the start of this process
   std::int64_t unclean_recovery_timeout_ms = 30'000;      ///< see log_comparison.hpp
+  std::string cluster_id_prefix = {};                     ///< of a cluster that this controller forms
 };
 
 } // namespace troupe::metadata

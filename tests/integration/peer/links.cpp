@@ -216,6 +216,29 @@ CAF_TEST(a node that is reached under the address of another is refused) {
   CAF_CHECK(two.in().statuses().empty());
 }
 
+CAF_TEST(an empty node that expects a cluster connects only with nodes that name it) {
+  auto expecting = [](int node, std::string start) {
+    auto settings = with_cluster(node, "");
+    settings.expected_cluster = std::move(start);
+    return settings;
+  };
+  peer_node empty{expecting(1, "blue")};
+  peer_node other{with_cluster(2, "red")};
+  peer_node other_empty{expecting(3, "red")};
+  peer_node undecided{with_cluster(4, "")};
+  peer_node recovered{with_cluster(5, "blue7+r1.n5.i9.t9")};
+  peer_node same_file{expecting(6, "blue")};
+  for (auto* one : {&other, &other_empty, &undecided})
+    one->want({empty.address()});
+  CAF_CHECK(other.in().wait_for_sentence(empty.id(), "cluster blue..."));
+  CAF_CHECK(other_empty.in().wait_for_sentence(empty.id(), "cluster red..."));
+  empty.want({undecided.address()});
+  CAF_CHECK(empty.in().wait_for_sentence(undecided.id(), "does not know its cluster yet"));
+  CAF_CHECK(!empty.welcome().is_let_in());
+  CAF_CHECK(dials(recovered, empty));
+  CAF_CHECK(dials(same_file, empty));
+}
+
 CAF_TEST(nodes of two clusters refuse each other and a fresh node joins any) {
   peer_node one{with_cluster(1, "blue")};
   peer_node two{with_cluster(2, "red")};

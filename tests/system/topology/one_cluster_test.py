@@ -1,6 +1,8 @@
-"""The nodes of a file with existing_cluster_id never form or join another cluster."""
+"""A file that names its cluster keeps its nodes out of any other."""
 
+import pathlib
 import re
+import shutil
 
 import cluster
 import process
@@ -35,6 +37,25 @@ def a_new_controller_waits_for_the_named_cluster():
         old.stop()
         refusal = troupe(*old.argv()[1:], "--set", "existing_cluster_id=other", code=1).text
         check_contains(refusal, "belongs to cluster " + advised.strip('"'))
+
+
+@cases.case
+def an_empty_node_copies_nothing_from_a_cluster_of_another_init():
+    folder = pathlib.Path(process.workdir("init"))
+    troupe("init", folder)
+    prefix = re.search(r'cluster_id_prefix = "(.*)"', (folder / "cluster.toml").read_text())[1]
+    with cluster.Cluster(process.workdir("prefix"), settings={"cluster_id_prefix": f'"{prefix}"'}) as made:
+        made.create_topic("foreign")
+        empty = made.members[2]
+        check_contains((empty.data / "meta").read_text(), "cluster " + prefix)
+        empty.stop()
+        shutil.rmtree(empty.data)
+        refusal = troupe(*empty.argv()[1:], "--set", "cluster_id_prefix=other", code=1, deadline_s=120).text
+        check_contains(refusal, "other...")
+        copied = [file for file in empty.data.rglob("metadata/*") if b"foreign" in file.read_bytes()]
+        check_equal(copied, [], "files with the other cluster's metadata")
+        empty.start()
+        made.await_settled()
 
 
 @cases.case

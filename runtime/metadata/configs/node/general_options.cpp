@@ -62,6 +62,9 @@ constexpr node_row general_rows[] = {
     node_row{"join", text, &node_options::join, 0, 0, "",
              "Comma-separated peer listeners (HOST:PORT) of a running cluster for this broker to join. The existing "
              "nodes need no configuration change."},
+    node_row{"cluster_id_prefix", text, &node_options::cluster_id_prefix, 0, 0, "",
+             "Up to 12 letters and digits with which the cluster's id begins. A node with an empty disk joins no other "
+             "cluster. `troupe init` draws it."},
     node_row{"existing_cluster_id", text, &node_options::existing_cluster_id, 0, 0, "",
              "The id of the running cluster that this file describes. A node with an empty disk then never forms a new "
              "cluster, and no node starts in another one."},
