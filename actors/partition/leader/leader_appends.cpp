@@ -26,8 +26,8 @@ replication::producer_batch batch_of(const storage::batch_facts& facts) {
 } // namespace
 
 leader_appends::leader_appends(const partition_context& context, local_replica& replica, replication::leader_core& core)
-    : context_(context), replica_(replica), core_(core),
-      young_until_ms_(core.epoch() > leader_epoch{0} ? context.now_ms() + young_ms : 0) {}
+    : context_(context), replica_(replica), core_(core), young_until_ms_(context.now_ms() + young_ms),
+      began_empty_(replica.log().log_end() == offset{0}) {}
 
 leader_appends::outcome leader_appends::append(append_request& request) {
   append_reply reply;
@@ -95,14 +95,16 @@ bool leader_appends::skips_some(const storage::batch_facts& batch) const {
 }
 
 /// What stands before the batch may yet come: it was refused here, or is on its way back from the leader of before, who
-/// stood still, or whose connection did.
+/// stood still, or whose connection did. Or this broker refused it before it knew of the new partition.
 errc leader_appends::reason_to_wait(const storage::batch_facts& batch, const producer_verdict& verdict) const {
   auto is_new = verdict ? !*verdict : verdict.error().code == errc::out_of_order_sequence;
-  auto follows_another = context_.is_replicated() && context_.now_ms() < young_until_ms_;
-  if (!is_new || (refused_.empty() && !follows_another) || !skips_some(batch))
+  auto may_be_early = context_.now_ms() < young_until_ms_
+                      && ((context_.is_replicated() && core_.epoch() > leader_epoch{0})
+                          || (began_empty_ && batch.base_sequence > 0 && !log().producers().contains(batch.producer)));
+  if (!is_new || (refused_.empty() && !may_be_early) || !skips_some(batch))
     return errc::none;
   auto why = refused_.reason_for(batch_of(batch), context_.now_ms());
-  return why == errc::none && follows_another ? errc::not_enough_replicas : why;
+  return why == errc::none && may_be_early ? errc::not_enough_replicas : why;
 }
 
 /// Another node may know more of the producer.

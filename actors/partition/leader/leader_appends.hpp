@@ -63,6 +63,7 @@ private:
   local_replica& replica_;
   replication::leader_core& core_;
   std::int64_t young_until_ms_; ///< what was sent to the leader of before may still come
+  bool began_empty_;
   replication::refused_producers refused_;
   replication::producer_admission admission_;
   std::vector<parked_append> parked_; ///< by token; free places are in free_parked_

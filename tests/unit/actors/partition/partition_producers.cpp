@@ -179,4 +179,13 @@ CAF_TEST(the warning names only the large user among any number of users) {
   CAF_CHECK_EQUAL(pool->users().size(), memory::producer_pool::users_max);
 }
 
+CAF_TEST(in a new partition no batch overtakes the first one of its producer) {
+  CAF_CHECK_EQUAL(send(1, 1), -1);
+  CAF_CHECK_EQUAL(send(1, 0), 0);
+  CAF_CHECK_EQUAL(send(1, 1), 1);
+  CAF_CHECK_EQUAL(send(2, 5), -1);
+  wait(10'000); // a producer may carry its sequence into a recreated topic
+  CAF_CHECK_EQUAL(send(2, 5), 2);
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
