@@ -20,8 +20,8 @@ metadata::config_overrides with_cluster_configs(metadata::config_overrides confi
       std::clamp(brokers, options.joins() ? 1 : configured,
                  std::max(configured, options.default_replication_factor_grows ? config::replicas_by_default : 1));
   configs["default.replication.factor"] = std::to_string(factor);
-  if (options.min_insync_replicas == 0)
-    configs["min.insync.replicas"] = std::to_string(metadata::effective_min_insync({}, factor));
+  if (options.min_insync_replicas == 0) // a majority: every topic gets at least that of one replica
+    configs["min.insync.replicas"] = "1";
   auto add_topic = [&](const std::string& prefix, std::string_view name, std::int32_t replicas, bool is_set) {
     if (const auto* topic = image.find_topic(name)) {
       configs[prefix + ".num.partitions"] = std::to_string(topic->partitions.size());

@@ -28,7 +28,8 @@ def check_replicas(nodes, count):
         with broker.connect() as connection:
             check_equal(len(connection.replicas(topic)[0][1]), count, "the replicas of a new topic")
             of_topic = share_wire.described_configs(connection, wire.TOPIC_RESOURCE, topic)
-        check_equal(described(broker)[MIN_ISR], of_topic[MIN_ISR], MIN_ISR)
+        check_equal(of_topic[MIN_ISR], str(count // 2 + 1), f"the topic's {MIN_ISR}")
+        check_equal(described(broker)[MIN_ISR], "1", f"the broker's {MIN_ISR}, which a topic of one replica gets too")
 
 
 @cases.case
