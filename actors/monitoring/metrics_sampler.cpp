@@ -72,25 +72,34 @@ private:
     else if (auto shares = round_->next_share_query())
       ask<wire::describe_share_group_offsets_response>(settings_.self, std::move(*shares), next);
     else
-      fetch_end_offsets();
+      fetch_start_offsets();
+  }
+
+  void fetch_start_offsets() {
+    ask_leaders(
+        round_->start_offset_requests(*image_), [this](const auto& starts) { round_->add_starts(starts); },
+        [this] { fetch_end_offsets(); });
   }
 
   void fetch_end_offsets() {
-    auto requests = round_->end_offset_requests(*image_);
-    awaited_leaders_ = requests.size();
-    for (auto& [leader, request] : requests)
-      ask<wire::list_offsets_response>(leader, std::move(request), [this](const auto& response) {
-        if (response)
-          round_->add(*response);
-        --awaited_leaders_;
-        publish_if_complete();
-      });
-    publish_if_complete();
+    ask_leaders(
+        round_->end_offset_requests(*image_), [this](const auto& ends) { round_->add(ends); },
+        [this] { publish(std::move(*round_).finish(settings_.clock->wall())); });
   }
 
-  void publish_if_complete() {
-    if (awaited_leaders_ == 0)
-      publish(std::move(*round_).finish(settings_.clock->wall()));
+  void ask_leaders(std::map<node_id, wire::list_offsets_request> requests,
+                   const std::function<void(const wire::list_offsets_response&)>& take,
+                   const std::function<void()>& then) {
+    awaited_leaders_ = requests.size();
+    if (requests.empty())
+      return then();
+    for (auto& [leader, request] : requests)
+      ask<wire::list_offsets_response>(leader, std::move(request), [this, take, then](const auto& response) {
+        if (response)
+          take(*response);
+        if (--awaited_leaders_ == 0)
+          then();
+      });
   }
 
   void publish(metrics::group_samples samples) {

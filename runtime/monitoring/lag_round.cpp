@@ -7,6 +7,7 @@ namespace troupe::monitoring {
 namespace {
 
 constexpr std::int64_t latest_timestamp = -1;
+constexpr std::int64_t earliest_timestamp = -2;
 
 template <class Request>
 std::optional<Request> request_for_some(std::vector<std::string>& groups) {
@@ -50,6 +51,25 @@ lag_round::end_offset_requests(const metadata::metadata_image& image) const {
     topics.back().partitions.push_back({index, -1, latest_timestamp});
   }
   return requests;
+}
+
+std::map<node_id, wire::list_offsets_request>
+lag_round::start_offset_requests(const metadata::metadata_image& image) const {
+  auto requests = end_offset_requests(image);
+  for (auto& [leader, request] : requests)
+    for (auto& topic : request.topics)
+      for (auto& partition : topic.partitions)
+        partition.timestamp = earliest_timestamp;
+  return requests;
+}
+
+void lag_round::add_starts(const wire::list_offsets_response& response) {
+  for (const auto& topic : response.topics)
+    for (const auto& partition : topic.partitions)
+      if (auto waiting = awaiting_end_.find({topic.name, partition.partition_index});
+          waiting != awaiting_end_.end() && partition.error_code == 0)
+        for (auto& one : waiting->second)
+          one.position = std::max(one.position, partition.offset);
 }
 
 void lag_round::add(const wire::offset_fetch_response& response) {

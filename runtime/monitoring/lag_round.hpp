@@ -23,11 +23,14 @@ public:
   /// For the coordinator, until there are no more.
   std::optional<wire::offset_fetch_request> next_offset_fetch();
   std::optional<wire::describe_share_group_offsets_request> next_share_query();
-  /// After those: one request for each leader of a partition with a commit.
+  /// After those: one request for each leader of a partition with a commit. First the starts, then the ends.
+  std::map<node_id, wire::list_offsets_request> start_offset_requests(const metadata::metadata_image& image) const;
   std::map<node_id, wire::list_offsets_request> end_offset_requests(const metadata::metadata_image& image) const;
 
   void add(const wire::offset_fetch_response& response);
   void add(const wire::describe_share_group_offsets_response& response);
+  /// Deleted records are no lag.
+  void add_starts(const wire::list_offsets_response& response);
   void add(const wire::list_offsets_response& response);
 
   metrics::group_samples finish(timestamp_ms now) &&;

@@ -72,6 +72,19 @@ CAF_TEST(unusable names and excess topics are summed) {
   CAF_CHECK_EQUAL(series(table, "troupe_group_lag"), "_other/_other/4 wide/_other/61 zoë/t/1");
 }
 
+CAF_TEST(deleted records are no lag) {
+  monitoring::lag_round round{{0, 0, {{"g", "consumer", "Stable", "classic"}}}};
+  wire::offset_fetch_response commits;
+  commits.groups = {{"g", {{"orders", {}, {{0, 3, -1, {}}, {1, 8, -1, {}}}}}}};
+  round.add(commits);
+  CAF_CHECK_EQUAL(round.start_offset_requests(*cluster_image()).at(one).topics.at(0).partitions.at(0).timestamp, -2);
+  round.add_starts({0, {{"orders", {{0, 0, -1, 10}, {1, 0, -1, 5}}}}});
+  round.add(wire::list_offsets_response{0, {{"orders", {{0, 0, -1, 10}, {1, 0, -1, 10}}}}});
+  auto samples = std::move(round).finish(timestamp_ms{1});
+  CAF_CHECK_EQUAL(samples.groups["g"].topics["orders"].lag, 2);
+  CAF_CHECK_EQUAL(samples.groups["g"].topics["orders"].committed, 11);
+}
+
 CAF_TEST(lag leaves out unknown end offsets and is never negative) {
   monitoring::lag_round round{{0, 0, {{"g", "consumer", "Stable", "classic"}}}};
   auto fetch = round.next_offset_fetch().value();
