@@ -81,6 +81,8 @@ std::function<void()> certificate_check(const node_parts& parts, const node_shar
 auto option_check_of(const node_parts& parts) {
   const auto* acls = parts.ports.security ? parts.ports.security->acls() : nullptr;
   return [board = parts.watch.warnings, clock = parts.ports.clock, storage_warning = parts.ports.storage_warning,
+          lacks_password = !parts.options.bootstrap_user.empty() && parts.options.is_controller()
+                           && parts.ports.security->bootstrap_credentials().empty(),
           is_open = acls && acls->is_super_user(security::principal{}),
           has_logins = std::ranges::any_of(config::effective_listeners(parts.options), config::authenticates_clients)](
              const metadata::metadata_image& image) {
@@ -89,6 +91,8 @@ auto option_check_of(const node_parts& parts) {
         spdlog::warn("node: {}", text);
     };
     post("storage", storage_warning);
+    if (lacks_password && !image.cluster_id().empty() && !image.security().had_users())
+      post("bootstrap", "the cluster has no user, and bootstrap_password_file does not exist: create it, and restart");
     if (is_open && (has_logins || !image.security().users().empty()))
       post("security", "User:ANONYMOUS is a super user, so any Kafka or HTTP listener that needs no login gives full "
                        "access: remove it from super_users");

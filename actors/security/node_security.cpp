@@ -3,6 +3,7 @@
 #include "actors/security/audit_log.hpp"
 #include "actors/security/declared_acls.hpp"
 #include "actors/security/jwks_source.hpp"
+#include "config/node/host_checks.hpp"
 #include "config/node/security_checks.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/security/authorizer.hpp"
@@ -59,11 +60,13 @@ struct node_security::state {
     for (const auto& [user, password] : options.bootstrap_users)
       for (auto hash : {scram_hash::sha_256, scram_hash::sha_512})
         bootstrap.push_back({user, hash, make_credential(hash, password)});
-    if (options.bootstrap_user.empty() || !options.is_controller())
+    if (options.bootstrap_user.empty() || !options.is_controller() || config::is_bootstrap_password_spent(options))
       return {};
     auto password = read_secret_file(options.bootstrap_password_file);
     if (!password)
-      return fail(errc::invalid_config, "bootstrap_password_file: " + password.error().detail);
+      return fail(errc::invalid_config,
+                  "bootstrap_password_file: " + password.error().detail
+                      + "; if the cluster has users already, remove this option and bootstrap_user");
     for (auto hash : {scram_hash::sha_256, scram_hash::sha_512})
       bootstrap.push_back({options.bootstrap_user, hash, make_credential(hash, password->reveal())});
     return {};

@@ -112,10 +112,17 @@ mistakes check_local_files(const node_options& node) {
   return found;
 }
 
+bool is_bootstrap_password_spent(const node_options& node) {
+  return ::access(node.bootstrap_password_file.c_str(), F_OK) != 0 && errno == ENOENT
+         && (node.joins() || !node.existing_cluster_id.empty()
+             || ::access((node.data_directory + "/meta").c_str(), F_OK) == 0);
+}
+
 mistakes unreadable_files(const node_options& node) {
   mistakes found;
   std::set<std::string> files{node.tls_ca_file, node.tls_certificate_file, node.tls_key_file,
-                              node.bootstrap_password_file, node.sasl_oauthbearer_jwks_ca_file};
+                              is_bootstrap_password_spent(node) ? "" : node.bootstrap_password_file,
+                              node.sasl_oauthbearer_jwks_ca_file};
   files.insert(security::path_of_url(node.sasl_oauthbearer_jwks_endpoint_url).value_or(""));
   if (node.is_broker() && !node.object_store.empty() && !store_directory_of(node))
     files.insert({node.object_store_ca_file, node.object_store_credentials_file});

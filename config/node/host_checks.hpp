@@ -22,4 +22,7 @@ mistakes check_local_files(const node_options& node);
 /// The certificates, keys and secrets that this user cannot open.
 mistakes unreadable_files(const node_options& node);
 
+/// Whether bootstrap_password_file is gone, and the node has run before or joins a cluster. It starts without it then.
+bool is_bootstrap_password_spent(const node_options& node);
+
 } // namespace troupe::config

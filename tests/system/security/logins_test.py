@@ -3,6 +3,7 @@
 import base64
 import hashlib
 import json
+import pathlib
 
 import node
 import process
@@ -118,6 +119,21 @@ def a_node_with_incomplete_security_does_not_start(provider):
     ):
         done = process.run(node.Node(process.workdir("refused"), settings={"admin_listener": "off", **settings}).argv())
         check(done.returncode and words in (done.stdout + done.stderr).decode(), f"{settings}: {done}")
+
+
+@cases.case
+def the_first_password_is_needed_only_at_the_first_start(provider):
+    folder = pathlib.Path(process.workdir("first-password"))
+    password = folder / "password"
+    settings = {"admin_listener": "off", "bootstrap_user": "a", "bootstrap_password_file": password}
+    broker = node.Node(folder, settings=settings)
+    check(process.run(broker.argv()).returncode, "a new node starts without the file")
+    password.touch(0o600)
+    password.write_text("a-long-password\n")
+    with broker:
+        broker.stop()
+        password.unlink()
+        check("the cluster has no user" not in broker.start().log_text(), broker.log_text())
 
 
 @cases.case

@@ -17,7 +17,7 @@ constexpr node_row security_rows[] = {
     node_row{"bootstrap_user", text, &node_options::bootstrap_user, 0, 0, "",
              "A SCRAM user that the controller creates if the cluster has never had a user."},
     node_row{"bootstrap_password_file", text, &node_options::bootstrap_password_file, 0, 0, "",
-             "File with the password of bootstrap_user."},
+             "File with the password of bootstrap_user. It can be deleted after the first start."},
     node_row{"ssl_principal_mapping_rules", option_kind::list, &node_options::ssl_principal_mapping_rules, 0, 0, "",
              "Rules that map a client certificate's subject to a user name: RULE:pattern/replacement/, or DEFAULT for "
              "the whole subject."},
