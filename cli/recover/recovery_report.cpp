@@ -153,9 +153,8 @@ std::string changes_text(const replica_changes& changes) {
   if (changes.moved_away.empty())
     return deletions_text(changes);
   return deletions_text(changes)
-         + "The recovered cluster may elect this node for these partitions, which have moved away from it since. "
-           "Other\n"
-           "replicas would then truncate their records, so first rejoin the nodes that have them, if you can:\n"
+         + "These partitions have moved away from this node since. They wait for the nodes that have their records, "
+           "or for\nan unclean election:\n"
          + risk_table(changes.moved_away, "REPLICA HERE");
 }
 

@@ -24,6 +24,8 @@ struct catalog_entry {
 using catalog = std::vector<catalog_entry>;
 
 std::string catalog_path(const std::string& first_directory);
+/// A catalog with one entry, which `troupe recover --rejoin` leaves: the partitions of which the node had no replica.
+inline std::string unassigned_path(const std::string& first_directory) { return first_directory + "/unassigned"; }
 std::string encode_catalog(const catalog& entries);
 /// errc::corrupt.
 result<catalog> decode_catalog(std::string_view file);

@@ -1,2 +1,2 @@
 troupe_library(runtime/recovery
-  DEPENDS runtime/base runtime/metadata runtime/raft runtime/storage)
+  DEPENDS runtime/directories runtime/base runtime/metadata runtime/raft runtime/storage)

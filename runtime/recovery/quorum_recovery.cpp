@@ -1,9 +1,11 @@
 #include "runtime/recovery/quorum_recovery.hpp"
 
+#include "runtime/directories/catalog.hpp"
 #include "runtime/metadata/features.hpp"
 #include "runtime/metadata/records.hpp"
 #include "runtime/raft/membership.hpp"
 #include "runtime/raft/recovery.hpp"
+#include "runtime/recovery/held_replicas.hpp"
 #include "runtime/recovery/markers.hpp"
 #include "runtime/storage/data_directory.hpp"
 #include "runtime/storage/raft_store/durable_log.hpp"
@@ -241,6 +243,11 @@ result<rejoin_plan> plan_rejoin(storage::file_system& fs, const std::string& dir
                                         + " is from a second, separate recovery, so its replicas may conflict "
                                           "with the cluster's: start this node with an empty data directory");
   find_lost_metadata(fs, plan, plan.lineage.recoveries == own.recoveries + 1);
+  plan.own->for_each_topic([&](const metadata::topic& topic) {
+    for (topic_partition name{topic.id, partition_id{0}}; topic.find_partition(name.partition); ++name.partition)
+      if (!is_assigned(*plan.own, name, node))
+        plan.unassigned.push_back(name);
+  });
   return plan;
 }
 
@@ -248,7 +255,12 @@ result<void> rejoin(storage::file_system& fs, const rejoin_plan& plan) {
   if (plan.is_done)
     return {};
   auto path = log_directory(plan.directory);
-  return fs.remove_all(path)
+  auto noted = plan.unassigned.empty()
+                   ? result<void>{}
+                   : storage::write_file_atomically(
+                       fs, directories::unassigned_path(plan.directory),
+                       directories::encode_catalog({{.path = plan.directory, .replicas = plan.unassigned}}));
+  return noted.and_then([&] { return fs.remove_all(path); })
       .and_then([&] { return fs.sync_directory(plan.directory); })
       .and_then([&] { return storage::durable_log::open(fs, {.directory = path}); })
       .and_then([](storage::durable_log::opened fresh) {

@@ -52,7 +52,8 @@ struct rejoin_plan {
   std::optional<std::vector<std::string>> lost_topics{};
   bool is_done = false;
   metadata::image_ptr own = metadata::metadata_image::empty(); ///< after this node's whole log
-  metadata::image_ptr recovered{}; ///< where the survivor's log ended; null if this node's does not tell
+  metadata::image_ptr recovered{};           ///< where the survivor's log ended; null if this node's does not tell
+  std::vector<topic_partition> unassigned{}; ///< `own` has these partitions without a replica on this node
 };
 
 /// For a directory with marker::fenced. Rejoining discards its metadata log and keeps its replicas.

@@ -27,7 +27,7 @@ ROOMS = {
     "runtime/schema": ["runtime/base"],
     "runtime/metadata": ["runtime/base", "runtime/record"],
     "runtime/topology": ["runtime/base", "runtime/metadata", "runtime/worker"],
-    "runtime/recovery": ["runtime/base", "runtime/metadata", "runtime/raft", "runtime/storage"],
+    "runtime/recovery": ["runtime/directories", "runtime/base", "runtime/metadata", "runtime/raft", "runtime/storage"],
     "runtime/replication": ["runtime/base"],
     "runtime/registry": ["runtime/base", "runtime/coordinator:shard", "runtime/metadata", "runtime/record", "runtime/schema"],
     "runtime/coordinator": ["runtime/base", "runtime/record", "runtime/wire:streams_topology", "runtime/wire:streams_group_heartbeat", "runtime/wire:streams_group_describe"],

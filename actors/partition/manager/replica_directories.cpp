@@ -34,6 +34,11 @@ void replica_directories::start(directory_settings settings, const partition_env
     for (const auto& found : *recovered_)
       board().lock()->settle(found.first, 0);
   }
+  if (settings_.files)
+    if (auto listed = storage::read_file(*settings_.files, directories::unassigned_path(path_of(0)), limits::gib)
+                          .and_then(directories::decode_catalog))
+      for (const auto& entry : *listed)
+        unassigned_.emplace(entry.replicas.begin(), entry.replicas.end());
   board().on_change([manager = self_->address()] {
     if (auto alive = caf::actor_cast<partition_manager_actor>(manager))
       caf::anon_send(alive, directories_changed{});
@@ -56,6 +61,8 @@ void replica_directories::update(const metadata_update& update, bool everything)
     for (std::size_t i = 0; i < topic.partitions.size(); ++i)
       review({topic.id, partition_id{static_cast<std::int32_t>(i)}});
   };
+  if (unassigned_)
+    std::erase_if(*unassigned_, [this](const topic_partition& name) { return !image_->find_partition(name); });
   if (everything)
     image_->for_each_topic(review_all);
   else
@@ -97,7 +104,7 @@ void replica_directories::apply(std::set<topic_partition> names) {
 
 void replica_directories::review(const topic_partition& name) {
   const auto* state = image_->find_partition(name);
-  if (review_refill(name, state) || !state)
+  if (review_refill(name, state) || !state || review_unassigned(name, *state))
     return;
   auto is_replica = metadata::contains(state->replicas, node_);
   auto at = board().lock()->find(name);
@@ -110,6 +117,19 @@ void replica_directories::review(const topic_partition& name) {
     place(name, *state, at);
   if (is_replica && !waiting_.contains(name) && board().lock()->is_online(board().lock()->find(name).home))
     review_online(name, *state);
+}
+
+// Recovered metadata may count on a replica that had moved away since. It must not lead before those that have the
+// later records, so it takes the steps of a lost one before it starts. True until it has.
+bool replica_directories::review_unassigned(const topic_partition& name, const metadata::partition& state) {
+  if (!unassigned_ || !unassigned_->contains(name))
+    return false;
+  if (image_->level() >= metadata::metadata_level::release_0_3
+      && (metadata::contains(state.isr, node_) || metadata::contains(state.elr, node_)))
+    report(name, metadata::contains(state.offline, node_) ? replica_state::lost : replica_state::offline);
+  else
+    unassigned_->erase(name);
+  return unassigned_->contains(name);
 }
 
 void replica_directories::review_former(const topic_partition& name, const location& at) {
@@ -181,6 +201,12 @@ void replica_directories::remove_stale(const topic_partition& name) {
 void replica_directories::conclude() {
   spaces_.clear();
   count_promises();
+  if (unassigned_ && unassigned_->empty()) {
+    const blocking_section waiting{self_->context()};
+    if (settings_.files->remove(directories::unassigned_path(path_of(0))))
+      static_cast<void>(settings_.files->sync_directory(path_of(0)));
+    unassigned_.reset();
+  }
   if (auto count = std::exchange(recreated_, 0))
     spdlog::info("partition_manager: recreating {} offline replica(s) in other data directories", count);
   auto is_stored = store_catalog();
@@ -268,7 +294,8 @@ replica_directories::verdict replica_directories::verdict_on(const topic_partiti
   auto moving = moves_.find(name);
   if (!all->is_online(at.home) || (moving != moves_.end() && moving->second.at != move::phase::copying))
     return verdict::stop;
-  return all->is_stored(at.version) && !waiting_.contains(name) ? verdict::run : verdict::wait;
+  const auto waits = waiting_.contains(name) || (unassigned_ && unassigned_->contains(name));
+  return all->is_stored(at.version) && !waits ? verdict::run : verdict::wait;
 }
 
 partition_environment replica_directories::environment_of(const topic_partition& name,

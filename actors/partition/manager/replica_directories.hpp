@@ -107,6 +107,7 @@ private:
   bool review_refill(const topic_partition& name, const metadata::partition* state);
   std::string obstacle_to_refill(const topic_partition& name, const metadata::partition& state) const;
   void review_former(const topic_partition& name, const directories::location& at);
+  bool review_unassigned(const topic_partition& name, const metadata::partition& state);
   void review_offline(const topic_partition& name, const metadata::partition& state, const directories::location& at);
   void review_online(const topic_partition& name, const metadata::partition& state);
   void report(const topic_partition& name, metadata::replica_state state);
@@ -164,6 +165,7 @@ private:
   std::map<topic_partition, std::uint64_t> incoming_; ///< the final sizes of replicas that are copied from a leader
   std::map<topic_partition, bool> waiting_;           ///< for their size or for room; true once that is logged
   std::set<topic_partition> resumed_;
+  std::optional<std::set<topic_partition>> unassigned_; ///< see unassigned_path(); set while that file exists
   std::set<topic_partition> finished_; ///< their moves have ended, and the manager has yet to hear of it
   std::size_t recreated_ = 0;          ///< in this round
   std::uint64_t last_move_id_ = 0;

@@ -26,6 +26,36 @@ CAF_TEST(a leader keeps its records until a head leads to them) {
   CAF_CHECK(cluster.evicts("t", 3));
 }
 
+CAF_TEST(after a recovery a replica that had moved away waits for those that have the records) {
+  std::unique_ptr<simulated_file_system> older;
+  tiered_cluster cluster{3};
+  cluster.start();
+  cluster.create("t", {{2, 3}}, {{"min.insync.replicas", "1"}});
+  cluster.write("t", 3);
+  older = cluster.node(1).disk.durable_copy();
+  CAF_REQUIRE(cluster.admin().reassign({{{"t", 0}, {3}}}));
+  cluster.runtime.advance(std::chrono::seconds{5});
+  cluster.write("t", 3);
+  for (int id : {1, 2, 3})
+    cluster.node(id).process.crash();
+
+  auto directory = [&](int id) { return cluster.node(id).options.data_directory; };
+  auto plan = recovery::plan_recovery(*older, directory(1), node_id{1}, cluster.runtime.clock.wall()).value();
+  CAF_REQUIRE(recovery::recover(*older, plan));
+  plan.lock.reset();
+  CAF_REQUIRE_EQUAL(cluster.launch(1, older.get()), "");
+  for (int id : {2, 3}) {
+    auto& disk = cluster.node(id).disk;
+    CAF_REQUIRE(recovery::write_marker(disk, directory(id), recovery::marker::fenced, plan.lineage));
+    CAF_REQUIRE(recovery::rejoin(disk, recovery::plan_rejoin(disk, directory(id), node_id{id}).value()));
+    cluster.restart(id);
+    cluster.runtime.advance(std::chrono::seconds{5});
+    CAF_CHECK_EQUAL(cluster.partition(id, "t").leader_id, id == 2 ? -1 : 3);
+  }
+  CAF_CHECK(cluster.has_all_records("t"));
+  CAF_CHECK(!cluster.node(2).disk.exists(directory(2) + "/unassigned").value());
+}
+
 // Seed 21972666 of release 0.6.0.
 CAF_TEST(a follower keeps what its leader has trimmed if a recovery goes back to before tiering) {
   std::unique_ptr<simulated_file_system> older;
