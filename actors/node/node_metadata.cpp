@@ -33,6 +33,8 @@ metadata::controller_config controller_config_of(const node_parts& parts) {
   config.bootstrap_credentials = parts.ports.security->bootstrap_credentials();
   config.check_broker_config = check_dynamic_config;
   config.seed = parts.ports.seed;
+  config.may_lack_schemas =
+      parts.options.is_broker() && (parts.is_copy || (!has_peers(parts.options) && !parts.storage_kept));
   config.cluster_id_prefix = parts.options.cluster_id_prefix;
   config.started_at = parts.ports.clock->wall();
   config.session_timeout_ms = parts.options.broker_session_timeout_ms;

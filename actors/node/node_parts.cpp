@@ -85,6 +85,11 @@ result<void> check_metadata_cover_data(const node_parts& parts, const storage::d
   return {};
 }
 
+bool is_copied(const storage::file_system& files, const storage::data_directory& directory) {
+  const auto noted = directory.meta.lock_inode;
+  return noted != 0 && noted != files.identity(directory.path + "/lock").inode;
+}
+
 result<void> open_directories(node_parts& parts, std::shared_ptr<storage::file_lock> lock) {
   const auto& options = parts.options;
   const auto& ports = parts.ports;
@@ -136,6 +141,7 @@ result<void> open_directories(node_parts& parts, std::shared_ptr<storage::file_l
   parts.storage_kept = before.has_value() && !before->cluster_id.empty() && directory->report.damage.empty()
                        && !directory->report.damage_untold;
   parts.last_epoch = metadata::broker_epoch{directory->meta.broker_epoch};
+  parts.is_copy = is_copied(*ports.files, *directory);
   auto spool = ports.sizes.spool;
   spool.disk_reserve_bytes = directory->journal->options().disk_reserve_bytes;
   auto cached = cached_topics::open(*ports.files, options.data_directory, spool);

@@ -66,6 +66,8 @@ struct directory_meta {
   std::int16_t metadata_level = 0;
   /// It holds replicas only. The node's metadata log is in another directory.
   bool is_extra = false;
+  /// The file_identity of its file `lock` at that registration, which a copy of the files does not have. 0: not known.
+  std::uint64_t lock_inode = 0;
 
   friend bool operator==(const directory_meta&, const directory_meta&) = default;
 };

@@ -43,6 +43,8 @@ std::string encode_meta(const directory_meta& meta) {
   lines += "epoch " + std::to_string(meta.broker_epoch) + "\n";
   if (meta.is_extra)
     lines += "role extra\n";
+  if (meta.lock_inode != 0)
+    lines += "inode " + std::to_string(meta.lock_inode) + "\n";
   return lines + meta_checksum_line(lines);
 }
 
@@ -65,8 +67,13 @@ result<directory_meta> decode_meta(std::string_view file) {
   if (!node || !id)
     return fail(errc::corrupt, "invalid content");
   auto epoch = strings::to_number<std::int64_t>(fields["epoch"]).value_or(0); // files of before have none
-  return directory_meta{std::string{fields["cluster"]}, node_id{*node}, id->bytes, epoch, level,
-                        fields["role"] == "extra"};
+  return directory_meta{std::string{fields["cluster"]},
+                        node_id{*node},
+                        id->bytes,
+                        epoch,
+                        level,
+                        fields["role"] == "extra",
+                        strings::to_number<std::uint64_t>(fields["inode"]).value_or(0)};
 }
 
 result<directory_meta> read_meta(file_system& fs, const std::string& directory) {
@@ -90,6 +97,7 @@ result<void> join_cluster(file_system& fs, const std::string& directory, const s
                 directory + " belongs to the cluster " + before->cluster_id + ", not to " + cluster_id);
   auto meta = *before;
   meta.cluster_id = cluster_id;
+  meta.lock_inode = fs.identity(directory + "/lock").inode;
   if (broker_epoch != 0)
     meta.broker_epoch = broker_epoch;
   return meta == *before ? result<void>{} : write_file_atomically(fs, directory + "/meta", encode_meta(meta));

@@ -3,6 +3,7 @@
 #include "runtime/metadata/controller/tier_control.hpp"
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/node_list.hpp"
+#include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
 #include <set>
@@ -82,6 +83,8 @@ void broker_control::note_cold_start() {
     add({producer_ids_record{floor}});
   if (image().store_writer() != writer_token{0})
     tier_control{into()}.draw_store_writer();
+  if (config().may_lack_schemas) // the registry then skips the ids that it may have given out
+    tier_control{into()}.skip_epochs(schemas_topic_name);
 }
 
 register_broker_reply broker_control::admit(const register_broker& what,

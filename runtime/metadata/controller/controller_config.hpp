@@ -34,6 +34,7 @@ struct controller_config {
   timestamp_ms started_at{0};                             ///< the wall clock at the start of this process
   std::int64_t unclean_recovery_timeout_ms = 30'000;      ///< see log_comparison.hpp
   std::string cluster_id_prefix = {};                     ///< of a cluster that this controller forms
+  bool may_lack_schemas = false; ///< its node has started from a copy, or has lost records that no other node has
 };
 
 } // namespace troupe::metadata

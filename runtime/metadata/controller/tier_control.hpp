@@ -20,9 +20,10 @@ public:
   /// Replaces metadata_image::store_writer(), if metadata.version allows. The store must then be claimed again.
   void draw_store_writer();
 
-private:
   /// Every partition skips the leader epochs that another history may have used. A name limits that to one topic.
   void skip_epochs(std::string_view only_topic = {});
+
+private:
   error restore(const restore_topic& what, created_topic& answer);
 };
 

@@ -68,7 +68,7 @@ public:
 /// Tells a file from its copy, and one file system from another. All zeros: not known.
 struct file_identity {
   std::uint64_t device = 0; ///< may change with each mount
-  std::uint64_t inode = 0;
+  std::uint64_t inode = 0;  ///< mixed with the time of its creation, because numbers are reused
 };
 
 class file_system {

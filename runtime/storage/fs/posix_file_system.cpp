@@ -431,8 +431,12 @@ public:
   }
 
   file_identity identity(const std::string& path) const override {
-    struct stat info;
-    return ::stat(path.c_str(), &info) == 0 ? file_identity{info.st_dev, info.st_ino} : file_identity{};
+    struct statx info;
+    if (::statx(AT_FDCWD, path.c_str(), 0, STATX_INO | STATX_BTIME, &info) != 0)
+      return {};
+    const auto created = (info.stx_mask & STATX_BTIME) != 0 ? info.stx_btime : statx_timestamp{};
+    return {std::uint64_t{info.stx_dev_major} << 32 | info.stx_dev_minor,
+            info.stx_ino ^ (static_cast<std::uint64_t>(created.tv_sec) << 32 | created.tv_nsec)};
   }
 
   result<void> link(const std::string& from, const std::string& to) override {

@@ -1,6 +1,7 @@
 """The schema registry on one node: HTTP, its topic, and the validation of schema ids."""
 
 import json
+import shutil
 import socket
 
 import admin_http
@@ -56,6 +57,22 @@ def serves_http_and_keeps_schemas_through_a_restart():
         registry.ok("DELETE", "/subjects/large?permanent=true")
         check_equal(registry.error("GET", "/schemas/ids/2"), 40403, "a deleted id")
         check_equal(broker.stop(), 0, "exit code")
+
+
+@cases.case
+def a_start_from_copied_files_gives_no_id_out_again():
+    with RegistryNode() as broker:
+        check_equal(broker.registry.register("first", avro_record("a")), 1, "the first id")
+        broker.stop()
+        backup = shutil.copytree(broker.data, broker.folder / "backup")
+        check_equal(broker.start().registry.register("lost", avro_record("b")), 2, "the id after a restart")
+        broker.stop()
+        shutil.rmtree(broker.data)
+        shutil.copytree(backup, broker.data)
+        skipped = broker.start().registry.register("new", avro_record("c"))
+        check(skipped > 100_000, f"the id after the restore is {skipped}")
+        broker.stop()
+        check_equal(broker.start().registry.register("next", avro_record("d")), skipped + 1, "the next id")
 
 
 @cases.case
