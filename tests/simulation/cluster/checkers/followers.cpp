@@ -32,6 +32,11 @@ public:
 
   void on(const follower_read& event) override {
     auto& what = event.what;
+    // A follower may have sent the consumer to the leader, whom it did not know.
+    const auto& leaders = leaders_[what.where];
+    if (const auto leader = leaders.find(leader_epoch{what.by_epoch});
+        leader != leaders.end() && leader->second == event.node)
+      raise(what.where, what.high_watermark);
     auto name = "followers: node " + std::to_string(event.node.value()) + " as a follower ";
     auto most = committed_[what.where];
     if (what.high_watermark > most)
