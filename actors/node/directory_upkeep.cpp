@@ -4,6 +4,7 @@
 #include "runtime/metadata/id_gaps.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/node_list.hpp"
+#include "runtime/metrics/warning_board.hpp"
 #include "runtime/storage/directories/set_aside.hpp"
 #include "runtime/storage/fs/watched_disk.hpp"
 #include "runtime/storage/journal/journal_anchor.hpp"
