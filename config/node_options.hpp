@@ -217,7 +217,7 @@ struct node_options {
   std::int64_t group_share_min_record_lock_duration_ms = 15'000;
   std::int64_t group_share_max_record_lock_duration_ms = 60'000;
   std::int32_t group_share_delivery_count_limit = 5;
-  std::int32_t group_share_min_delivery_count_limit = 2;
+  std::int32_t group_share_min_delivery_count_limit = 1;
   std::int32_t group_share_max_delivery_count_limit = 10;
   std::int32_t group_share_partition_max_record_locks = 2'000;
   std::int32_t group_share_min_partition_max_record_locks = 100;

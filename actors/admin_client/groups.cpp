@@ -255,7 +255,8 @@ result<share_failures> count_share_failures(admin_client& admin, const std::stri
         if (one.failed < 0)
           return fail(errc::unsupported_version, "the cluster does not count failed records");
         sum = {sum.failed + one.failed, sum.discarded + one.discarded,
-               std::max(sum.discarded_at_ms, one.discarded_at_ms)};
+               std::max(sum.discarded_at_ms, one.discarded_at_ms), sum.waiting + one.waiting,
+               std::min(sum.waiting_since_ms, one.waiting > 0 ? one.waiting_since_ms : INT64_MAX)};
       }
     return {};
   };

@@ -8,8 +8,10 @@ namespace troupe {
 /// Over all partitions, since their offsets were last reset.
 struct share_failures {
   std::int64_t failed = 0;
-  std::int64_t discarded = 0;        ///< of those, without a dead letter
-  std::int64_t discarded_at_ms = -1; ///< of the latest
+  std::int64_t discarded = 0;                ///< of those, without a dead letter
+  std::int64_t discarded_at_ms = -1;         ///< of the latest
+  std::int64_t waiting = 0;                  ///< for a retry
+  std::int64_t waiting_since_ms = INT64_MAX; ///< the earliest first failure among those
 };
 
 /// Error unsupported_version: the cluster does not count them.

@@ -41,7 +41,7 @@ result<actor_definition> definition_of(const queue_subscription& what) {
   if (std::ranges::count(what.topics, what.dead_letter_topic) > 0)
     all.add(fail(errc::invalid_argument, "dead_letter_topic: must not be one of the topics"));
   all.add(in_range("workers", what.workers, 1, metadata::find_actor_option("instances")->most));
-  all.add(in_range("max_attempts", what.max_attempts, 0, INT16_MAX));
+  all.add(in_range("max_attempts", what.max_attempts, what.max_attempts == 0 ? 0 : 2, INT16_MAX));
   all.add(in_range("handler_timeout_ms", what.handler_timeout_ms, 1, INT32_MAX));
   return all.outcome().map([&] {
     return actor_definition{.name = what.group,

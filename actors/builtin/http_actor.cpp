@@ -81,6 +81,7 @@ private:
       return;
     const auto pending = in.reply_later();
     posted_record posted{pending.id, {}, {}, input.forwarded()};
+    posted.needs_response = !pending.id.empty() || !in.outputs().empty();
     if (!is_ask(input, in))
       posted.topic = input.topic();
     if (*body != input.value())
@@ -98,7 +99,9 @@ private:
 
   static void respond(posted_record posted, context& in) {
     auto& response = posted.record;
-    const auto has_replied = in.reply(pending_reply{std::string{posted.reply_id}}, response.value.value_or(""));
+    if (!response.value) // it was unusable, and the actor had no outputs when it made the call
+      return;
+    const auto has_replied = in.reply(pending_reply{std::string{posted.reply_id}}, *response.value);
     if (has_replied && posted.topic
         && std::ranges::count(response.headers, std::string_view{"reply-to"}, &message_header::key) > 0)
       return; // the reply has gone to that output
@@ -134,6 +137,7 @@ http_options::http_options(option_reader& read) : endpoint(read), where(read.con
   task.is_adaptive = true;
   task.rate = read_request_rate(read);
   task.grace = read.duration("grace", task.grace);
+  task.short_grace = read.has("grace") ? task.grace : task.short_grace;
   task.timeout = read.duration("timeout", task.timeout);
   call.deadline = read.duration("deadline", std::chrono::days{7});
   const auto concurrency = strings::to_number<int>(read.text("concurrency", "128")).value_or(0);

@@ -187,11 +187,12 @@ bool http_endpoint::sends_text() const {
   return type.starts_with("text/") || type.find("json") != type.npos;
 }
 
-std::string http_endpoint::send(const node_permissions& node, const posted_record& posted,
-                                const attempt& current) const {
+std::optional<std::string> http_endpoint::send(const node_permissions& node, const posted_record& posted,
+                                               const attempt& current) const {
   permitted_request permitted{*this, node};
   auto& request = permitted.request;
   request.timeout_ms = current.timeout().count();
+  request.needs_body = posted.needs_response;
   if (method != "GET") {
     request.body = posted.body();
     permitted.headers.emplace_back("Content-Type", content_type);
@@ -212,7 +213,7 @@ std::string http_endpoint::send(const node_permissions& node, const posted_recor
   }
   const auto status = response->status;
   if (status / 100 == 2)
-    return std::move(response->body);
+    return response->has_body ? std::optional{std::move(response->body)} : std::nullopt;
   const auto detail = status / 100 == 3 ? "redirects are not followed"
                                         : quoted_without(permitted.secrets, strings::trim(response->body));
   const auto why =

@@ -22,8 +22,10 @@ struct http_endpoint {
 
   /// Throws std::runtime_error unless the node permits the URL and can read the files.
   void check_access(const node_permissions& node) const;
-  /// Returns the body of a 2xx response. An exception tells whether another attempt would help, and holds no secret.
-  std::string send(const node_permissions& node, const posted_record& posted, const attempt& current) const;
+  /// Returns the body of a 2xx response, or nothing if it is unusable and not needed. An exception tells whether
+  /// another attempt would help, and holds no secret.
+  std::optional<std::string> send(const node_permissions& node, const posted_record& posted,
+                                  const attempt& current) const;
   /// Whether the content type is one that a value with a schema is decoded for.
   bool sends_text() const;
 

@@ -16,11 +16,14 @@ constexpr std::string_view kept_key_header = "troupe.http.idempotency-key";
 /// It is stored as a sequence of sized() fields, each empty for null or else '=' and the text:
 ///
 ///     pending reply | topic | decoded value | timestamp | key | value | for each header: name | value
+///
+/// Without `needs_response`, the first field begins with '-' instead. Release 0.7.0 takes that for '='.
 struct posted_record {
   std::string_view reply_id;
   std::optional<std::string_view> topic;   ///< null for an ask, which makes no dead letter
   std::optional<std::string_view> decoded; ///< the JSON of a value with a schema
   outgoing_message record;
+  bool needs_response = true; ///< otherwise a 2xx is a success even if its body is unusable
 
   std::string_view body() const { return decoded.value_or(record.value.value_or("")); }
 
@@ -34,12 +37,12 @@ struct posted_record {
   }
 
   std::string encode() const {
-    std::string data;
+    auto data = worker::sized(std::string{needs_response ? "=" : "-"}.append(reply_id));
     auto add = [&](std::initializer_list<std::optional<std::string_view>> fields) {
       for (const auto& field : fields)
         data += worker::sized(field ? std::string{"="}.append(*field) : "");
     };
-    add({reply_id, topic, decoded, std::to_string(record.timestamp), record.key, record.value});
+    add({topic, decoded, std::to_string(record.timestamp), record.key, record.value});
     for (const auto& header : record.headers)
       add({header.key, header.value});
     return data;
@@ -47,12 +50,13 @@ struct posted_record {
 
   /// Accepts any bytes. The result points into `data`.
   static posted_record decode(std::string_view data) {
+    const auto needs_response = !worker::split_sized(data).text.starts_with('-');
     auto next = [&] {
       const auto [field, rest] = worker::split_sized(data);
       data = rest;
       return field.empty() ? std::nullopt : std::optional{field.substr(1)};
     };
-    posted_record posted{next().value_or(""), next(), next(), {}};
+    posted_record posted{next().value_or(""), next(), next(), {}, needs_response};
     const auto timestamp = strings::to_number<std::int64_t>(next().value_or("")).value_or(-1);
     posted.record = {next(), next(), {}, timestamp};
     while (!data.empty())

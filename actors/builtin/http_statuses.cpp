@@ -21,14 +21,14 @@ std::optional<service_failure> http_statuses::failure_of(int status, const poste
   if (has_rule ? rule->second : status == 408 || status == 429 || status / 100 == 5) {
     if (status == 502 || status == 504)
       return service_failure::no_response;
-    return status == 408 || status == 429 || status == 503 ? service_failure::overloaded : service_failure::error;
+    return status == 408 || status == 429 ? service_failure::overloaded : service_failure::error;
   }
   if (status / 100 != 4)
     return service_failure::permanent;
   if (!has_rule && status == 409) // the call of a replayed record knows nothing of the attempts before it
     return posted.header(kept_key_header) ? service_failure::denied : service_failure::conflict;
   if (const auto is_ask = !posted.topic; !has_rule && !is_ask && (status == 401 || status == 403 || status == 404))
-    return service_failure::denied;
+    return status == 404 ? service_failure::not_found : service_failure::denied;
   return std::nullopt;
 }
 

@@ -5,6 +5,7 @@
 #include "actors/admin_client/share_failures.hpp"
 #include "actors/application/actor_replay.hpp"
 #include "actors/operations/cluster_view.hpp"
+#include "actors/operations/moment.hpp"
 #include "actors/operations/number_text.hpp"
 #include "actors/operations/tier_problems.hpp"
 #include "actors/operations/waiting_partitions.hpp"
@@ -108,6 +109,10 @@ void check_queues(admin_client& client, cluster_status& status) {
     const auto failures = group.is_share() ? count_share_failures(client, group.name) : share_failures{};
     if (!has_report(failures, "the failed jobs of share group " + name, status))
       continue;
+    if (failures->waiting > 0)
+      status.warnings.push_back("share group " + name + " has " + counted(failures->waiting, "job")
+                                + " waiting for a retry, the oldest since "
+                                + utc_text(timestamp_ms{failures->waiting_since_ms}));
     if (failures->discarded > 0 && wall_ms_of(client) - failures->discarded_at_ms < discard_warning_ms)
       status.warnings.push_back("share group " + name + " has discarded " + counted(failures->discarded, "failed job")
                                 + ", the latest within a day; a dead-letter topic keeps such jobs");

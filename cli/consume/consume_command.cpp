@@ -36,6 +36,7 @@ struct consume_arguments {
   bool is_queue = false;
   std::vector<std::string> job_command;
   job_options jobs;
+  bool has_retry_time = false;
   client::acknowledge_type verdict = client::acknowledge_type::accept;
   selection_arguments selecting;
 };
@@ -174,8 +175,10 @@ int run_consume(const consume_arguments& arguments, const streams& to, session& 
     return report(to, matched.error());
   auto warn = [&](const std::string& warning) { report(to, warning); };
   std::unique_ptr<job_pool> jobs;
+  auto job_settings = arguments.jobs;
+  job_settings.must_end = arguments.until_end && !arguments.has_retry_time;
   if (!arguments.job_command.empty())
-    jobs = std::make_unique<job_pool>(arguments.job_command, arguments.jobs);
+    jobs = std::make_unique<job_pool>(arguments.job_command, job_settings);
   else if (&to.out == &std::cout && ::isatty(STDOUT_FILENO) == 1)
     format->escape_controls();
   if (jobs && !jobs->status())
@@ -184,7 +187,14 @@ int run_consume(const consume_arguments& arguments, const streams& to, session& 
   if (!selection)
     return report(to, selection.error());
   if (const auto& group = arguments.consuming.group)
-    report_new_group(to, client, *group, "it has no offsets to resume from");
+    report_new_group(to, client, *group,
+                     arguments.is_queue && !arguments.from
+                         ? "it starts at the end, unless its first member has --from or it sets share.auto.offset.reset"
+                         : "it has no offsets to resume from");
+  else if (arguments.is_queue)
+    report(to, "no --group: joining the share group '" + *options->group
+                   + "'. It resumes where it was, and at first starts at --from or at the end; for all existing "
+                     "records, use --group with a new name and --from beginning");
   std::optional<interruption> interrupted; // a member commits and leaves before it exits
   if (options->group)
     interrupted.emplace();
@@ -289,7 +299,8 @@ void add_queue_options(CLI::App& consume, consume_arguments& arguments) {
                "Stop a command after this time, as a failure; 0 is no limit")
       ->needs(exec);
   add_duration(consume, "--retry-for", arguments.jobs.retry_for_ms,
-               "How long a job is retried while no other succeeds; with 0, every failure uses up a delivery")
+               "How long a job is retried, unless the group sets max_attempts; with 0, up to the delivery limit")
+      ->each([&arguments](const std::string&) { arguments.has_retry_time = true; })
       ->needs(exec);
 }
 

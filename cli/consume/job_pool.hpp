@@ -17,7 +17,7 @@ public:
   /// An error once the command cannot work. That is no fault of a record, so no more should be acquired.
   const result<void>& status() const { return status_; }
   job_schedule& schedule() { return schedule_; }
-  void add(const client::acquired_record& record, std::string input);
+  void add(client::acquired_record record, std::string input);
   /// Starts and stops processes, and leaves the other effects to the caller. Another thread calls `on_end`.
   job_effects advance(std::int64_t now_ms, const std::function<void()>& on_end);
 
@@ -33,8 +33,6 @@ private:
   job_schedule schedule_;
   result<void> status_;
   std::map<std::uint64_t, running_job> running_;
-  int missing_program_runs_ = 0;
-  bool has_command_run_ = false;
 };
 
 } // namespace troupe::command

@@ -2,7 +2,6 @@
 
 #include "actors/operations/number_text.hpp"
 #include "config/text/quantity.hpp"
-#include "runtime/base/backoff.hpp"
 
 #include <ranges>
 
@@ -10,89 +9,102 @@ namespace troupe::command {
 
 namespace {
 
-constexpr std::int64_t job_backoff_ms = 250;
-constexpr std::int64_t job_backoff_max_ms = 10'000;
-/// The queue counts as empty once a fetch has brought nothing for this long.
-constexpr std::int64_t empty_queue_wait_ms = 300;
-constexpr std::size_t held_jobs_max = 1'000;
+using verdict_type = client::acknowledge_type;
+
+constexpr std::size_t held_jobs_max = 10'000;
 constexpr std::size_t held_jobs_max_bytes = 256 << 20;
-constexpr std::size_t job_histories_max = 10'000;
 
 } // namespace
 
-job_schedule::job_schedule(const job_options& options)
-    : options_(options), window_({.size_max = options.parallel,
-                                  .initial_size = options.parallel,
-                                  .rate_per_s = options.rate_per_s,
-                                  .probe_interval_ms = 100,
-                                  .probe_interval_max_ms = 1'000}) {}
+// --- rules ---
+
+/// Whether a job fails for good at the group's delivery limit.
+bool job_schedule::has_limit() const {
+  return rules_.has_own_limit || options_.retry_for_ms == 0 || (options_.must_end && !rules_.dead_letter_topic.empty());
+}
+
+/// Whether the broker must count the job's failures as ordinary releases.
+bool job_schedule::releases(const entry& one) const {
+  return has_limit() && (one.job.record.postponed < 0 || !knows_rules_);
+}
+
+/// A job may have killed the worker that held it. So its last two deliveries put no other job at risk.
+bool job_schedule::runs_alone(const entry& one) const {
+  const std::int64_t deliveries = one.job.record.delivery_count;
+  return deliveries > 1 && !releases(one) && !one.failing_since_ms
+         && (rules_.has_own_limit ? one.job.attempt : deliveries) + 1 >= rules_.delivery_limit;
+}
 
 // --- inputs ---
 
 void job_schedule::add(queue_job job) {
-  auto& one = jobs_[job.id];
-  if (const auto earlier = released_.extract(job.name))
-    one.history = earlier.mapped();
-  one.job = std::move(job);
-  fetching_since_ms_.reset();
+  const auto id = job.record.id;
+  auto& one = jobs_.emplace(id, entry{std::move(job)}).first->second;
+  if (!options_.must_end)
+    return;
+  auto& seen = progress_[{one.job.topic, one.job.partition}];
+  seen.highest = std::max(seen.highest, one.job.at);
+  if (seen.is_left[one.job.at])
+    put_back(one, INT64_MAX);
 }
 
 void job_schedule::ended(std::uint64_t id, outcome how, const std::string& cause, std::int64_t now_ms) {
   now_ms_ = now_ms;
   auto& one = jobs_.at(id);
-  const auto run = *std::exchange(one.run, std::nullopt);
-  if (one.has_lost_lock())
-    return window_.abandoned(run);
-  const auto was_paused = window_.is_paused();
-  has_last_run_failed_ = how == outcome::failed || one.is_stopped; // it may exit with 0 on SIGTERM
-  if (has_last_run_failed_) {
-    say(one, "the command "
-                 + (one.is_stopped ? "timed out after " + config::format_duration(options_.timeout_ms) : cause)
-                 + (is_last_delivery(one) ? "" : "; the job is retried up to the delivery limit"));
-    hold(one, run);
+  one.started_ms.reset();
+  if (one.job.record.has_lost_lock())
+    return;
+  if (std::exchange(one.is_stopped, false)) { // it may exit with 0 on SIGTERM
+    on_failure(one, "the command timed out after " + config::format_duration(options_.timeout_ms));
+  } else if (how == outcome::failed) {
+    on_failure(one, "the command " + cause);
   } else if (how == outcome::rejected) {
-    window_.refused(run);
-    give_up(one, "the command " + cause + "; the job is rejected");
-    out_.verdicts.push_back({id, client::acknowledge_type::reject});
-    jobs_.erase(id);
+    give_up(one, "the command " + cause + "; the job is rejected", verdict_type::reject);
   } else {
-    window_.succeeded(run, one.history.attempts, now_ms);
     ++succeeded_;
-    out_.verdicts.push_back({id, client::acknowledge_type::accept});
-    jobs_.erase(id);
+    settle(one, verdict_type::accept);
   }
-  if (window_.is_paused() != was_paused)
-    out_.messages.emplace_back(was_paused
-                                   ? "the command works again; resuming"
-                                   : "several jobs have failed in a row; trying one at a time until one succeeds");
-  if (window_.is_paused())
-    for (auto& other : jobs_ | std::views::values) {
-      other.history.is_at_fault = false;
-      other.history.has_seen_pause = true;
-    }
 }
 
-void job_schedule::hold(entry& one, const worker::adaptive_window::ticket& run) {
-  auto& history = one.history;
-  // After a pause, one success may have come from a job that does not need the service. So it costs one delivery only.
-  if (history.has_seen_pause && rules_.dead_letter_topic.empty())
-    history.is_at_fault = false;
-  if (options_.retry_for_ms == 0)
-    window_.abandoned(run);
-  else
-    history.is_at_fault |= window_.failed(run, history.attempts, worker::adaptive_window::failure::error, now_ms_);
-  if (!one.release_ms)
-    one.release_ms = now_ms_ + options_.retry_for_ms / 2 / (is_last_delivery(one) ? 1 : rules_.delivery_limit - 1);
-  auto delay_ms = std::max(
-      doubled_backoff(history.failures, job_backoff_ms, job_backoff_max_ms),
-      doubled_backoff(history.failures, rules_.backoff_ms, std::max(rules_.backoff_ms, rules_.backoff_max_ms)));
-  if (awaits_release(one) && (rules_.backoff_ms > 0 || is_last_delivery(one)))
-    delay_ms = 0; // the broker applies the group's back-off
-  one.retry_ms = now_ms_ + delay_ms;
-  one.successes_at_failure = succeeded_;
-  ++history.failures;
+void job_schedule::on_failure(entry& one, const std::string& cause) {
   ++failed_runs_;
-  fetching_since_ms_.reset();
+  auto& job = one.job;
+  if (phase_ == phase::stopping) // the signal that stops the worker may have reached the command too
+    return say(job, cause);
+  one.failing_since_ms = one.failing_since_ms.value_or(now_ms_ - job.record.failing_ms);
+  const auto is_last = has_limit() || options_.must_end ? job.attempt >= rules_.delivery_limit
+                                                        : now_ms_ - *one.failing_since_ms >= options_.retry_for_ms;
+  say(job, is_last ? cause : cause + "; the job is retried");
+  if (!is_last || (releases(one) && !knows_rules_)) {
+    const auto waits_in_broker = releases(one) && rules_.backoff_ms > 0;
+    put_back(one, now_ms_ + (waits_in_broker ? 0 : rules_.pause_after(job.attempt, now_ms_)));
+  } else if (options_.must_end && !has_limit()) {
+    say(job, "the job is left in the queue for a later worker");
+    progress_[{job.topic, job.partition}].is_left[job.at] = true;
+    left_ += job.record.postponed < 0 ? 0U : 1U;
+    put_back(one, INT64_MAX);
+  } else {
+    give_up(one,
+            has_limit() ? "the job has reached the delivery limit"
+                        : "the job has kept failing for " + config::format_duration(options_.retry_for_ms),
+            releases(one)              ? verdict_type::release
+            : job.record.postponed < 0 ? verdict_type::reject
+                                       : verdict_type::abandon);
+  }
+}
+
+/// `retry_ms` applies only if the job has to wait here.
+void job_schedule::put_back(entry& one, std::int64_t retry_ms) {
+  one.failing_since_ms = one.failing_since_ms.value_or(now_ms_);
+  one.retry_ms = retry_ms;
+  if (one.job.record.postponed >= 0 && !releases(one))
+    settle(one, verdict_type::postpone);
+}
+
+void job_schedule::settle(const entry& one, verdict_type verdict) {
+  if (options_.must_end && verdict != verdict_type::postpone)
+    progress_[{one.job.topic, one.job.partition}].is_left.erase(one.job.at);
+  jobs_.erase(out_.verdicts.emplace_back(client::acknowledgement{one.job.record.id, verdict}).id);
 }
 
 // --- decisions ---
@@ -103,103 +115,115 @@ bool job_schedule::is_due(std::int64_t at_ms) {
   return at_ms <= now_ms_;
 }
 
-bool job_schedule::is_queue_empty() { return fetching_since_ms_ && is_due(*fetching_since_ms_ + empty_queue_wait_ms); }
-
-/// A dead letter can be sent back, so with such a topic a failure counts unless there are signs of an outage.
-bool job_schedule::awaits_release(const entry& one) const {
-  return one.history.is_at_fault || (!rules_.dead_letter_topic.empty() && !one.history.has_seen_pause);
-}
-
 void job_schedule::supervise(entry& one) {
-  if (one.is_stopped
-      || !(one.has_lost_lock() || (options_.timeout_ms > 0 && is_due(one.run->started_ms + options_.timeout_ms))))
-    return;
-  if (one.has_lost_lock())
-    say(one, "its lock is lost; stopping the command, because the job is delivered again");
-  one.is_stopped = true;
-  out_.stops.push_back(one.job.id);
-}
-
-bool job_schedule::release_if_due(const entry& one) {
-  if (!one.release_ms || is_stopping())
-    return false;
-  // Other jobs get their turn first, so that an outage shows.
-  const auto counts =
-      awaits_release(one) && is_due(one.retry_ms) && (succeeded_ > one.successes_at_failure || is_queue_empty());
-  if (!counts && phase_ == phase::working && !is_due(*one.release_ms))
-    return false;
-  if (released_.size() == job_histories_max) // those that other workers have finished
-    released_.clear();
-  if (rules_.is_known && is_last_delivery(one))
-    give_up(one, "the job has reached the delivery limit");
-  else
-    released_[one.job.name] = one.history;
-  out_.verdicts.push_back({one.job.id, client::acknowledge_type::release});
-  return true;
-}
-
-/// After a failure, an untried job says more about the cause than a retry, and must not wait behind bad jobs.
-job_schedule::entry* job_schedule::next_to_start() {
-  entry* retry = nullptr;
-  for (auto& one : jobs_ | std::views::values) {
-    auto runs_same_record = [&one](const entry& other) { return other.run && other.job.name == one.job.name; };
-    if (one.is_waiting() && std::ranges::none_of(jobs_ | std::views::values, runs_same_record))
-      return &one;
-    if (!one.run && one.release_ms && !awaits_release(one) && (!retry || one.retry_ms < retry->retry_ms))
-      retry = &one;
+  const auto has_lost_lock = one.job.record.has_lost_lock();
+  if (!one.started_ms) {
+    if (has_lost_lock)
+      jobs_.erase(std::uint64_t{one.job.record.id});
+    else if (one.failing_since_ms && releases(one) && (phase_ != phase::working || is_due(one.retry_ms)))
+      settle(one, verdict_type::release);
+  } else if (!one.is_stopped
+             && (has_lost_lock || (options_.timeout_ms > 0 && is_due(*one.started_ms + options_.timeout_ms)))) {
+    if (has_lost_lock)
+      say(one.job, "its lock is lost; stopping the command, because the job is delivered again");
+    one.is_stopped = true;
+    out_.stops.push_back(one.job.record.id);
   }
-  return retry && is_due(retry->retry_ms) && (!has_last_run_failed_ || is_queue_empty()) ? retry : nullptr;
+}
+
+/// Retries that wait here do not lower it, so that they cannot keep new jobs out.
+int job_schedule::demand() const {
+  auto places = options_.parallel;
+  auto rate = rate_;
+  auto starts = 0;
+  while (starts < places && rate.reserve(now_ms_, options_.rate_per_s) == now_ms_)
+    ++starts;
+  std::size_t size_bytes = 0;
+  for (const auto& one : jobs_ | std::views::values) {
+    places -= runs_alone(one) ? options_.parallel : one.failing_since_ms ? 0 : 1;
+    starts -= one.is_new() ? 1 : 0;
+    size_bytes += one.job.input.size();
+  }
+  return jobs_.size() < held_jobs_max && size_bytes < held_jobs_max_bytes ? std::max(std::min(places, starts), 0) : 0;
+}
+
+job_schedule::entry* job_schedule::next_to_start() {
+  std::vector<const entry*> running;
+  for (const auto& one : jobs_ | std::views::values)
+    if (one.started_ms)
+      running.push_back(&one);
+  if (phase_ == phase::stopping || std::ssize(running) >= options_.parallel)
+    return nullptr;
+  auto rank = [this](const entry& one) { return std::tuple{!one.is_new(), runs_alone(one), one.retry_ms}; };
+  entry* next = nullptr;
+  for (auto& one : jobs_ | std::views::values)
+    if (!one.started_ms && (one.is_new() || (phase_ == phase::working && !releases(one) && is_due(one.retry_ms)))
+        && (!next || rank(one) < rank(*next)))
+      next = &one;
+  auto excludes_next = [&](const entry* other) { // a job that has lost its lock may still be ending
+    const auto& job = other->job;
+    return runs_alone(*other) || runs_alone(*next)
+           || std::tie(job.at, job.partition, job.topic)
+                  == std::tie(next->job.at, next->job.partition, next->job.topic);
+  };
+  return next && std::ranges::none_of(running, excludes_next) ? next : nullptr;
 }
 
 job_effects job_schedule::advance(std::int64_t now_ms) {
   now_ms_ = now_ms;
-  if (!fetching_since_ms_ && window_.free_places(now_ms) > 0)
-    fetching_since_ms_ = now_ms;
-  std::size_t size_bytes = 0;
-  for (auto next = jobs_.begin(); next != jobs_.end();) {
-    auto& one = next->second;
-    size_bytes += one.job.input.size();
-    if (one.run)
-      supervise(one);
-    next = !one.run && (one.has_lost_lock() || release_if_due(one)) ? jobs_.erase(next) : std::next(next);
-  }
-  while (auto* one = !is_stopping() && window_.free_places(now_ms) > 0 ? next_to_start() : nullptr) {
-    one->run = window_.start(now_ms);
-    one->is_stopped = false;
+  for (auto next = jobs_.begin(); next != jobs_.end();)
+    supervise((next++)->second);
+  out_.demand = demand();
+  while (auto* one = is_due(rate_.next_start_ms()) ? next_to_start() : nullptr) {
+    rate_.reserve(now_ms, options_.rate_per_s);
+    one->job.attempt += one->is_new() ? 0 : 1;
+    one->started_ms = now_ms;
     out_.starts.push_back(one->job);
   }
-  const auto waiting = std::ranges::count_if(jobs_ | std::views::values, &entry::is_waiting);
-  if (!is_due(window_.next_start_ms().value_or(INT64_MAX)))
-    fetching_since_ms_.reset();
-  else if (jobs_.size() < held_jobs_max && size_bytes < held_jobs_max_bytes)
-    out_.demand = std::max(window_.free_places(now_ms) - static_cast<int>(waiting), 0);
   return std::exchange(out_, {});
 }
 
 bool job_schedule::is_idle() const {
-  return std::ranges::none_of(jobs_, [this](const auto& one) { return one.second.run || !is_stopping(); });
+  return std::ranges::none_of(jobs_ | std::views::values, [this](const entry& one) {
+    return one.started_ms
+           || (one.is_new() ? phase_ != phase::stopping : phase_ == phase::working && one.retry_ms < INT64_MAX);
+  });
+}
+
+bool job_schedule::has_left_the_rest(const std::string& topic, partition_id partition, offset start, offset end,
+                                     std::int64_t lag) {
+  auto& [is_left, highest] = progress_[{topic, partition}];
+  is_left.erase(is_left.begin(), is_left.lower_bound(start));
+  if (!is_left.contains(start) || lag < 0)
+    return false;
+  // The lag also counts the jobs from `end` on. First deliveries come in the order of their offsets.
+  return lag <= std::ranges::count(is_left | std::views::values, true)
+         || (highest >= end
+             && std::all_of(is_left.begin(), is_left.lower_bound(end), [](auto one) { return one.second; }));
 }
 
 // --- reports ---
 
-void job_schedule::say(const entry& one, const std::string& text) {
-  out_.messages.push_back(one.job.name + ", delivery " + std::to_string(one.job.delivery) + ": " + text);
+void job_schedule::say(const queue_job& job, const std::string& text) {
+  out_.messages.push_back("offset " + std::to_string(job.at.value()) + " of " + job.topic + '-'
+                          + std::to_string(job.partition.value()) + ", delivery " + std::to_string(job.attempt) + ": "
+                          + text);
 }
 
-void job_schedule::give_up(const entry& one, const std::string& why) {
+void job_schedule::give_up(const entry& one, const std::string& why, verdict_type verdict) {
+  const auto& topic = rules_.dead_letter_topic;
   ++failed_;
-  if (!rules_.is_known)
-    return say(one, why);
-  if (!rules_.dead_letter_topic.empty())
-    return say(one, why + ", and goes to topic '" + rules_.dead_letter_topic + "'");
-  ++discarded_;
-  say(one, why + ", and is discarded because the group has no dead-letter topic");
+  discarded_ += topic.empty() ? 1U : 0U;
+  say(one.job, !knows_rules_   ? why
+               : topic.empty() ? why + ", and is discarded because the group has no dead-letter topic"
+                               : why + ", and goes to topic '" + topic + "'");
+  settle(one, verdict);
 }
 
 std::string job_schedule::summary() const {
   return "jobs: " + with_commas(succeeded_) + " succeeded, " + with_commas(failed_)
-         + (rules_.is_known ? " failed (" + with_commas(discarded_) + " discarded), " : " rejected, ")
-         + with_commas(jobs_.size()) + " returned to the queue; " + counted(failed_runs_, "failed run");
+         + (knows_rules_ ? " failed (" + with_commas(discarded_) + " discarded), " : " failed, ")
+         + with_commas(jobs_.size() + left_) + " returned to the queue; " + counted(failed_runs_, "failed run");
 }
 
 } // namespace troupe::command

@@ -1,12 +1,11 @@
-// Decides when the jobs of `troupe consume --exec` run, and when a failure uses up a delivery. Pure.
+// Decides when the jobs of `troupe consume --exec` run, and when one fails for good. Pure.
 //
-//     waiting -> running -> accepted or rejected
-//                        -> held        it has failed; it keeps its lock, but not its place
-//     held    -> running                the failure may be that of a service which all jobs need
-//             -> released               the job is at fault, or its time for this delivery is over
+// That depends only on the job's own failures and on the settings. A failed job is postponed, so it waits in the
+// broker. Where the broker cannot do that, the job waits here: it keeps its lock, but not its place.
 #pragma once
 
-#include "runtime/worker/calls/adaptive_window.hpp"
+#include "runtime/metadata/configs/share_config.hpp"
+#include "runtime/worker/calls/rate_limiter.hpp"
 
 #include <troupe/share_types.hpp>
 
@@ -16,28 +15,19 @@ namespace troupe::command {
 
 struct job_options {
   int parallel = 1;
-  double rate_per_s = 0;       ///< 0: unlimited
-  std::int64_t timeout_ms = 0; ///< of one run; 0: unlimited
-  /// Half of it is for the last delivery, and the others share the rest. 0: every failure uses up a delivery at once.
-  std::int64_t retry_for_ms = 30 * 60'000;
-};
-
-/// The group's configs.
-struct delivery_rules {
-  bool is_known = false;
-  std::int64_t delivery_limit = 5;
-  std::int64_t backoff_ms = 0;
-  std::int64_t backoff_max_ms = 0;
-  std::string dead_letter_topic{};
+  double rate_per_s = 0;                   ///< 0: unlimited
+  std::int64_t timeout_ms = 0;             ///< of one run; 0: unlimited
+  std::int64_t retry_for_ms = 30 * 60'000; ///< 0: the group's delivery limit applies instead
+  bool must_end = false;                   ///< likewise, but a job is left in the queue rather than discarded
 };
 
 struct queue_job {
-  std::uint64_t id = 0; ///< of the delivery
-  std::string name;     ///< of the record, the same in each delivery
-  std::int16_t delivery = 1;
-  std::shared_ptr<const std::atomic<bool>> lock_lost{};
-  std::vector<std::string> variables{};
+  client::acquired_record record;
+  std::string topic;
+  partition_id partition;
+  offset at;
   std::string input{};
+  std::int64_t attempt = record.delivery_count + std::max(record.postponed, 0); ///< from 1, over all deliveries
 };
 
 struct job_effects {
@@ -55,68 +45,66 @@ public:
   enum class outcome : std::uint8_t { succeeded, rejected, failed };
   enum class phase : std::uint8_t {
     working,
-    finishing, ///< each job gets at most one more run
-    stopping,  ///< jobs that are not running get no verdict
+    finishing, ///< failed jobs do not run again
+    stopping,  ///< no job starts, and a failure does not count
   };
 
-  explicit job_schedule(const job_options& options);
+  explicit job_schedule(const job_options& options) : options_(options) {}
 
-  void set_rules(delivery_rules rules) { rules_ = std::move(rules); }
+  void set_rules(const metadata::share_config& rules) { rules_ = rules, knows_rules_ = true; }
   void enter(phase next) { phase_ = std::max(phase_, next); }
   void add(queue_job job);
   /// `cause` continues "the command ".
   void ended(std::uint64_t id, outcome how, const std::string& cause, std::int64_t now_ms);
   job_effects advance(std::int64_t now_ms);
 
-  bool is_stopping() const { return phase_ == phase::stopping; }
   bool is_idle() const;
+  /// Whether all unfinished jobs below `end` are left in the queue. `start` and `lag` are the group's.
+  bool has_left_the_rest(const std::string& topic, partition_id partition, offset start, offset end, std::int64_t lag);
   std::string summary() const;
 
 private:
-  /// Kept from one delivery to the next.
-  struct job_history {
-    worker::adaptive_window::record_history attempts;
-    std::int64_t failures = 0;
-    bool is_at_fault = false;
-    bool has_seen_pause = false;
-  };
   struct entry {
     queue_job job;
-    job_history history{};
-    std::optional<worker::adaptive_window::ticket> run{};
-    std::optional<std::int64_t> release_ms{}; ///< set by the first failure of this delivery
+    std::optional<std::int64_t> started_ms{};       ///< while it runs
+    std::optional<std::int64_t> failing_since_ms{}; ///< once it has failed in this delivery
     std::int64_t retry_ms = 0;
-    std::uint64_t successes_at_failure = 0;
     bool is_stopped = false;
 
-    bool is_waiting() const { return !run && !release_ms; }
-    bool has_lost_lock() const { return job.lock_lost && *job.lock_lost; }
+    bool is_new() const { return !started_ms && !failing_since_ms; }
+  };
+  /// Of one partition, with `must_end`.
+  struct progress {
+    std::map<offset, bool> is_left; ///< of the jobs that this worker has seen and not finished
+    offset highest = no_offset;
   };
 
   bool is_due(std::int64_t at_ms);
-  bool is_queue_empty();
-  bool is_last_delivery(const entry& one) const { return one.job.delivery >= rules_.delivery_limit; }
-  bool awaits_release(const entry& one) const;
-  void say(const entry& one, const std::string& text);
-  void give_up(const entry& one, const std::string& why);
-  void hold(entry& one, const worker::adaptive_window::ticket& run);
+  bool has_limit() const;
+  bool releases(const entry& one) const;
+  bool runs_alone(const entry& one) const;
+  void say(const queue_job& job, const std::string& text);
+  void settle(const entry& one, client::acknowledge_type verdict);
+  void give_up(const entry& one, const std::string& why, client::acknowledge_type verdict);
+  void on_failure(entry& one, const std::string& cause);
+  void put_back(entry& one, std::int64_t retry_ms);
   void supervise(entry& one);
-  bool release_if_due(const entry& one);
+  int demand() const;
   entry* next_to_start();
 
   job_options options_;
-  delivery_rules rules_;
-  worker::adaptive_window window_;
+  metadata::share_config rules_;
+  bool knows_rules_ = false;
+  worker::rate_limiter rate_;
   phase phase_ = phase::working;
-  std::map<std::uint64_t, entry> jobs_;
-  std::map<std::string, job_history> released_;
+  std::map<std::uint64_t, entry> jobs_; ///< by the id of the delivery
+  std::map<std::pair<std::string, partition_id>, progress> progress_;
   job_effects out_;
   std::int64_t now_ms_ = 0;
-  std::optional<std::int64_t> fetching_since_ms_;
-  bool has_last_run_failed_ = false;
   std::uint64_t succeeded_ = 0;
   std::uint64_t failed_ = 0;
   std::uint64_t discarded_ = 0;
+  std::uint64_t left_ = 0; ///< in the broker
   std::uint64_t failed_runs_ = 0;
 };
 

@@ -17,14 +17,21 @@ constexpr std::int64_t queue_check_ms = 3'000;
 constexpr std::int64_t unstarted_patience_ms = 10'000;
 constexpr std::int64_t delivery_rules_check_ms = 10'000;
 
-delivery_rules delivery_rules_of(const std::vector<admin_client::config_entry>& configs) {
-  std::map<std::string_view, std::string> values;
-  for (const auto& one : configs)
-    values[one.name] = strings::trim(one.value.value_or(""));
-  auto number = [&](std::string_view name) { return strings::to_number<std::int64_t>(values[name]); };
-  return {true, number("share.delivery.count.limit").value_or(delivery_rules{}.delivery_limit),
-          number("share.delivery.backoff.ms").value_or(0), number("share.delivery.backoff.max.ms").value_or(0),
-          values[metadata::dead_letter_topic_config]};
+metadata::share_config delivery_rules_of(const std::vector<admin_client::config_entry>& configs) {
+  metadata::share_config rules;
+  for (const auto& one : configs) {
+    const auto value = one.value.value_or("");
+    for (auto [name, number] : {std::pair{metadata::share_delivery_limit_config, &rules.delivery_limit},
+                                {"share.delivery.backoff.ms", &rules.backoff_ms},
+                                {"share.delivery.backoff.max.ms", &rules.backoff_max_ms}})
+      if (one.name == name)
+        *number = strings::to_number<std::int64_t>(strings::trim(value)).value_or(*number);
+    if (one.name == metadata::dead_letter_topic_config)
+      rules.dead_letter_topic = strings::trim(value);
+    if (one.name == metadata::share_delivery_limit_config)
+      rules.has_own_limit = one.source == admin_client::config_source::group;
+  }
+  return rules;
 }
 
 class queue_reader {
@@ -39,7 +46,8 @@ public:
                                            .topics = reading_.topics,
                                            .topic_pattern = reading_.pattern,
                                            .renew_locks = true, // the output may be a pager, and a job may be slow
-                                           .fetch_max_wait_ms = queue_poll_ms},
+                                           .fetch_max_wait_ms = queue_poll_ms,
+                                           .postpones = options_.jobs != nullptr},
                                           caf::actor_cast<client::share_worker>(self_));
     });
     if (!consumer)
@@ -97,14 +105,14 @@ private:
   }
 
   /// A broker never copies a failed record to its own topic, so the worker must not rely on that copy.
-  void set_rules(delivery_rules rules) {
+  void set_rules(metadata::share_config rules) {
     if (std::ranges::count(reading_.topics, rules.dead_letter_topic) > 0) {
       if (rules_due_ms_ == 0)
         options_.on_warning("topic '" + rules.dead_letter_topic
                             + "' is also the group's dead-letter topic, so its failed jobs are discarded");
       rules.dead_letter_topic.clear();
     }
-    options_.jobs->schedule().set_rules(std::move(rules));
+    options_.jobs->schedule().set_rules(rules);
   }
 
   bool is_for_other_group(const client::acquired_record& one) const {
@@ -190,8 +198,7 @@ private:
       received_at_ms_ = monotonic_ms();
     } else if (is_drained_) {
       is_closing_ = true;
-      self_->send(consumer_,
-                  client::close_share_consumer{admin_.options().timeout_ms, jobs && jobs->schedule().is_stopping()});
+      self_->send(consumer_, client::close_share_consumer{admin_.options().timeout_ms, jobs != nullptr});
     }
   }
 
@@ -216,7 +223,8 @@ private:
       for (auto [partition, end] : partitions) {
         auto [start, lag] = positions[topic][partition];
         if (start == no_offset ? checked_at_ms_ - received_at_ms_ < unstarted_patience_ms : start < end && lag != 0)
-          return false;
+          if (!options_.jobs || !options_.jobs->schedule().has_left_the_rest(topic, partition, start, end, lag))
+            return false;
       }
     return true;
   }

@@ -1,5 +1,7 @@
 // troupe group describe
 #include "actors/admin_client/share_failures.hpp"
+#include "actors/operations/moment.hpp"
+#include "actors/operations/number_text.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/offsets.hpp"
 #include "cli/common/text_table.hpp"
@@ -119,6 +121,9 @@ std::string to_text(const group_picture& seen) {
   if (seen.failures && seen.failures->failed + seen.failures->discarded > 0)
     text +=
         "  failed " + std::to_string(seen.failures->failed) + "  discarded " + std::to_string(seen.failures->discarded);
+  if (seen.failures && seen.failures->waiting > 0)
+    text += "\n  " + counted(seen.failures->waiting, "job") + " waiting for a retry, the oldest since "
+            + utc_text(timestamp_ms{seen.failures->waiting_since_ms});
   text += '\n';
   text_table table;
   table.row({"TOPIC", "PARTITION", about.is_share() ? "START" : "COMMITTED", "END", "LAG", "MEMBER", "HOST", "CLIENT"});
@@ -172,7 +177,11 @@ json group_as_json(const group_picture& seen) {
             {"partitions", json_array(rows, row_as_json)},
             {"type", seen.group.type}};
   if (seen.failures)
-    line.update({{"failed", seen.failures->failed}, {"discarded", seen.failures->discarded}});
+    line.update({{"failed", seen.failures->failed},
+                 {"discarded", seen.failures->discarded},
+                 {"waiting", seen.failures->waiting}});
+  if (seen.failures && seen.failures->waiting > 0)
+    line["waiting_since_ms"] = seen.failures->waiting_since_ms;
   return line;
 }
 

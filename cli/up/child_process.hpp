@@ -29,8 +29,8 @@ result<child_process> start_child(const child_command& command);
 /// Runs the program at the path `arguments[0]` in a process group of its own, with `input` as its standard input and
 /// with `variables` ("NAME=VALUE") added. Returns the status of waitpid(), or an error if it could not be started.
 ///
-/// Every process that the program has started is killed when it ends, or when this process does. A request to `stop`
-/// sends SIGTERM to the group, and SIGKILL five seconds later.
+/// A request to `stop` sends SIGTERM to the group, and SIGKILL five seconds later. Then, or if this process dies first,
+/// every process that the program has started is killed. If the program ends by itself, they keep running.
 result<int> run_with_input(std::vector<std::string> arguments, std::vector<std::string> variables,
                            std::string_view input, const std::stop_token& stop = {});
 

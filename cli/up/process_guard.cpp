@@ -73,17 +73,21 @@ void guard_child(int parent, const sigset_t& blocked, const std::function<void(i
   }
   ::setpgid(child, child);
   ::closefrom(STDERR_FILENO + 1); // a broker must notice when the parent closes a connection
+  auto is_stopped = false;
   for (auto received = 0; received != guard_kill_signal && !has_child_ended(child);) {
     received = ::sigwaitinfo(&blocked, nullptr);
+    is_stopped |= received == guard_stop_signal || received == guard_kill_signal;
     if (received == guard_stop_signal) {
       ::kill(-child, SIGTERM);
       ::alarm(guard_grace_s);
     }
   }
-  ::kill(-child, SIGKILL);
-  ::kill(child, SIGKILL);
+  if (is_stopped) {
+    ::kill(-child, SIGKILL);
+    ::kill(child, SIGKILL);
+  }
   ::waitpid(child, &report.wait_status, 0);
-  while (kill_children())
+  while (is_stopped && kill_children())
     ::wait(nullptr);
 }
 

@@ -1,5 +1,5 @@
-// Runs a child under a guard: a process in between, which inherits the child's orphans and kills them. It does so even
-// if this process is killed, and for descendants that have left the child's process group, as `timeout` does.
+// Runs a child under a guard: a process in between, which inherits the child's orphans. If the child is stopped or this
+// process dies, the guard kills them all, also those that have left the child's process group, as `timeout` does.
 #pragma once
 
 #include "runtime/base/error.hpp"
@@ -10,7 +10,7 @@
 namespace troupe::command {
 
 /// Calls `execute` in the child, with its parent's pid and all signals blocked; it must not return. Returns the child's
-/// status of waitpid() once its descendants are gone, or an errno.
+/// status of waitpid(), or an errno.
 tl::expected<int, int> run_guarded(const std::stop_token& stop, const std::function<void(int)>& execute);
 
 } // namespace troupe::command

@@ -24,6 +24,8 @@ struct share_options {
   bool check_crcs = true;
   std::int64_t request_timeout_ms = 30'000;
   std::int64_t retry_backoff_ms = 100; ///< retries start after 10 ms and slow down to this
+  /// Asks the brokers for acquired_record::postponed. A record that a member has released is then fetched singly.
+  bool postpones = false;
 };
 
 /// Error invalid_argument: the detail names the option.
@@ -36,6 +38,10 @@ struct acquired_record {
   record_batch batch;              ///< owns the bytes and names the partition. Its other records may not be acquired
   record_batch::iterator record;   ///< `record->value`
   std::shared_ptr<const std::atomic<bool>> lock_lost{};
+  /// With share_options::postpones: the deliveries before those that `delivery_count` counts. -1 if the broker cannot
+  /// postpone records, as Apache Kafka, or Troupe below metadata.version 14.
+  std::int32_t postponed = -1;
+  std::int64_t failing_ms = 0; ///< since it was first postponed
 
   /// The session has ended or the partition has another leader. The record is delivered again, so it need not be
   /// handled, and acknowledging it fails. An expired lock is noticed only with `renew_locks`.
@@ -47,6 +53,11 @@ enum class acknowledge_type : std::int8_t {
   release, ///< deliver it again, up to the group's delivery limit
   reject,  ///< never deliver it again
   renew,   ///< restart its lock; it needs another acknowledgement later
+  // These two are only for a record whose `postponed` is not -1.
+  /// Deliver it again after the group's back-off, or after a pause that doubles from a second to a minute. Its
+  /// `delivery_count` restarts, and only a delivery limit that the group itself sets can end these retries.
+  postpone = 100,
+  abandon, ///< it fails as if it had reached the delivery limit
 };
 
 struct acknowledgement {

@@ -58,12 +58,13 @@ public:
 };
 
 enum class service_failure : std::uint8_t {
-  error,       ///< as HTTP's 500: retried
-  overloaded,  ///< as 429 or 503: retried, and an adaptive task slows down
-  no_response, ///< as 504: likewise, and the request may still be running
-  denied,      ///< as 401: retried until another call has succeeded and this one is denied again, or for `grace`
+  error,       ///< as HTTP's 500 or 503: retried
+  overloaded,  ///< as 429: retried, and an adaptive task slows down
+  no_response, ///< as 504: retried; the request may still be running, and counts as timed out if it took long
+  denied,      ///< as 401: retried for `grace`, but only for `short_grace` once another call has succeeded
   conflict,    ///< as 409: retried for `grace` after an attempt that may still be running, and otherwise refused
   permanent,   ///< not retried, although the request may have taken effect
+  not_found,   ///< as 404: retried for `short_grace`
 };
 
 /// Throw it from a task to say how the service has failed. `delay` is the pause that the service has asked for.
@@ -114,7 +115,8 @@ struct task_options {
   /// Adapts the number of attempts to the service, up to `concurrency`, and sends only probes while it is down.
   bool is_adaptive = false;
   double rate = 0; ///< attempts per second, for all instances of an actor together; 0: unlimited
-  std::chrono::milliseconds grace = std::chrono::minutes{10}; ///< see service_failure
+  std::chrono::milliseconds grace = std::chrono::minutes{10};       ///< see service_failure
+  std::chrono::milliseconds short_grace = std::chrono::seconds{30}; ///< at most `grace`
 };
 
 struct call_options {

@@ -290,10 +290,13 @@ struct describe_share_group {};
 struct share_state {
   leader_epoch epoch{0};      ///< of the last leader that claimed it
   std::uint64_t owner = 0;    ///< identifies that claim; 0: none since the last reset
-  std::uint64_t sequence = 0; ///< counts the owner's writes
+  std::uint64_t sequence = 0; ///< counts the owner's writes. In the reply to a claim: 1 for the first since a reset
   offset start = no_offset;   ///< all records below it are finished; no_offset: share.auto.offset.reset decides
   std::int64_t finished = 0;  ///< offsets above `start`
   std::string runs = {};      ///< see runtime/share/delivery_window.hpp
+  /// What `runs` refer to, in the reply to a claim. In an update it replaces the stored one, or removes it if it is
+  /// empty.
+  std::optional<std::string> snapshot = {};
   friend bool operator==(const share_state&, const share_state&) = default;
 };
 

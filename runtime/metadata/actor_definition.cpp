@@ -146,7 +146,8 @@ result<void> check_actor_mode(const actor_definition& actor) {
     return fail(errc::invalid_config, "guarantee must be at-least-once in a queue");
   if (actor.placement != actor_placement::spread)
     return fail(errc::invalid_config, "placement must be spread in a queue; use instances and nodes");
-  const auto& limit = *find_group_option("share.delivery.count.limit");
+  auto limit = *find_group_option("share.delivery.count.limit");
+  limit.least = 2; // a worker may release records that it has not begun
   if (actor.max_attempts < limit.least || actor.max_attempts > limit.most)
     return fail(errc::invalid_config, "max.attempts must be " + allowed_values(limit) + " in a queue");
   return {};

@@ -263,6 +263,8 @@ result<http_response> http_fetch(const http_request& request) {
       return fail(std::move(set));
   set_content(transfer, request);
   auto code = curl_easy_perform(handle);
+  if (code != CURLE_OK && !request.needs_body && transfer.status() / 100 == 2)
+    return http_response{transfer.status(), {}, 0, false};
   const auto is_too_large = body.text.size() > body.max_bytes;
   const auto has_bad_body = is_too_large || code == CURLE_BAD_CONTENT_ENCODING;
   if (has_bad_body && transfer.status() / 100 == 2)

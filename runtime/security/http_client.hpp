@@ -28,12 +28,15 @@ struct http_request {
   bool keeps_connection = false;
   /// Accepts a compressed response. response_max_bytes then limits its decoded size.
   bool decodes_response = false;
+  /// False: a 2xx response counts even if its body cannot be read. It then has no body.
+  bool needs_body = true;
 };
 
 struct http_response {
   int status = 0;
   std::string body;
   std::int64_t retry_after_s = 0; ///< from the header Retry-After
+  bool has_body = true;           ///< see http_request::needs_body
 };
 
 /// Whether the URL uses HTTPS, or HTTP to a loopback address.

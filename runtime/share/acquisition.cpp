@@ -15,14 +15,18 @@ constexpr std::int64_t batch_overshoot_max = 10'000;
 
 /// How many records of a run may go out together. A record that crashes its worker fails its neighbors too, so the
 /// later attempts take fewer records, and the last takes one. Nothing: no such limit.
-std::optional<std::int64_t> suspects_max(const offset_run& run, std::int64_t delivery_limit) {
-  if (delivery_limit <= 2 || run.deliveries < std::max<std::int64_t>(2, (delivery_limit + 1) / 2))
+std::optional<std::int64_t> suspects_max(const offset_run& run, std::int64_t delivery_limit, bool postpones) {
+  if (postpones) // such a worker releases a record only by dying
+    return run.deliveries > 0 ? std::optional{1} : std::nullopt;
+  if (delivery_limit == 2
+      || (delivery_limit > 2 && run.deliveries < std::max<std::int64_t>(2, (delivery_limit + 1) / 2)))
     return std::nullopt;
   return run.deliveries + 1 >= delivery_limit ? 1 : (run.end.value() - run.first.value() + 1) / 2;
 }
 
 void add_range(std::vector<acquired_range>& ranges, const acquired_range& next) {
-  if (!ranges.empty() && ranges.back().last + 1 == next.first && ranges.back().deliveries == next.deliveries)
+  auto details = [](const acquired_range& one) { return std::tie(one.deliveries, one.postponed, one.failing_ms); };
+  if (!ranges.empty() && ranges.back().last + 1 == next.first && details(ranges.back()) == details(next))
     ranges.back().last = next.last;
   else
     ranges.push_back(next);
@@ -78,6 +82,7 @@ std::vector<data_batch> admit_batches(delivery_window& window, offset from, cons
 void acquire_records(delivery_window& window, std::span<const data_batch> batches, const request& asked,
                      const window_context& context, outcome& into) {
   auto& budget = *asked.fetch;
+  const auto postpones = budget.postpones && context.config.stores_retries;
   auto left = budget.records.exchange(0);
   const data_batch* sent = nullptr;
   for (auto from = batches.front().first; left > 0;) {
@@ -85,17 +90,19 @@ void acquire_records(delivery_window& window, std::span<const data_batch> batche
     auto batch = run ? std::ranges::upper_bound(batches, run->first, {}, &data_batch::end) : batches.end();
     if (batch == batches.end())
       break;
-    auto suspects = suspects_max(*run, context.config.delivery_limit);
+    auto suspects = suspects_max(*run, context.config.delivery_limit, postpones);
     auto size_bytes = &*batch == sent ? 0 : std::ssize(batch->data);
     if (sent && (suspects || size_bytes > std::max<std::int64_t>(budget.size_bytes, 0)))
       break;
     auto end = std::min(run->end, batch->end);
-    if (run->deliveries == 0)
+    if (run->deliveries + run->retries.postponed == 0)
       end = std::min(end, window.limit(context.config) + (budget.is_exact ? 0 : batch_overshoot_max));
     if (budget.is_exact || suspects)
       end = std::min(end, run->first + std::min(left, suspects.value_or(left)));
     window.acquire(run->first, end, asked.member, context);
-    add_range(into.acquired, {run->first, offset{end.value() - 1}, static_cast<std::int16_t>(run->deliveries + 1)});
+    add_range(into.acquired, {run->first, offset{end.value() - 1}, static_cast<std::int16_t>(run->deliveries + 1),
+                              postpones ? run->retries.postponed : -1,
+                              postpones && run->retries.postponed > 0 ? context.wall - run->retries.first : 0});
     if (size_bytes > 0 && (!sent || !into.batches.back().extend(batch->data)))
       into.batches.push_back(batch->data);
     budget.size_bytes -= size_bytes;

@@ -16,7 +16,7 @@ result<void> add_letter(record::batch_builder& to, const record::record_view& or
                         const letter_origin& origin, timestamp_ms now) {
   auto partition = std::to_string(origin.partition.value());
   auto position = std::to_string(dead.first.value());
-  auto deliveries = std::to_string(dead.deliveries);
+  auto deliveries = std::to_string(dead.deliveries + dead.retries.postponed);
   // Kafka drops the record's own headers, but they may hold the schema id without which its value is unreadable.
   auto headers = origin.format.has_record ? original.headers() : std::vector<record::header_view>{};
   headers.insert(headers.end(), {{"__dlq.errors.topic", origin.topic},

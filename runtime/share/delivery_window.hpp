@@ -2,23 +2,24 @@
 //
 //     available -> acquired
 //     acquired  -> finished    accepted
-//               -> delayed     released, or its lock expired
-//               -> exhausted   the same, at the delivery limit
+//               -> delayed     released, postponed, or its lock expired
+//               -> exhausted   the same, at the delivery limit; or abandoned
 //               -> rejected
 //     delayed   -> available   the release is stored and the back-off is over
 //     rejected, exhausted -> finished   copied to the dead-letter topic; at once without one
 //
-// Stored form, with the runs from the start offset on. Locks are not stored.
-//
-//     [ 0:varlong failed:varlong discarded:varlong discarded_at:varlong ] { length:varlong state:int8 deliveries:int8 }
+// No fetch or acknowledgement scans the waiting records. For the same reason, the stored state refers to an occasional
+// snapshot for the runs that have not changed since. Locks are not stored. docs/formats.md has the grammar.
 #pragma once
 
+#include "runtime/base/cursor.hpp"
 #include "runtime/coordinator/group_commands.hpp"
 #include "runtime/coordinator/shard.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/share/request.hpp"
 
 #include <map>
+#include <set>
 #include <span>
 #include <utility>
 
@@ -39,7 +40,9 @@ struct delivery_counts {
   std::uint64_t lost = 0; ///< deleted from the log before they were finished
 };
 
-/// This many times the lock limit may wait for a retry, without counting against that limit.
+/// This many records may wait for a retry, without counting against the lock limit.
+constexpr std::int64_t waiting_records_max = 100'000;
+/// Without share_config::stores_retries, only this many times the lock limit may.
 constexpr std::int64_t retry_limit_factor = 5;
 
 /// Since the group's offsets were last reset.
@@ -47,6 +50,16 @@ struct failure_totals {
   std::int64_t failed = 0;                  ///< rejected, or delivered too often
   std::int64_t discarded = 0;               ///< of those, without a dead letter
   timestamp_ms discarded_at = no_timestamp; ///< of the latest
+  std::int64_t waiting = 0;                 ///< have had a failed delivery, and get another
+  timestamp_ms waiting_since = no_timestamp;
+};
+
+/// The failed deliveries of a record. It stays empty without share_config::stores_retries.
+struct retry_history {
+  std::int32_t postponed = 0; ///< the deliveries up to the last one that was postponed
+  timestamp_ms first = no_timestamp;
+  timestamp_ms last = no_timestamp;
+  friend bool operator==(const retry_history&, const retry_history&) = default;
 };
 
 struct window_context {
@@ -64,6 +77,7 @@ struct offset_run {
   offset end;
   std::int16_t deliveries = 0;
   record_state state = record_state::available;
+  retry_history retries = {};
 };
 
 class delivery_window {
@@ -71,7 +85,9 @@ public:
   explicit delivery_window(offset start) : start_(start), end_(start) {}
   /// Error: malformed.
   static result<delivery_window> restore(const coordinator::share_state& state, const window_context& context);
-  void store(coordinator::share_state& into) const;
+  /// Call it before store(), and store both together. Nothing: the last one still serves. Empty: none is needed.
+  std::optional<std::string> take_snapshot();
+  void store(coordinator::share_state& into, bool stores_retries = true) const;
   /// Whether something that must be stored has happened since the last call.
   bool take_change() { return std::exchange(has_changed_, false); }
 
@@ -79,7 +95,10 @@ public:
   offset end() const { return end_; }
   /// No first delivery begins at or above it. Finished offsets, and those that wait for a retry, move it forward.
   offset limit(const metadata::share_config& config) const;
-  /// The first run at or after `from` that may be acquired; an empty one at end() if the window may grow.
+  /// Decides whether postponed records or the others are delivered next, and returns the first run to deliver. The log
+  /// has nothing from `log_end` on. Call it after every change.
+  std::optional<offset_run> choose_next(offset log_end, const window_context& context);
+  /// The first run of the chosen kind at or after `from`; an empty one at end() if the window may grow.
   std::optional<offset_run> next_available(offset from, const metadata::share_config& config) const;
   /// The first stored run at or after `from` that waits for the dead-letter topic.
   std::optional<offset_run> next_dead(offset from, const window_context& context) const;
@@ -87,6 +106,9 @@ public:
   /// The next batch has replayed dead letters, so only a read_committed read may extend the window.
   bool awaits_commit() const { return awaits_commit_; }
   void set_awaits_commit(bool awaits) { awaits_commit_ = awaits; }
+  /// A reset has set the start, and the log has not reached it yet.
+  bool awaits_start() const { return awaits_start_; }
+  void set_awaits_start(bool awaits) { awaits_start_ = awaits; }
 
   /// The log has offsets up to `end`.
   void extend(offset end);
@@ -108,11 +130,18 @@ public:
 private:
   struct status {
     record_state state = record_state::available;
-    std::int16_t deliveries = 0;
-    std::string holder = {};
+    std::int16_t deliveries = 0; ///< since it was last postponed
+    retry_history retries = {};
     std::int64_t due_ms = 0; ///< the end of the lock or the back-off
     std::uint64_t write = 0; ///< must be committed before the run is delivered or copied
+    std::string holder = {};
+    bool is_in_snapshot = false;
     bool is_dead() const { return state == record_state::rejected || state == record_state::exhausted; }
+    /// For a transition that leaves the stored form as it is.
+    void make(record_state next, int more_deliveries) {
+      *this = {next, static_cast<std::int16_t>(deliveries + more_deliveries), retries, 0, 0, {}, is_in_snapshot};
+    }
+    std::int64_t pause_ms(const metadata::share_config& config) const;
     friend bool operator==(const status&, const status&) = default;
   };
   struct run {
@@ -121,8 +150,13 @@ private:
   };
   using run_map = std::map<offset, run>; ///< by end offset
 
-  /// Adds the run to the counters, or with a `sign` of -1 removes it.
+  /// Visits each stored run with its status. Error: malformed.
+  template <class Visit>
+  static result<void> read_runs(read_cursor from, offset start, const window_context& context, Visit visit);
+  std::string write_runs(bool is_snapshot) const;
+  /// Adds the run to the counters and indexes, or with a `sign` of -1 removes it.
   void tally(const run_map::value_type& entry, std::int64_t sign);
+  std::vector<offset_run> held_by(const std::string& member) const;
   void split(offset at);
   template <class Change>
   void change(offset first, offset end, Change apply);
@@ -132,15 +166,35 @@ private:
   void give_up(status& one, std::uint64_t size, record_state why, const window_context& context);
   void discard(status& one, std::uint64_t size, const window_context& context);
   void finish(status& one);
-  void drop_finished();
 
   offset start_;
   offset end_;
-  run_map runs_;                    ///< cover [start_, end_)
-  std::int64_t finished_count_ = 0; ///< of the offsets in `runs_`
+  run_map runs_; ///< cover [start_, end_)
+
+  // Indexes of `runs_`.
+  std::set<offset> available_; ///< and not postponed
+  std::set<offset> due_;       ///< available and postponed
+  std::set<offset> dead_;
+  std::set<offset> changed_; ///< since the snapshot
+  std::set<std::pair<std::int64_t, offset>> deadlines_;
+  std::set<std::pair<timestamp_ms, offset>> first_failures_;
+
+  // Numbers of offsets in `runs_`.
+  std::int64_t finished_count_ = 0;
   std::int64_t retry_count_ = 0;
+  std::int64_t debt_per_ms_ = 0; ///< of the acquired ones, weighted as for `retry_debt_ms_`
+
+  /// How much work on other records must come before a postponed one gets a turn among them.
+  std::int64_t retry_debt_ms_ = 1;
+  std::int64_t chosen_at_ms_ = 0;
+  std::int64_t chosen_debt_per_ms_ = 0;
+  offset next_retry_{0}; ///< postponed records take turns by offset
+  bool is_retry_turn_ = false;
+
   failure_totals failures_;
+  bool has_snapshot_ = false;
   bool awaits_commit_ = false;
+  bool awaits_start_ = false;
   bool has_changed_ = false;
 };
 

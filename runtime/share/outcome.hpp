@@ -13,6 +13,8 @@ struct acquired_range {
   offset first;
   offset last;
   std::int16_t deliveries = 0; ///< including this one
+  std::int32_t postponed = -1; ///< this and the next are as in client::acquired_record
+  std::int64_t failing_ms = 0;
   friend bool operator==(const acquired_range&, const acquired_range&) = default;
 };
 

@@ -10,6 +10,8 @@ bytes encode(const peer_message& message) {
   to.number(message.number).uuid(message.partition.topic).number(message.partition.partition.value());
   to.number(static_cast<std::uint8_t>(message.code)).text(message.group);
   coordinator::write_share_state(to, message.state);
+  if (message.state.snapshot)
+    to.blob(*message.state.snapshot);
   return bytes::copy_of({to.out.data(), to.out.size()});
 }
 
@@ -23,6 +25,8 @@ result<peer_message> decode_peer_message(std::string_view data) {
   message.code = code <= errc::last_code ? code : errc::busy;
   message.group = coordinator::read_text(from);
   message.state = coordinator::read_share_state(from);
+  if (from.remaining() > 0)
+    message.state.snapshot = coordinator::read_blob(from).view();
   if (!from.ok() || from.remaining() != 0 || message.what < update_state || message.what > resume)
     return fail(errc::malformed, "a share group message");
   return message;

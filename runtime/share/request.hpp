@@ -12,8 +12,8 @@ namespace troupe::share {
 /// How long a request waits for the coordinator or the disk, beyond its own wait for records.
 constexpr std::int64_t stall_max_ms = 5'000;
 
-/// Kafka's numbers.
-enum class acknowledge_type : std::int8_t { gap, accept, release, reject, renew };
+/// Kafka's numbers, and then Troupe's own. <troupe/share_types.hpp> describes them.
+enum class acknowledge_type : std::int8_t { gap, accept, release, reject, renew, postpone = 100, abandon };
 
 struct acknowledgement {
   offset first;
@@ -27,7 +27,8 @@ struct fetch_budget {
   std::atomic<std::int64_t> size_bytes{0}; ///< may be exceeded by one batch
   std::int64_t min_bytes = 0;
   std::int64_t wait_ms = 0;
-  bool is_exact = false; ///< do not round `records` up to the end of a batch
+  bool is_exact = false;  ///< do not round `records` up to the end of a batch
+  bool postpones = false; ///< see client::share_options
 };
 
 struct request {

@@ -86,12 +86,15 @@ void share_partition::updated(errc code, const coordinator::share_state& claimed
   if (code == errc::none && owner_ != 0) {
     stored_ = issued_;
     stored_ms_ = now.ms;
+    snapshot_.reset();
   } else if (code == errc::none) {
     owner_ = claimed.owner;
     latest_ = no_offset;
     // Unreadable runs cause repeated deliveries rather than a stuck group.
     if (claimed.start >= offset{0})
       window_ = delivery_window::restore(claimed, context()).value_or(delivery_window{claimed.start});
+    if (window_ && claimed.sequence > 0)
+      window_->set_awaits_start(true);
   } else if (code == errc::fenced_state_epoch) {
     unload(errc::invalid_record_state);
   } else if (code == errc::fenced_leader_epoch || code == errc::group_not_found
@@ -107,6 +110,8 @@ void share_partition::updated(errc code, const coordinator::share_state& claimed
 void share_partition::unload(errc why) {
   owner_ = 0;
   window_.reset();
+  snapshot_.reset();
+  short_log_end_ = no_offset;
   letters_.covered.clear();
   require_write(issued_ + 1);
   for (auto& one : waiters_) {
@@ -141,7 +146,9 @@ void share_partition::was_read(const log_read& read, coordinator::moment now) {
     return;
   }
   context().counts.lost += window_->skip(window_->start(), read.log_start);
-  if (read.code == errc::offset_out_of_range && read_from_ > read.high_watermark)
+  window_->set_awaits_start(window_->awaits_start() && read.high_watermark < window_->start());
+  short_log_end_ = window_->awaits_start() ? read.high_watermark : no_offset;
+  if (read.code == errc::offset_out_of_range && read_from_ > read.high_watermark && !window_->awaits_start())
     window_->truncate(read.high_watermark);
   readable_end_ = config_.reads_committed ? read.last_stable : read.high_watermark;
   if (read.is_committed && !config_.reads_committed && read.slices.empty()) // a replay's transaction is still open
@@ -218,9 +225,7 @@ partition_output share_partition::poll(coordinator::moment now) {
   std::optional<offset_run> next;
   if (window_) {
     wake_at(window_->advance(context()));
-    next = window_->next_available(window_->start(), config_);
-    if (next && next->first >= readable_end_ && is_watching_)
-      next.reset();
+    next = window_->choose_next(is_watching_ ? readable_end_ : offset{INT64_MAX}, context());
     out_.is_drained = !next;
   }
   for (auto at = waiters_.begin(); at != waiters_.end();)
@@ -287,7 +292,7 @@ void share_partition::plan_read(const std::optional<offset_run>& next) {
   if ((!copies && demand_bytes == 0) || !is_free(read_))
     return;
   read_.is_in_flight = true;
-  read_from_ = copies ? dead->first : next->first;
+  read_from_ = copies ? dead->first : short_log_end_ != no_offset ? short_log_end_ : next->first;
   out_.read = {read_from_,
                copies ? letters_max_bytes : static_cast<std::uint32_t>(std::min(demand_bytes, read_max_bytes)),
                config_.reads_committed || (window_->awaits_commit() && read_from_ == window_->end())};
@@ -300,7 +305,10 @@ void share_partition::plan_write() {
     return;
   update_.is_in_flight = true;
   out_.update = {epoch_, owner_, ++issued_};
-  window_->store(*out_.update);
+  if (auto snapshot = config_.stores_retries ? window_->take_snapshot() : std::nullopt)
+    snapshot_ = std::move(snapshot);
+  out_.update->snapshot = snapshot_;
+  window_->store(*out_.update, config_.stores_retries);
 }
 
 } // namespace troupe::share

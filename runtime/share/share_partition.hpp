@@ -2,7 +2,7 @@
 //
 //     claim the stored state -> look up the start offset, if it has none -> serve
 //
-// The state is stored whole, with one write in flight. A request is confirmed once a write that was issued after its
+// The state is stored with one write in flight. A request is confirmed once a write that was issued after its
 // arrival has committed. Only then are its acknowledgements reported and does it acquire records. The coordinator
 // refuses the writes of a former owner, so that one cannot deliver what its successor has seen accepted.
 #pragma once
@@ -100,10 +100,12 @@ private:
   std::uint64_t issued_ = 0;
   std::uint64_t stored_ = 0;
   std::int64_t stored_ms_ = 0;
+  std::optional<std::string> snapshot_; ///< is part of each write until one is confirmed
 
   offset latest_ = no_offset; ///< the start if no record is recent enough for by_duration
   offset read_from_;
   offset readable_end_{0};
+  offset short_log_end_ = no_offset; ///< is watched while the log has not reached the start
   bool is_watching_ = false;         ///< log_grew() follows when readable_end_ is outdated
   std::int64_t record_bytes_ = 1024; ///< the recent average
   dead_letters letters_;

@@ -1,7 +1,8 @@
 // ShareFetch (key 78) and ShareAcknowledge (key 79), versions 1 and 2 (KIP-932, KIP-1206, KIP-1222).
 //
 //     share_session_epoch   0 opens a session, -1 closes it; both APIs count it up together
-//     acknowledge_types     one for the range, or one per offset: 0 gap, 1 accept, 2 release, 3 reject, 4 renew
+//     acknowledge_types     one for the range, or one per offset: 0 gap, 1 accept, 2 release, 3 reject, 4 renew;
+//                           Troupe's own are 100 postpone and 101 abandon
 //     share_acquire_mode    0 rounds max_records up to whole batches, 1 does not
 #pragma once
 
@@ -79,6 +80,7 @@ struct share_fetch_request {
   bool is_renew_ack = false;
   std::vector<share_request_topic> topics;
   std::vector<forgotten_share_topic> forgotten_topics_data;
+  bool postpones = false; ///< Troupe's; see client::share_options
 
   bool operator==(const share_fetch_request&) const = default;
 };
@@ -97,12 +99,16 @@ void describe(F& f, share_fetch_request& m) {
   f("is_renew_ack", m.is_renew_ack, since(2));
   f("topics", m.topics);
   f("forgotten_topics_data", m.forgotten_topics_data);
+  f("postpones", m.postpones, since(1).tagged(10'000));
 }
 
 struct acquired_range {
   std::int64_t first_offset = 0;
   std::int64_t last_offset = 0;
   std::int16_t delivery_count = 0;
+  // Troupe's, with `postpones`; see client::acquired_record.
+  std::int32_t postponed = -1;
+  std::int64_t failing_ms = 0;
 
   bool operator==(const acquired_range&) const = default;
 };
@@ -112,6 +118,8 @@ void describe(F& f, acquired_range& m) {
   f("first_offset", m.first_offset);
   f("last_offset", m.last_offset);
   f("delivery_count", m.delivery_count);
+  f("postponed", m.postponed, since(1).tagged(10'000), -1);
+  f("failing_ms", m.failing_ms, since(1).tagged(10'001));
 }
 
 struct share_fetched_partition {

@@ -59,6 +59,8 @@ struct share_partition_offset {
   std::int64_t failed = -1;
   std::int64_t discarded = 0;
   std::int64_t discarded_at_ms = -1;
+  std::int64_t waiting = 0;
+  std::int64_t waiting_since_ms = -1;
 
   bool operator==(const share_partition_offset&) const = default;
 };
@@ -74,6 +76,8 @@ void describe(F& f, share_partition_offset& m) {
   f("failed", m.failed, since(0).tagged(10'000), -1);
   f("discarded", m.discarded, since(0).tagged(10'001));
   f("discarded_at_ms", m.discarded_at_ms, since(0).tagged(10'002), -1);
+  f("waiting", m.waiting, since(0).tagged(10'003));
+  f("waiting_since_ms", m.waiting_since_ms, since(0).tagged(10'004), -1);
 }
 
 struct share_topic_offsets {

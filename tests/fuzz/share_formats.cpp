@@ -12,13 +12,19 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const metadata::share_config config;
   share::delivery_counts counts;
   const share::window_context context{config, 0, 1, 0, counts};
-  if (auto window = share::delivery_window::restore({.start = offset{0}, .runs = input}, context)) {
+  coordinator::share_state given{.start = offset{0}, .runs = input};
+  if (const auto cut = input.find("snapshot"); cut != input.npos)
+    given = {.start = offset{0}, .runs = input.substr(0, cut), .snapshot = input.substr(cut + 8)};
+  if (auto window = share::delivery_window::restore(given, context)) {
     coordinator::share_state first;
     coordinator::share_state second;
     window->advance(context);
     window->store(first);
     share::delivery_window::restore(first, context).value().store(second);
-    CHECK(first == second);
+    CHECK(first == second || given.snapshot); // without its snapshot, the state has other totals
+    first.snapshot = window->take_snapshot();
+    window->store(first);
+    CHECK(share::delivery_window::restore(first, context).has_value() || first.snapshot == "");
   }
   return 0;
 }

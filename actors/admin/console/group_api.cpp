@@ -94,7 +94,10 @@ json group_summary(const admin_client::group_listing& group, const group_positio
 void add_failures(api_call& call, const admin_client::group_listing& group, json& summary) {
   if (group.is_share())
     if (const auto failures = count_share_failures(call.admin, group.name))
-      summary.update({{"failed", failures->failed}, {"discarded", failures->discarded}});
+      summary.update({{"failed", failures->failed},
+                      {"discarded", failures->discarded},
+                      {"waiting", failures->waiting},
+                      {"waiting_since_ms", failures->waiting > 0 ? json(failures->waiting_since_ms) : json{}}});
 }
 
 result<json> get_group(api_call& call) {

@@ -79,7 +79,7 @@ interface RecordPage { records: LogRecord[]; errors: string[]; remaining: number
 
 interface Group {
   name: string; type: string; state: string; member_count: number | null; lag: number | null; error?: string;
-  topics: { name: string; lag: number | null }[]; failed?: number; discarded?: number;
+  topics: { name: string; lag: number | null }[]; failed?: number; discarded?: number; waiting?: number; waiting_since_ms?: number | null;
 }
 interface GroupDetails extends Group {
   assignor: string; coordinator: number;

@@ -24,7 +24,8 @@ result<void> read_acknowledgements(const wire::share_request_partition& from, bo
       return fail(errc::invalid_request, "AcknowledgeTypes must have one entry, or one for each offset");
     for (std::int64_t i = 0; i < std::ssize(types); ++i) {
       const acknowledge_type type{types[static_cast<std::size_t>(i)]};
-      if (type < acknowledge_type::gap || type > (may_renew ? acknowledge_type::renew : acknowledge_type::reject))
+      if ((type < acknowledge_type::gap || type > (may_renew ? acknowledge_type::renew : acknowledge_type::reject))
+          && type != acknowledge_type::postpone && type != acknowledge_type::abandon)
         return fail(errc::invalid_request, "an acknowledge type is 0 to 3, or 4 with IsRenewAck");
       if (i == 0 || into.back().type != type)
         into.push_back({offset{first + i}, {}, type});
@@ -65,6 +66,7 @@ std::shared_ptr<share::fetch_budget> budget_of(const wire::share_fetch_request& 
   budget->min_bytes = std::clamp<std::int64_t>(request.min_bytes, 0, max_bytes);
   budget->wait_ms = std::clamp(request.max_wait_ms, 0, share_wait_max_ms);
   budget->is_exact = request.share_acquire_mode == 1;
+  budget->postpones = request.postpones;
   return budget;
 }
 
@@ -79,7 +81,8 @@ void fill_share_partition(wire::share_fetched_partition& into, share::outcome& f
   set_failure(into, {from.code, {}});
   into.records.slices = std::move(from.batches);
   for (const auto& range : from.acquired)
-    into.acquired_records.push_back({range.first.value(), range.last.value(), range.deliveries});
+    into.acquired_records.push_back(
+        {range.first.value(), range.last.value(), range.deliveries, range.postponed, range.failing_ms});
 }
 
 template <class Request, class Response>

@@ -89,6 +89,8 @@ private:
       entry.failed = totals.failed;
       entry.discarded = totals.discarded;
       entry.discarded_at_ms = totals.discarded_at.value();
+      entry.waiting = totals.waiting;
+      entry.waiting_since_ms = totals.waiting_since.value();
     }
     if (!wants_lag_ || state.start == no_offset)
       return;

@@ -1,6 +1,7 @@
 #include "actors/worker/calls/call_budget.hpp"
 
 #include "actors/worker/placement/placed_settings.hpp"
+#include "runtime/worker/calls/rate_limiter.hpp"
 
 #include <mutex>
 

@@ -95,6 +95,7 @@ wire::share_fetch_request share_session::fetch_request(std::int32_t wait_ms) {
   request.max_bytes = member_.options.fetch_max_bytes;
   request.max_records = request.batch_size = member_.demand;
   request.share_acquire_mode = record_limit_mode;
+  request.postpones = member_.options.postpones;
   for (const auto& one : forgotten)
     share_partitions_of(request.forgotten_topics_data, one.topic).push_back(one.partition.value());
   return request;
@@ -298,7 +299,8 @@ void share_session::take_records(const topic_partition& where, const wire::share
         continue;
       add(finished_, where, std::exchange(range->first_offset, at + 1), {at - 1, gap_acknowledgement, locks});
       held_[++member_.last_delivery] = {where, at, locks};
-      member_.out.records.push_back({member_.last_delivery, range->delivery_count, batch, record, is_lost});
+      member_.out.records.push_back(
+          {member_.last_delivery, range->delivery_count, batch, record, is_lost, range->postponed, range->failing_ms});
     }
   // A gap is finished for good, so what could not be read is released instead.
   auto read_end = opened.batches.empty() ? 0 : opened.batches.back().next_offset().value();

@@ -21,7 +21,7 @@ void change_queue::add(consumer_record change) {
 }
 
 void change_queue::add(share_record change) {
-  if (std::holds_alternative<share_member>(change.value))
+  if (std::holds_alternative<share_member>(change.value) || std::holds_alternative<std::string>(change.value))
     next_.member_bytes += stored_size_bytes(change);
   auto& slot = next_.records[{{}, change.key}];
   slot = std::move(change);

@@ -36,7 +36,7 @@ private:
   struct batch {
     std::map<std::pair<consumer_key, share_key>, group_record> records;
     std::vector<given_answer> replies;
-    std::size_t member_bytes = 0; ///< of the records with subscriptions, whose size clients choose
+    std::size_t member_bytes = 0; ///< of the records with subscriptions or snapshots, whose size clients choose
   };
 
   batch next_;

@@ -50,6 +50,7 @@ void share_group::replay(const share_record& what) {
     epoch_ = epoch ? *epoch : 0;
   replay_share_entry(members_, what);
   replay_share_entry(states_, what);
+  replay_share_entry(snapshots_, what);
 }
 
 void share_group::change(const group_context& context, share_key key, share_value value) {
@@ -72,6 +73,8 @@ std::vector<group_record> share_group::tombstones(const std::string& id) const {
   std::vector<group_record> all{share_record{id, {}, {}}};
   for (const auto& [partition, state] : states_)
     all.emplace_back(share_record{id, partition, {}});
+  for (const auto& [key, runs] : snapshots_)
+    all.emplace_back(share_record{id, key, {}});
   return all;
 }
 
@@ -197,6 +200,14 @@ void share_group::add_states(const cluster_catalog::topic& topic, const group_co
     change(context, topic_partition{topic.id, partition_id{i}}, share_state{.start = start});
 }
 
+/// `snapshot` is as in an update.
+void share_group::set_state(topic_partition partition, share_value state, const std::optional<std::string>& snapshot,
+                            const group_context& context) {
+  change(context, partition, std::move(state));
+  if (snapshot && (!snapshot->empty() || snapshots_.contains({partition})))
+    change(context, share_snapshot_key{partition}, snapshot->empty() ? share_value{} : *snapshot);
+}
+
 share_states_reply share_group::delete_states(const std::function<bool(const topic_id&)>& matches,
                                               const group_context& context) {
   share_states_reply deleted;
@@ -204,7 +215,7 @@ share_states_reply share_group::delete_states(const std::function<bool(const top
     if (matches(entry.first.topic))
       deleted.states.emplace_back(entry);
   for (const auto& entry : deleted.states)
-    change(context, entry.first, {});
+    set_state(entry.first, {}, "", context);
   return deleted;
 }
 
@@ -218,13 +229,19 @@ result<group_answer> share_group::on(update_share_state& what, const group_conte
   if (what.state.owner != 0) {
     if (what.state.owner != stored.owner || what.state.sequence <= stored.sequence)
       return fail(errc::fenced_state_epoch);
-    change(context, what.partition, std::move(what.state));
+    const auto snapshot = std::exchange(what.state.snapshot, {});
+    set_state(what.partition, std::move(what.state), snapshot, context);
     return share_states_reply{};
   }
   // Random, because a counter would start again when the group is deleted and created.
   auto owner = (context.ids.next() + stored.owner) | 1;
+  const auto was_reset = stored.owner == 0;
   change(context, what.partition, share_state{what.state.epoch, owner, 0, stored.start, stored.finished, stored.runs});
-  return share_states_reply{{*found}};
+  share_states_reply claimed{{*found}};
+  claimed.states[0].second.sequence = was_reset ? 1 : 0;
+  if (const auto snapshot = snapshots_.find({what.partition}); snapshot != snapshots_.end())
+    claimed.states[0].second.snapshot = snapshot->second;
+  return claimed;
 }
 
 result<group_answer> share_group::on(describe_share_offsets&, const group_context&) {
@@ -240,7 +257,7 @@ result<group_answer> share_group::on(alter_share_offsets& what, const group_cont
   change(context, {}, epoch_ + 1);
   for (const auto& [partition, start] : what.starts) {
     add_states(*context.cluster.find(partition.topic), context);
-    change(context, partition, share_state{.epoch = states_[partition].epoch, .start = start});
+    set_state(partition, share_state{.epoch = states_[partition].epoch, .start = start}, "", context);
   }
   return share_states_reply{};
 }

@@ -26,7 +26,7 @@ public:
   std::int64_t due_ms() const noexcept { return std::min(due_ms_, changes_.due_ms()); }
 
   bool has_members() const noexcept { return !members_.empty(); }
-  bool has_records() const noexcept { return epoch_ > 0 || has_members() || !states_.empty(); }
+  bool has_records() const noexcept { return epoch_ > 0 || has_members() || !states_.empty() || !snapshots_.empty(); }
   group_state state() const noexcept { return has_members() ? group_state::stable : group_state::empty; }
   /// Deletes a group without members.
   std::vector<group_record> tombstones(const std::string& id) const;
@@ -44,12 +44,15 @@ private:
   void renew_session(const std::string& member, const group_context& context);
   void remove(const std::string& member, const group_context& context);
   void assign(const group_context& context, bool have_members_changed);
+  void set_state(topic_partition partition, share_value state, const std::optional<std::string>& snapshot,
+                 const group_context& context);
   void add_states(const cluster_catalog::topic& topic, const group_context& context);
   share_states_reply delete_states(const std::function<bool(const topic_id&)>& matches, const group_context& context);
 
   std::int32_t epoch_ = 0;
   std::map<std::string, share_member> members_;
   std::map<topic_partition, share_state> states_;
+  std::map<share_snapshot_key, std::string> snapshots_;
   change_queue changes_;
   std::map<std::string, partition_set> targets_;
   std::map<std::string, std::int64_t> deadlines_;

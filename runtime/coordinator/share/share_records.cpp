@@ -6,7 +6,7 @@ namespace troupe::coordinator {
 
 namespace {
 
-enum share_kind : std::int16_t { share_epoch_kind = 10'000, share_member_kind, share_state_kind };
+enum share_kind : std::int16_t { share_epoch_kind = 10'000, share_member_kind, share_state_kind, share_snapshot_kind };
 
 topic_partition read_share_partition(read_cursor& from) {
   return {read_uuid(from), partition_id{from.number<std::int32_t>()}};
@@ -48,7 +48,7 @@ share_state read_share_state(read_cursor& from) {
           offset{from.number<std::int64_t>()},       from.number<std::int64_t>(),  std::string{read_blob(from).view()}};
 }
 
-bool is_share_key(std::int16_t kind) noexcept { return kind >= share_epoch_kind && kind <= share_state_kind; }
+bool is_share_key(std::int16_t kind) noexcept { return kind >= share_epoch_kind && kind <= share_snapshot_kind; }
 
 encoded_record encode_share_record(const share_record& what) {
   record_writer key{static_cast<std::int16_t>(share_epoch_kind + what.key.index())};
@@ -57,6 +57,8 @@ encoded_record encode_share_record(const share_record& what) {
     key.text(*id);
   else if (const auto* partition = std::get_if<topic_partition>(&what.key))
     key.uuid(partition->topic).number(partition->partition.value());
+  else if (const auto* snapshot = std::get_if<share_snapshot_key>(&what.key))
+    key.uuid(snapshot->of.topic).number(snapshot->of.partition.value());
   record_writer value{0};
   if (const auto* epoch = std::get_if<std::int32_t>(&what.value))
     value.number(*epoch);
@@ -64,6 +66,8 @@ encoded_record encode_share_record(const share_record& what) {
     write_share_member(value, *member);
   else if (const auto* state = std::get_if<share_state>(&what.value))
     write_share_state(value, *state);
+  else if (const auto* runs = std::get_if<std::string>(&what.value))
+    value.blob(*runs);
   else
     return {std::move(key.out), std::nullopt};
   return {std::move(key.out), std::move(value.out)};
@@ -77,6 +81,8 @@ result<share_record> decode_share_record(std::string_view key, std::optional<std
     what.key = read_text(from);
   else if (kind == share_state_kind)
     what.key = read_share_partition(from);
+  else if (kind == share_snapshot_kind)
+    what.key = share_snapshot_key{read_share_partition(from)};
   if (from.ok() && value) {
     from = read_cursor{*value};
     if (from.number<std::int16_t>() != 0)
@@ -85,6 +91,8 @@ result<share_record> decode_share_record(std::string_view key, std::optional<std
       what.value = from.number<std::int32_t>();
     else if (kind == share_member_kind)
       what.value = read_share_member(from);
+    else if (kind == share_snapshot_kind)
+      what.value = std::string{read_blob(from).view()};
     else
       what.value = read_share_state(from);
   }

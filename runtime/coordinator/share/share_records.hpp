@@ -1,12 +1,13 @@
 // The records of a share group in __consumer_offsets. The kinds are Troupe's own; group_records.hpp has the field
 // types.
 //
-//     key       kind:int16 group:string, then member:string (10001) or topic:uuid partition:int32 (10002)
+//     key       kind:int16 group:string, then member:string (10001) or topic:uuid partition:int32 (10002, 10003)
 //     value     version:int16 = 0, then by kind
 //       10000   group_epoch:int32
 //       10001   rack:string? client_id:string client_host:string count:int32 topic:string*
 //               epoch:int32 previous_epoch:int32 count:int32 { topic:uuid partition:int32 }
 //       10002   state
+//       10003   snapshot:bytes
 //     state     leader_epoch:int32 owner:uint64 sequence:uint64 start:int64 finished:int64 runs:bytes
 #pragma once
 
@@ -29,10 +30,15 @@ struct share_member {
   friend bool operator==(const share_member&, const share_member&) = default;
 };
 
-/// The group itself, a member or a partition.
-using share_key = std::variant<std::monostate, std::string, topic_partition>;
+struct share_snapshot_key {
+  topic_partition of;
+  friend auto operator<=>(const share_snapshot_key&, const share_snapshot_key&) = default;
+};
+
+/// The group itself, a member, a partition or its snapshot.
+using share_key = std::variant<std::monostate, std::string, topic_partition, share_snapshot_key>;
 /// A tombstone, then one alternative for each kind of key.
-using share_value = std::variant<std::monostate, std::int32_t, share_member, share_state>;
+using share_value = std::variant<std::monostate, std::int32_t, share_member, share_state, std::string>;
 
 struct share_record {
   std::string group;

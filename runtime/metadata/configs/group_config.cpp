@@ -60,7 +60,7 @@ constexpr group_option group_rows[] = {
     {{"share.isolation.level", option_type::text, "read_uncommitted", 0, 0, "read_committed,read_uncommitted",
       option_effect::full, "Whether the records of open and aborted transactions are withheld."}},
     {inherited("share.partition.max.record.locks",
-               "Unfinished records of a partition, besides five times as many that wait for a retry."),
+               "Unfinished records of a partition, besides those that wait for a retry."),
      "group.share.partition.max.record.locks", "group.share.min.partition.max.record.locks",
      "group.share.max.partition.max.record.locks"},
     {inherited("share.record.lock.duration.ms", "How long a member holds a record before it is delivered again."),

@@ -1,5 +1,7 @@
 #include "runtime/metadata/configs/share_config.hpp"
 
+#include "runtime/base/backoff.hpp"
+#include "runtime/base/random.hpp"
 #include "runtime/metadata/configs/group_config.hpp"
 #include "runtime/metadata/image.hpp"
 
@@ -15,7 +17,7 @@ share_config share_config_of(const metadata_image& image, const std::string& gro
   };
   auto number = [&](std::string_view name) { return to_int64(value(name)).value_or(0); };
   return {.lock_ms = number("share.record.lock.duration.ms"),
-          .delivery_limit = number("share.delivery.count.limit"),
+          .delivery_limit = number(share_delivery_limit_config),
           .record_locks_max = number("share.partition.max.record.locks"),
           .reads_committed = value("share.isolation.level") == "read_committed",
           .allows_renewal = to_flag(value("share.renew.acknowledge.enable")),
@@ -24,7 +26,19 @@ share_config share_config_of(const metadata_image& image, const std::string& gro
           .backoff_ms = number("share.delivery.backoff.ms"),
           .backoff_max_ms = number("share.delivery.backoff.max.ms"),
           .dead_letter_topic = std::string{value(dead_letter_topic_config)},
-          .counts_failures = image.level() >= metadata_level::release_0_7};
+          .counts_failures = image.level() >= metadata_level::release_0_7,
+          .stores_retries = image.level() >= metadata_level::release_0_8,
+          .has_own_limit = group_overrides(image, group).contains(share_delivery_limit_config)};
+}
+
+std::int64_t share_config::backoff_after(std::int64_t failures) const {
+  return doubled_backoff(failures - 1, backoff_ms, std::max(backoff_max_ms, backoff_ms));
+}
+
+std::int64_t share_config::pause_after(std::int64_t failures, std::int64_t seed) const {
+  const auto percent = 100 - static_cast<std::int64_t>(random_source{static_cast<std::uint64_t>(seed)}.below(20));
+  return backoff_ms > 0 ? backoff_after(failures)
+                        : doubled_backoff(failures - 1, 1'000, backoff_max_ms) * percent / 100;
 }
 
 std::optional<std::int64_t> parse_start_age(std::string_view input) {

@@ -16,6 +16,7 @@ constexpr std::string_view share_version_feature = "share.version";
 constexpr std::string_view share_session_timeout_config = "share.session.timeout.ms";
 constexpr std::string_view share_heartbeat_interval_config = "share.heartbeat.interval.ms";
 constexpr std::string_view share_offset_reset_config = "share.auto.offset.reset";
+constexpr std::string_view share_delivery_limit_config = "share.delivery.count.limit";
 constexpr std::string_view dead_letter_topic_config = "errors.deadletterqueue.topic.name";
 
 struct share_config {
@@ -30,6 +31,13 @@ struct share_config {
   std::int64_t backoff_max_ms = 60'000;
   std::string dead_letter_topic = {}; ///< empty: none
   bool counts_failures = true;        ///< false while metadata.version does not allow storing the counts
+  bool stores_retries = true;         ///< likewise for the history of a record, and for snapshots
+  bool has_own_limit = false;         ///< the group sets delivery_limit, which then also counts postponed deliveries
+
+  /// The group's delay after that many failed deliveries.
+  std::int64_t backoff_after(std::int64_t failures) const;
+  /// Likewise for a postponed record, which waits even if the group has no back-off. `seed` decides the jitter.
+  std::int64_t pause_after(std::int64_t failures, std::int64_t seed) const;
 };
 
 /// `group` is a valid group id.

@@ -48,7 +48,6 @@ call_schedule::entry& call_schedule::add(const std::string& row_key, open_call r
   one.serial = ++serials_;
   one.size_bytes = row_key.size() + row.argument.size() + call_row_overhead_bytes;
   one.row = std::move(row);
-  one.history.known_since_ms = steady_ms_;
   by_age_.emplace(one.row.made_ms, row_key);
   if (is_ordered_call(split_sized(row_key).rest))
     ordered_.insert(row_key, one.size_bytes);
@@ -114,7 +113,7 @@ void call_schedule::enter(entry& call, stage next, std::int64_t until_ms) {
     running_bytes_ -= one.size_bytes;
   }
   if (next == stage::running) {
-    one.task->service.started(one.history, steady_ms_);
+    one.task->service.started(one.history, steady_ms_, one.row.failed_attempts > 0);
     ++running_;
     running_bytes_ += one.size_bytes;
   }
@@ -163,17 +162,17 @@ std::optional<std::string> call_schedule::next_to_start(const std::string& name,
                                                         const call_limits& limits) {
   const auto reserved_ms = std::exchange(task.reserved_start_ms, {});
   const auto usual = task.slots.next(task.service.concurrency());
-  auto start_ms = task.service.next_start_ms();
-  if (is_draining_ || !usual || !start_ms || !is_within(limits))
+  auto start_ms = task.service.next_start_ms(task.probes.has_only_repeats());
+  if (is_draining_ || !usual || !is_within(limits))
     return std::nullopt;
-  if (*start_ms <= steady_ms_ && task.options.rate > 0) {
+  if (start_ms <= steady_ms_ && task.options.rate > 0) {
     start_ms = reserved_ms ? *reserved_ms : steady_ms_ + reserve_start_(name, task.options.rate);
-    if (*start_ms > steady_ms_)
+    if (start_ms > steady_ms_)
       task.reserved_start_ms = start_ms;
   }
-  if (*start_ms <= steady_ms_)
-    return task.service.is_paused() ? task.probes.take_turn(*usual) : *usual;
-  next_start_ms_ = std::min(next_start_ms_.value_or(INT64_MAX), *wall_ms_ + *start_ms - steady_ms_);
+  if (start_ms <= steady_ms_)
+    return task.service.is_probing() ? task.probes.take_turn() : *usual;
+  next_start_ms_ = std::min(next_start_ms_.value_or(INT64_MAX), *wall_ms_ + start_ms - steady_ms_);
   return std::nullopt;
 }
 
@@ -218,20 +217,23 @@ void call_schedule::ended(const task_end& end, std::int64_t now_ms) {
   if (one.now != stage::running || end.attempt_number != one.row.failed_attempts + 1)
     return;
   const auto is_refused = end.how == task_end::kind::refused;
-  if (is_refused || end.failure == service_failure::denied || end.failure == service_failure::conflict)
+  using enum service_failure;
+  if (is_refused || end.failure == denied || end.failure == not_found || end.failure == conflict)
     --one.starts;
   const auto why = printable(end.text.substr(0, task_error_max_bytes));
-  if (one.task->service.failed(one.history, is_refused ? service_failure::permanent : end.failure, steady_ms_,
-                               end.delay_ms))
-    retry(*call, why, now_ms, end.delay_ms);
+  if (const auto left_ms =
+          one.task->service.failed(one.history, is_refused ? permanent : end.failure, steady_ms_, end.delay_ms))
+    retry(*call, why, now_ms, end.delay_ms, *left_ms);
   else
     give_up(*call, call_failure::refused, why);
 }
 
-void call_schedule::retry(entry& call, const std::string& why, std::int64_t now_ms, std::int64_t delay_ms) {
+void call_schedule::retry(entry& call, const std::string& why, std::int64_t now_ms, std::int64_t delay_ms,
+                          std::int64_t backoff_max_ms) {
   const auto& row = call.second.row;
   const auto& options = call.second.task->options;
-  const auto backoff_ms = doubled_backoff(row.failed_attempts, options.backoff.count(), options.backoff_max.count());
+  const auto backoff_ms = doubled_backoff(row.failed_attempts, options.backoff.count(),
+                                          std::min(options.backoff_max.count(), backoff_max_ms));
   enter(call, stage::reported);
   call.second.task->last_error = why;
   outcomes_.push_back({call.first, {}, why, now_ms + std::max(backoff_ms, delay_ms)});
@@ -275,7 +277,7 @@ void call_schedule::describe(instance_status& status) {
                           : printable("task " + failing->task + ", attempt " + std::to_string(failing->failed_attempts)
                                       + ": " + failing->error);
   // The oldest call may not have had its turn for a long time.
-  if (failing != nullptr && states_.at(failing->task).service.is_paused())
+  if (failing != nullptr && states_.at(failing->task).service.is_down())
     status.call_error = "task " + failing->task + ", sending only probes: " + states_.at(failing->task).last_error;
 }
 

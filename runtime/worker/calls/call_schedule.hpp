@@ -123,7 +123,8 @@ private:
   bool is_within(const call_limits& limits) const;
   std::optional<std::string> next_to_start(const std::string& name, task_state& task, const call_limits& limits);
   void on_due(entry& call, std::int64_t now_ms);
-  void retry(entry& call, const std::string& why, std::int64_t now_ms, std::int64_t delay_ms = 0);
+  void retry(entry& call, const std::string& why, std::int64_t now_ms, std::int64_t delay_ms = 0,
+             std::int64_t backoff_max_ms = INT64_MAX);
   void give_up(entry& call, call_failure reason, const std::string& detail);
   void finish(entry& call, call_outcome outcome);
 

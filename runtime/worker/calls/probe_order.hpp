@@ -1,12 +1,11 @@
-// Chooses the call that probes a paused service. Pure.
+// Chooses the call that probes a failing service. Pure.
 //
-// Probes prefer the calls that have failed least often. They take turns between the newest, which finds good records
-// behind a run of bad ones, a random one, which finds them within it, and the caller's usual order.
+// Probes go to the calls that have failed least often. They take turns between the newest, which finds good records
+// behind a run of bad ones, and a random one, which finds them elsewhere.
 #pragma once
 
 #include "runtime/base/random.hpp"
 
-#include <array>
 #include <map>
 #include <string>
 
@@ -23,11 +22,9 @@ public:
     newest_.erase({failures, ~serial});
     shuffled_.erase({failures, random_source{serial}.next()});
   }
-  /// `usual` is one of the inserted row keys.
-  std::string take_turn(const std::string& usual) {
-    const std::array choices{newest_.begin()->second, &usual, newest_.begin()->second, shuffled_.begin()->second};
-    return *choices[turns_++ % choices.size()];
-  }
+  bool has_only_repeats() const { return newest_.empty() || newest_.begin()->first.first > 0; }
+  /// Only while it has a call.
+  std::string take_turn() { return *(turns_++ % 2 == 0 ? newest_ : shuffled_).begin()->second; }
 
 private:
   using rank = std::pair<std::int64_t, std::uint64_t>;

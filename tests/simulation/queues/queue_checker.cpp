@@ -46,19 +46,31 @@ void queue_checker::counted(std::int64_t failed, std::int64_t discarded) {
 }
 
 void queue_checker::stored(const coordinator::share_state& state) {
-  constexpr auto unfinished_max = (share::retry_limit_factor + 1) * simulated_lock_limit + simulated_batch_records_max;
+  constexpr std::int8_t same_as_snapshot = 4;
+  constexpr std::int8_t history_follows = 8;
   std::int64_t finished = 0;
   std::int64_t unfinished = 0;
-  for (read_cursor from{state.runs}; from.ok() && from.remaining() > 0;)
-    if (const auto length = from.varlong(); length == 0) {
-      for (int total = 0; total < 3; ++total)
-        from.varlong();
-    } else {
-      (share::record_state{from.number<std::int8_t>()} == share::record_state::finished ? finished : unfinished) +=
-          length;
+  std::int64_t in_snapshot = 0;
+  std::int64_t histories = 0;
+  for (read_cursor from{state.runs}; from.ok() && from.remaining() > 0;) {
+    const auto length = from.varlong();
+    const auto code = length > 0 ? from.number<std::int8_t>() : history_follows; // totals have three numbers too
+    if (length > 0) {
+      const auto is_finished = share::record_state{code} == share::record_state::finished;
+      (code == same_as_snapshot ? in_snapshot : is_finished ? finished : unfinished) += length;
       from.number<std::int8_t>();
     }
-  if (finished != state.finished || unfinished > unfinished_max || std::ssize(state.runs) > 16 + 8 * unfinished)
+    histories += (code & history_follows) != 0 && length != 0 ? 1 : 0;
+    for (int number = 0; number < 3 && (code & history_follows) != 0; ++number)
+      from.varlong();
+  }
+  const auto waiting_max =
+      histories > 0 ? share::waiting_records_max : share::retry_limit_factor * simulated_lock_limit;
+  constexpr auto recent_changes_bytes = 400; // of finished runs between those that a snapshot has
+  const auto bytes_max = 16 + 8 * unfinished + 12 * histories + (in_snapshot > 0 ? recent_changes_bytes : 0);
+  if (state.finished < finished || state.finished > finished + in_snapshot
+      || unfinished > waiting_max + simulated_lock_limit + simulated_batch_records_max
+      || std::ssize(state.runs) > bytes_max)
     report_.fail(outcome::correctness, "queue: a stored state has " + std::to_string(state.runs.size()) + " bytes for "
                                            + std::to_string(unfinished) + " unfinished and " + std::to_string(finished)
                                            + " finished records, and counts " + std::to_string(state.finished));

@@ -121,13 +121,13 @@ private:
   int count_ = 0;
 };
 
-/// Accepts, releases, rejects, stalls past its locks, crashes, and fetches outside its assignment.
+/// Accepts, releases, postpones, rejects, stalls past its locks, crashes, and fetches outside its assignment.
 class queue_worker final : public queue_client {
 public:
   using queue_client::queue_client;
 
 private:
-  enum verdict : std::int8_t { accept = 1, release, reject };
+  enum verdict : std::int8_t { accept = 1, release, reject, postpone = 100, abandon };
 
   void next() override {
     if (finishing_ || run_.is_drained)
@@ -137,6 +137,7 @@ private:
     if (member_.empty() || random_.one_in(40)) { // a new process, which knows nothing of the old one's records
       member_ = name() + "-" + std::to_string(random_.next());
       member_epoch_ = session_epoch_ = 0;
+      postpones_ = random_.one_in(2);
       held_.clear();
     }
     random_.one_in(15) ? heartbeat() : fetch();
@@ -171,16 +172,19 @@ private:
                                       false,
                                       {{run_.topic, {}}},
                                       {}};
+    request.postpones = postpones_;
     std::map<std::int32_t, std::vector<wire::acknowledgement_batch>> partitions{{home_, {}}};
     if (random_.one_in(20))
       partitions[draw(topic().partitions)];
     std::vector<log_position> ended;
-    for (auto where : session_epoch_ == 0 ? decltype(held_){} : std::exchange(held_, {})) {
+    for (auto [where, postponed] : session_epoch_ == 0 ? decltype(held_){} : std::exchange(held_, {})) {
       auto type = where.at % 23 == 0 || random_.one_in(6) ? release : random_.one_in(10) ? reject : accept;
+      if (postponed >= 0 && (type == release || (postponed == 0 && where.at % 2 == 0)))
+        type = postponed < 2 ? postpone : abandon;
       partitions[where.partition].push_back({where.at, where.at, {type}});
       if (type == accept)
         run_.checks.processed(where);
-      if (type != release)
+      if (type != release && type != postpone)
         ended.push_back(where);
     }
     for (auto& [index, batches] : partitions)
@@ -215,7 +219,7 @@ private:
           run_.checks.delivered(where, values[where.at], range.delivery_count, requested_at);
         else
           wrong("it has acquired an offset without its record");
-        held_.insert(where);
+        held_[where] = range.postponed;
       }
   }
 
@@ -223,7 +227,8 @@ private:
   std::int32_t member_epoch_ = 0;
   std::int32_t session_epoch_ = 0;
   std::int32_t home_ = 0; ///< its session is with this partition's leader
-  std::set<log_position> held_;
+  bool postpones_ = false;
+  std::map<log_position, std::int32_t> held_; ///< with how often it was postponed
 };
 
 class queue_auditor final : public queue_client {
@@ -242,6 +247,8 @@ private:
           for (const auto& one : r.groups[0].topics[0].partitions) {
             failed_ += one.failed;
             discarded_ += one.discarded;
+            if (run_.is_drained && one.waiting != 0)
+              wrong("records wait for a retry in a group without lag");
           }
           run_.is_drained ? find_end() : pause(500);
         });
@@ -312,6 +319,8 @@ private:
     const auto decoded = troupe::coordinator::decode_share_record(*one.key, one.value).value();
     if (const auto* state = std::get_if<troupe::coordinator::share_state>(&decoded.value))
       run_.checks.stored(*state);
+    else if (std::holds_alternative<std::string>(decoded.value))
+      note("reads a snapshot");
   }
 
   std::int64_t failed_ = 0;

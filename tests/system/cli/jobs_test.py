@@ -3,7 +3,9 @@
 import json
 import os
 import pathlib
+import signal
 import subprocess
+import time
 
 import node
 import process
@@ -35,24 +37,73 @@ def status(broker):
 
 
 @cases.case
-def an_outage_uses_up_no_delivery(broker):
-    worker, up, log = queue(broker, "outage", range(20)), broker.folder / "up", broker.folder / "outage.log"
-    script = shell(f"[ -e {up} ] && echo done.$TROUPE_JOB_DELIVERY")
-    running = process.launch([node.BINARY, *worker, "-b", broker.address, "--parallel", 4, *script], log)
-    process.wait_until(lambda: log.read_text().count("exited with 1") >= 10, 30, "probes")
-    up.touch()
-    check_equal((running.wait(60), log.read_text().count("done.1")), (0, 20), "the exit code and the jobs")
-    check_contains(log.read_text(), "20 succeeded, 0 failed")
+def failed_jobs_wait_in_the_broker_and_outlast_their_worker(broker):
+    worker, log = queue(broker, "outage", range(20))[:-1], broker.folder / "outage.log"
+    running = process.launch([node.BINARY, *worker, "-b", broker.address, *shell("[ $(cat) -ge 15 ]")], log)
+
+    def described():
+        return broker.run("group", "describe", "outage", "--json").rows[0]
+
+    process.wait_until(lambda: "exited with 1" in log.read_text(), 30, "a failure")
+    process.wait_until(lambda: described()["partitions"][0]["lag"] == 15, 30, "the jobs behind the failed ones")
+    running.terminate()
+    check_equal((running.wait(30), described()["waiting"], described()["failed"]), (0, 15, 0), "the counts")
+    check(abs(described()["waiting_since_ms"] / 1000 - time.time()) < 600, described())
+    for text in status(broker), broker.run("group", "describe", "outage").out:
+        check_contains(text, "15 jobs waiting for a retry, the oldest since 20")
+    deliveries = broker.run(*worker, "-e", *shell("echo $TROUPE_JOB_DELIVERY")).out.split()
+    check(len(deliveries) == 15 and "1" not in deliveries, deliveries)
+    check("outage" not in status(broker), "a warning without waiting jobs")
+
+
+def without_pauses(broker, group):
+    broker.run("group", "config", group, "-c", "share.delivery.backoff.ms=1")
+
+
+@cases.case
+def until_end_leaves_a_failing_job_in_the_queue(broker):
+    worker = queue(broker, "cron", [0, 127, 0])
+    without_pauses(broker, "cron")
+    said = broker.run(*worker, *shell("exit $(cat)")).err
+    check_contains(said, "delivery 5: the job is left in the queue", "2 succeeded, 0 failed (0 discarded), 1 returned")
+    said = broker.run(*worker, "--retry-for", "1s", *shell("exit $(cat)")).err
+    check_contains(said, "the job has kept failing for 1s, and is discarded")
+
+
+@cases.case
+def max_attempts_can_be_one(broker):
+    worker = queue(broker, "once", range(3), True)
+    broker.run("group", "config", "once", "-c", "share.delivery.count.limit=1")
+    check_equal(broker.run(*worker, *shell("cat; exit 1")).out, "012", "the runs")
+    check_equal(replayed(broker, "once"), 3, "the dead letters")
+
+
+@cases.case
+def a_job_that_kills_its_worker_fails_alone(broker):
+    worker, pid = queue(broker, "killer", range(4), True), broker.folder / "killer.pid"
+    command = [node.BINARY, *worker, "-b", broker.address, "--parallel", "4"]
+    command += shell(f"[ $(cat) != 2 ] || kill -9 $(cat {pid}); sleep 0.5")
+    ends = [process.run(["sh", "-c", f'echo $$ > {pid}; exec "$@"', "sh", *command], 60).returncode for _ in range(6)]
+    check_equal(ends, [-9] * 5 + [0], "the ends of the workers")
+    check_equal(broker.run("consume", "killer-dead", "--from-beginning", "-e").out, "2\n", "the dead letters")
 
 
 @cases.case
 def discarded_jobs_are_counted(broker):
-    said = broker.run(*queue(broker, "lossy", [0, 1, 65]), "--retry-for", 0, *shell("exit $(cat)")).err
+    worker = queue(broker, "lossy", [0, 1, 65])
+    without_pauses(broker, "lossy")
+    said = broker.run(*worker, "--retry-for", 0, *shell("exit $(cat)")).err
     check_contains(said, "delivery 5: the job has reached the delivery limit, and is discarded")
     check_contains(said, "1 succeeded, 2 failed (2 discarded)")
     check_equal(said.count("is retried"), 4, said)
     check_contains(broker.run("group", "describe", "lossy").out, "failed 2  discarded 2")
     check_contains(status(broker), "share group lossy has discarded 2 failed jobs")
+
+
+@cases.case
+def a_missing_group_is_named(broker):
+    queue(broker, "nameless", [0])
+    check_contains(broker.run("consume", "nameless", "--queue", "-e").err, "no --group", "--from beginning")
 
 
 @cases.case
@@ -67,7 +118,6 @@ def a_topic_is_not_its_own_dead_letter_topic(broker):
 @cases.case
 def a_broken_worker_stops_and_uses_up_no_delivery(broker):
     worker = queue(broker, "broken", range(10))
-    check_contains(broker.run(*worker, "--exec", "--", "timeout", 9, "./misspelt", code=1).err, "a program is missing")
     reader, writer = os.pipe()
     os.close(reader)
     command = [node.BINARY, *worker, "-b", broker.address, *shell("cat")]
@@ -78,14 +128,16 @@ def a_broken_worker_stops_and_uses_up_no_delivery(broker):
 
 
 @cases.case
-def no_process_outlives_its_job(broker):
+def only_a_job_that_is_stopped_loses_its_processes(broker):
     worker, log = queue(broker, "orphans", range(3)), broker.folder / "orphans.log"
     start = "timeout 100 sleep 100 & echo $!; "  # in a process group of its own
 
     def is_gone(pid):
         return not pathlib.Path(f"/proc/{int(pid)}").exists()
 
-    check(is_gone(broker.run(*worker, "-c", 1, *shell(start + "sleep 0.2")).out), "after a success")
+    survivor = broker.run(*worker, "-c", 1, *shell("setsid sleep 30 > /dev/null 2>&1 & echo $!")).out
+    check(not is_gone(survivor), "the background process of a job that has succeeded was killed")
+    os.kill(int(survivor), signal.SIGKILL)
     late = broker.run(*worker, "-c", 1, "--job-timeout", "2s", *shell(start + "wait"))
     check(is_gone(late.out) and "timed out after 2s" in late.err, late.err)
     running = process.launch([node.BINARY, *worker, "-b", broker.address, *shell(start + "wait")], log)

@@ -249,6 +249,17 @@ def offsets_are_reset_and_deleted(broker, c):
 
 
 @cases.case
+def a_start_beyond_the_end_waits_for_the_log(broker, c):
+    queue(broker, "ahead", 2).leave()
+    check_equal(alter_offset(c, "ahead", "ahead", 5), 0, "the reset")
+    m = Member(broker, "ahead")
+    for _ in range(2):
+        check_equal([m.poll(wait_ms=500) for _ in range(3)], [[]] * 3, "records below the start")
+        check_equal(c.produce("ahead", 0, wire.batch([b"job"] * 2))[0], 0, "produce")
+    check_equal(m.take(), run(5, 6), "the records")
+
+
+@cases.case
 def the_start_is_chosen_by_config(broker, c):
     for key, value in [
         ("share.auto.offset.reset", "by_duration:1h"),

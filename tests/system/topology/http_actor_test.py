@@ -87,6 +87,17 @@ def a_replay_keeps_the_key_of_a_record_that_may_have_taken_effect():
 
 
 @cases.case
+def a_2xx_is_a_success_if_nothing_needs_its_body():
+    responses = {"large": (200, {}, "x" * 900_000), "mislabelled": (200, {"Content-Encoding": "gzip"}, "plain")}
+    with Service(lambda request: responses[request.body]) as service, new_node(allowed_urls=service.url) as site:
+        apply(site, actor("a", "http", f"url = '{service.url}'").replace("outputs = ['a-out']", ""))
+        site.produce("in", list(responses))
+        site.run("actor", "wait", "a")
+        check_equal((len(service.requests), values(site, "failed")), (2, []), "the requests and dead letters")
+        check_contains(site.refused("actor", "ask", "a", "k", "large"), "larger than 800000")
+
+
+@cases.case
 def binary_values_and_cancelled_calls_stop_no_instance():
     binary = "\0\0\0\x18ftypheic"
     with (

@@ -2,8 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "cli/consume/job_schedule.hpp"
-
-#include <set>
+#include "tests/unit/runtime/share/share_rig.hpp"
 
 using namespace troupe;
 using namespace troupe::command;
@@ -11,105 +10,200 @@ using namespace troupe::command;
 namespace {
 
 constexpr std::int64_t minute_ms = 60'000;
+constexpr std::int64_t step_ms = 250;
 
-/// A queue and a worker in virtual time. Every run and every fetch takes one step.
-struct simulated_queue {
-  explicit simulated_queue(int count, const job_options& options = {}, const std::string& dead_letter_topic = "")
-      : schedule(options), unfinished(count) {
-    schedule.set_rules({.is_known = true, .dead_letter_topic = dead_letter_topic});
-    for (int job = 0; job < count; ++job)
-      available.insert(job);
+/// A worker and a share-partition in virtual time. Every run and every fetch takes one step.
+struct simulated_queue : share::share_rig {
+  /// `can_postpone` is false for Kafka, and before an upgrade is finalized.
+  simulated_queue(int count, const job_options& given, bool can_postpone) : options(given) {
+    postpones = true;
+    config.stores_retries = can_postpone;
+    config.lock_ms = 1'000 * minute_ms; // in place of renewals
+    append(count);
   }
 
-  void drain(const std::function<bool(int job)>& succeeds, std::int64_t step_ms = 500) {
-    for (job_effects effects; unfinished > 0 && now_ms < 60 * minute_ms; now_ms += step_ms) {
-      for (const auto& run : effects.starts)
-        schedule.ended(run.id,
-                       succeeds(locked[run.id]) ? job_schedule::outcome::succeeded : job_schedule::outcome::failed,
-                       "failed", now_ms);
-      for (; effects.demand > 0 && !available.empty(); --effects.demand) {
-        const auto job = locked.emplace_back(available.extract(available.begin()).value());
-        schedule.add({locked.size() - 1, std::to_string(job), ++deliveries[job]});
-      }
-      effects = schedule.advance(now_ms);
-      for (const auto& [id, type] : effects.verdicts)
-        if (type == client::acknowledge_type::release && deliveries[locked[id]] < 5) {
-          available.insert(locked[id]);
-        } else {
-          (type == client::acknowledge_type::accept ? accepted_ms : failed_ms)[locked[id]] = now_ms;
-          --unfinished;
+  void take_jobs(int demand) {
+    if (max_records = demand; demand > 0 && !fetch().empty())
+      for (const auto& range : replies[last].acquired)
+        for (auto at = range.first; at <= range.last; ++at) {
+          schedule.add({{delivered.size(), range.deliveries, {}, {}, {}, range.postponed, range.failing_ms},
+                        "t",
+                        partition_id{0},
+                        at});
+          delivered.push_back(at.value());
         }
-    }
-    CAF_CHECK_EQUAL(unfinished, 0);
   }
 
-  job_schedule schedule;
-  int unfinished;
-  std::set<int> available;
-  std::vector<int> locked; ///< by delivery id
-  std::map<int, std::int16_t> deliveries;
-  std::map<int, std::int64_t> accepted_ms, failed_ms;
-  std::int64_t now_ms = 0;
+  void restart_worker(bool is_killed) {
+    ask({.member = "a", .closes = true, .undoes_deliveries = !is_killed});
+    schedule = job_schedule{options};
+    if (may_describe)
+      schedule.set_rules(config);
+  }
+
+  bool is_at_end() {
+    const auto state = stored_state();
+    const auto lag = (log.high_watermark - state.start) - state.finished;
+    return lag == 0 || schedule.has_left_the_rest("t", partition_id{0}, state.start, log.high_watermark, lag);
+  }
+
+  /// Runs a new worker as with --until-end, and returns how long that takes.
+  std::int64_t drain(const std::function<bool(std::int64_t job)>& succeeds) {
+    const auto start_ms = now.ms;
+    for (restart_worker(false);; run(step_ms)) {
+      CAF_REQUIRE_LESS(now.ms - start_ms, 60 * minute_ms);
+      auto effects = schedule.advance(now.ms);
+      for (const auto& [delivery, type] : effects.verdicts)
+        CAF_REQUIRE(acknowledge(delivered[delivery], delivered[delivery],
+                                share::acknowledge_type{static_cast<std::int8_t>(type)})
+                    == errc::none);
+      if (is_at_end())
+        return now.ms - start_ms;
+      for (const auto& job : effects.starts) {
+        const auto is_done = succeeds(job.at.value());
+        CAF_REQUIRE(++runs[job.at.value()] == job.attempt || killer >= 0);
+        done_ms[job.at.value()] = is_done ? now.ms : 0;
+        schedule.ended(job.record.id, is_done ? job_schedule::outcome::succeeded : job_schedule::outcome::failed,
+                       "failed", now.ms);
+      }
+      take_jobs(effects.demand);
+      if (std::ranges::count(effects.starts, offset{killer}, &queue_job::at) > 0)
+        restart_worker(true);
+    }
+  }
+
+  std::int64_t failed() { return share::failures_of(stored_state()).failed; }
+
+  job_options options;
+  job_schedule schedule{options};
+  bool may_describe = true;
+  std::int64_t killer = -1;
+  std::vector<std::int64_t> delivered; ///< by delivery id
+  std::map<std::int64_t, std::int64_t> runs, done_ms;
 };
+
+bool never(std::int64_t) { return false; }
 
 } // namespace
 
-CAF_TEST(an outage of ten minutes fails no job) {
-  for (const auto count : {1, 3, 100, 1'500})
-    for (const auto parallel : {1, 8})
-      for (const auto start_ms : {0, 3'000}) {
-        simulated_queue queue{count, {.parallel = parallel}, count == 100 ? "dead" : ""};
-        queue.drain([&](int) { return queue.now_ms < start_ms || queue.now_ms > start_ms + 10 * minute_ms; });
-        CAF_CHECK_EQUAL(queue.failed_ms.size(), 0u);
+CAF_TEST(ten minutes of an outage of all or some jobs fail none) {
+  for (const auto can_postpone : {true, false})
+    for (const auto& [count, parallel, every] : {std::tuple{1, 1, 1}, {30, 1, 5}, {100, 8, 1}}) {
+      simulated_queue queue{count, {.parallel = parallel}, can_postpone};
+      const auto took_ms =
+          queue.drain([&, every = every](auto job) { return job % every != 0 || queue.now.ms > 10 * minute_ms; });
+      CAF_CHECK(queue.failed() == 0 && took_ms < 11 * minute_ms + 5'000);
+    }
+}
+
+CAF_TEST(a job that keeps failing ends as the settings say whatever the others do) {
+  struct row {
+    job_options options;
+    std::int64_t max_attempts;
+    std::string dead_letter_topic;
+    std::int64_t runs; ///< 0: any number
+    std::int64_t seconds;
+    std::int64_t failed;
+  };
+  for (const auto& one : std::vector<row>{{{}, 1, "", 1, 0, 1},
+                                          {{.must_end = true}, 2, "", 2, 1, 1},
+                                          {{.retry_for_ms = 0}, 0, "", 5, 15, 1},
+                                          {{.must_end = true}, 0, "dead", 5, 15, 1},
+                                          {{.must_end = true}, 0, "", 5, 15, 0},
+                                          {{}, 0, "dead", 0, 1'830, 1}})
+    for (const auto can_postpone : {true, false})
+      for (const auto count : {1, 3}) {
+        simulated_queue queue{count, one.options, can_postpone};
+        queue.config.has_own_limit = one.max_attempts > 0;
+        queue.config.delivery_limit = one.max_attempts > 0 ? one.max_attempts : 5;
+        queue.config.dead_letter_topic = one.dead_letter_topic;
+        const auto took_ms = queue.drain([](auto job) { return job > 0; });
+        CAF_CHECK_LESS(std::abs(took_ms - 1'000 * one.seconds), one.runs == 0 ? 31'000 : 4'000);
+        CAF_CHECK(queue.failed() == one.failed && (one.runs == 0 || queue.runs[0] == one.runs));
       }
 }
 
-CAF_TEST(a job that does not need the failing service condemns no other) {
-  simulated_queue queue{30};
-  queue.drain([&](int job) { return job == 29 || queue.now_ms > 10 * minute_ms; });
-  CAF_CHECK_EQUAL(queue.failed_ms.size(), 0u);
+CAF_TEST(a worker that cannot read the configs still keeps to the limit of the group) {
+  for (const auto retry_for_ms : {std::int64_t{0}, minute_ms})
+    for (const auto limit : {2, 6}) {
+      simulated_queue queue{1, {.retry_for_ms = retry_for_ms}, true};
+      queue.may_describe = false;
+      queue.config.has_own_limit = true;
+      queue.config.delivery_limit = limit;
+      queue.drain(never);
+      CAF_CHECK_EQUAL(queue.runs[0], limit);
+    }
 }
 
-CAF_TEST(a poison job fails soon once others have succeeded) {
-  simulated_queue queue{50};
-  queue.drain([](int job) { return job % 10 != 0; }, 10);
-  CAF_CHECK_LESS(queue.now_ms, 15'000);
+CAF_TEST(each later command gives a job that was left one more run) {
+  simulated_queue queue{2, {.must_end = true}, true};
+  queue.drain(never);
   CAF_CHECK_EQUAL(queue.schedule.summary(),
-                  "jobs: 45 succeeded, 5 failed (5 discarded), 0 returned to the queue; 30 failed runs");
-}
-
-CAF_TEST(a lone poison job fails at the stated time) {
-  for (const auto& [retry_for_ms, topic, minutes] :
-       {std::tuple{30 * minute_ms, "", 30}, {30 * minute_ms, "dead", 0}, {0, "", 0}}) {
-    simulated_queue queue{1, {.retry_for_ms = retry_for_ms}, topic};
-    queue.drain([](int) { return false; });
-    CAF_CHECK_EQUAL(queue.failed_ms.at(0) / minute_ms, minutes);
+                  "jobs: 0 succeeded, 0 failed (0 discarded), 2 returned to the queue; 10 failed runs");
+  for (int command = 1; command <= 9; ++command) {
+    queue.run(5 * minute_ms);
+    queue.fail_over();
+    CAF_CHECK(queue.drain(never) < 2'000 && queue.runs[0] == 5 + command && queue.failed() == 0);
   }
 }
 
-CAF_TEST(good jobs pass a run of bad ones) {
-  simulated_queue queue{100};
-  queue.drain([](int job) { return job >= 40; }, 100);
-  CAF_CHECK_LESS(queue.accepted_ms.at(99), 2 * minute_ms);
-  CAF_CHECK_LESS(queue.now_ms, 32 * minute_ms);
+CAF_TEST(a command that has left a job ends although new jobs keep coming) {
+  job_schedule schedule{{.parallel = 3, .must_end = true}};
+  auto has_ended = [&] { return schedule.has_left_the_rest("t", partition_id{0}, offset{0}, offset{2}, 100); };
+  for (std::uint64_t id = 0; id < 3; ++id)
+    schedule.add({{.id = id, .delivery_count = 1, .batch = {}, .record = {}, .postponed = 4},
+                  "t",
+                  partition_id{0},
+                  offset{static_cast<std::int64_t>(id)}});
+  schedule.advance(0);
+  schedule.ended(0, job_schedule::outcome::failed, "failed", 1);
+  CAF_CHECK(!has_ended());
+  schedule.ended(1, job_schedule::outcome::succeeded, "", 1);
+  CAF_CHECK(has_ended());
+}
+
+CAF_TEST(bad jobs delay a good one by about their own run time) {
+  simulated_queue queue{3'001, {.parallel = 64, .retry_for_ms = 1'000}, true};
+  queue.drain([](auto job) { return job == 3'000; });
+  CAF_CHECK_LESS(queue.done_ms.at(3'000), 3'000 / 64 * 2 * step_ms * 12 / 10);
+}
+
+CAF_TEST(a job that kills its worker fails alone) {
+  for (const auto limit : {0, 2, 3})
+    for (const auto killer : {0, 2, 3}) {
+      simulated_queue queue{8, {.parallel = 4}, true};
+      queue.killer = killer;
+      queue.config.has_own_limit = limit > 0;
+      queue.config.delivery_limit = limit > 0 ? limit : 5;
+      queue.drain([](auto) { return true; });
+      CAF_CHECK(queue.failed() == 1 && queue.runs[killer] == queue.config.delivery_limit);
+    }
+}
+
+CAF_TEST(a failure while the worker stops does not count) {
+  job_schedule schedule{{.retry_for_ms = 0}};
+  schedule.add({{.id = 1, .delivery_count = 5, .batch = {}, .record = {}}, "t", partition_id{0}, offset{0}});
+  schedule.advance(0);
+  schedule.enter(job_schedule::phase::stopping);
+  schedule.ended(1, job_schedule::outcome::failed, "was killed", 1);
+  CAF_CHECK(schedule.advance(1).verdicts.empty() && schedule.is_idle());
 }
 
 CAF_TEST(the rate limits the starts) {
-  simulated_queue queue{21, {.parallel = 8, .rate_per_s = 2}};
-  queue.drain([](int) { return true; }, 10);
-  CAF_CHECK_EQUAL(queue.now_ms / 500, 20);
+  simulated_queue queue{21, {.parallel = 8, .rate_per_s = 0.5}, true};
+  CAF_CHECK_EQUAL(queue.drain([](auto) { return true; }) / 10'000, 4);
 }
 
 CAF_TEST(a job whose lock is lost is stopped before it runs again) {
   job_schedule schedule{{.parallel = 2}};
   const auto is_lost = std::make_shared<std::atomic<bool>>(false);
-  schedule.add({1, "job", 1, is_lost});
+  schedule.add({{1, 1, {}, {}, is_lost}, "t", partition_id{0}, offset{0}});
   CAF_CHECK_EQUAL(schedule.advance(0).demand, 1);
   *is_lost = true;
-  schedule.add({2, "job", 2});
+  schedule.add({{2, 2, {}, {}}, "t", partition_id{0}, offset{0}});
   auto effects = schedule.advance(1);
   CAF_CHECK(effects.stops.at(0) == 1 && effects.starts.empty() && effects.demand == 0);
   schedule.ended(1, job_schedule::outcome::failed, "was killed", 2);
   effects = schedule.advance(2);
-  CAF_CHECK(effects.starts.at(0).id == 2 && effects.verdicts.empty());
+  CAF_CHECK(effects.starts.at(0).record.id == 2 && effects.verdicts.empty());
 }

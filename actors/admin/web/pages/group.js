@@ -5,7 +5,7 @@ import { Configs } from "../components/configs.js";
 import { Action, numberInput, select, timeInput, valueOf } from "../components/forms.js";
 import { numberColumn, table } from "../components/table.js";
 import { change, post, usePoll } from "../core/api.js";
-import { count, plain, plural } from "../core/format.js";
+import { count, plain, plural, timestamp } from "../core/format.js";
 import { h, useState } from "../core/preact.js";
 import { navigate } from "../core/router.js";
 import { failureCount } from "./failures.js";
@@ -78,6 +78,7 @@ export function GroupPage({ kind, query }) {
     tiles({
       State: stateBadge(group.state), Type: group.type, Members: count(group.member_count), Lag: count(group.lag), Trend: lagTrend(group),
       ...(group.failed === undefined ? {} : { Failed: failureCount(group.failed, group.name, true), Discarded: failureCount(group.discarded, group.name, true) }),
+      ...(group.waiting_since_ms ? { "Waiting for a retry": count(group.waiting), "Waiting since": timestamp(group.waiting_since_ms) } : {}),
       Assignor: name(group.assignor || "–"), Coordinator: nodeLink(group.coordinator),
     }),
     lagChart(`lag group ${group.name}`),

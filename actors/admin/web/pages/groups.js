@@ -43,6 +43,7 @@ export function GroupList({ title, query }) {
       { title: "Type", sort: "type", width: 7, cell: group => group.type },
       { title: "Topics", cell: topicsCell },
       numberColumn("Members", "member_count"), numberColumn("Total lag", "lag", count, 9),
+      ...(groups.some(group => group.waiting) ? [numberColumn("Waiting", "waiting")] : []),
       ...(groups.some(group => group.failed) ? FAILURE_COLUMNS : []),
       { title: "Trend", width: 7, numeric: true, cell: lagTrend },
     ], { rowKey: group => group.name, empty: `No ${title.toLowerCase()} found.` }),

@@ -50,6 +50,12 @@ CAF_TEST(a record that crashes its workers fails alone) {
   CAF_CHECK_EQUAL(fetch(), "1-1#5");
 }
 
+CAF_TEST(with a limit of one delivery no record is fetched ahead) {
+  config.delivery_limit = 1;
+  append(8);
+  CAF_CHECK_EQUAL(fetch(), "0-0#1");
+}
+
 CAF_TEST(dead letters survive a failover and are split to fit) {
   config.dead_letter_topic = "dead";
   letters_per_batch = 0;
@@ -79,6 +85,7 @@ CAF_TEST(the lock limit counts unfinished records) {
 CAF_TEST(records that wait for a retry have a bound of their own) {
   config.record_locks_max = 100;
   config.backoff_ms = 60'000;
+  config.stores_retries = false;
   max_records = 1;
   append(1'000);
   auto count = 0;
@@ -94,6 +101,7 @@ CAF_TEST(records that wait for a retry have a bound of their own) {
 
 CAF_TEST(failures are counted once and survive a failover) {
   config.delivery_limit = 1;
+  postpones = true; // so that one fetch gets all records
   append(6);
   fetch();
   config.counts_failures = false;
@@ -179,13 +187,33 @@ CAF_TEST(deleted and compacted offsets are skipped) {
   CAF_CHECK_EQUAL(lost, 2u); // neither the locked offset nor the compacted ones
 }
 
-CAF_TEST(a start beyond the log moves back to its end) {
-  CAF_REQUIRE(serve(coordinator::alter_share_offsets{{{partition, offset{INT64_MAX}}}}).has_value());
-  append(1);
+CAF_TEST(a start that was set beyond the log stays until the log reaches it) {
+  for (const auto start : {INT64_MAX, std::int64_t{7}}) {
+    CAF_REQUIRE(serve(coordinator::alter_share_offsets{{{partition, offset{start}}}}).has_value());
+    for (int round = 0; round < 3; ++round) {
+      fail_over();
+      fetch("a", 500);
+      append(1);
+      run(500);
+      CAF_CHECK_EQUAL(acquired(), "");
+    }
+  }
+  fetch("a", 500);
+  append(3);
+  run();
+  CAF_CHECK_EQUAL(acquired(), "7-8#1");
+}
+
+CAF_TEST(the start moves back if the log loses its end) {
+  append(2);
+  fetch();
+  acknowledge(0, 1, accepted);
+  log = {errc::none, offset{0}, offset{0}, offset{0}};
+  fail_over();
   fetch("a", 500);
   append(1);
   run(500);
-  CAF_CHECK_EQUAL(acquired(), "1-1#1");
+  CAF_CHECK_EQUAL(acquired(), "0-0#1");
 }
 
 CAF_TEST(nothing is confirmed without the coordinator) {

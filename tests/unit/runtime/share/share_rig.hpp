@@ -45,6 +45,7 @@ struct share_rig {
   }
 
   void store(const coordinator::share_state& state) {
+    stored_bytes += state.runs.size() + state.snapshot.value_or("").size();
     auto stored = is_coordinator_up ? serve(coordinator::update_share_state{partition, state}) : fail(errc::timed_out);
     auto reply = stored ? std::get<coordinator::share_states_reply>(*stored) : coordinator::share_states_reply{};
     core.updated(stored ? errc::none : stored.error().code, reply.states.empty() ? state : reply.states[0].second, now);
@@ -71,6 +72,7 @@ struct share_rig {
         copy(out.letters);
       if (out.update || out.read || !out.letters.empty())
         continue;
+      now.wall = now.wall + (std::min(out.due_ms, end_ms) - now.ms);
       now.ms = std::min(out.due_ms, end_ms);
       if (out.due_ms > end_ms)
         return;
@@ -101,6 +103,7 @@ struct share_rig {
     budget->min_bytes = min_bytes;
     budget->wait_ms = wait_ms;
     budget->is_exact = true;
+    budget->postpones = postpones;
     ask({member, {}, budget});
     return acquired();
   }
@@ -136,7 +139,9 @@ struct share_rig {
   std::int64_t max_records = 500;
   std::int64_t max_bytes = 1 << 20;
   std::int64_t min_bytes = 0;
+  bool postpones = false;
   bool is_coordinator_up = true;
+  std::size_t stored_bytes = 0;
   int letters = 0;
   std::uint64_t lost = 0;
   int letters_per_batch = 100;

@@ -3,64 +3,58 @@
 
 #include "runtime/worker/calls/adaptive_window.hpp"
 
-#include <array>
-
 using troupe::worker::adaptive_window;
+using failure = adaptive_window::failure;
 
 namespace {
 
 struct destination {
-  bool fail(std::size_t record, std::int64_t delay_ms = 0) {
-    return window.failed(window.start(now_ms), records.at(record), adaptive_window::failure::error, now_ms, delay_ms);
+  void fail(bool is_repeat, std::int64_t delay_ms = 0) {
+    window.failed(window.start(now_ms, is_repeat), failure::error, now_ms, delay_ms);
   }
-  void succeed(std::size_t record) { window.succeeded(window.start(now_ms), records.at(record), now_ms); }
 
-  adaptive_window window{{.size_max = 8}};
-  std::array<adaptive_window::record_history, 10> records{};
+  adaptive_window window{8, 30'000};
   std::int64_t now_ms = 1'000;
 };
 
 } // namespace
 
-CAF_TEST(one bad record pauses nothing and is at fault only after a later success) {
+CAF_TEST(failing repeats become probes and do not delay a first attempt) {
   destination to;
-  const auto earlier = to.window.start(to.now_ms);
   for (int i = 0; i < 20; ++i)
-    CAF_CHECK(!to.fail(0) && !to.window.is_paused());
-  to.window.succeeded(earlier, {}, to.now_ms);
-  CAF_CHECK(!to.fail(0));
-  to.succeed(1);
-  CAF_CHECK(to.fail(0) && !to.fail(0));
+    to.fail(i > 0);
+  CAF_CHECK(!to.window.is_down() && to.window.next_start_ms(false) == 0 && to.window.next_start_ms(true) == 3'000);
 }
 
-CAF_TEST(an outage leaves one probe and blames no record even if it returns) {
+CAF_TEST(an outage spaces all attempts until one succeeds) {
   destination to;
-  for (const auto survivor : {8U, 9U}) {
-    for (std::size_t i = 0; i < 30; ++i)
-      CAF_CHECK(!to.fail(i % 10));
-    CAF_CHECK(to.window.free_places(to.now_ms + 1'999) == 0 && to.window.free_places(to.now_ms + 2'000) == 1);
-    to.succeed(survivor);
-    CAF_CHECK(to.window.free_places(to.now_ms) == 4);
+  for (int i = 0; i < 30; ++i)
+    to.fail(false);
+  CAF_CHECK(to.window.is_down() && to.window.next_start_ms(false) == 3'000);
+  to.window.succeeded(to.window.start(3'000, true), 3'001);
+  CAF_CHECK(!to.window.is_probing() && to.window.next_start_ms(true) == 0 && to.window.size() == 4);
+}
+
+CAF_TEST(a requested delay holds the other records only while none succeeds) {
+  destination to;
+  const auto earlier = to.window.start(to.now_ms, false);
+  for (int i = 0; i < 5; ++i) {
+    CAF_CHECK_EQUAL(to.window.next_start_ms(false), 0);
+    to.fail(false, 60'000);
   }
+  to.window.succeeded(earlier, to.now_ms);
+  CAF_CHECK_EQUAL(to.window.next_start_ms(false), 61'000);
 }
 
-CAF_TEST(a requested delay outlasts the attempts in flight and ends with a probe) {
-  destination to;
-  const auto earlier = to.window.start(to.now_ms);
-  to.fail(0, 60'000);
-  to.window.succeeded(earlier, {}, to.now_ms);
-  CAF_CHECK(to.window.next_start_ms() == 61'000 && to.window.free_places(61'000) == 1);
-  to.window.start(61'000);
-  CAF_CHECK(to.window.next_start_ms() == 71'000); // a probe that does not end
-}
-
-CAF_TEST(starts keep to the rate) {
-  for (const auto rate : {0.5, 30.0, 2'500.0}) {
-    adaptive_window window{{.initial_size = 128, .rate_per_s = rate}};
-    auto starts = 0;
-    for (std::int64_t now_ms = 0; now_ms <= 10'000; now_ms += 10)
-      for (auto places = window.free_places(now_ms); places > 0; --places, ++starts)
-        window.abandoned(window.start(now_ms));
-    CAF_CHECK(starts >= 10 * rate && starts <= 10 * rate + 1);
+CAF_TEST(only signs of overload shrink the window) {
+  for (const auto& [kind, took_ms, delay_ms, size] : {std::tuple{failure::error, 1, 0, 4},
+                                                      {failure::no_response, 1, 0, 4},
+                                                      {failure::no_response, 30'000, 0, 2},
+                                                      {failure::error, 1, 1'000, 3},
+                                                      {failure::overload, 1, 0, 3}}) {
+    adaptive_window window{8, 30'000};
+    window.start(0, false);
+    window.failed(window.start(0, false), kind, took_ms, delay_ms);
+    CAF_CHECK_EQUAL(window.size(), size);
   }
 }

@@ -14,8 +14,8 @@ namespace {
 
 constexpr std::int64_t minute_ms = 60'000;
 
-/// A record's value says what is wrong with it: "404", "409", "500" or "hang". Like gunicorn, the service also works
-/// on requests whose client has given up.
+/// A record's value says what is wrong with it: "403", "404", "409", "500" or "hang". Like gunicorn, the service also
+/// works on requests whose client has given up. A balancer may give some of the requests to backends that are down.
 struct model {
   explicit model(std::uint64_t seed = 0) : random(seed) {}
 
@@ -47,23 +47,30 @@ struct model {
 
   void receive(const task_start& request) {
     ++requests;
-    if (outage || busy + std::ssize(queue) >= workers + queue_max)
-      return respond(request, outage.value_or(service_failure::overloaded));
-    if (request.argument == "404" || request.argument == "500")
-      return respond(request, request.argument == "404" ? service_failure::denied : service_failure::error);
-    if (request.argument == "409")
-      return respond(request, service_failure::conflict);
+    if (outage)
+      return respond(request, outage);
+    if (requests % 5 < backends_down)
+      return backend_failure ? respond(request, backend_failure) : void();
+    if (busy + std::ssize(queue) >= workers + queue_max)
+      return respond(request, overflow);
+    static const std::map<std::string, service_failure> statuses{{"403", service_failure::denied},
+                                                                 {"404", service_failure::not_found},
+                                                                 {"409", service_failure::conflict},
+                                                                 {"500", service_failure::error}};
+    if (statuses.contains(request.argument))
+      return respond(request, statuses.at(request.argument));
     if (request.argument != "hang")
       queue.emplace_back(request, now_ms + request.current.timeout().count());
   }
 
   void work() {
     for (; busy < workers && !queue.empty(); ++busy, queue.pop_front())
-      events.emplace(now_ms + latency_ms / 10 + below(latency_ms * 18 / 10 + 1), [this, next = queue.front()] {
-        --busy;
-        if (now_ms < next.second)
-          respond(next.first, {});
-      });
+      events.emplace(now_ms + (is_steady ? latency_ms : latency_ms / 10 + below(latency_ms * 18 / 10 + 1)),
+                     [this, next = queue.front()] {
+                       --busy;
+                       if (now_ms < next.second)
+                         respond(next.first, {});
+                     });
   }
 
   void commit() {
@@ -116,6 +123,10 @@ struct model {
   std::int64_t workers = 8;
   std::int64_t queue_max = 2'048;
   std::int64_t latency_ms = 50;
+  bool is_steady = false; ///< each request takes exactly `latency_ms`
+  service_failure overflow = service_failure::overloaded;
+  std::int64_t backends_down = 0;                 ///< of five
+  std::optional<service_failure> backend_failure; ///< nothing: they hang
   std::optional<service_failure> outage;
   std::int64_t retry_after_ms = 0;
   std::string response;
@@ -194,13 +205,130 @@ CAF_TEST(a run of bad records does not hold up the good ones) {
   }
 }
 
+CAF_TEST(the backends that work get most of their capacity) {
+  std::uint64_t seed = 0;
+  for (const auto down : {1, 2, 3})
+    for (const auto& [workers, latency_ms] : {std::pair{2, 50}, {12, 5'000}, {40, 500}}) {
+      model service{++seed};
+      std::tie(service.workers, service.latency_ms, service.backends_down) = std::tuple{workers, latency_ms, down};
+      service.backend_failure = seed % 2 == 0 ? service_failure::error : service_failure::no_response;
+      service.add("good", 400 + 50 * workers);
+      const auto used = service.utilization(200 + 30 * workers);
+      CAF_MESSAGE(down << " down, " << workers << " workers, " << latency_ms << " ms: " << used);
+      CAF_CHECK_GREATER(used, 0.8);
+    }
+}
+
+CAF_TEST(a backend that hangs takes only the places of its own requests) {
+  for (const auto& [workers, latency_ms] : {std::pair{1, 200}, {4, 500}, {12, 2'000}}) {
+    model service{1};
+    std::tie(service.workers, service.latency_ms) = std::pair{workers, latency_ms};
+    service.backends_down = 1;
+    service.add("good", 1'500);
+    CAF_CHECK_GREATER(service.utilization(1'000), 0.8);
+  }
+}
+
+CAF_TEST(a service that sheds load with 503 is kept busy without a flood) {
+  for (const auto workers : {1, 8, 40})
+    for (const auto latency_ms : {50, 2'000}) {
+      model service{1};
+      std::tie(service.workers, service.latency_ms) = std::pair{workers, latency_ms};
+      std::tie(service.queue_max, service.overflow) = std::pair{2, service_failure::error};
+      service.add("good", 400 + 30 * workers);
+      const auto used = service.utilization(200 + 25 * workers);
+      CAF_MESSAGE(workers << " workers, " << latency_ms << " ms: " << used << ", " << service.requests << " requests");
+      CAF_CHECK(used > 0.8 && service.requests < 7 * service.done);
+    }
+}
+
+CAF_TEST(a service that is always slow gets most of its capacity) {
+  for (const auto is_steady : {true, false})
+    for (const auto workers : {1, 2, 20, 100})
+      for (const auto latency_ms : {2'000, 12'000}) {
+        model service{1};
+        std::tie(service.workers, service.latency_ms, service.is_steady) = std::tuple{workers, latency_ms, is_steady};
+        service.add("good", 400 + 20 * workers);
+        service.run(7 * latency_ms);
+        const auto used = service.utilization(200 + 10 * workers);
+        CAF_MESSAGE(is_steady << ", " << workers << " workers, " << latency_ms << " ms: " << used);
+        CAF_CHECK_GREATER(used, 0.8);
+      }
+}
+
+CAF_TEST(one slow worker that finishes abandoned requests is not swamped by the first ones) {
+  model service;
+  std::tie(service.workers, service.latency_ms, service.is_steady) = std::tuple{1, 12'000, true};
+  service.add("good", 100);
+  const auto used = service.utilization(50);
+  CAF_MESSAGE(used << " with " << service.requests << " requests");
+  CAF_CHECK_GREATER(used, 0.8);
+}
+
+CAF_TEST(a service that becomes slow under any load gets its capacity again) {
+  model service;
+  service.workers = 100;
+  service.is_steady = true;
+  service.add("good", 5'000);
+  service.run(minute_ms, 2'000);
+  service.latency_ms = 12'000;
+  service.run(4 * minute_ms);
+  CAF_CHECK_GREATER(service.utilization(1'000), 0.8);
+}
+
+CAF_TEST(long runs of bad records leave the good ones most of the capacity) {
+  for (const auto* bad : {"404", "500"})
+    for (const auto& [workers, latency_ms] : {std::pair{1, 50}, {8, 500}, {40, 2'000}}) {
+      model service{1};
+      std::tie(service.workers, service.latency_ms) = std::pair{workers, latency_ms};
+      for (int run = 0; run < 3; ++run) {
+        service.add(bad, 300);
+        service.add("good", 500);
+      }
+      const auto used = service.utilization(1'500);
+      CAF_MESSAGE(bad << ", " << workers << " workers, " << latency_ms << " ms: " << used);
+      CAF_CHECK_GREATER(used, 0.8);
+    }
+}
+
+CAF_TEST(repeats that keep failing do not delay a new record) {
+  model service;
+  service.is_steady = true;
+  service.add("500", 300);
+  service.add("good");
+  service.run(minute_ms, 1);
+  for (int round = 0; round < 3; ++round) {
+    service.add("good", 400); // so that each bad record has had its first attempt
+    service.run(minute_ms);
+    const auto requests = service.requests;
+    service.run(minute_ms + 700);
+    CAF_CHECK_LESS(service.requests - requests, 35);
+    service.add("good");
+    CAF_CHECK_LESS(service.run(minute_ms, service.done + 1), 60);
+  }
+}
+
+CAF_TEST(a single active key gets past a failing backend and an unknown record) {
+  model service;
+  service.workers = 1;
+  service.latency_ms = 500;
+  std::tie(service.backends_down, service.backend_failure) = std::pair{1, service_failure::error};
+  service.add("good", 200, "key");
+  CAF_CHECK_GREATER(service.utilization(200), 0.8);
+  service.backends_down = 0;
+  service.add("404", 1, "key");
+  service.add("good", 1, "key");
+  CAF_CHECK_LESS(service.run(10 * minute_ms, 201), 31'000);
+  CAF_CHECK(service.failures.size() == 1 && !service.failures.at(0).may_have_happened);
+}
+
 CAF_TEST(no request is sent before the time that the service has named) {
   model service;
   service.outage = service_failure::overloaded;
   service.retry_after_ms = minute_ms;
   service.add("good", 1'000);
   service.run(minute_ms * 3 / 2);
-  CAF_CHECK_EQUAL(service.requests, 4 + 1);
+  CAF_CHECK_EQUAL(service.requests, 5 + 1);
 }
 
 CAF_TEST(the status of a paused task has the latest error) {
@@ -215,13 +343,18 @@ CAF_TEST(the status of a paused task has the latest error) {
   CAF_CHECK_EQUAL(status.call_error, "task t, sending only probes: 502");
 }
 
-CAF_TEST(records that are always denied fail after the grace period) {
-  for (const auto count : {1, 500}) {
+CAF_TEST(a denied record fails after its grace period) {
+  for (const auto& [bad, count, has_others, grace_ms] : {std::tuple{"404", 1, false, minute_ms / 2},
+                                                         {"404", 500, false, minute_ms / 2},
+                                                         {"404", 1, true, minute_ms / 2},
+                                                         {"403", 1, false, 10 * minute_ms},
+                                                         {"403", 1, true, minute_ms / 2}}) {
     model service;
-    service.add("404", count);
-    service.run(10 * minute_ms);
+    service.add(bad, count);
+    service.add("good", has_others ? 20 : 0);
+    service.run(grace_ms - 1);
     CAF_CHECK(service.failures.empty());
-    service.run(minute_ms);
+    service.run(1'000);
     CAF_CHECK(std::ssize(service.failures) == count && !service.failures.at(0).may_have_happened);
   }
 }
