@@ -113,6 +113,35 @@ public:
     flush();
   }
 
+  void set_clock(std::int64_t wall_ms) { clock_.elapsed_ms = wall_ms - clock_.start_ms; }
+  std::optional<std::int64_t> next_timer_ms() {
+    return state_.times.is_used() ? state_.times.timer_due_ms() : std::nullopt;
+  }
+
+  std::optional<text_pair> fire_next_timer() {
+    std::optional<text_pair> failure;
+    step_ = {.what = worker::handler_step::kind::timers};
+    state_.progress.should_yield = true;
+    try {
+      run([this] { fire_timers(); });
+    } catch (const std::exception& thrown) {
+      failure.emplace(state_.times.take_due(state_.wall_ms()).value().owner(), thrown.what());
+      state_.stores.accept();
+    }
+    state_.progress.should_yield = false;
+    return failure;
+  }
+
+  std::vector<text_pair> take_stored_replies() {
+    std::vector<text_pair> replies;
+    for (const auto& id : keys(worker::reply_table)) {
+      replies.emplace_back(id, worker::find_reply(state_.stores, id).value().text);
+      state_.stores.table(worker::reply_table).erase(id);
+    }
+    state_.stores.accept();
+    return replies;
+  }
+
   void close_windows() {
     state_.event_time().request_closing(INT64_MAX);
     end_round({.settled_ms = state_.wall_ms()});
@@ -262,6 +291,10 @@ std::vector<message> test_handler::sent(const std::string& output) {
 }
 void test_handler::advance(std::chrono::milliseconds time) { parts_->advance(time); }
 void test_handler::close_windows() { parts_->close_windows(); }
+void test_handler::set_clock(std::int64_t wall_ms) { parts_->set_clock(wall_ms); }
+std::optional<std::int64_t> test_handler::next_timer_ms() const { return parts_->next_timer_ms(); }
+std::optional<test_handler::text_pair> test_handler::fire_next_timer() { return parts_->fire_next_timer(); }
+std::vector<test_handler::text_pair> test_handler::take_stored_replies() { return parts_->take_stored_replies(); }
 std::vector<std::string> test_handler::keys(std::string_view store) const {
   parts_->settle();
   return parts_->keys(store);

@@ -189,7 +189,7 @@ config::mistakes prepare_builtin_actor(config::topology& file, config::actor_ent
     return {};
   auto completed = entry;
   if (actor.type == script_type)
-    if (auto found = builtin::complete_lua_actor(completed); !found.empty())
+    if (auto found = builtin::complete_lua_actor(completed, file); !found.empty())
       return found;
   option_reader read{completed.definition.options, file.actor_lists[actor.name]};
   if (auto found = check_against(*type, completed, read); !found.empty())

@@ -122,13 +122,29 @@ std::array<std::string_view, 4> split_request_line(std::string_view request) {
           protocol_at == request.npos ? "" : request.substr(protocol_at + 1)};
 }
 
+/// As take_token(), but a list without quotes is one value. nginx writes `30.000, 0.004` if it has tried two backends,
+/// and `0.002 : 0.004` after an internal redirect.
+std::optional<std::string_view> take_access_value(std::string_view& rest) {
+  const auto is_quoted = rest.starts_with('"');
+  auto value = take_token(rest);
+  while (!is_quoted && value && (value->ends_with(',') || rest.starts_with(": "))) {
+    auto after = rest.substr(rest.starts_with(": ") ? 2 : 0);
+    if (after.empty() || after.starts_with('"') || !take_pair_name(after).empty())
+      break;
+    const auto item = take_token(after).value();
+    value = std::string_view{value->data(), item.data() + item.size()};
+    rest = after;
+  }
+  return value;
+}
+
 /// Pairs such as rt=0.012, and values that `columns` names.
 result<void> add_access_tail(std::string_view rest, const std::vector<std::string>& columns, json::value& object) {
   for (std::size_t position = 0; !rest.empty() || position < columns.size();) {
     std::string name{take_pair_name(rest)};
     if (name.empty())
       name = ++position <= columns.size() ? columns[position - 1] : "extra" + std::to_string(position);
-    const auto token = take_token(rest);
+    const auto token = take_access_value(rest);
     if (auto room = make_room_for(object, name); !token || !room)
       return token ? room : bad_line("a quote is not closed");
     add_unless_dash(object, name, *token,

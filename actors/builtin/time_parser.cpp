@@ -12,6 +12,7 @@ namespace {
 
 constexpr std::size_t time_text_max_bytes = 256;
 constexpr std::int64_t seconds_per_day = 86'400;
+constexpr std::int64_t year_10000_s = 253'402'300'800;
 /// A time without a date may be this far ahead of its record's timestamp, and one without a year a day.
 constexpr std::int64_t time_of_day_ahead_max_s = 3'600;
 
@@ -23,13 +24,29 @@ constexpr std::array usual_time_formats{
     "%a %b %d %T%.f %Y", "%a %b %d %T %Z %Y", "%a, %d %b %Y %T %Z", "%Y-%m-%dT%R %Z",    "%Y-%m-%d %R %Z",
     "%Y-%m-%d",          "%Y/%m/%d",          "%d %b %Y %T%.f %Z",  "%d %b %Y"};
 
-/// Reads %f, %.f, %L or %Z at the start of `text`, and returns its size.
+/// Removes one directive, or one other character.
+std::string_view take_directive(std::string_view& format) {
+  const auto next = format.substr(0, format.starts_with("%.f") ? 3 : format.starts_with('%') ? 2 : 1);
+  format.remove_prefix(next.size());
+  return next;
+}
+
+/// Reads %f, %.f, %L, %s or %Z at the start of `text`, and returns its size.
 std::optional<std::size_t> scan_extension(std::string_view directive, std::string_view text, written_time& into) {
   auto span = [&](std::size_t from, auto belongs) {
     return text.substr(
         from,
         static_cast<std::size_t>(std::find_if_not(text.begin() + from, text.end(), belongs) - text.begin()) - from);
   };
+  auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+  if (directive == "%s") {
+    const std::size_t sign = text.starts_with('-') ? 1 : 0;
+    const auto size = sign + span(sign, is_digit).size();
+    into.unix_s = strings::to_number<std::int64_t>(text.substr(0, size));
+    return into.unix_s > -year_10000_s && into.unix_s < year_10000_s ? std::optional{size} : std::nullopt;
+  }
+  if (directive == "%Z" && text.starts_with(':')) // the seconds of a longer format
+    return 0;
   if (directive == "%Z") {
     into.zone = span(
         0, [](unsigned char c) { return std::isalnum(c) || c == '+' || c == '-' || c == ':' || c == '/' || c == '_'; });
@@ -38,7 +55,7 @@ std::optional<std::size_t> scan_extension(std::string_view directive, std::strin
   const std::size_t mark = directive == "%.f" ? 1 : 0;
   if (mark == 1 && !text.starts_with('.') && !text.starts_with(','))
     return 0;
-  const std::string digits{span(mark, [](char c) { return c >= '0' && c <= '9'; })};
+  const std::string digits{span(mark, is_digit)};
   if (digits.empty() || (directive == "%L" && digits.size() > 3))
     return std::nullopt;
   into.fraction_ms = std::stoi(directive == "%L" ? digits : (digits + "00").substr(0, 3));
@@ -61,9 +78,8 @@ std::optional<written_time> scan_time(std::string text, std::string_view format)
     return end != nullptr;
   };
   while (!format.empty()) {
-    const auto next = format.substr(0, format.starts_with("%.f") ? 3 : format.starts_with('%') ? 2 : 1);
-    format.remove_prefix(next.size());
-    if (next != "%f" && next != "%.f" && next != "%L" && next != "%Z") {
+    const auto next = take_directive(format);
+    if (next != "%f" && next != "%.f" && next != "%L" && next != "%s" && next != "%Z") {
       standard += next;
       continue;
     }
@@ -87,7 +103,8 @@ std::optional<std::int64_t> fixed_offset_s(std::string_view zone) {
   return parts.tm_gmtoff;
 }
 
-/// Without a year, it is the latest such date that is not in the future. Empty for a date such as February 30.
+/// Without a year, it is the latest such date that is not in the future. Empty for a date such as February 30,
+/// and for a year without its century.
 std::optional<std::int64_t> days_since_1970(const std::tm& parts, std::int64_t reference_s) {
   using namespace std::chrono;
   const auto date = month(static_cast<unsigned>(std::max(parts.tm_mon, 0) + 1)) / std::max(parts.tm_mday, 1);
@@ -97,7 +114,9 @@ std::optional<std::int64_t> days_since_1970(const std::tm& parts, std::int64_t r
     for (whole = latest.year() / date; !whole.ok() || whole > latest;)
       whole -= years{1};
   }
-  return whole.ok() ? std::optional<std::int64_t>{sys_days{whole}.time_since_epoch().count()} : std::nullopt;
+  return whole.ok() && whole.year() >= year{1000}
+             ? std::optional<std::int64_t>{sys_days{whole}.time_since_epoch().count()}
+             : std::nullopt;
 }
 
 /// Of two directives for one field, strptime() silently keeps the later.
@@ -152,27 +171,24 @@ void time_parser::tolerate_unknown_zones(std::function<void(const std::string&)>
 }
 
 result<std::int64_t> time_parser::parse(std::string_view text, std::int64_t reference_ms) const {
-  constexpr std::int64_t year_10000_s = 253'402'300'800;
   const auto reference_s = std::clamp<std::int64_t>(reference_ms / 1000, 0, year_10000_s);
   if (reference_s == last_reference_s_ && text == last_text_)
     return last_time_ms_;
-  result<std::int64_t> time_ms = -1;
-  if (const auto instant = parse_rfc_3339(text))
-    time_ms = *instant;
-  else if (const auto number = parse_number(strings::trim(text)))
-    time_ms = *number;
-  else if (const auto written = scan(strings::trim(text)))
-    time_ms = resolve(*written, reference_s);
-  if (time_ms && *time_ms >= 0) {
-    last_text_ = text;
-    last_reference_s_ = reference_s;
-    last_time_ms_ = *time_ms;
-    return time_ms;
+  auto time_ms = parse_rfc_3339(text);
+  if (!time_ms && !(time_ms = parse_number(strings::trim(text)))) {
+    const auto written = scan(strings::trim(text));
+    const auto expected = format_.empty() ? "a usual format; set options.time_format" : "the format " + format_;
+    const auto resolved =
+        written ? resolve(*written, reference_s) : fail(errc::invalid_argument, " is not a time in " + expected);
+    if (!resolved)
+      return fail(errc::invalid_argument, schema::in_quotes(text) + resolved.error().detail);
+    time_ms = *resolved;
   }
-  const auto expected = format_.empty() ? "a usual format; set options.time_format" : "the format " + format_;
-  return fail(errc::invalid_argument,
-              schema::in_quotes(text)
-                  + (time_ms ? " is not a time since 1970 in " + expected : time_ms.error().detail));
+  if (*time_ms < 0 && !accepts_negative_)
+    return fail(errc::invalid_argument, schema::in_quotes(text) + " is before 1970");
+  last_text_ = text;
+  last_reference_s_ = reference_s;
+  return last_time_ms_ = *time_ms;
 }
 
 std::optional<std::int64_t> time_parser::parse_number(std::string_view text) const {
@@ -182,7 +198,7 @@ std::optional<std::int64_t> time_parser::parse_number(std::string_view text) con
   // From 2001 to 2286, each unit has its own number of digits.
   const auto usual_digits = *number >= 1e18 ? 9 : *number >= 1e15 ? 6 : *number >= 1e9 && *number < 1e10 ? 0 : 3;
   const auto per_second = std::pow(10.0, unit_digits_.value_or(usual_digits));
-  if (!(*number >= 0 && *number / per_second < 1e12))
+  if (!((*number >= 0 || unit_digits_) && std::abs(*number) / per_second < 1e12))
     return std::nullopt;
   if (const auto integer = strings::to_number<std::int64_t>(text); integer && per_second >= 1000)
     return *integer / std::llround(per_second / 1000); // a double lacks the digits for nanoseconds
@@ -206,6 +222,10 @@ std::optional<written_time> time_parser::scan(std::string_view text) const {
 }
 
 result<std::int64_t> time_parser::resolve(const written_time& time, std::int64_t reference_s) const {
+  if (time.unix_s.value_or(0) < 0 && time.fraction_ms != 0) // writers differ on what it means
+    return fail(errc::invalid_argument, " has a fraction after negative seconds");
+  if (time.unix_s)
+    return *time.unix_s * 1000 + time.fraction_ms;
   const auto& parts = time.parts;
   const auto has_date = parts.tm_year != written_time::missing || parts.tm_mon != written_time::missing;
   const auto ahead_s = has_date ? 182 * seconds_per_day : seconds_per_day - 2 * time_of_day_ahead_max_s;
@@ -232,6 +252,21 @@ result<std::int64_t> time_parser::resolve(const written_time& time, std::int64_t
   while (!has_date && utc_s() > latest_s + time_of_day_ahead_max_s)
     local_s -= seconds_per_day;
   return utc_s() * 1000 + time.fraction_ms;
+}
+
+std::string write_time(std::int64_t time_ms, std::string_view format, const time_zone& zone) {
+  for (const auto& [name, digits] : time_units)
+    if (format == name && digits > 0)
+      return std::to_string(time_ms).append(time_ms != 0 ? static_cast<std::size_t>(digits) - 3 : 0, '0');
+  if (format.empty())
+    format = zone.name().empty() ? "%Y-%m-%dT%H:%M:%E3SZ" : "%Y-%m-%dT%H:%M:%E3S%Ez";
+  std::string translated;
+  for (auto rest = format == "seconds" ? "%s" : format; !rest.empty();) {
+    const auto next = take_directive(rest);
+    translated += next == "%f" ? "%E6f" : next == "%.f" ? ".%E3f" : next == "%L" ? "%E3f" : next;
+  }
+  return cctz::format(translated, cctz::time_point<std::chrono::milliseconds>{std::chrono::milliseconds{time_ms}},
+                      zone.rules());
 }
 
 } // namespace troupe::builtin

@@ -16,6 +16,7 @@ struct written_time {
   std::tm parts{};
   std::int64_t fraction_ms = 0;
   std::string zone{};
+  std::optional<std::int64_t> unix_s{}; ///< of %s, which no zone changes
 };
 
 /// For one thread at a time.
@@ -29,6 +30,8 @@ public:
   const time_zone& zone() const { return zone_; }
   /// A time without a year is then the nearest one, and a time without a date the next one, instead of the latest.
   void expect_future_times() { expects_future_ = true; }
+  /// parse() then returns a negative time instead of failing.
+  void accept_times_before_1970() { accepts_negative_ = true; }
   /// With a time_format and no zone in the options, reads an unknown zone name as UTC and calls `report`, instead of
   /// failing. Release 0.6.0 ignored such names.
   void tolerate_unknown_zones(std::function<void(const std::string& problem)> report);
@@ -44,6 +47,7 @@ private:
   time_zone zone_;
   time_zone input_zone_;
   bool expects_future_ = false;
+  bool accepts_negative_ = false;
   std::function<void(const std::string&)> report_unknown_zone_;
   // Neighbouring records mostly have the same format, and often the same time.
   mutable std::vector<std::string> formats_;
@@ -51,5 +55,8 @@ private:
   mutable std::optional<std::int64_t> last_reference_s_;
   mutable std::int64_t last_time_ms_ = 0;
 };
+
+/// With a format of strftime, or any that time_parser reads. Without one, as RFC 3339 with milliseconds.
+std::string write_time(std::int64_t time_ms, std::string_view format, const time_zone& zone);
 
 } // namespace troupe::builtin

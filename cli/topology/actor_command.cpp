@@ -16,6 +16,7 @@
 #include "cli/topology/open_calls_command.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/topology/actor_status.hpp"
+#include "runtime/topology/builtin_plan.hpp"
 
 #include <ostream>
 
@@ -161,7 +162,7 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   status["letters_to_replay"] = is_unknown ? json() : json(letters);
   text_table configs;
   for (auto& [key, value] : to_configs(*actor))
-    if (key != "options.script" || actor->type != "lua")
+    if (!topology::is_script_text(key) || actor->type != "lua")
       configs.row({key, value});
     else
       for (std::string label = key; const auto line : strings::split(value, '\n'))

@@ -1,7 +1,11 @@
 #include "cli/try/local_topology.hpp"
 
 #include "actors/worker/commit/output_buffer.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/intake/batch_cursor.hpp"
+
+#include <spdlog/spdlog.h>
 
 namespace troupe::command {
 
@@ -9,8 +13,12 @@ namespace {
 
 /// More records than this that follow from one record are taken for a cycle.
 constexpr std::size_t caused_records_max = 10'000;
-/// How far each actor's clock advances at the end of the sample.
-constexpr std::chrono::days final_timer_span{366};
+/// This many timers may fire, and ten more for each record of the sample. Otherwise one that repeats could run for
+/// ever.
+constexpr std::size_t fired_timers_max = 100'000;
+constexpr std::size_t fired_timers_per_record = 10;
+/// How far the clock may advance at the end of the sample.
+constexpr std::chrono::milliseconds final_timer_span = std::chrono::days{366};
 constexpr std::string_view end_of_sample = "the end of the sample";
 
 local_topology::entry local_entry_of(const outgoing_message& record) {
@@ -23,16 +31,16 @@ bool reads_local_topic(const actor_definition& actor, std::string_view topic) {
 
 } // namespace
 
-local_topology::local_topology(const std::vector<actor_definition>& actors, const application& types,
-                               std::int64_t wall_ms)
-    : wall_ms_(wall_ms) {
-  const testing::test_handler_options options{.start_ms = wall_ms, .is_import = true, .actors = actors};
+local_topology::local_topology(const std::vector<actor_definition>& actors, const application& types, clock_times times,
+                               builtin::lua::trial_settings& scripts)
+    : wall_ms_(times.start_ms), real_ms_(times.real_ms), scripts_(scripts), spare_timers_(fired_timers_max) {
+  const testing::test_handler_options options{.start_ms = real_ms_, .is_import = true, .actors = actors};
   for (const auto& actor : actors) {
     if (!types.types().contains(actor.type))
       continue;
-    actors_.push_back({actor,
-                       testing::test_handler{types.types().at(actor.type).for_options(actor.options), actor, options},
-                       actor.outputs});
+    const auto type = types.types().at(actor.type).for_options(actor.options);
+    actors_.push_back({actor, testing::test_handler{type, actor, options}, actor.outputs, !type.is_stateless(),
+                       actor.type != "aggregate"});
     if (!actor.dead_letter_topic.empty())
       actors_.back().outputs.push_back(actor.dead_letter_topic);
     for (const auto& topic : actors_.back().outputs)
@@ -49,8 +57,58 @@ void local_topology::append_to(const std::string& topic, client::new_record reco
 
 void local_topology::write(const std::string& topic, client::new_record record, const std::string& origin) {
   origin_ = origin;
+  spare_timers_ += fired_timers_per_record;
   append_to(topic, std::move(record));
   deliver_pending();
+}
+
+void local_topology::ask(const std::string& actor, client::new_record record, const std::string& origin) {
+  const auto found = std::ranges::find(actors_, actor, [](const running_actor& one) { return one.definition.name; });
+  if (found == actors_.end() || !found->can_reply || !record.key)
+    throw std::invalid_argument{origin + ": cannot ask actor '" + actor + "': "
+                                + (found == actors_.end() ? "no such actor runs"
+                                   : record.key           ? "it has no state, so it keeps no replies"
+                                                          : "the line has no \"key\"")};
+  const auto id = strings::zero_padded(std::to_string(asks_.size()), worker::ask_id_bytes);
+  asks_.push_back({actor, origin, {std::string{record.key->view()}}});
+  record.headers.push_back({std::string{worker::ask_header}, bytes::copy_of(worker::ask_header_value(id, actor))});
+  write(found->definition.inputs.front(), std::move(record), origin);
+}
+
+local_topology::asked* local_topology::find_ask(std::string_view id) {
+  const auto position = strings::to_number<std::size_t>(id).value_or(SIZE_MAX);
+  return position < asks_.size() ? &asks_[position] : nullptr;
+}
+
+void local_topology::advance_to(std::int64_t wall_ms, const std::string& origin) {
+  origin_ = "a timer before " + origin;
+  wall_ms = std::max(wall_ms, wall_ms_);
+  fire_timers([wall_ms](std::int64_t due_ms) { return due_ms < wall_ms; });
+  wall_ms_ = wall_ms;
+}
+
+void local_topology::fire_timers(const std::function<bool(std::int64_t)>& should_fire) {
+  auto due_ms = [](const running_actor& one) { return one.handler.next_timer_ms().value_or(INT64_MAX); };
+  while (!actors_.empty()) {
+    auto& actor = *std::ranges::min_element(actors_, {}, due_ms);
+    if (!should_fire(due_ms(actor)))
+      return;
+    if (spare_timers_ == 0 && !scripts_.repeats_timers)
+      return spdlog::warn("the timers of actor {} do not end, so they are left out at {}", actor.definition.name,
+                          origin_);
+    if (spare_timers_ == 0) {
+      spdlog::warn("over {} timers have fired, so expired() sets no new ones from {} on", fired_timers_max, origin_);
+      scripts_.repeats_timers = false;
+      spare_timers_ = fired_timers_max;
+    }
+    --spare_timers_;
+    wall_ms_ = std::max(wall_ms_, due_ms(actor));
+    actor.handler.set_clock(wall_ms_);
+    if (const auto failed = actor.handler.fire_next_timer())
+      give_up(actor, {failed->first}, failed->second);
+    collect(actor);
+    deliver_pending();
+  }
 }
 
 void local_topology::deliver_pending() {
@@ -61,36 +119,67 @@ void local_topology::deliver_pending() {
       if (++count > caused_records_max)
         throw std::length_error{origin_ + " has led to more than " + std::to_string(caused_records_max)
                                 + " records: check for a cycle that feeds topic " + topic};
-      auto record = pending_.front().forwarded();
-      if (origin_ == end_of_sample) // the writer's clock is now ahead of the reader's
-        record.timestamp = std::min(record.timestamp, wall_ms_);
+      const auto record = worker::whole_copy(pending_.front());
       topics_[topic].push_back(local_entry_of(record));
       for (auto& actor : actors_)
         if (reads_local_topic(actor.definition, topic))
-          call(actor, record, [&] { actor.handler.handle(topic, record); });
+          deliver(actor, topic, record);
     }
   }
 }
 
-void local_topology::call(running_actor& actor, const outgoing_message& input, const std::function<void()>& step) {
-  const auto& definition = actor.definition;
-  auto add_failure = [&](const outgoing_message& record, std::string_view error) {
-    failures_.push_back(
-        {definition.name, origin_, std::string{error}, local_entry_of(record), definition.dead_letter_topic});
-  };
+void local_topology::deliver(running_actor& actor, const std::string& topic, outgoing_message record) {
+  if (actor.follows_clock)
+    actor.handler.set_clock(wall_ms_);
+  else if (origin_ == end_of_sample) // the writer's clock is now ahead of the reader's
+    record.timestamp = std::min(record.timestamp, real_ms_);
   try {
-    step();
+    actor.handler.handle(topic, record);
   } catch (const std::exception& thrown) {
-    add_failure(input, thrown.what());
-    if (!definition.dead_letter_topic.empty())
-      append_to(definition.dead_letter_topic, worker::to_record(input));
+    give_up(actor, record, thrown.what());
   }
+  collect(actor);
+}
+
+void local_topology::add_failure(const running_actor& actor, const outgoing_message& input, std::string_view error) {
+  const auto& definition = actor.definition;
+  auto stops_actor = definition.dead_letter_topic.empty();
+  for (const auto& header : input.headers)
+    if (const auto id = worker::ask_id_of(header.value.value_or(""), definition.name);
+        id && header.key == worker::ask_header && find_ask(*id) != nullptr) {
+      find_ask(*id)->has_failed = true;
+      stops_actor = false;
+    }
+  failures_.push_back({definition.name, origin_, std::string{error}, local_entry_of(input), stops_actor});
+}
+
+void local_topology::give_up(const running_actor& actor, const outgoing_message& input, std::string_view error) {
+  add_failure(actor, input, error);
+  if (!actor.definition.dead_letter_topic.empty())
+    append_to(actor.definition.dead_letter_topic, worker::to_record(input));
+}
+
+void local_topology::collect(running_actor& actor) {
   for (const auto& topic : actor.outputs)
     for (auto& sent : actor.handler.sent(topic)) {
-      if (const auto error = sent.header("troupe.error"); error && topic == definition.dead_letter_topic)
-        add_failure(sent.forwarded(), *error);
-      pending_.push_back(std::move(sent));
+      if (const auto error = sent.header("troupe.error"); error && topic == actor.definition.dead_letter_topic)
+        add_failure(actor, sent.forwarded(), *error);
+      if (!actor.follows_clock && sent.timestamp() == real_ms_) {
+        auto record = worker::to_record(worker::whole_copy(sent));
+        record.timestamp = no_timestamp;
+        append_to(topic, std::move(record));
+      } else {
+        pending_.push_back(std::move(sent));
+      }
     }
+  if (actor.can_reply && !asks_.empty())
+    for (auto& [id, reply] : actor.handler.take_stored_replies())
+      if (auto* answered = find_ask(id))
+        answered->reply.value = std::move(reply);
+}
+
+bool local_topology::has_reader(std::string_view topic) const {
+  return std::ranges::any_of(actors_, [&](const auto& one) { return reads_local_topic(one.definition, topic); });
 }
 
 bool local_topology::has_unfinished_writer(const running_actor& reader) const {
@@ -103,17 +192,24 @@ bool local_topology::has_unfinished_writer(const running_actor& reader) const {
 
 void local_topology::finish() {
   origin_ = end_of_sample;
+  scripts_.repeats_timers = false;
+  const auto end_ms = std::min(std::max(wall_ms_, real_ms_), INT64_MAX / 2) + final_timer_span.count();
   for (std::size_t finished = 0; finished < actors_.size(); ++finished) {
     auto& actor = *std::ranges::min_element(actors_, {}, [&](const running_actor& one) {
       return std::pair{one.is_finished, has_unfinished_writer(one)};
     });
     actor.is_finished = true;
-    call(actor, {}, [&] {
-      actor.handler.close_windows();
-      actor.handler.advance(final_timer_span);
-    });
+    try {
+      if (!actor.follows_clock)
+        actor.handler.close_windows();
+    } catch (const std::exception& thrown) {
+      give_up(actor, {}, thrown.what());
+    }
+    collect(actor);
     deliver_pending();
+    fire_timers([&](std::int64_t) { return actor.handler.next_timer_ms().value_or(INT64_MAX) <= end_ms; });
   }
+  fire_timers([end_ms](std::int64_t due_ms) { return due_ms <= end_ms; });
 }
 
 local_topology::entries_by_name local_topology::states() const {

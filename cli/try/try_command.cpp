@@ -26,6 +26,8 @@ namespace {
 
 /// The built-in types that use nothing but topics and their own state.
 constexpr std::array<std::string_view, 4> types_without_io{"aggregate", "copy", "delay", "lua"};
+/// The clock of a JSON sample whose first record has no timestamp: 2026-01-01T00:00:00Z.
+constexpr std::int64_t default_sample_time_ms = 1'767'225'600'000;
 
 struct try_arguments {
   std::string file;
@@ -44,9 +46,16 @@ struct sample_target {
   const actor_definition* source = nullptr; ///< the file_source whose files the sample replaces
 };
 
-application types_to_try(const config::topology& file) {
+struct sample_record {
+  client::new_record record;
+  std::string place;
+  std::string topic{};
+  std::string asked_actor{};
+};
+
+application types_to_try(const config::topology& file, const std::shared_ptr<builtin::lua::trial_settings>& scripts) {
   application builtin_types;
-  builtin_types.add("lua", builtin::lua_trial_type());
+  builtin_types.add("lua", builtin::lua_trial_type(scripts));
   add_builtin_actors(builtin_types, file.nodes.front());
   application chosen;
   for (const auto& [name, type] : builtin_types.types())
@@ -85,14 +94,36 @@ result<sample_target> find_sample_target(const std::vector<actor_definition>& ac
   return targets.front();
 }
 
-void write_sample(const try_arguments& arguments, const std::string& path, const sample_target& target,
-                  local_topology& actors, const streams& to) {
+/// `warned` has the warnings that were printed before.
+sample_record parse_sample_record(const input_format& format, const std::string& text, const std::string& place,
+                                  std::set<std::string>& warned, const streams& to) {
+  std::vector<std::string> warnings;
+  auto record = format.parse(text, &warnings);
+  if (!record)
+    throw std::runtime_error{place + ": " + record.error().detail};
+  sample_record parsed{std::move(*record), place};
+  if (format.kind != input_kind::json_lines)
+    return parsed;
+  for (const auto object = json::parse(text); const auto& [written, field] : object.items())
+    if (const auto name = strings::lower(written); name == "topic" && field.is_string())
+      parsed.topic = field.get<std::string>();
+    else if (name == "ask" && (!field.is_string() || (parsed.asked_actor = field.get<std::string>()).empty()))
+      throw std::runtime_error{place + ": \"ask\" must be the name of an actor"};
+  for (const auto& warning : warnings)
+    if (strings::lower(warning).find("\"ask\"") == std::string::npos && warned.insert(warning).second)
+      report(to, std::string{place}.append(": ").append(warning));
+  return parsed;
+}
+
+/// `log_source` is the file_source whose files it replaces, or null.
+void read_sample_records(const try_arguments& arguments, const std::string& path, const actor_definition* log_source,
+                         std::vector<sample_record>& into, const streams& to) {
   const auto is_log =
-      target.source && arguments.format.kind == input_kind::lines && arguments.format.key_separator.empty();
-  const auto source =
-      is_log ? builtin::file_source_options::of(target.source->options) : builtin::file_source_options{};
+      log_source && arguments.format.kind == input_kind::lines && arguments.format.key_separator.empty();
+  const auto source = is_log ? builtin::file_source_options::of(log_source->options) : builtin::file_source_options{};
   const auto key = source.key.value_or(path == "-" ? "stdin" : std::filesystem::path{path}.filename().string());
   std::int64_t count = 0;
+  std::set<std::string> warned;
   read_sample(path, source.starts_record, [&](const std::string& text, const std::string& place) {
     if (arguments.format.is_filler(text))
       return true;
@@ -100,13 +131,9 @@ void write_sample(const try_arguments& arguments, const std::string& path, const
       report(to, "stopped before " + place + "; raise --limit to read more records");
       return false;
     }
-    auto record = arguments.format.parse(text);
-    if (!record)
-      throw std::runtime_error{place + ": " + record.error().detail};
+    into.push_back(parse_sample_record(arguments.format, text, place, warned, to));
     if (is_log && !key.empty())
-      record->key = bytes::copy_of(key);
-    for (const auto& topic : target.topics)
-      actors.write(topic, *record, place);
+      into.back().record.key = bytes::copy_of(key);
     return true;
   });
 }
@@ -119,7 +146,33 @@ void write_table(const try_arguments& arguments, const std::string& table,
     throw std::invalid_argument{"--table takes TOPIC=FILE, with a topic from the `tables` of an actor"};
   if (arguments.format.kind == input_kind::lines && arguments.format.key_separator.empty())
     throw std::invalid_argument{"the rows of --table need keys: add --key-separator or --input-format json"};
-  write_sample(arguments, table.substr(topic.size() + 1), {{topic}}, actors, to);
+  std::vector<sample_record> rows;
+  read_sample_records(arguments, table.substr(topic.size() + 1), nullptr, rows, to);
+  for (auto& row : rows)
+    actors.write(topic, std::move(row.record), row.place);
+}
+
+/// A record goes to its own topic if an actor reads that, and otherwise to `target`. Error: that of `target`.
+result<void> write_sample(const try_arguments& arguments, const std::vector<sample_record>& sample,
+                          const result<sample_target>& target, local_topology& actors, const streams& to) {
+  std::set<std::string> redirected;
+  for (const auto& [record, place, own_topic, asked_actor] : sample) {
+    actors.advance_to(record.timestamp.value(), place);
+    if (!asked_actor.empty()) {
+      actors.ask(asked_actor, record, place);
+    } else if (arguments.topic.empty() && actors.has_reader(own_topic)) {
+      actors.write(own_topic, record, place);
+    } else if (!target) {
+      return fail(errc::invalid_argument, place + " names no topic that an actor reads; " + target.error().detail);
+    } else {
+      if (arguments.topic.empty() && !own_topic.empty() && redirected.insert(own_topic).second)
+        report(to, "no actor reads topic " + printable(own_topic) + ", so its records go to "
+                       + strings::join(target->topics, ", "));
+      for (const auto& topic : target->topics)
+        actors.write(topic, record, place);
+    }
+  }
+  return {};
 }
 
 std::string tried_entry_line(json line, const local_topology::entry& entry) {
@@ -138,6 +191,19 @@ void print_tried_entries(const std::string& kind, const std::string& name,
     else
       out << "  " << (entry.key ? printable(*entry.key) + "  " : "") << printable(entry.value.value_or("(null)"))
           << '\n';
+}
+
+/// An ask that has failed is among the failures instead.
+void print_tried_replies(std::vector<local_topology::asked> asks, bool is_json, std::ostream& out) {
+  std::erase_if(asks, [](const auto& one) { return one.has_failed; });
+  if (!is_json && !asks.empty())
+    out << "replies (" << asks.size() << ")\n";
+  for (const auto& one : asks)
+    if (is_json)
+      out << tried_entry_line({{"reply", one.actor}, {"at", one.origin}}, one.reply);
+    else
+      out << "  " << printable(one.origin) << ": actor " << one.actor << ": " << printable(one.reply.key.value_or(""))
+          << "  " << printable(one.reply.value.value_or("(no reply)")) << '\n';
 }
 
 void print_tried_failures(const std::vector<local_topology::failure>& failures, bool is_json, std::ostream& out) {
@@ -162,12 +228,21 @@ int print_trial(const config::topology& file, const local_topology& actors, bool
     print_topic(name);
   for (const auto& [name, entries] : actors.states())
     print_tried_entries("state", name, entries, is_json, to.out);
+  print_tried_replies(actors.asks(), is_json, to.out);
   print_tried_failures(actors.failures(), is_json, to.out);
   for (const auto& one : actors.failures())
-    if (one.dead_letter_topic.empty())
+    if (one.stops_actor)
       return report(to, "actor " + one.actor + " has no dead_letter_topic, so in a cluster it would not get past "
                             + one.origin);
   return exit_done;
+}
+
+local_topology::clock_times clock_times_of(const try_arguments& arguments, const std::vector<sample_record>& sample) {
+  const auto real_ms = system_clock{}.wall().value();
+  if (arguments.format.kind != input_kind::json_lines) // a time in a log is read relative to its record's
+    return {real_ms, real_ms};
+  const auto first = sample.empty() ? no_timestamp : sample.front().record.timestamp;
+  return {first == no_timestamp ? default_sample_time_ms : first.value(), real_ms};
 }
 
 int try_topology(const try_arguments& arguments, const streams& to) try {
@@ -177,7 +252,8 @@ int try_topology(const try_arguments& arguments, const streams& to) try {
     return exit_usage;
   }
   report_warnings(to, *file);
-  const auto types = types_to_try(*file);
+  const auto scripts = std::make_shared<builtin::lua::trial_settings>();
+  const auto types = types_to_try(*file, scripts);
   std::vector<actor_definition> definitions;
   for (const auto& actor : file->actors) {
     definitions.push_back(actor.definition);
@@ -188,21 +264,25 @@ int try_topology(const try_arguments& arguments, const streams& to) try {
     }
   }
   const auto target = find_sample_target(definitions, types, arguments.topic);
-  if (!target)
+  if (!target && (arguments.format.kind != input_kind::json_lines || !arguments.topic.empty()))
     return report_usage(to, target.error());
+  const auto* source = target ? target->source : nullptr;
   for (const auto& actor : definitions)
-    if (!types.types().contains(actor.type) && &actor != target->source)
+    if (!types.types().contains(actor.type) && &actor != source)
       report(to, "skipping actor " + actor.name + ", because the type " + actor.type + " may use files or the network");
   if (arguments.samples.empty() && ::isatty(STDIN_FILENO) != 0)
     report(to, "reading the sample from the terminal; end it with Ctrl-D");
   // What the actors log must not mix with the records.
   spdlog::set_default_logger(std::make_shared<spdlog::logger>("", std::make_shared<spdlog::sinks::stderr_sink_mt>()));
   spdlog::set_pattern("troupe: %l: %v");
-  local_topology actors{definitions, types, system_clock{}.wall().value()};
+  std::vector<sample_record> sample;
+  for (const auto& path : arguments.samples.empty() ? std::vector<std::string>{"-"} : arguments.samples)
+    read_sample_records(arguments, path, source, sample, to);
+  local_topology actors{definitions, types, clock_times_of(arguments, sample), *scripts};
   for (const auto& table : arguments.tables)
     write_table(arguments, table, definitions, actors, to);
-  for (const auto& path : arguments.samples.empty() ? std::vector<std::string>{"-"} : arguments.samples)
-    write_sample(arguments, path, *target, actors, to);
+  if (const auto written = write_sample(arguments, sample, target, actors, to); !written)
+    return report_usage(to, written.error());
   actors.finish();
   return print_trial(*file, actors, arguments.is_json, to);
 } catch (const std::exception& thrown) {
@@ -214,11 +294,11 @@ int try_topology(const try_arguments& arguments, const streams& to) try {
 void add_try_command(CLI::App& app, invocation& chosen) {
   static const std::map<std::string, input_kind> formats{{"lines", input_kind::lines},
                                                          {"json", input_kind::json_lines}};
-  auto* command =
-      add_command(app, "try",
-                  "Run the built-in actors of a topology file on a sample, without a cluster.\n"
-                  "Prints what reaches each topic, and each failure. It calls no service and writes no file.",
-                  "  troupe try logs.toml access.log\n  tail -n 100 app.log | troupe try logs.toml --topic lines\n");
+  auto* command = add_command(
+      app, "try",
+      "Run the built-in actors of a topology file on a sample, without a cluster.\n"
+      "Prints what reaches each topic, each reply and each failure. It calls no service and writes no file.",
+      "  troupe try logs.toml access.log\n  tail -n 100 app.log | troupe try logs.toml --topic lines\n");
   auto arguments = std::make_shared<try_arguments>();
   arguments->request.for_running_cluster = true;
   command->add_option("FILE", arguments->file, "TOML topology file")->required();
@@ -241,7 +321,7 @@ void add_try_command(CLI::App& app, invocation& chosen) {
   command->add_option("--limit", arguments->limit, "At most this many records of each sample (default 10000)")
       ->check(CLI::Range(1, 10'000'000).description(""))
       ->type_name("N");
-  add_json_flag(*command, arguments->is_json, "Print one JSON object per record, state entry and failure");
+  add_json_flag(*command, arguments->is_json, "Print one JSON object per record, state entry, reply and failure");
   command->callback(
       [arguments, &chosen] { chosen = [arguments](const streams& to) { return try_topology(*arguments, to); }; });
 }

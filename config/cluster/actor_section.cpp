@@ -25,6 +25,10 @@ tl::expected<std::string, refusal> read_actor_value(const metadata::config_optio
       c = c == '_' ? '-' : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   if (metadata::validate_value(option, value))
     return value;
+  if (text.size() > metadata::actor_definition_max_bytes)
+    return tl::unexpected(
+        refusal{"'" + std::string{key} + "' has " + std::to_string(text.size()) + " bytes",
+                "the whole definition of an actor may have " + std::to_string(metadata::actor_definition_max_bytes)});
   return tl::unexpected(
       refusal{"'" + std::string{key} + "' is \"" + text.substr(0, metadata::actor_name_max_bytes) + '"',
               "it must be " + metadata::allowed_values(option)});

@@ -109,23 +109,29 @@ bool may_precede_string(std::string_view before) {
   return last == before.npos || std::string_view{"=,[{."}.find(before[last]) != std::string_view::npos;
 }
 
-/// The column of a character that is neither ASCII nor part of a comment or of a string of one line. toml++ 3.3 runs
-/// into code that it calls unreachable when it looks at such a character.
-std::optional<unsigned> stray_character(std::string_view line) {
-  auto has_blocks = line.find("\"\"\"") != line.npos || line.find("'''") != line.npos;
-  char quote = 0;
-  for (std::size_t i = 0; i < line.size(); ++i) {
-    auto c = line[i];
-    if (static_cast<unsigned char>(c) >= 0x80 && (quote == 0 || has_blocks))
-      return static_cast<unsigned>(i + 1);
-    if (quote == 0 && c == '#')
-      return std::nullopt;
-    if (quote == 0 && (c == '"' || c == '\'') && may_precede_string(line.substr(0, i)))
-      quote = c;
-    else if (c == quote)
-      quote = 0;
-    else if (quote == '"' && c == '\\')
-      ++i;
+/// A character that is neither ASCII nor part of a comment or a string, or that follows a backslash in a string of
+/// several lines. toml++ 3.3 runs into code that it calls unreachable when it looks at such a character.
+std::optional<place> stray_character(const std::vector<std::string>& lines, const std::string& source) {
+  std::string_view quote; // that has opened the current string
+  auto follows_backslash = false;
+  for (unsigned number = 1; const std::string_view line : lines) {
+    for (std::size_t i = 0; i < line.size() && (!quote.empty() || line[i] != '#'); ++i) {
+      const auto c = line[i];
+      if (static_cast<unsigned char>(c) >= 0x80 && (quote.empty() || (quote.size() > 1 && follows_backslash)))
+        return place{source, number, static_cast<unsigned>(i + 1)};
+      const auto is_escaped = follows_backslash && i > 0 && line[i - 1] == '\\';
+      if (c != ' ' && c != '\t')
+        follows_backslash = c == '\\' && !is_escaped && quote.starts_with('"');
+      if (quote.empty() && (c == '"' || c == '\'') && may_precede_string(line.substr(0, i))) {
+        quote = line.substr(i, line.substr(i).starts_with(std::string(3, c)) ? 3 : 1);
+        i += quote.size() - 1;
+      } else if (!quote.empty() && !is_escaped && line.substr(i).starts_with(quote)) {
+        i += std::exchange(quote, {}).size() - 1;
+      }
+    }
+    if (quote.size() == 1)
+      quote = {};
+    ++number;
   }
   return std::nullopt;
 }
@@ -166,17 +172,17 @@ toml_text parse_toml(std::string_view text, const std::string& source) {
   if (exceeds(check_toml_text(text, source)))
     return out;
   const auto lines = split_lines(text);
-  for (unsigned i = 0; i < lines.size(); ++i)
-    if (auto column = stray_character(lines[i])) {
-      out.found.push_back(
-          {{source, i + 1, *column}, "non-ASCII character outside a string", plain_form(lines[i].substr(*column - 1))});
-      return out;
-    }
+  if (const auto at = stray_character(lines, source)) {
+    out.found.push_back(
+        {*at, "non-ASCII character outside a string", plain_form(lines[at->line - 1].substr(at->column - 1))});
+    return out;
+  }
   auto readable = lines;
   unsigned last_line = 0;
   while (true) {
     auto attempt = join_lines(readable);
-    if (last_line > 0 && check_toml_text(attempt, source)) // the line that was left out may have opened a string
+    // The line that was left out may have opened a string.
+    if (last_line > 0 && (check_toml_text(attempt, source) || stray_character(readable, source)))
       break;
     auto parsed = toml::parse(attempt, source);
     if (parsed) {

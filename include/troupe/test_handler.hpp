@@ -13,6 +13,10 @@
 
 #include <troupe/troupe.hpp>
 
+namespace troupe::command {
+class local_topology;
+} // namespace troupe::command
+
 namespace troupe::testing {
 
 /// A durable call that the handler has made. Its task does not run.
@@ -92,6 +96,17 @@ public:
 
 private:
   class parts;
+  using text_pair = std::pair<std::string, std::string>;
+
+  // For `troupe try`, which runs several handlers by one clock.
+  friend class command::local_topology;
+  /// It fires no timer.
+  void set_clock(std::int64_t wall_ms);
+  std::optional<std::int64_t> next_timer_ms() const;
+  /// Fires that timer, which must be due. If it fails, it is removed, and its key and the error are returned.
+  std::optional<text_pair> fire_next_timer();
+  /// The replies to the asks that handle() has got since the last call, each with the id in its ask's header.
+  std::vector<text_pair> take_stored_replies();
 
   template <class T>
   static std::optional<T> decoded(const std::optional<std::string>& data) {

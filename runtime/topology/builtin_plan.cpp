@@ -20,11 +20,18 @@ std::int16_t level_of(const worker_state& host) {
 }
 
 bool mentions_expired(const metadata::actor_definition& script) {
-  const auto text = script.options.find("script");
-  return text != script.options.end() && text->second.find("expired") != std::string::npos;
+  return std::ranges::any_of(to_configs(script), [](const auto& option) {
+    return is_script_text(option.first) && option.second.find("expired") != std::string::npos;
+  });
+}
+
+std::string script_key(const metadata::actor_definition& script) {
+  return script.options.contains("key") ? script.options.at("key") : "";
 }
 
 } // namespace
+
+bool is_script_text(std::string_view key) { return key == "options.script" || key.starts_with("options.modules."); }
 
 bool is_stateless_script(const metadata::actor_definition& actor) {
   const auto keeps_state = actor.options.find("keeps_state");
@@ -42,6 +49,9 @@ void note_unfit_state(const metadata::actor_definition& before, const metadata::
     what.details.emplace_back(
         "warning: the script has no `expired`, so each timer that is still set fails when it is due");
   }
+  if (after.type == "lua" && !is_stateless_script(before) && !is_stateless_script(after)
+      && script_key(before) != script_key(after))
+    what.details.emplace_back("warning: its state and timers stay under their former keys");
   auto shaping_options = [](config_map options) {
     for (const auto* key : {"grace", "idle", "late", "optional"})
       options.erase(key);

@@ -8,6 +8,9 @@ namespace troupe::topology {
 /// Whether the actor is a script without state, although nodes report its type as one with keys.
 bool is_stateless_script(const metadata::actor_definition& actor);
 
+/// Whether the key of a definition is that of a script, or of one of its modules.
+bool is_script_text(std::string_view key);
+
 /// Marks a change of an aggregate's options or of a script that its stored state does not fit.
 void note_unfit_state(const metadata::actor_definition& before, const metadata::actor_definition& after, change& what);
 

@@ -37,7 +37,7 @@ std::vector<std::string> actor_details(const config_map& before, const config_ch
     const std::string by_default{metadata::find_actor_option(key)->default_value};
     const auto from = value_in(before, key, by_default);
     const auto to = value.value_or(by_default);
-    if (is_builtin && key == "options.script") {
+    if (is_builtin && is_script_text(key)) {
       details.push_back(key + ':');
       for (const auto& line : line_diff(from, to))
         details.push_back("  " + line);

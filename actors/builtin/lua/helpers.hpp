@@ -12,6 +12,7 @@ public:
   void add_to_table(lua_State* vm);
   /// It supplies the year or date that a parsed time lacks.
   void set_reference_time(std::int64_t time_ms) { reference_ms_ = time_ms; }
+  void end_call(lua_State* vm) { regexes_.end_call(vm); }
 
 private:
   const time_parser& parser_for(lua_State* vm, std::string_view format, std::string_view zone);

@@ -2,6 +2,7 @@
 
 #include "actors/builtin/lua/read_only.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -85,37 +86,12 @@ void note_original(lua_State* vm, const json::value& item) {
   lua_pop(vm, 1);
 }
 
-/// Pushes a table and its future metatable.
-void push_empty_table(lua_State* vm, bool is_array, int size) {
+/// Pushes the future metatable of a decoded table.
+void push_layout(lua_State* vm, bool is_array, int size) {
   luaL_checkstack(vm, slots_per_level, nullptr);
-  lua_createtable(vm, is_array ? size : 0, is_array ? 0 : size);
   lua_createtable(vm, originals_key + (is_array ? 0 : size), 0);
   lua_pushboolean(vm, is_array);
   lua_rawseti(vm, -2, is_array_key);
-}
-
-void push_table(lua_State* vm, const json::value& value) {
-  const auto is_array = value.is(json::kind::array);
-  push_empty_table(vm, is_array, static_cast<int>(value.items.size()));
-  for (lua_Integer position = 0; const auto& item : value.items) {
-    if (is_array) {
-      lua_pushinteger(vm, ++position);
-    } else {
-      push_text(vm, item.key);
-      lua_pushvalue(vm, -1);
-      lua_rawseti(vm, -3, first_name_key + position++);
-    }
-    if (item.is(json::kind::null) && !is_array) {
-      lua_pushnil(vm);
-      note_original(vm, item);
-    } else if (!item.is(json::kind::number)) {
-      push_json(vm, item);
-    } else if (!push_number(vm, item.text)) {
-      note_original(vm, item);
-    }
-    lua_rawset(vm, -4);
-  }
-  lua_setmetatable(vm, -2);
 }
 
 /// Pushes the parts of a table. They stay on the stack until close().
@@ -158,6 +134,27 @@ public:
     return found;
   }
 
+  /// Pushes a list of the keys, in the order of pairs().
+  void push_keys() const {
+    const auto [positions, names, has_other_types] = keys();
+    lua_createtable(vm_, static_cast<int>(positions.size() + names.size()), 0);
+    lua_Integer count = 0;
+    for (const auto position : positions) {
+      lua_pushinteger(vm_, position);
+      lua_rawseti(vm_, -2, ++count);
+    }
+    for (const auto name : names) {
+      push_text(vm_, name);
+      lua_rawseti(vm_, -2, ++count);
+    }
+    if (has_other_types)
+      for (lua_pushnil(vm_); lua_next(vm_, contents_) != 0; lua_pop(vm_, 1))
+        if (lua_type(vm_, -2) != LUA_TSTRING && !lua_isinteger(vm_, -2)) {
+          lua_pushvalue(vm_, -2);
+          lua_rawseti(vm_, -4, ++count);
+        }
+  }
+
   /// Pushes the value for the key on top of the stack; troupe.null for a null field. False if there is no entry.
   bool push_value() const {
     lua_pushvalue(vm_, -1);
@@ -180,7 +177,6 @@ public:
     return text;
   }
 
-  int contents() const { return contents_; }
   bool was_array() const { return was_array_; }
   void close() const { lua_settop(vm_, contents_ - 1); }
 
@@ -215,16 +211,20 @@ private:
 
 class table_printer {
 public:
-  table_printer(lua_State* vm, std::string_view name, std::string& out) : vm_(vm), name_(name), out_(out) {}
+  /// With `described_bytes`, it rejects nothing, and leaves out the values that begin after so many bytes.
+  table_printer(lua_State* vm, std::string_view name, std::string& out, std::size_t described_bytes = 0)
+      : vm_(vm), name_(name), out_(out), described_bytes_(described_bytes) {}
 
   void print(int index) {
+    if (is_describing() && out_.size() > described_bytes_)
+      return;
     if (const auto type = lua_type(vm_, index); type == LUA_TTABLE)
       print_table(index);
     else if (type == LUA_TSTRING)
       print_text(text_at(vm_, index));
     else if (lua_isinteger(vm_, index))
       out_ += std::to_string(lua_tointeger(vm_, index));
-    else if (type == LUA_TNUMBER && std::isfinite(lua_tonumber(vm_, index)))
+    else if (type == LUA_TNUMBER && (is_describing() || std::isfinite(lua_tonumber(vm_, index))))
       json::print_real(out_, lua_tonumber(vm_, index));
     else if (type == LUA_TBOOLEAN)
       out_ += lua_toboolean(vm_, index) != 0 ? "true" : "false";
@@ -232,6 +232,8 @@ public:
       out_ += literal_at(vm_, index);
     else if (lua_isnoneornil(vm_, index))
       out_ += "null";
+    else if (is_describing())
+      out_ += "function";
     else
       reject(type == LUA_TNUMBER ? "it is infinite or not a number" : "it is a function");
     if (out_.size() > sandbox::of(vm_).limits().memory_bytes)
@@ -239,19 +241,31 @@ public:
   }
 
 private:
+  bool is_describing() const { return described_bytes_ > 0; }
+
   void print_text(std::string_view text) {
-    if (!json::print_string(out_, text))
+    const auto size_before = out_.size();
+    if (json::print_string(out_, text))
+      return;
+    if (!is_describing())
       reject("it has text that is not UTF-8");
+    out_.resize(size_before);
+    json::print_string(out_, printable(text));
   }
 
   void print_table(int index) {
+    if (depth_ == table_depth_max && is_describing())
+      return void(out_ += "...");
     if (depth_ == table_depth_max)
       reject("it contains itself, or has more than " + std::to_string(table_depth_max) + " levels");
     const open_table table{vm_, index};
     const auto [positions, names, has_other_types] = table.keys();
     if (has_other_types
-        || (!positions.empty() && (!names.empty() || positions[0] != 1 || positions.back() != std::ssize(positions))))
-      reject("its keys must be all strings, or 1 to n without gaps; use tostring() for a key that is a number");
+        || (!positions.empty() && (!names.empty() || positions[0] != 1 || positions.back() != std::ssize(positions)))) {
+      if (!is_describing())
+        reject("its keys must be all strings, or 1 to n without gaps; use tostring() for a key that is a number");
+      return describe_any_keys(table);
+    }
     const auto is_array = !positions.empty() || (names.empty() && table.was_array());
     out_ += is_array ? '[' : '{';
     for (const auto position : positions) {
@@ -267,6 +281,20 @@ private:
     if (out_.back() == ',')
       out_.pop_back();
     out_ += is_array ? ']' : '}';
+    table.close();
+  }
+
+  void describe_any_keys(const open_table& table) {
+    out_ += '{';
+    table.push_keys();
+    for (lua_Integer at = 1; lua_rawgeti(vm_, -1, at) != LUA_TNIL; ++at) {
+      ++depth_; // the key may be this table
+      print(-1);
+      --depth_;
+      out_ += ':';
+      print_entry(table);
+    }
+    out_.back() = '}';
     table.close();
   }
 
@@ -295,6 +323,7 @@ private:
   lua_State* vm_;
   std::string_view name_;
   std::string& out_;
+  std::size_t described_bytes_;
   int depth_ = 0;
   int key_slots_[table_depth_max] = {};
 };
@@ -316,24 +345,8 @@ int next_listed_entry(lua_State* vm) {
 int ordered_pairs(lua_State* vm) {
   luaL_checktype(vm, 1, LUA_TTABLE);
   const open_table table{vm, 1};
-  const auto keys = table.keys();
   lua_pushvalue(vm, 1);
-  lua_createtable(vm, static_cast<int>(keys.positions.size() + keys.names.size()), 0);
-  lua_Integer count = 0;
-  for (const auto position : keys.positions) {
-    lua_pushinteger(vm, position);
-    lua_rawseti(vm, -2, ++count);
-  }
-  for (const auto name : keys.names) {
-    push_text(vm, name);
-    lua_rawseti(vm, -2, ++count);
-  }
-  if (keys.has_other_types)
-    for (lua_pushnil(vm); lua_next(vm, table.contents()) != 0; lua_pop(vm, 1))
-      if (lua_type(vm, -2) != LUA_TSTRING && !lua_isinteger(vm, -2)) {
-        lua_pushvalue(vm, -2);
-        lua_rawseti(vm, -4, ++count);
-      }
+  table.push_keys();
   lua_pushinteger(vm, 0);
   lua_pushcclosure(vm, next_listed_entry, 3);
   return 1;
@@ -350,9 +363,34 @@ int next_of_contents(lua_State* vm) {
   return 1;
 }
 
+bool is_key_before(lua_State* vm, int left, int right) {
+  const auto type = lua_type(vm, left);
+  if (type == lua_type(vm, right) && (type == LUA_TSTRING || type == LUA_TNUMBER))
+    return lua_compare(vm, left, right, LUA_OPLT) != 0;
+  auto rank = [vm](int index) {
+    return std::tuple{lua_type(vm, index), lua_toboolean(vm, index), lua_topointer(vm, index)};
+  };
+  return rank(left) < rank(right);
+}
+
+int next_by_key(lua_State* vm) {
+  enum stack_slot : int { previous = 2, contents, least };
+  luaL_checktype(vm, 1, LUA_TTABLE);
+  sandbox::of(vm).check_time(vm);
+  lua_settop(vm, previous);
+  push_contents(vm, 1);
+  lua_pushnil(vm);
+  for (lua_pushnil(vm); lua_next(vm, contents) != 0; lua_pop(vm, 1))
+    if (is_key_before(vm, previous, -2) && (lua_isnil(vm, least) || is_key_before(vm, -2, least)))
+      lua_copy(vm, -2, least);
+  lua_pushvalue(vm, least);
+  return lua_rawget(vm, contents) == LUA_TNIL ? 1 : 2;
+}
+
 int new_array(lua_State* vm) {
   luaL_argcheck(vm, lua_gettop(vm) == 0, 1, "it takes no arguments");
-  push_empty_table(vm, true, 0);
+  lua_newtable(vm);
+  push_layout(vm, true, 0);
   lua_setmetatable(vm, -2);
   return 1;
 }
@@ -375,6 +413,8 @@ void add_json_tables(lua_State* vm) {
   lua_register(vm, "next", next_of_contents);
 }
 
+void make_next_repeatable(lua_State* vm) { lua_register(vm, "next", next_by_key); }
+
 void push_null(lua_State* vm) { lua_rawgetp(vm, LUA_REGISTRYINDEX, &null_type); }
 
 bool is_null(lua_State* vm, int index) {
@@ -382,16 +422,43 @@ bool is_null(lua_State* vm, int index) {
 }
 
 void push_json(lua_State* vm, const json::value& value) {
-  if (value.is(json::kind::string))
+  if (value.is(json::kind::string)) {
     push_text(vm, value.text);
-  else if (value.is(json::kind::number))
+  } else if (value.is(json::kind::number)) {
     push_number(vm, value.text);
-  else if (value.is(json::kind::boolean))
+  } else if (value.is(json::kind::boolean)) {
     lua_pushboolean(vm, value.is_true());
-  else if (value.is(json::kind::null))
+  } else if (value.is(json::kind::null)) {
     push_null(vm);
-  else
-    push_table(vm, value);
+  } else {
+    const auto size = static_cast<int>(value.items.size());
+    lua_createtable(vm, value.is(json::kind::array) ? size : 0, value.is(json::kind::array) ? 0 : size);
+    fill_table(vm, value);
+  }
+}
+
+void fill_table(lua_State* vm, const json::value& value) {
+  const auto is_array = value.is(json::kind::array);
+  push_layout(vm, is_array, static_cast<int>(value.items.size()));
+  for (lua_Integer position = 0; const auto& item : value.items) {
+    if (is_array) {
+      lua_pushinteger(vm, ++position);
+    } else {
+      push_text(vm, item.key);
+      lua_pushvalue(vm, -1);
+      lua_rawseti(vm, -3, first_name_key + position++);
+    }
+    if (item.is(json::kind::null) && !is_array) {
+      lua_pushnil(vm);
+      note_original(vm, item);
+    } else if (!item.is(json::kind::number)) {
+      push_json(vm, item);
+    } else if (!push_number(vm, item.text)) {
+      note_original(vm, item);
+    }
+    lua_rawset(vm, -4);
+  }
+  lua_setmetatable(vm, -2);
 }
 
 std::string json_at(lua_State* vm, int index, std::string_view name) {
@@ -400,6 +467,18 @@ std::string json_at(lua_State* vm, int index, std::string_view name) {
   text.reserve(usual_bytes);
   table_printer{vm, name, text}.print(index);
   return text;
+}
+
+std::string description_at(lua_State* vm, int index, std::size_t max_bytes) {
+  std::string text;
+  if (lua_istable(vm, index)) {
+    table_printer{vm, "value", text, max_bytes}.print(index);
+  } else {
+    luaL_tolstring(vm, index, nullptr);
+    text = text_at(vm, -1).substr(0, max_bytes);
+    lua_pop(vm, 1);
+  }
+  return text.substr(0, max_bytes);
 }
 
 std::vector<std::string_view> field_names(lua_State* vm, int index) {

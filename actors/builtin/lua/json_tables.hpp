@@ -14,14 +14,20 @@ namespace troupe::builtin::lua {
 
 /// Adds `null` and `array` to the table on top of the stack. Replaces pairs() by one with the order of JSON output.
 void add_json_tables(lua_State* vm);
+/// Replaces next() by one that has the same order in each process, and looks at all keys in each step.
+void make_next_repeatable(lua_State* vm);
 
 void push_json(lua_State* vm, const schema::json::value& value);
+/// Puts the items of an object or array into the table on top of the stack, and replaces its metatable.
+void fill_table(lua_State* vm, const schema::json::value& value);
 void push_null(lua_State* vm);
 /// Whether the value is nil or troupe.null.
 bool is_null(lua_State* vm, int index);
 
 /// Raises an error for a value that JSON cannot hold, with a path that starts at `name`.
 std::string json_at(lua_State* vm, int index, std::string_view name);
+/// For a log or an error: a table as JSON, as far as it can be, and any other value as by tostring().
+std::string description_at(lua_State* vm, int index, std::size_t max_bytes);
 
 /// The string keys of a table: the decoded ones in their order, and then the others sorted.
 std::vector<std::string_view> field_names(lua_State* vm, int index);

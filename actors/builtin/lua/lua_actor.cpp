@@ -1,8 +1,10 @@
 #include "actors/builtin/lua/lua_actor.hpp"
 
 #include "actors/builtin/lua/script.hpp"
+#include "actors/builtin/record_fields.hpp"
 #include "config/text/quantity.hpp"
 #include "runtime/base/input_file.hpp"
+#include "runtime/base/random.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/schema_client/legacy_text.hpp"
@@ -16,6 +18,7 @@ namespace {
 constexpr std::chrono::seconds script_time_max{20};
 constexpr std::int64_t script_memory_min_bytes = 1 << 20;
 constexpr std::int64_t script_memory_max_bytes = 1 << 30;
+constexpr std::string_view module_prefix = "modules.";
 
 bool script_flag(option_reader& read, const std::string& key) {
   const auto text = strings::lower(read.text(key, "false"));
@@ -38,6 +41,14 @@ lua::script_limits script_limits_of(option_reader& read) {
   return limits;
 }
 
+std::vector<field_path> script_key_of(option_reader& read) {
+  read.since(metadata_level::release_0_8, {"key"});
+  auto fields = read.fields("key");
+  if (read.has("key") && fields.empty())
+    read.reject("key", "is an empty list; remove it");
+  return fields;
+}
+
 lua::script_options script_options_of(option_reader& read, const std::vector<std::string>& outputs) {
   // Without a schema of their own, they write with the subject's latest version.
   static const std::map<std::string, detail::record_type> formats{{"avro", {detail::record_format::avro}},
@@ -53,9 +64,19 @@ lua::script_options script_options_of(option_reader& read, const std::vector<std
   options.limits = script_limits_of(read);
   options.is_raw = script_flag(read, "raw");
   script_flag(read, "keeps_state");
+  metadata::actor_configs modules;
   for (const auto& [key, text] : read.stored())
-    if (key.starts_with(setting_prefix))
+    if (key.starts_with(setting_prefix)) {
       options.settings[key.substr(setting_prefix.size())] = read.text(key);
+    } else if (key.starts_with(module_prefix)) {
+      modules[key.substr(module_prefix.size())] = read.text(key);
+      read.since(metadata_level::release_0_8, {key});
+    }
+  options.modules = [modules](const std::string& name) -> result<std::string> {
+    if (const auto found = modules.find(name); found != modules.end())
+      return found->second;
+    return fail(errc::not_found, "the definition has no options.modules." + name);
+  };
   for (const auto& topic : outputs) {
     const auto key = "schemas." + topic;
     if (const auto format = formats.find(strings::lower(read.text(key))); format != formats.end())
@@ -70,84 +91,171 @@ class lua_actor {
 public:
   static constexpr bool survives_bad_records = true;
 
-  explicit lua_actor(bool is_trial) : is_trial_(is_trial) {}
+  explicit lua_actor(std::shared_ptr<const lua::trial_settings> trial) : trial_(std::move(trial)) {}
 
   void start(context& in) {
     option_reader read{in.options()};
     auto options = script_options_of(read, in.outputs());
+    key_ = script_key_of(read);
     read.require_valid();
-    options.repeats_timers = !is_trial_;
-    if (is_trial_)
+    options.has_new_keys = !key_.empty();
+    options.trial = trial_;
+    options.seed = trial_ ? std::hash<std::string>{}(in.name()) : system_seed();
+    if (trial_)
       options.schemas.clear();
     if (const auto failure = script_.emplace(std::move(options)).load())
       throw std::invalid_argument{failure->to_string()};
     if (script_->keeps_state() && !in.has_stores())
       throw std::invalid_argument{"the script has state, so its definition needs options.keeps_state = true"};
   }
+  new_key key_of(const message& input) {
+    if (!input.has_value() && std::ranges::any_of(key_, is_inside_value))
+      return {std::string{detail::excluded_key}};
+    const auto releaser = fields_.releaser();
+    fields_.reset(input);
+    return {fields_.key_from(key_)};
+  }
   void operator()(const message& input, context& in) { script_->handle(input, in); }
   void expired(const timer& due, context& in) { script_->expired(due, in); }
 
 private:
-  bool is_trial_;
+  std::shared_ptr<const lua::trial_settings> trial_;
+  std::vector<field_path> key_;
+  record_fields fields_{message{}};
   std::optional<lua::script> script_;
 };
 
-handler_type script_type_for(bool is_trial) {
-  return handler_type::from([is_trial] { return lua_actor{is_trial}; })
+handler_type script_type_for(const std::shared_ptr<const lua::trial_settings>& trial) {
+  return handler_type::from([trial] { return lua_actor{trial}; })
       .with_traits([](handler_traits& traits, const auto& options) {
         option_reader read{options};
         traits.is_entity = traits.keeps_time = script_flag(read, "keeps_state");
         traits.is_stateless = !traits.is_entity;
+        traits.repartitions = traits.is_entity && read.has("key");
         traits.passes_time_on = true;
       })
       .for_options({{"keeps_state", "true"}}); // so that a node reports the type as one that can be rescaled
 }
 
-config::mistakes read_script_file(config::actor_entry& entry) {
-  auto& options = entry.definition.options;
-  const auto where = entry.places.of("options.script_file");
-  const auto path = (std::filesystem::path{where.source}.parent_path() / options.at("script_file")).string();
-  auto text = read_input_file(path);
-  if (!text || schema_client::converted_to_utf8(*text))
-    return {{where, "cannot read the script " + printable(path), text ? "it is not UTF-8" : text.error().detail}};
-  RE2::GlobalReplace(&*text, R"(^\x{FEFF}|\r(\n))", R"(\1)");
-  options.erase("script_file");
-  options["script"] = std::move(*text);
-  entry.places.keys["options_script"] = {path, 1, 1};
-  return {};
+/// The script of an entry of a topology file, with the files that it reads.
+class script_files {
+public:
+  explicit script_files(config::actor_entry& entry)
+      : entry_(entry), options_(entry.definition.options),
+        folder_(entry.places.of(options_.contains("script") ? "options.script" : "options.script_file").source) {
+    folder_ = folder_.parent_path();
+  }
+
+  config::mistakes read_script() {
+    const auto path = (folder_ / options_.at("script_file")).string();
+    auto text = read_text(path);
+    if (!text)
+      return {
+          {entry_.places.of("options.script_file"), "cannot read the script " + printable(path), text.error().detail}};
+    options_.erase("script_file");
+    options_["script"] = std::move(*text);
+    entry_.places.keys["options_script"] = {path, 1, 1};
+    return {};
+  }
+
+  /// Also adds it to the definition.
+  result<std::string> read_module(const std::string& name) {
+    const auto key = std::string{module_prefix} + name;
+    if (options_.contains(key))
+      return options_[key];
+    const auto path = (folder_ / lua::module_file(name)).string();
+    auto text = read_text(path);
+    if (!text)
+      return fail(text.error().code, path + ": " + text.error().detail);
+    module_places_[lua::module_file(name)] = {path, 1, 1};
+    return options_[key] = std::move(*text);
+  }
+
+  config::mistake locate(const lua::script_failure& failure, const std::string& verdict = "is invalid") const {
+    auto where = failure.file == lua::main_file          ? entry_.places.of("options.script")
+                 : module_places_.contains(failure.file) ? module_places_.at(failure.file)
+                                                         : config::place{entry_.places.entry.source};
+    if (where.column == 1 && failure.line > 0) // otherwise the script is on the line of its key
+      where.line += failure.line - 1;
+    return {where, "the script of actor '" + entry_.definition.name + "' " + verdict, printable(failure.to_string())};
+  }
+
+private:
+  static result<std::string> read_text(const std::string& path) {
+    auto text = read_input_file(path);
+    if (text && schema_client::converted_to_utf8(*text))
+      return fail(errc::wrong_format, "it is not UTF-8");
+    if (text)
+      RE2::GlobalReplace(&*text, R"(^\x{FEFF}|\r(\n))", R"(\1)");
+    return text;
+  }
+
+  config::actor_entry& entry_;
+  metadata::actor_configs& options_;
+  std::filesystem::path folder_;
+  std::map<std::string, config::place> module_places_; ///< by file
+};
+
+/// An actor that the file does not declare may be in another one.
+std::string check_script_argument(const metadata::actor_definition& actor, const config::topology& file,
+                                  std::string_view function, const std::string& argument) {
+  auto topic = argument;
+  if (function != "send" && function != "lookup" && function != "tell")
+    return {};
+  if (function == "tell") {
+    const auto told = std::ranges::find(file.actors, argument, [](const auto& one) { return one.definition.name; });
+    if (told == file.actors.end() || told->definition.inputs.empty())
+      return {};
+    topic = told->definition.inputs.front();
+  }
+  if (std::ranges::count(function == "lookup" ? actor.tables : actor.outputs, topic) > 0)
+    return {};
+  return "topic '" + topic + "' is not among the actor's " + (function == "lookup" ? "tables" : "outputs");
 }
 
 } // namespace
 
-handler_type script_type() { return script_type_for(false); }
-handler_type lua_trial_type() { return script_type_for(true); }
+handler_type script_type() { return script_type_for(nullptr); }
+handler_type lua_trial_type(const std::shared_ptr<const lua::trial_settings>& trial) { return script_type_for(trial); }
 
 void read_lua_options(option_reader& read, const metadata::actor_definition& actor) {
   script_options_of(read, actor.outputs);
+  if (!script_key_of(read).empty() && read.problems().empty() && !script_flag(read, "keeps_state"))
+    read.reject("key", "needs a script with state: write `function handle(record, state)`");
 }
 
-config::mistakes complete_lua_actor(config::actor_entry& entry) {
+config::mistakes complete_lua_actor(config::actor_entry& entry, config::topology& file) {
   auto& actor = entry.definition;
+  script_files files{entry};
   if (actor.options.contains("script_file") && !actor.options.contains("script"))
-    if (auto found = read_script_file(entry); !found.empty())
+    if (auto found = files.read_script(); !found.empty())
       return found;
   option_reader read{actor.options};
-  lua::script loaded{script_options_of(read, actor.outputs)};
+  auto options = script_options_of(read, actor.outputs);
   if (!read.problems().empty())
     return {}; // read_lua_options() reports them
-  auto where = entry.places.of("options.script");
-  const auto what = "the script of actor '" + actor.name + "' is invalid";
-  if (const auto failure = loaded.load()) {
-    if (where.column == 1 && failure->line > 0) // otherwise the script is on the line of its key
-      where.line += failure->line - 1;
-    return {{where, what, printable(failure->to_string())}};
-  }
+  options.modules = std::bind_front(&script_files::read_module, &files);
+  lua::script loaded{std::move(options)};
+  if (const auto failure = loaded.load())
+    return {files.locate(*failure)};
   if (loaded.keeps_state())
     actor.options["keeps_state"] = "true";
   if (!entry.places.keys.contains("guarantee") && !actor.is_queue())
     actor.guarantee = metadata::actor_guarantee::exactly_once;
   if (const auto valid = metadata::parse_actor(actor.name, to_configs(actor)); !valid)
-    return {{where, what, valid.error().detail}};
+    return {files.locate({0, valid.error().detail})};
+  // A module may have functions for the topics of other scripts.
+  auto findings = loaded.check(actor.options.at("script"),
+                               std::bind_front(check_script_argument, std::cref(actor), std::cref(file)));
+  for (const auto& [key, text] : actor.options)
+    if (key.starts_with(module_prefix))
+      for (auto& found : loaded.check(text, {}))
+        findings.emplace_back(std::move(found)).failure.file = lua::module_file(key.substr(module_prefix.size()));
+  for (const auto& found : findings) {
+    if (found.loses_state)
+      return {files.locate(found.failure)};
+    file.warnings.emplace_back(files.locate(found.failure, "may fail")).is_note = true;
+  }
   return {};
 }
 

@@ -1,6 +1,7 @@
 // The type `lua`, whose handler is a script in its definition.
 #pragma once
 
+#include "actors/builtin/lua/trial_settings.hpp"
 #include "actors/builtin/option_reader.hpp"
 
 #include <troupe/handler.hpp>
@@ -8,14 +9,14 @@
 namespace troupe::builtin {
 
 handler_type script_type();
-/// For `troupe try`: it has no schema registry, and must end although a timer sets itself again.
-handler_type lua_trial_type();
+/// For `troupe try`, which has no schema registry, and gives the same results in each run.
+handler_type lua_trial_type(const std::shared_ptr<const lua::trial_settings>& trial);
 
 /// Checks the options, but not the script's text.
 void read_lua_options(option_reader& read, const metadata::actor_definition& actor);
 
-/// Turns an entry of a topology file into the definition to store: reads options.script_file, loads the script, and
-/// sets options.keeps_state and the default guarantee.
-config::mistakes complete_lua_actor(config::actor_entry& entry);
+/// Turns an entry of a topology file into the definition to store: reads options.script_file and the modules, loads the
+/// script, and sets options.keeps_state and the default guarantee. Adds its notes to the warnings of `file`.
+config::mistakes complete_lua_actor(config::actor_entry& entry, config::topology& file);
 
 } // namespace troupe::builtin

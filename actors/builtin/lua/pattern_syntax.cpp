@@ -27,18 +27,28 @@ char take_first(std::string_view& rest) {
 
 bool skip_first(std::string_view& rest, char wanted) { return rest.starts_with(wanted) && take_first(rest) == wanted; }
 
-/// `rest` starts after the '['.
+/// `rest` starts after the '['. As in Lua, a range such as `_-.`, whose end is before its start, has no members.
 result<std::string> take_set(std::string_view& rest) {
-  std::string set = skip_first(rest, '^') ? "[^" : "[";
+  const auto is_negated = skip_first(rest, '^');
+  std::size_t size = 0;
   do {
-    if (rest.size() < 2)
+    size += rest.substr(size).starts_with('%') ? 2U : 1U;
+    if (size >= rest.size())
       return fail(errc::invalid_argument, "a ']' is missing");
-    const auto first = take_first(rest);
-    set += first == '%' ? regex_class(take_first(rest)) : regex_byte(first);
-    if (first != '%' && rest.size() > 1 && rest[1] != ']' && skip_first(rest, '-'))
-      set += '-' + regex_byte(take_first(rest));
-  } while (!skip_first(rest, ']'));
-  return set + ']';
+  } while (rest[size] != ']');
+  std::string members;
+  for (std::size_t at = 0; at < size; ++at)
+    if (rest[at] == '%') {
+      members += regex_class(rest[++at]);
+    } else if (at + 2 < size && rest[at + 1] == '-') {
+      if (rest.substr(at, 1) <= rest.substr(at + 2, 1))
+        members += regex_byte(rest[at]) + '-' + regex_byte(rest[at + 2]);
+      at += 2;
+    } else {
+      members += regex_byte(rest[at]);
+    }
+  rest.remove_prefix(size + 1);
+  return (is_negated != members.empty() ? "[^" : "[") + (members.empty() ? R"(\x00-\xff)" : members) + ']';
 }
 
 /// An item that matches one byte.

@@ -2,16 +2,21 @@
 
 #include "actors/builtin/lua/pattern_syntax.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/schema_client/legacy_text.hpp"
 
+#include <algorithm>
 #include <cstring>
+#include <span>
 
 namespace troupe::builtin::lua {
 
 namespace {
 
 constexpr std::size_t pattern_max_bytes = 8'192;
-constexpr std::size_t cached_patterns_max = 128;
-constexpr std::int64_t compiled_pattern_max_bytes = 512 << 10;
+constexpr std::int64_t cached_patterns_max_bytes = 64 << 20;
+/// A pattern that does not fit gets RE2's default, as those of `copy` do.
+constexpr std::int64_t usual_pattern_max_bytes = 512 << 10;
+constexpr std::size_t long_text_min_bytes = 4'096;
 constexpr int captures_max = 32;
 /// The size of the text times that of the compiled pattern bounds the time of one search.
 constexpr std::size_t search_steps_max = 1 << 28;
@@ -33,7 +38,52 @@ int push_span(lua_State* vm, std::size_t begin, std::size_t end) {
   return 2;
 }
 
+std::shared_ptr<const RE2> compile_regex(const std::string& source, RE2::Options options) {
+  options.set_log_errors(false);
+  auto usual = options;
+  usual.set_max_mem(usual_pattern_max_bytes);
+  auto regex = std::make_shared<const RE2>(source, usual);
+  return regex->error_code() == RE2::ErrorPatternTooLarge ? std::make_shared<const RE2>(source, options) : regex;
+}
+
 } // namespace
+
+/// RE2 matches no byte that is not UTF-8. So it searches a copy in which such bytes are read as Windows-1252, and its
+/// positions are mapped back.
+class pattern_functions::converted_text {
+public:
+  converted_text(std::string_view original, std::string converted) : text_(std::move(converted)) {
+    for (std::size_t at = 0; at < original.size();) {
+      const auto size = first_character(std::string_view{text_}.substr(at + added_.size())).value().size_bytes;
+      const auto is_kept = first_character(original.substr(at)).has_value();
+      at += is_kept ? size : 1;
+      added_.insert(added_.end(), is_kept ? 0 : size - 1, static_cast<std::uint32_t>(at));
+    }
+  }
+
+  bool match(const RE2& regex, std::string_view original, std::size_t start, std::span<re2::StringPiece> groups) const {
+    start += static_cast<std::size_t>(std::ranges::upper_bound(added_, start) - added_.begin());
+    if (!regex.Match(text_, start, text_.size(), RE2::UNANCHORED, groups.data(), static_cast<int>(groups.size())))
+      return false;
+    for (auto& group : groups)
+      if (group.data() != nullptr) {
+        const auto begin = original_offset(group.data());
+        group = {original.data() + begin, original_offset(group.data() + group.size()) - begin};
+      }
+    return true;
+  }
+
+private:
+  std::size_t original_offset(const char* position) const {
+    const auto offset = position - text_.data();
+    auto is_before = [&](const std::uint32_t& after) { return after + (&after - added_.data()) < offset; };
+    return static_cast<std::size_t>(offset - (std::ranges::partition_point(added_, is_before) - added_.begin()));
+  }
+
+  std::string text_;
+  /// For each byte that the copy has gained: the original offset after its character.
+  std::vector<std::uint32_t> added_;
+};
 
 class pattern_functions::search {
 public:
@@ -41,17 +91,22 @@ public:
       : vm_(vm), text_(text_at(vm, text_index)), is_lua_(owner.syntax_ == syntax::lua),
         // As in Lua, '^' is an ordinary character for gmatch(), which has its pattern in an upvalue.
         is_anchored_(is_lua_ && pattern_index > 0 && text_at(vm, pattern_index).starts_with('^')),
-        regex_(owner.compile(vm, text_at(vm, pattern_index).substr(is_anchored_ ? 1 : 0))),
-        captures_(regex_->NumberOfCapturingGroups()) {
-    if (text_.size() * static_cast<std::size_t>(regex_->ProgramSize()) > search_steps_max)
+        pattern_(owner.compile(vm, text_at(vm, pattern_index).substr(is_anchored_ ? 1 : 0))),
+        captures_(pattern_.regex->NumberOfCapturingGroups()) {
+    if (text_.size() * pattern_.steps_per_byte > search_steps_max)
       raise_error(vm, "the pattern is too complex for a text of " + std::to_string(text_.size()) + " bytes");
+    if (!is_lua_ && text_at(vm, pattern_index).find("\\C") == std::string_view::npos) // which matches a single byte
+      converted_ = owner.convert(vm, text_index);
   }
 
   bool find_from(std::size_t start) {
     sandbox::of(vm_).check_time(vm_);
-    return start <= text_.size()
-           && regex_->Match(text_, start, text_.size(), is_anchored_ ? RE2::ANCHOR_START : RE2::UNANCHORED, groups_,
-                            captures_ + 1);
+    if (start > text_.size())
+      return false;
+    if (converted_)
+      return converted_->match(*pattern_.regex, text_, start, {groups_, groups_ + captures_ + 1});
+    return pattern_.regex->Match(text_, start, text_.size(), is_anchored_ ? RE2::ANCHOR_START : RE2::UNANCHORED,
+                                 groups_, captures_ + 1);
   }
 
   /// Skips an empty match at the end of the previous one.
@@ -97,7 +152,7 @@ public:
 private:
   void push_capture(int number) const {
     const auto& group = groups_[has_captures() ? number : 0];
-    if (is_lua_ && group.empty() && regex_->CapturingGroupNames().contains(number))
+    if (is_lua_ && group.empty() && pattern_.regex->CapturingGroupNames().contains(number))
       lua_pushinteger(vm_, group.data() - text_.data() + 1);
     else
       lua_pushlstring(vm_, group.data(), group.size());
@@ -120,8 +175,9 @@ private:
   std::string_view text_;
   bool is_lua_;
   bool is_anchored_;
-  std::shared_ptr<const RE2> regex_; ///< a replacement function may evict it from the cache
+  compiled_pattern pattern_; ///< a replacement function may evict it from the cache
   int captures_;
+  std::shared_ptr<const converted_text> converted_;
   re2::StringPiece groups_[captures_max + 1];
 };
 
@@ -132,7 +188,31 @@ void pattern_functions::add_to_table(lua_State* vm) {
   add_method<&pattern_functions::gsub>(vm, "gsub", this);
 }
 
-std::shared_ptr<const RE2> pattern_functions::compile(lua_State* vm, std::string_view pattern) {
+/// A loop over the matches in a long text must not check all of it in each step.
+std::shared_ptr<const pattern_functions::converted_text> pattern_functions::convert(lua_State* vm, int index) {
+  const auto text = text_at(vm, index);
+  if (text.data() == long_text_)
+    return converted_;
+  auto copy = schema_client::converted_to_utf8(text);
+  auto converted = copy ? std::make_shared<const converted_text>(text, std::move(*copy)) : nullptr;
+  if (text.size() >= long_text_min_bytes) {
+    lua_pushvalue(vm, index);
+    lua_rawsetp(vm, LUA_REGISTRYINDEX, &long_text_);
+    long_text_ = text.data();
+    converted_ = converted;
+  }
+  return converted;
+}
+
+void pattern_functions::end_call(lua_State* vm) {
+  if (std::exchange(long_text_, nullptr) == nullptr)
+    return;
+  converted_ = nullptr;
+  lua_pushnil(vm);
+  lua_rawsetp(vm, LUA_REGISTRYINDEX, &long_text_);
+}
+
+pattern_functions::compiled_pattern pattern_functions::compile(lua_State* vm, std::string_view pattern) {
   if (const auto found = compiled_.find(pattern); found != compiled_.end())
     return found->second;
   const auto invalid = "invalid pattern '" + std::string{pattern.substr(0, 60)} + "': ";
@@ -141,17 +221,18 @@ std::shared_ptr<const RE2> pattern_functions::compile(lua_State* vm, std::string
   const auto source = syntax_ == syntax::lua ? pattern_to_regex(pattern) : result<std::string>{std::string{pattern}};
   if (!source)
     raise_error(vm, invalid + source.error().detail);
-  RE2::Options options{syntax_ == syntax::lua ? RE2::Latin1 : RE2::DefaultOptions};
-  options.set_log_errors(false);
-  options.set_max_mem(compiled_pattern_max_bytes);
-  const auto regex = std::make_shared<const RE2>(*source, options);
+  const auto regex = compile_regex(*source, syntax_ == syntax::lua ? RE2::Latin1 : RE2::DefaultOptions);
   if (!regex->ok())
     raise_error(vm, invalid + regex->error().substr(0, regex->error().find(':')));
   if (regex->NumberOfCapturingGroups() > captures_max)
     raise_error(vm, invalid + "it has more than " + std::to_string(captures_max) + " captures");
-  if (compiled_.size() == cached_patterns_max)
-    compiled_.erase(compiled_.begin());
-  return compiled_[std::string{pattern}] = regex;
+  // A class such as \pL has over a thousand instructions in UTF-8, but a search is at only one of them at a time.
+  auto steps = regex->ProgramSize();
+  if (const auto bytewise = steps > 1'000 ? compile_regex(*source, RE2::Latin1) : regex; bytewise->ok())
+    steps = std::min(steps, bytewise->ProgramSize());
+  for (compiled_bytes_ += regex->options().max_mem(); compiled_bytes_ > cached_patterns_max_bytes;)
+    compiled_bytes_ -= compiled_.extract(compiled_.begin()).mapped().regex->options().max_mem();
+  return compiled_[std::string{pattern}] = {regex, static_cast<std::size_t>(steps)};
 }
 
 int pattern_functions::find(lua_State* vm) {
@@ -222,6 +303,7 @@ int pattern_functions::gsub(lua_State* vm) {
   luaL_addlstring(&out, text.data() + copied, text.size() - copied);
   luaL_pushresult(&out);
   lua_pushinteger(vm, count);
+  sandbox::of(vm).note_gsub_results(vm);
   return 2;
 }
 

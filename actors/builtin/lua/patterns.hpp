@@ -17,11 +17,20 @@ public:
 
   /// Adds them to the table on top of the stack. This object must outlive their calls.
   void add_to_table(lua_State* vm);
+  /// Frees what it has kept of the texts of a call.
+  void end_call(lua_State* vm);
 
 private:
   class search;
+  class converted_text;
+  struct compiled_pattern {
+    std::shared_ptr<const RE2> regex;
+    std::size_t steps_per_byte = 0; ///< of a search, at worst
+  };
 
-  std::shared_ptr<const RE2> compile(lua_State* vm, std::string_view pattern);
+  compiled_pattern compile(lua_State* vm, std::string_view pattern);
+  /// Null if the text is UTF-8.
+  std::shared_ptr<const converted_text> convert(lua_State* vm, int index);
   int find(lua_State* vm);
   int match(lua_State* vm);
   int gmatch(lua_State* vm);
@@ -29,7 +38,10 @@ private:
   int gsub(lua_State* vm);
 
   syntax syntax_;
-  std::map<std::string, std::shared_ptr<const RE2>, std::less<>> compiled_;
+  std::map<std::string, compiled_pattern, std::less<>> compiled_;
+  std::int64_t compiled_bytes_ = 0; ///< that they may take
+  const char* long_text_ = nullptr; ///< the last one that convert() has got; the registry keeps it alive
+  std::shared_ptr<const converted_text> converted_;
 };
 
 } // namespace troupe::builtin::lua

@@ -136,9 +136,10 @@ const char* restore_top_level_variables(lua_State* vm) {
 }
 
 void push_contents(lua_State* vm, int index) {
+  index = lua_absindex(vm, index);
   const auto type = luaL_getmetafield(vm, index, "__index");
   if (type == LUA_TFUNCTION)
-    lua_pop(vm, 1);
+    lua_pop(vm, luaL_callmeta(vm, index, fill_method) != 0 ? 2 : 1);
   if (type != LUA_TTABLE)
     lua_pushvalue(vm, index);
 }

@@ -18,6 +18,9 @@ void make_globals_read_only(lua_State* vm);
 /// Lua cannot intercept an assignment to an upvalue, so this undoes them. Returns the name of a changed one, or null.
 const char* restore_top_level_variables(lua_State* vm);
 
+/// A table with this metamethod is empty until that is called.
+constexpr auto fill_method = "__fill";
+
 /// Pushes the table that has the entries of the one at `index`, for raw access.
 void push_contents(lua_State* vm, int index);
 

@@ -1,24 +1,27 @@
 #include "actors/builtin/lua/sandbox.hpp"
 
+#include "actors/builtin/lua/json_tables.hpp"
 #include "actors/builtin/lua/read_only.hpp"
 #include "runtime/base/check.hpp"
-#include "runtime/base/strings.hpp"
 
 #include <cstdlib>
+#include <cstring>
 #include <ctime>
 #include <stdexcept>
 #include <utility>
+
+#include <re2/re2.h>
 
 namespace troupe::builtin::lua {
 
 namespace {
 
-constexpr std::string_view chunk_name = "=script";
-constexpr std::string_view line_prefix = "script:";
 constexpr int instructions_per_check = 100;
 constexpr std::size_t error_max_bytes = 1'000;
 /// Lua collects only while it runs, so the garbage of a large record would stay until further records arrive.
 constexpr std::size_t garbage_max_bytes = 512 << 10;
+constexpr std::size_t block_step_bytes = 16;
+constexpr std::size_t kept_blocks_max_bytes = 64 << 10;
 
 std::chrono::nanoseconds read_clock(clockid_t clock) {
   timespec now{};
@@ -72,12 +75,28 @@ void open_library(lua_State* vm, const char* name, lua_CFunction open, std::init
   lua_pop(vm, 1);
 }
 
+/// Lua's own seed is the time in seconds and an address, which a restarted instance may well have again.
+void seed_random(lua_State* vm, std::uint64_t seed) {
+  lua_getglobal(vm, "math");
+  lua_getfield(vm, -1, "randomseed");
+  lua_pushinteger(vm, static_cast<lua_Integer>(seed));
+  lua_call(vm, 1, 0);
+  lua_pushnil(vm);
+  lua_setfield(vm, -2, "randomseed");
+  lua_pop(vm, 1);
+}
+
+int describe_value(lua_State* vm) {
+  push_text(vm, description_at(vm, 1, error_max_bytes));
+  return 1;
+}
+
 void open_safe_libraries(lua_State* vm) {
   open_library(vm, LUA_GNAME, luaopen_base,
                {"collectgarbage", "dofile", "getmetatable", "load", "loadfile", "print", "rawget", "rawlen", "rawset",
                 "setmetatable", "warn", "xpcall"});
   open_library(vm, "string", luaopen_string, {"dump", "find", "gmatch", "gsub", "match"}); // see patterns.hpp
-  open_library(vm, "math", luaopen_math, {"randomseed"});
+  open_library(vm, "math", luaopen_math, {});
   open_library(vm, "table", luaopen_table, {});
   open_library(vm, "utf8", luaopen_utf8, {});
   bound_function<steps_of_rep>(vm, "string", "rep");
@@ -95,7 +114,7 @@ void open_safe_libraries(lua_State* vm) {
 } // namespace
 
 std::string script_failure::to_string() const {
-  return std::string{line_prefix} + (line > 0 ? std::to_string(line) + ": " : " ") + message;
+  return file + ':' + (line > 0 ? std::to_string(line) + ": " : " ") + message;
 }
 
 void raise_error(lua_State* vm, std::string_view message) {
@@ -104,7 +123,37 @@ void raise_error(lua_State* vm, std::string_view message) {
   std::abort(); // lua_error() does not return
 }
 
-sandbox::sandbox(script_limits limits) : limits_(limits), main_(lua_newstate(allocate, this), lua_close) {
+void push_compiled(lua_State* vm, std::string_view text, const std::string& file) {
+  if (luaL_loadbufferx(vm, text.data(), text.size(), ('=' + file).c_str(), "t") != LUA_OK)
+    lua_error(vm);
+}
+
+block_cache::~block_cache() {
+  for (auto* block : lists_)
+    while (block != nullptr)
+      std::free(std::exchange(block, *static_cast<void**>(block)));
+}
+
+void* block_cache::resize(void* block, std::size_t old_bytes, std::size_t new_bytes) {
+  const auto old_steps = (old_bytes + block_step_bytes - 1) / block_step_bytes;
+  const auto new_steps = (new_bytes + block_step_bytes - 1) / block_step_bytes;
+  if (block == nullptr && new_steps < lists_.size() && lists_[new_steps] != nullptr) {
+    kept_bytes_ -= new_steps * block_step_bytes;
+    return std::exchange(lists_[new_steps], *static_cast<void**>(lists_[new_steps]));
+  }
+  if (new_bytes > 0)
+    return std::realloc(block, new_steps * block_step_bytes);
+  if (block != nullptr && old_steps < lists_.size() && kept_bytes_ < kept_blocks_max_bytes) {
+    kept_bytes_ += old_steps * block_step_bytes;
+    *static_cast<void**>(block) = std::exchange(lists_[old_steps], block);
+  } else {
+    std::free(block);
+  }
+  return nullptr;
+}
+
+sandbox::sandbox(script_limits limits, std::uint64_t seed)
+    : limits_(limits), seed_(seed), main_(lua_newstate(allocate, this), lua_close) {
   CHECK(main_ != nullptr, "the memory limit applies only during a call");
   *static_cast<sandbox**>(lua_getextraspace(main_.get())) = this;
   replace_thread();
@@ -120,18 +169,23 @@ void sandbox::replace_thread() {
 void* sandbox::allocate(void* self, void* block, std::size_t old_bytes, std::size_t new_bytes) {
   auto& box = *static_cast<sandbox*>(self);
   const auto total_bytes = box.used_bytes_ - (block != nullptr ? old_bytes : 0) + new_bytes;
-  if (box.running_ != nullptr && total_bytes > std::max(box.used_bytes_, box.limits_.memory_bytes))
+  // If an object is refused, Lua collects its garbage and tries again. A string buffer does not, so other blocks may
+  // exceed the limit until the next object. For a new object, `old_bytes` is its type.
+  const auto limit_bytes = box.limits_.memory_bytes * (block == nullptr && old_bytes != 0 ? 1 : 2);
+  if (box.running_ != nullptr && total_bytes > std::max(box.used_bytes_, limit_bytes))
     return nullptr;
-  void* resized = nullptr;
-  if (new_bytes == 0)
-    std::free(block);
-  else if (resized = std::realloc(block, new_bytes); resized == nullptr)
+  auto* resized = box.blocks_.resize(block, old_bytes, new_bytes);
+  if (resized == nullptr && new_bytes > 0)
     return nullptr;
   box.used_bytes_ = total_bytes;
   return resized;
 }
 
 void sandbox::check_time(lua_State* vm) {
+  if (used_bytes_ > limits_.memory_bytes) { // see allocate()
+    lua_newtable(vm);
+    lua_pop(vm, 1);
+  }
   // Reading the CPU time is a system call, so it is done only once per tick of the coarse clock.
   if (const auto now = read_clock(CLOCK_MONOTONIC_COARSE); std::exchange(checked_at_, now) == now)
     return;
@@ -149,6 +203,14 @@ void sandbox::abort_call(lua_State* vm, std::exception_ptr cause, std::string_vi
   raise_error(vm, message);
 }
 
+void sandbox::note_gsub_results(lua_State* vm) { gsub_results_ = {lua_topointer(vm, -2), lua_tointeger(vm, -1)}; }
+
+void sandbox::ignore_gsub_count(lua_State* vm, int required) const {
+  if (lua_gettop(vm) > required && lua_isinteger(vm, -1) && lua_type(vm, -2) == LUA_TSTRING
+      && gsub_results_ == std::pair{lua_topointer(vm, -2), lua_tointeger(vm, -1)})
+    lua_pop(vm, 1);
+}
+
 int sandbox::protected_call(lua_State* vm) {
   luaL_checkany(vm, 1);
   const auto status = lua_pcall(vm, lua_gettop(vm) - 1, LUA_MULTRET, 0);
@@ -163,10 +225,10 @@ int sandbox::protected_call(lua_State* vm) {
 std::optional<script_failure> sandbox::load(std::string_view script, const action& add_libraries) {
   return run([&](lua_State* vm) {
     open_safe_libraries(vm);
+    seed_random(vm, seed_);
     lua_register(vm, "pcall", protected_call);
     add_libraries(vm);
-    if (luaL_loadbufferx(vm, script.data(), script.size(), chunk_name.data(), "t") != LUA_OK)
-      lua_error(vm);
+    push_compiled(vm, script, main_file);
     lua_call(vm, 0, 0);
     make_globals_read_only(vm);
   });
@@ -181,10 +243,13 @@ std::optional<script_failure> sandbox::run(const action& body) {
   checked_at_ = read_clock(CLOCK_MONOTONIC_COARSE);
   cpu_deadline_.reset();
   abort_cause_ = nullptr;
+  gsub_results_ = {};
   lua_pushcfunction(thread_, guarded<enter>);
   int results = 0;
   running_ = &body;
   const auto status = lua_resume(thread_, nullptr, 0, &results);
+  if (status != LUA_OK && lua_type(thread_, -1) != LUA_TSTRING && !lua_isnil(thread_, -1))
+    describe_error_value();
   running_ = nullptr;
   std::optional<script_failure> failure;
   if (const auto* changed = restore_top_level_variables(main_.get()))
@@ -200,22 +265,31 @@ std::optional<script_failure> sandbox::run(const action& body) {
   return failure;
 }
 
+/// Replaces it by a string, even if that fails. The coroutine can no longer run a function.
+void sandbox::describe_error_value() {
+  lua_pushcfunction(main_.get(), guarded<describe_value>);
+  lua_xmove(thread_, main_.get(), 1);
+  lua_pcall(main_.get(), 1, 1, 0);
+  lua_xmove(main_.get(), thread_, 1);
+}
+
 script_failure sandbox::describe_failure(int status) const {
   script_failure failure{0, "error() was called without a message", abort_cause_};
   lua_Debug frame{};
   for (int level = 0; failure.line == 0 && lua_getstack(thread_, level, &frame) != 0; ++level)
-    if (lua_getinfo(thread_, "l", &frame) != 0 && frame.currentline > 0)
+    if (lua_getinfo(thread_, "Sl", &frame) != 0 && frame.currentline > 0) {
       failure.line = static_cast<unsigned>(frame.currentline);
+      failure.file = frame.short_src;
+    }
   if (status == LUA_ERRMEM) {
     failure.message = "the script needs more than " + std::to_string(limits_.memory_bytes >> 20)
                       + " MiB of memory; look for an endless loop or recursion, or raise options.memory_limit";
   } else if (lua_type(thread_, -1) == LUA_TSTRING) {
-    auto text = text_at(thread_, -1).substr(0, error_max_bytes);
-    if (const auto end = text.find(": ", line_prefix.size()); text.starts_with(line_prefix) && end != text.npos) {
-      failure.line = strings::to_number<unsigned>(text.substr(0, end).substr(line_prefix.size())).value_or(0);
-      text.remove_prefix(end + 2);
-    }
-    failure.message = text;
+    static const RE2 position{R"((script|[\w/-]+\.lua):(\d{1,9}): )"};
+    const auto text = text_at(thread_, -1).substr(0, error_max_bytes);
+    re2::StringPiece rest{text.data(), text.size()};
+    RE2::Consume(&rest, position, &failure.file, &failure.line);
+    failure.message.assign(rest.data(), rest.size());
   }
   return failure;
 }

@@ -5,6 +5,7 @@
 
 #include <troupe_lua.h>
 
+#include <array>
 #include <chrono>
 #include <exception>
 #include <functional>
@@ -20,12 +21,31 @@ struct script_limits {
   std::chrono::milliseconds cpu_time{1'000}; ///< of one call
 };
 
+/// What errors call the script itself, as opposed to its modules.
+constexpr auto main_file = "script";
+
 struct script_failure {
   unsigned line = 0; ///< 0: unknown
   std::string message{};
   std::exception_ptr cause{}; ///< if a C++ exception or the time limit has ended the call
+  std::string file = main_file;
 
   std::string to_string() const;
+};
+
+/// Keeps some small blocks that Lua has freed, since each call allocates much the same as the one before.
+class block_cache {
+public:
+  block_cache() = default;
+  block_cache(const block_cache&) = delete;
+  ~block_cache();
+
+  /// As realloc(), but a size of 0 frees the block.
+  void* resize(void* block, std::size_t old_bytes, std::size_t new_bytes);
+
+private:
+  std::array<void*, 16> lists_{}; ///< by size; a free block starts with the address of the next
+  std::size_t kept_bytes_ = 0;
 };
 
 /// For one thread at a time.
@@ -33,7 +53,8 @@ class sandbox {
 public:
   using action = std::function<void(lua_State*)>;
 
-  explicit sandbox(script_limits limits);
+  /// `seed` is for math.random().
+  explicit sandbox(script_limits limits, std::uint64_t seed = 0);
   sandbox(const sandbox&) = delete;
 
   static sandbox& of(lua_State* vm) { return **static_cast<sandbox**>(lua_getextraspace(vm)); }
@@ -49,26 +70,39 @@ public:
   /// Ends the call with an error that pcall() does not catch.
   [[noreturn]] void abort_call(lua_State* vm, std::exception_ptr cause, std::string_view message);
 
+  /// gsub() calls this with its two results on top of the stack.
+  void note_gsub_results(lua_State* vm);
+  /// For a function with optional arguments after `required` ones. Lua passes both results of a gsub() that is the last
+  /// argument, so this removes its count.
+  void ignore_gsub_count(lua_State* vm, int required) const;
+
 private:
   static int enter(lua_State* vm);
   static void* allocate(void* self, void* block, std::size_t old_bytes, std::size_t new_bytes);
   static int protected_call(lua_State* vm);
+  void describe_error_value();
   script_failure describe_failure(int status) const;
   void replace_thread();
 
   script_limits limits_;
+  std::uint64_t seed_;
+  block_cache blocks_;
   std::size_t used_bytes_ = 0;
   std::size_t live_bytes_ = 0; ///< after the last full collection
   const action* running_ = nullptr;
   std::chrono::nanoseconds checked_at_{};
   std::optional<std::chrono::nanoseconds> cpu_deadline_;
   std::exception_ptr abort_cause_;
+  std::pair<const void*, lua_Integer> gsub_results_{}; ///< the latest of this call
   std::unique_ptr<lua_State, void (*)(lua_State*)> main_;
   lua_State* thread_ = nullptr; ///< calls run in a coroutine, whose stack still shows the line after any error
 };
 
 /// Raises a Lua error.
 [[noreturn]] void raise_error(lua_State* vm, std::string_view message);
+
+/// Pushes the text as a function, or raises its syntax error.
+void push_compiled(lua_State* vm, std::string_view text, const std::string& file);
 
 inline void push_text(lua_State* vm, std::string_view text) { lua_pushlstring(vm, text.data(), text.size()); }
 

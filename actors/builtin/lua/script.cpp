@@ -6,6 +6,7 @@
 #include "config/text/quantity.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/schema/framing.hpp"
+#include "runtime/worker/asks/replies.hpp"
 
 #include <troupe/entity.hpp>
 
@@ -74,7 +75,7 @@ void reject_assignment_to_state(lua_State* vm, std::string text) {
   if (luaL_loadbufferx(vm, text.data(), text.size(), "=script", "t") != LUA_ERRSYNTAX)
     return;
   if (std::string error{text_at(vm, -1)}; RE2::Replace(&error, "attempt to assign to const variable", "cannot replace"))
-    raise_error(vm, error + ", which always is a table; set its fields, or call troupe.delete()");
+    raise_error(vm, error + replaced_state_hint);
 }
 
 } // namespace
@@ -94,11 +95,27 @@ std::optional<script_failure> script::load() {
   });
 }
 
+std::vector<script_finding> script::check(const std::string& text, const argument_check& check_argument) {
+  std::vector<script_finding> found;
+  if (auto failure = sandbox_.run([&](lua_State* vm) { found = check_source(vm, text, check_argument); }))
+    found.push_back({{0, "it was not checked, because " + failure->message}});
+  return found;
+}
+
 void script::add_libraries(lua_State* vm) {
+  lua_newtable(vm);
+  add_method<&script::read_state>(vm, fill_method, this);
+  add_method<&script::get_state_field>(vm, "__index", this);
+  add_method<&script::set_state_field>(vm, "__newindex", this);
+  add_method<&script::get_state_length>(vm, "__len", this);
+  unread_state_ = luaL_ref(vm, LUA_REGISTRYINDEX);
+  add_require(vm, options_.modules);
   lua_pushglobaltable(vm);
   add_method<&script::log>(vm, "print", this);
   lua_newtable(vm);
   helpers_.add_to_table(vm);
+  if (options_.trial)
+    make_next_repeatable(vm);
   add_method<&script::send>(vm, "send", this);
   add_method<&script::tell>(vm, "tell", this);
   add_method<&script::tell_sender>(vm, "tell_sender", this);
@@ -121,14 +138,20 @@ void script::add_libraries(lua_State* vm) {
 }
 
 void script::handle(const message& input, context& in) {
+  if (!keeps_state_ && !in.has_stores() && is_ask(input, in)) { // its caller gets an error
+    const std::string why = "an ask needs a script with state: write `function handle(record, state)`";
+    if (in.has_dead_letter_topic())
+      throw script_error{why};
+    return in.warn("skipping the record, because " + why);
+  }
   if (keeps_state_ && !input.has_key())
     throw script_error{"the record has no key, which a script with `state` needs"};
   const auto text =
       options_.is_raw || !input.has_value() ? std::string{input.value()} : input.value<decoded_text>().text;
   helpers_.set_reference_time(input.timestamp());
-  run({&in, &input, text}, [this](lua_State* vm) {
+  run({&in, &input, input.key(), text}, [this](lua_State* vm) {
     push_record(vm);
-    call_function(vm, "handle", call_.input->key());
+    call_function(vm, "handle");
     if (!is_null(vm, -1) && detail::awaits_reply(*call_.in))
       call_.in->reply(bytes_at(vm, -1, "reply").value());
   });
@@ -138,12 +161,12 @@ void script::expired(const timer& due, context& in) {
   if (!has_expired_)
     throw script_error{"a timer is due, but the script no longer has `function expired(timer, state)`"};
   helpers_.set_reference_time(due.due());
-  run({&in}, [&](lua_State* vm) {
+  run({&in, nullptr, due.key()}, [&](lua_State* vm) {
     lua_newtable(vm);
     set_field(vm, "key", due.key());
     set_field(vm, "name", due.name());
     set_field(vm, "due", due.due());
-    call_function(vm, "expired", due.key());
+    call_function(vm, "expired");
   });
 }
 
@@ -164,31 +187,72 @@ void script::run(const current_call& call, const sandbox::action& body) {
 }
 
 /// Passes the first value of the stack and the key's state, saves the state, and pushes the result.
-void script::call_function(lua_State* vm, const char* name, std::string_view key) {
+void script::call_function(lua_State* vm, const char* name) {
   constexpr int state_slot = 2;
-  auto& in = *call_.in;
-  if (!keeps_state_) {
-    lua_pushnil(vm);
-  } else if (const auto* stored = detail::entity_rows::of(in).find(key)) {
-    reader_.read(*stored, other_document_);
-    if (other_document_.type < json::kind::array)
-      detail::reject_use(in, "the stored state of key '" + std::string{key} + "' is not a JSON object or array");
-    push_json(vm, other_document_);
+  constexpr int usual_state_fields = 4;
+  helpers_.end_call(vm); // the previous one, which may have failed
+  if (keeps_state_) {
+    lua_createtable(vm, 0, usual_state_fields);
+    lua_rawgeti(vm, LUA_REGISTRYINDEX, unread_state_);
+    lua_setmetatable(vm, state_slot);
   } else {
-    lua_newtable(vm);
+    lua_pushnil(vm);
   }
   lua_getglobal(vm, name);
   lua_pushvalue(vm, 1);
   lua_pushvalue(vm, state_slot);
   lua_call(vm, 2, 1);
-  if (!keeps_state_)
+  helpers_.end_call(vm);
+  if (keeps_state_)
+    save_state(vm, state_slot);
+}
+
+void script::save_state(lua_State* vm, int index) {
+  auto& in = *call_.in;
+  const auto is_deleted = detail::entity_rows::is_deleted(in);
+  if (!is_deleted && !call_.has_read_state)
     return;
   auto rows = detail::entity_rows::of(in);
-  const auto state = detail::entity_rows::is_deleted(in) ? "{}" : json_at(vm, state_slot, "state");
+  const auto state = is_deleted ? "{}" : json_at(vm, index, "state");
   if (state == "{}" || state == "[]")
-    detail::entity_rows::erase(in, key);
-  else if (const auto* stored = rows.find(key); stored == nullptr || *stored != state)
-    rows.set(key, state);
+    detail::entity_rows::erase(in, call_.key);
+  else if (const auto* stored = rows.find(call_.key); stored == nullptr || *stored != state)
+    rows.set(call_.key, state);
+}
+
+int script::read_state(lua_State* vm) {
+  auto& in = actor(vm);
+  lua_pushvalue(vm, 1);
+  if (const auto* stored = detail::entity_rows::of(in).find(call_.key)) {
+    reader_.read(*stored, other_document_);
+    if (other_document_.type < json::kind::array)
+      detail::reject_use(in, "the stored state of key '" + std::string{call_.key} + "' is not a JSON object or array");
+    fill_table(vm, other_document_);
+  } else {
+    lua_pushnil(vm);
+    lua_setmetatable(vm, -2);
+  }
+  lua_pop(vm, 1);
+  call_.has_read_state = true;
+  return 0;
+}
+
+int script::get_state_field(lua_State* vm) {
+  read_state(vm);
+  lua_gettable(vm, 1);
+  return 1;
+}
+
+int script::set_state_field(lua_State* vm) {
+  read_state(vm);
+  lua_settable(vm, 1);
+  return 0;
+}
+
+int script::get_state_length(lua_State* vm) {
+  read_state(vm);
+  lua_len(vm, 1);
+  return 1;
 }
 
 void script::push_record(lua_State* vm) {
@@ -311,6 +375,15 @@ void script::read_record_table(lua_State* vm, outgoing_message& record) {
     luaL_argcheck(vm, lua_istable(vm, -1) && luaL_len(vm, -1) == 0, 2, "headers must be a table of values by name");
     record.headers = headers_at(vm, lua_gettop(vm));
   }
+  std::optional<std::string_view> type;
+  if (lua_getfield(vm, 2, "type") == LUA_TSTRING)
+    type = text_at(vm, -1);
+  if (type != (lua_topointer(vm, 2) == call_.record ? call_.input->header(type_header) : std::nullopt)) {
+    erase_header(record, type_header);
+    if (type)
+      record.headers.push_back({type_header, type});
+    count_output(vm, type.value_or("").size());
+  }
   lua_getfield(vm, 2, "key");
   lua_getfield(vm, 2, "value");
 }
@@ -320,6 +393,8 @@ int script::send(lua_State* vm) {
   // gsub() as the last argument adds its count, which is ignored.
   luaL_argcheck(vm, !lua_istable(vm, 4), 4,
                 "to send headers, write send(topic, {key = ..., value = ..., headers = ...})");
+  const auto is_input = call_.input != nullptr && lua_topointer(vm, 2) == call_.record;
+  luaL_argcheck(vm, !is_input || lua_gettop(vm) < 3, 3, "write send(topic, record) or send(topic, record.key, value)");
   outgoing_message record;
   if (lua_gettop(vm) < 3)
     read_record_table(vm, record);
@@ -329,12 +404,12 @@ int script::send(lua_State* vm) {
   const auto value = value_for(vm, topic, -1);
   record.key = key;
   record.value = value;
-  if (call_.input != nullptr && value && lua_topointer(vm, 2) == call_.record && !options_.schemas.contains(topic)
+  if (is_input && value && call_.input->has_value() && !options_.schemas.contains(topic)
       && (*value == call_.text || (lua_istable(vm, -1) && *value == to_text(input_document_))))
     record.value = call_.input->value();
   if (call_.input != nullptr && record.value != call_.input->value())
     erase_header(record, schema::value_schema_id_header);
-  if (call_.input != nullptr && record.key != call_.input->key())
+  if (call_.input != nullptr && (options_.has_new_keys || record.key != call_.input->key()))
     erase_header(record, schema::key_schema_id_header);
   count_output(vm, record.key.value_or("").size());
   actor(vm).send(topic, record);
@@ -343,6 +418,7 @@ int script::send(lua_State* vm) {
 
 int script::tell_topic(lua_State* vm, std::string_view topic, std::string_view key, int value_index) {
   luaL_argcheck(vm, !is_null(vm, value_index), value_index, "the message is nil");
+  sandbox::of(vm).ignore_gsub_count(vm, value_index);
   const std::string_view type = luaL_optstring(vm, value_index + 1, "");
   const auto value = value_for(vm, topic, value_index).value();
   count_output(vm, key.size() + type.size() + output_overhead_bytes);
@@ -357,6 +433,8 @@ int script::tell(lua_State* vm) {
 }
 
 int script::tell_sender(lua_State* vm) {
+  if (call_.input == nullptr || !call_.input->header(worker::sender_header))
+    raise_error(vm, "tell_sender(): no actor has told this record");
   const auto [topic, key] = std::invoke(script_access::sender, actor(vm));
   return tell_topic(vm, topic, key, 1);
 }
@@ -390,7 +468,11 @@ int script::lookup(lua_State* vm) {
 }
 
 int script::decoded_key(lua_State* vm) {
-  push_payload(vm, actor(vm).input().key<decoded_text>().text, other_document_);
+  if (const auto& input = actor(vm).input(); input.has_key())
+    push_payload(vm, options_.has_new_keys ? std::string{input.key()} : input.key<decoded_text>().text,
+                 other_document_);
+  else
+    lua_pushnil(vm);
   return 1;
 }
 
@@ -399,7 +481,7 @@ int script::set_timer(lua_State* vm, const timer_time& when) {
   if (!has_expired_)
     raise_error(vm, "a timer needs `function expired(timer, state)`");
   count_output(vm, in.key().size() + text_at(vm, 1).size() + output_overhead_bytes);
-  if (options_.repeats_timers || call_.input != nullptr)
+  if (!options_.trial || options_.trial->repeats_timers || call_.input != nullptr)
     in.schedule_named(text_at(vm, 1), when);
   return 0;
 }
@@ -433,14 +515,8 @@ int script::log(lua_State* vm) {
   if (call_.log_lines > log_lines_max)
     return 0;
   std::string line;
-  for (int index = 1; index <= lua_gettop(vm) && line.size() < log_line_max_bytes; ++index) {
-    if (lua_istable(vm, index))
-      push_text(vm, json_at(vm, index, "value"));
-    else
-      luaL_tolstring(vm, index, nullptr);
-    line.append(index > 1 ? " " : "").append(text_at(vm, -1).substr(0, log_line_max_bytes));
-    lua_pop(vm, 1);
-  }
+  for (int index = 1; index <= lua_gettop(vm) && line.size() < log_line_max_bytes; ++index)
+    line.append(index > 1 ? " " : "").append(description_at(vm, index, log_line_max_bytes));
   actor(vm).log(++call_.log_lines > log_lines_max ? "further lines of this call are left out" : line);
   return 0;
 }

@@ -3,6 +3,9 @@
 
 #include "actors/builtin/json_reader.hpp"
 #include "actors/builtin/lua/helpers.hpp"
+#include "actors/builtin/lua/modules.hpp"
+#include "actors/builtin/lua/script_check.hpp"
+#include "actors/builtin/lua/trial_settings.hpp"
 
 #include <troupe/schema_codec.hpp>
 
@@ -10,21 +13,26 @@ namespace troupe::builtin::lua {
 
 struct script_options {
   std::string text;
-  script_limits limits;
+  script_limits limits{};
   bool is_raw = false;
-  bool repeats_timers = true; ///< false: expired() sets no timers, so that a trial ends
-  metadata::actor_configs settings;
-  std::map<std::string, const detail::record_type*, std::less<>> schemas; ///< by output topic
+  bool has_new_keys = false; ///< from options.key, so a schema id in a header is that of the former key
+  std::uint64_t seed = 0;
+  std::shared_ptr<const trial_settings> trial{}; ///< null on a node
+  module_source modules{};
+  metadata::actor_configs settings{};
+  std::map<std::string, const detail::record_type*, std::less<>> schemas{}; ///< by output topic
 };
 
 class script {
 public:
-  explicit script(script_options options) : options_(std::move(options)), sandbox_(options_.limits) {}
+  explicit script(script_options options) : options_(std::move(options)), sandbox_(options_.limits, options_.seed) {}
 
   /// Must succeed before any other call.
   std::optional<script_failure> load();
   /// Whether handle() has a second parameter, or there is an expired().
   bool keeps_state() const { return keeps_state_; }
+  /// See check_source().
+  std::vector<script_finding> check(const std::string& text, const argument_check& check_argument);
 
   /// An error of the script is a decode_error, because it would happen again and leaves the script intact.
   void handle(const message& input, context& in);
@@ -35,15 +43,18 @@ private:
   struct current_call {
     context* in = nullptr;
     const message* input = nullptr;
+    std::string_view key{};
     std::string_view text{};      ///< of the input's value, after decoding by its schema
     const void* record = nullptr; ///< the table that handle() has got
     std::size_t output_bytes = 0;
     int log_lines = 0;
+    bool has_read_state = false;
   };
 
   void add_libraries(lua_State* vm);
   void run(const current_call& call, const sandbox::action& body);
-  void call_function(lua_State* vm, const char* name, std::string_view key);
+  void call_function(lua_State* vm, const char* name);
+  void save_state(lua_State* vm, int index);
   void push_record(lua_State* vm);
   void push_payload(lua_State* vm, std::string_view text, json::value& document);
   context& actor(lua_State* vm) const;
@@ -54,6 +65,12 @@ private:
   void read_record_table(lua_State* vm, outgoing_message& record);
   int tell_topic(lua_State* vm, std::string_view topic, std::string_view key, int value_index);
   int set_timer(lua_State* vm, const timer_time& when);
+
+  // The metamethods of a state that has not been read yet.
+  int read_state(lua_State* vm);
+  int get_state_field(lua_State* vm);
+  int set_state_field(lua_State* vm);
+  int get_state_length(lua_State* vm);
 
   // The functions of the table `troupe`.
   int send(lua_State* vm);
@@ -75,6 +92,7 @@ private:
   sandbox sandbox_;
   bool keeps_state_ = false;
   bool has_expired_ = false;
+  int unread_state_ = LUA_NOREF; ///< that metatable, in the registry
   current_call call_;
   json_reader reader_;
   json::value input_document_;

@@ -34,9 +34,14 @@ def follow(text):
 @cases.case
 def recipes():
     sections = (manual.ROOT / "docs/script-recipes.md").read_text().split("\n## ")[1:]
-    check_equal(sum("```text" in text for text in sections), 8, "the recipes that show their output")
+    check_equal(sum("```text" in text for text in sections), 6, "the recipes that show their output")
     for text in sections:
         follow(text)
+
+
+@cases.case
+def a_trial_is_a_test():
+    follow(manual.section("docs/try.md", "Testing a service"))
 
 
 @cases.case

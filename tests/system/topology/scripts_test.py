@@ -4,6 +4,7 @@ import collections
 import json
 import pathlib
 import random
+import time
 
 import process
 from builtin_actors_test import await_error, grouped, new_node, rows, values
@@ -47,6 +48,11 @@ def mistakes_name_their_line():
         ("options.script = 'local function handle(r) end'", "without `local`"),
         ("options.script = 'while true do end'\noptions.time_limit = '10ms'", "endless loop"),
         ("options.script = 'function handle(r, s) s = {} end'", "script:1: cannot replace 's'"),
+        ("options.script = 'handle = function(r, s) s = {} end'", "script:1: cannot replace 's'"),
+        (f"options.script = '--{'x' * 35_000}'", "has 35002 bytes", "may have 32000"),
+        ("options.script = 'require \"lib.gone\"'", "line 5", "script:1: cannot require", "lib/gone.lua"),
+        ("options.script = 'require \"a\"'", "line 2, column 1 of", "a.lua:2:"),
+        ("options.script = 'function handle(r) end'\noptions.key = 'user'", "options.key needs a script with state"),
         ("options.script_file = 'missing.lua'", "cannot read the script", "missing.lua"),
         ("", "options.script or options.script_file is required"),
         (valid + "options.time_limt = '1s'", "did you mean 'time_limit'"),
@@ -56,6 +62,57 @@ def mistakes_name_their_line():
         done = troupe("config", "check", path, code=None)
         check(done.returncode != 0, f"accepted: {options}")
         check_contains(done.err, *expected)
+
+
+@cases.case
+def notes_name_their_line_and_pass_a_strict_check():
+    script = """function handle(r)
+      troupe.sned("out", os.date())
+      troupe.send("nowhere", troupe.lookup("prices", 1))
+      troupe.tell("a", 1, 1)
+    end"""
+    notes = troupe("config", "check", "--strict", topology(pathlib.Path(process.workdir("scripts")), script)).err
+    check_contains(notes, "line 2, column 1 of", "a.lua", "did you mean 'send'", "'os' is not defined")
+    check_contains(notes, "script:3: topic 'nowhere' is not among the actor's outputs", "'prices'", "actor's tables")
+    check_contains(notes, "script:4: topic 'in'", "allow_scripts = true")
+
+
+@cases.background
+def state_by_a_field_keeps_the_order_of_a_backlog_and_a_module_is_stored():
+    script = """local steps = require "lib.steps"
+    function handle(record, state)
+      state.n = steps.after(state.n or 0)
+      troupe.send("out", record.key, {record.value.step, state.n})
+    end"""
+    module = "return {\n  after = function(n) return n + %s end\n}"
+
+    def send(steps):
+        clicks = ({"key": str(n), "timestamp": began_ms + n, "value": {"user": f"u{n % 2}", "step": n}} for n in steps)
+        site.produce("in", map(json.dumps, clicks), "--input-format", "json")
+
+    def results():
+        return [json.loads(row["value"]) for row in rows(site, "out") if row["key"] == "u0"]
+
+    began_ms = int(time.time() - 100) * 1000
+    with new_node(allow_scripts="true") as site:
+        path = topology(site.folder, script, LETTERS + "options.key = 'user'", 3)
+        file = site.folder / "lib/steps.lua"
+        file.parent.mkdir()
+        file.write_text(module % 1, encoding="utf-8-sig", newline="\r\n")
+        site.create_topic("in", 3)
+        send(range(60))
+        site.run("apply", path)
+        expect(results, [[2 * n, n + 1] for n in range(30)], "the numbered clicks")
+        check_equal(site.run("actor", "ask", "a", "u1", '{"step":0}').text.strip(), "", "the reply")
+        check_equal(site.run("actor", "get", "a", "u1").rows, [{"n": 31}], "the state")
+        file.write_text(module % "nil")
+        check_contains(site.run("plan", path).text, "options.modules.lib.steps:", "+   2    after = function(n)")
+        site.run("apply", path)
+        file.unlink()
+        site.stop()
+        site.start()
+        send([60])
+        expect(lambda: "lib/steps.lua:2: attempt" in str(rows(site, "failed")), True, "the dead letter")
 
 
 @cases.case

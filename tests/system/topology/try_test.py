@@ -60,6 +60,75 @@ def the_page_is_right():
     terminal.run(manual.commands("docs/try.md")[0])
 
 
+def script(name, inputs, outputs, text, more=""):
+    return actor(name, "lua", inputs, outputs, f"script = '''{text}'''", more)
+
+
+def tried(actors, *lines, code=0):
+    sample = "".join(json.dumps(line) + "\n" for line in lines).encode()
+    return troupe("try", topology(actors), "--input-format", "json", "--json", input=sample, code=code)
+
+
+@cases.case
+def one_clock_fires_the_timers_of_all_actors_between_records():
+    saga = """function handle(r, s)
+      if r.topic == "hits" then troupe.reply(s.caller, troupe.now()) return troupe.delete() end
+      if r.value == "bad" then error("refused") end
+      s.caller = troupe.reply_later()
+      troupe.schedule("timeout", r.value)
+      troupe.send("minutes", r)
+    end
+    function expired(timer, s) troupe.reply(s.caller, "timeout at " .. troupe.now()) end"""
+    actors = script("saga", ["lines", "hits"], ["minutes"], saga) + actor(
+        "slow", "delay", ["minutes"], ["hits"], "after = '5s'"
+    )
+    rows = tried(
+        actors,
+        {"ask": "saga", "key": "a", "value": "4s", "timestamp": 0},
+        {"ask": "saga", "key": "b", "value": "6s", "timestamp": 1000},
+        {"ask": "saga", "key": "c", "value": "9s"},
+        {"topic": "hits", "key": "c", "value": "", "timestamp": 2000},
+        {"ask": "saga", "key": "d", "value": "bad", "timestamp": 60_000},
+        {"ask": "saga", "key": "e", "value": "1h"},
+    ).rows
+    replies = {row["key"]: row["value"] for row in rows if "reply" in row}
+    check_equal(replies, {"a": "timeout at 4000", "b": "6000", "c": "2000", "e": "65000"}, "the replies")
+    check_equal([row["at"] for row in rows if "error" in row], ["stdin:5"], "the failures")
+    check_contains(tried(actors, {"ask": "slow", "value": ""}, code=1).err, "stdin:1: cannot ask actor 'slow'")
+    check_contains(tried(actors, {"topic": "lnes", "key": "a", "value": "1"}).err, "no actor reads topic lnes")
+
+
+@cases.case
+def a_timer_repeats_between_records_and_a_failed_one_costs_only_itself():
+    ticks = """function handle(r, s) troupe.schedule("tick", r.value) s.delay = r.value end
+    function expired(timer, s)
+      assert(timer.key ~= "bad", "broken")
+      troupe.send("hits", timer.key, timer.due)
+      troupe.schedule("tick", s.delay)
+    end"""
+    actors = script("ticks", ["lines"], ["hits"], ticks, "dead_letter_topic = 'bad'")
+    last = {"key": "a", "value": "1000", "timestamp": 35}
+    rows = tried(actors, {"key": "a", "value": "10", "timestamp": 0}, {"key": "bad", "value": "5"}, last).rows
+    check_equal([row["value"] for row in rows if row.get("topic") == "hits"], ["10", "20", "30", "1035"], "the ticks")
+    check_equal(
+        [(row["at"], row["key"]) for row in rows if "error" in row], [("a timer before stdin:3", "bad")], "failures"
+    )
+    check_contains(tried(actors, {"key": "a", "value": "0", "timestamp": 0}, last).err, "over 100000 timers")
+
+
+@cases.case
+def each_run_prints_the_same():
+    text = """function handle(r)
+      local order = {}
+      for name in next, {a = 1, b = 1, c = 1, d = 1, e = 1, f = 1} do order[#order + 1] = name end
+      troupe.send("minutes", r.key, {order, math.random(0), troupe.now(), r.timestamp})
+    end"""
+    actors = actor("count", "aggregate", ["lines"], ["hits"], "") + script("draw", ["hits"], ["minutes"], text)
+    outputs = {tried(actors, {"key": "a", "value": "{}"}).text for _ in range(3)}
+    check_equal(len(outputs), 1, "the different outputs")
+    check_contains(outputs.pop(), "1767225600000,1767225600000")
+
+
 @cases.case
 def a_sample_passes_every_stage_and_nothing_is_written():
     file = topology(PIPELINE + actor("sink", "file_sink", ["hits"], [], "path = 'out'"))

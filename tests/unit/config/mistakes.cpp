@@ -155,6 +155,13 @@ CAF_TEST(characters that are not ASCII belong into strings and comments) {
   CAF_CHECK_EQUAL(only_mistake("data_directory = \"x\" \xef\xb7\xb7\n"),
                   "non-ASCII character outside a string at line 1, column 22 of node.toml");
   CAF_CHECK(parse_node_options("data_directory = \"/caf\xc3\xa9\" # d\xc3\xa9j\xc3\xa0\n", "node.toml").has_value());
+  for (const std::string quotes : {"'''", R"(""")"}) {
+    const auto text = "data_directory = " + quotes + "\n/café \\\" é" + quotes;
+    CAF_CHECK(parse_node_options(text, "node.toml").has_value());
+    CAF_CHECK_EQUAL(only_mistake(text + "\né"),
+                    "non-ASCII character outside a string at line 3, column 1 of node.toml");
+  }
+  CAF_CHECK(only_mistake("data_directory = \"\"\"\\\n é\"\"\"").starts_with("non-ASCII character"));
 }
 
 CAF_TEST(files as editors and templates write them) {

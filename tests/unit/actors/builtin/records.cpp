@@ -201,6 +201,18 @@ CAF_TEST(named formats become JSON) {
     check_has(copied("format = " + csv, line), error);
 }
 
+CAF_TEST(a list of values in an access log is one column) {
+  for (const auto& [tail, expected] : std::vector<std::pair<std::string, std::string>>{
+           {"30.000, 0.004 30.004", R"({"a":"30.000, 0.004","b":30.004})"},
+           {"-, 0.1 : 0.2, 0.3 0.6", R"({"a":"-, 0.1 : 0.2, 0.3","b":0.6})"},
+           {"urt=1, 2 3 4", R"({"a":3,"b":4})"},
+           {R"("1," 2,)", R"({"a":"1,","b":"2,"})"},
+           {R"(1, rt=2, "3")", R"({"a":"1,","b":3})"}})
+    CAF_CHECK_EQUAL(copied("format = 'access'\ncolumns = ['a', 'b']\nfields = ['a', 'b']",
+                           R"(c - - [t] "GET / HTTP/1.1" 200 1 "-" "curl" )" + tail),
+                    "k " + expected);
+}
+
 CAF_TEST(choosing fields of an access log gives the same as a second actor would) {
   const std::string line = R"(c - u [31/Oct/2025:12:00:59 -0330] "GET /a?b HTTP/2.0" 0200 00 "r" "a")";
   const auto whole = copied("format = 'access'", line).substr(2);

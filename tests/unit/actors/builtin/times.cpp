@@ -49,6 +49,35 @@ CAF_TEST(RFC 3339 gives the same time with and without its format) {
                         parsed(time + fraction + zone, "%FT%T%.f%Z", "Asia/Tokyo"));
 }
 
+CAF_TEST(a time does not depend on the one before it) {
+  const std::array texts{"2026-01-31 12:00",
+                         "2026-01-31 12:00:59",
+                         "2026-01-31T12:00Z",
+                         "2026-01-31T12:00:59",
+                         "2026-01-31",
+                         "2026/01/31 12:00:59",
+                         "Jan 31 12:00:59",
+                         "Sat Jan 31 12:00:59 2026",
+                         "31 Jan 2026 12:00:59",
+                         "31 Jan 2026",
+                         "Sat Jan 31 12:00:59 UTC 2026"};
+  builtin::option_reader read{metadata::actor_configs{}};
+  const builtin::time_parser times{read};
+  const auto reference_ms = utc_ms("2026-02-01T00:00:00");
+  for (const auto* before : texts)
+    for (const auto* text : texts) {
+      CAF_CHECK(times.parse(before, reference_ms));
+      CAF_CHECK_EQUAL(times.parse(text, reference_ms).value_or(0),
+                      builtin::time_parser{read}.parse(text, reference_ms).value());
+    }
+}
+
+CAF_TEST(a Unix time is the same in each zone) {
+  CAF_CHECK_EQUAL(parsed("1761082076+0230", "%s%z", "Asia/Tokyo"), "2025-10-21 21:27:56");
+  CAF_CHECK_EQUAL(parsed("at 1761082076.25 PST", "at %s%.f %Z"), "2025-10-21 21:27:56.25");
+  CAF_CHECK_EQUAL(parsed("1969-12-31"), "\"1969-12-31\" is before 1970");
+}
+
 CAF_TEST(a repeated time takes its year from each record) {
   builtin::option_reader read{metadata::actor_configs{}};
   const builtin::time_parser times{read};
