@@ -5,6 +5,7 @@
 #include "cli/consume/record_format.hpp"
 
 #include "caf/test/unit_test.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/security/crypto.hpp"
 
 using namespace troupe;
