@@ -91,6 +91,8 @@ letter_copy copy_for_actor(const replay_target& to, const client::received_recor
       headers.push_back({name, value});
   const auto target = worker::replay_header_value(actor.name, topic, to.now_ms);
   headers.push_back({worker::replay_header, target});
+  // The actor hides this header from its handler, and expects it at the end.
+  std::ranges::stable_partition(headers, [](const auto& one) { return one.key != worker::repartitioned_from_header; });
   const auto time_ms = strings::to_number<std::int64_t>(last["troupe.origin.timestamp"]).value_or(-1);
   return {topic, worker::to_record({letter.key, letter.value, headers, time_ms, partition}),
           topic.empty() ? &replay_report::timers : nullptr, is_timer ? std::optional{instance} : std::nullopt};

@@ -81,9 +81,13 @@ arrival arrival_of_replay(const call_state& state, const message& input) {
 } // namespace
 
 bool give_up(call_state& state, const message& input, const failed_record& failure) {
+  const auto original = as_input(state.settings, input);
+  auto copy = whole_copy(original);
+  if (original.topic() != input.topic())
+    copy.headers.push_back({repartitioned_from_header, original.topic()});
   return send_letter(state,
                      {fmt::format("{}-{} offset {}", input.topic(), input.partition(), input.offset()),
-                      whole_copy(as_input(state.settings, input)),
+                      std::move(copy),
                       {{"troupe.origin.topic", std::string{input.topic()}},
                        {"troupe.origin.partition", std::to_string(input.partition())},
                        {"troupe.origin.offset", std::to_string(input.offset())},

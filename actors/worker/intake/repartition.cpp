@@ -9,6 +9,7 @@
 #include "runtime/wire/error_code.hpp"
 #include "runtime/wire/metadata.hpp"
 #include "runtime/worker/asks/replies.hpp"
+#include "runtime/worker/failures/replayed_letter.hpp"
 #include "runtime/worker/intake/record_origin.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "runtime/worker/time/watermark.hpp"
@@ -19,7 +20,6 @@ namespace troupe::worker {
 
 namespace {
 
-constexpr std::string_view repartitioned_from_header = "troupe.input";
 constexpr std::string_view forwarded_timer_header = "troupe.timer";
 constexpr std::int32_t purge_timeout_ms = 5'000;
 constexpr std::chrono::seconds purge_interval{30};
@@ -187,7 +187,9 @@ message as_input(const call_settings& settings, const message& input) {
     return input;
   const auto origin = origin_of(batch_cursor::record_of(input));
   const auto placed = origin ? batch_cursor::with_position(input, origin->partition, origin->offset) : input;
-  return batch_cursor::with_topic(batch_cursor::without_last_header(placed), *topic);
+  // An older release may have left the header in the middle.
+  const auto is_last = placed.headers().back().key == repartitioned_from_header;
+  return batch_cursor::with_topic(is_last ? batch_cursor::without_last_header(placed) : placed, *topic);
 }
 
 std::optional<message> as_handled(const call_state& state, const message& input) {

@@ -16,6 +16,8 @@ namespace troupe::worker {
 
 using record::replay_header;
 constexpr std::string_view replayed_row_header = "troupe.replay.row";
+/// Names the input of a record in a repartition topic. Its dead letter keeps it, because the replay returns there.
+constexpr std::string_view repartitioned_from_header = "troupe.input";
 
 inline std::string replay_header_value(std::string_view actor, std::string_view topic, std::int64_t wall_ms) {
   return std::string{actor}.append(" ").append(topic).append(" ").append(std::to_string(wall_ms));

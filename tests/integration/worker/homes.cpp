@@ -3,6 +3,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/actor_moves.hpp"
+#include "actors/application/actor_replay.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "tests/integration/worker/account.hpp"
 #include "tests/integration/worker/entity_types.hpp"
@@ -88,7 +89,35 @@ struct idling_per_second : per_second {
   }
 };
 
+/// Sends the topic of each record and the names of its headers, unless it is broken.
+struct header_echo {
+  static inline bool is_broken = false;
+
+  static new_key key_of(const message& input) { return {std::string{input.value()}}; }
+  void operator()(const message& input, context& in) const {
+    if (is_broken)
+      throw std::runtime_error{"broken"};
+    std::string seen{input.topic()};
+    for (const auto& header : input.headers())
+      seen.append(" ").append(header.key);
+    in.send("out", input.key(), seen);
+  }
+};
+
 } // namespace
+
+CAF_TEST(the dead letter of a forwarded record is replayed) {
+  divided cluster{application{}.add<header_echo>("t").types().at("t")};
+  header_echo::is_broken = true;
+  cluster.place([](auto& actor) { actor.dead_letter_topic = "dead"; });
+  cluster.put("any", "ada", 0);
+  CAF_REQUIRE(cluster.writer.flush());
+  CAF_REQUIRE(cluster.run_until([&] { return !cluster.records("dead").empty(); }));
+  header_echo::is_broken = false;
+  CAF_REQUIRE(command::replay_dead_letters(cluster.admin, "a", false));
+  CAF_REQUIRE(cluster.run_until([&] { return !cluster.records("out").empty(); }));
+  CAF_CHECK_EQUAL(std::string{cluster.records("out").at(0).value()}, "in troupe.replay");
+}
 
 CAF_TEST(an entity gets its records from every partition once) {
   divided cluster;
