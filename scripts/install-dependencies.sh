@@ -13,13 +13,15 @@ libraries=(libcaf-dev libboost-dev libboost-serialization-dev libspdlog-dev libi
   zlib1g-dev libssl-dev libexpected-dev libtomlplusplus-dev libcli11-dev nlohmann-json3-dev
   libcurl4-openssl-dev libcpp-jwt-dev libre2-dev libpugixml-dev libprotobuf-dev libcctz-dev libsimdjson-dev libxxhash-dev
   liblua5.4-dev)
-build=("${compiler[@]}" "${libraries[@]}" libjs-chart.js librocksdb-dev libprotoc-dev tzdata)
+inputs=("${libraries[@]}" libjs-chart.js librocksdb-dev libprotoc-dev tzdata)
+build=("${compiler[@]}" "${inputs[@]}")
 # For configuring the tests and examples.
 tests=("${build[@]}" pkg-config librdkafka-dev python3 protobuf-compiler mold)
 
 packages_of() {
   case $1 in
     libraries) echo "${libraries[@]}" ;;
+    sysroot) echo "${inputs[@]}" librdkafka-dev base-files libc-bin ca-certificates busybox bash ;;
     build) echo "${build[@]}" ;;
     demo) echo "${build[@]}" python3 kcat ;;
     test) echo "${tests[@]}" curl kcat logrotate patch openssl python3-venv zsh ;;
@@ -29,7 +31,7 @@ packages_of() {
     systemd) echo "$(packages_of deb)" qemu-system-x86 mmdebstrap e2fsprogs ;;
     dist) echo "${build[@]}" ca-certificates python3 ;;
     dist-test) echo "${tests[@]}" curl python3-venv iproute2 util-linux openssl debootstrap ;;
-    arm64) echo "${tests[@]}" g++-aarch64-linux-gnu qemu-user ;;
+    arm64) echo "$(packages_of test)" g++-aarch64-linux-gnu qemu-user-static iproute2 util-linux ;;
     image) echo "${build[@]}" busybox ca-certificates ;;
     deploy) echo "$(packages_of image)" python3-venv iproute2 util-linux kcat openssl ;;
     ecosystem) echo "${tests[@]}" kcat default-jdk-headless maven postgresql ;;
