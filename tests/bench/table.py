@@ -19,8 +19,8 @@ UNITS = {"mb_s": "MB/s", "broker_cpu_s_per_gb": "CPU s/GB", "p50_ms": "p50 ms", 
          "drain_s": "s to drain", "ack_p99_ms": "producer, p99 ms",
          "start_ms": "ms", "restart_ms": "ms", "rss_mb": "MB", "cpu_percent": "% CPU"}
 GLANCE_BEGIN, GLANCE_END = "<!-- at a glance: written by `make compare` -->", "<!-- end of at a glance -->"
-# Of each section, the README shows so many rows where Troupe's default does best, and as many where it does worst.
-EXTREME_ROWS = 2
+# The README shows these rows, each with this figure. They vary little between runs, and include Troupe's weak points.
+HEADLINES = {"produce-1k": "mb_s", "cold-replay": "mb_s", "memory": "rss_mb", "cloud-latency-1k": "p50_ms"}
 # A column is a variant, or the ratio of two.
 COLUMNS = [("kafka",), ("troupe",), ("troupe", "kafka"), ("troupe-cached",), ("kafka-synced",), ("null",)]
 BASELINE_COLUMNS = [("baseline",), ("troupe", "baseline")]
@@ -85,19 +85,6 @@ def sections(rows: list[Row]) -> dict[str, list[Row]]:
     return found
 
 
-def headlines(rows: list[Row], measured: dict[str, Entries]) -> list[tuple[Row, str]]:
-    """A row counts with its rate or its p99."""
-    def loss(line: tuple[Row, str]) -> float:
-        return ratio(measured[line[0].name], line[1]) ** (-1 if line[1] == "mb_s" else 1)
-
-    shown = []
-    for members in sections(rows).values():
-        lines = [(row, key) for row in members for key in row.shown if key in ("mb_s", "p99_ms")]
-        middle = sorted(lines, key=loss)[EXTREME_ROWS:-EXTREME_ROWS]
-        shown += [line for line in lines if line not in middle]
-    return shown
-
-
 def said_by(*command):
     return subprocess.run(command, capture_output=True, text=True).stdout.strip()
 
@@ -145,7 +132,8 @@ def replace_between(path: pathlib.Path, begin: str, end: str, content: str) -> N
 
 def write(path, rows, results):
     replace_between(path, BEGIN, END, text(rows, results, COLUMNS))
-    glance = markdown(headlines(rows, results["rows"]), COLUMNS, results["rows"], has_spread=False)
+    headlines = [(row, HEADLINES[row.name]) for row in rows if row.name in HEADLINES]
+    glance = markdown(headlines, [("kafka",), ("troupe",)], results["rows"], has_spread=False)
     replace_between(node.ROOT / "README.md", GLANCE_BEGIN, GLANCE_END, glance)
     chart.write(path.with_suffix(".svg"),
                 {title: {row.title: bars(results["rows"][row.name]) for row in members if "mb_s" in row.shown and "kafka" in row.variants}

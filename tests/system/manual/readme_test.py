@@ -30,8 +30,9 @@ def is_ci_job(line):
     return line in [f"make {job}" for job in jobs]
 
 
-def check_console():
-    port, path = re.search(r"http://127\.0\.0\.1:(\d+)(/)", README).groups()
+def check_console(up):
+    url, port, path = re.search(r"(http://127\.0\.0\.1:(\d+)(/))", README).groups()
+    up.await_output(f"console: {url}")
     status, headers, _ = admin_http.get(int(port), path)
     check_equal((status, headers.get_content_type()), (200, "text/html"), "the console")
 
@@ -39,14 +40,16 @@ def check_console():
 @cases.case
 def a_node_then_a_cluster():
     terminal = terminal_in_a_built_clone()
-    run, *clients, up = [command for command in manual.commands("README.md") if not is_ci_job(command.line)]
+    run, pay, ask, export, up = [command for command in manual.commands("README.md") if not is_ci_job(command.line)]
 
     server = terminal.start(run)
-    server.await_output("all nodes are ready")
-    check_console()
-    check(clients[-1].output, "the README shows no output")
-    for command in clients:
+    server.await_output("actor accounts: created")
+    check_console(server)
+    check(ask.output, "the README shows no output")
+    for command in (manual.Command(pay.line.removesuffix(" -K :")), pay, ask, export):
         terminal.run(command)
+    failed = terminal.run(manual.Command("troupe consume failed --from beginning --count 1"))
+    check_equal(failed, "ada:100\n", "the mistyped record")
     server.interrupt()
 
     server = terminal.start(manual.Command("make run"))
@@ -57,7 +60,7 @@ def a_node_then_a_cluster():
 
     server = terminal.start(up)
     server.await_output("all nodes are ready")
-    check_console()
+    check_console(server)
     status = json.loads(terminal.run(manual.Command("troupe cluster status --json")))
     check(len(status["brokers"]) == 3, f"not three brokers: {status}")
     check_equal(server.interrupt(), 0, "exit code of up")
