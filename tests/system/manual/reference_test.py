@@ -72,16 +72,13 @@ def check_page(name: str, generated: str) -> None:
 
 @cases.case
 def commands(_: MonitoredCluster) -> None:
-    common = [option["description"] for option in all_commands()["user", "list"]["options"]]
     rows = []
     for path, command in sorted(all_commands().items()):
-        own = [option["names"] for option in command["options"] if option["description"] not in common]
-        flags = [next(name for name in names if name.startswith("--")) for names in own if "--json" not in names]
         usage = [one["name"] if one["required"] else f"[{one['name']}]" for one in command["arguments"]]
         purpose = re.split(r"\.\s", command["description"])[0].rstrip(".").replace("\n", " ")
         if not command["commands"]:
-            rows.append([f"`{' '.join([*path, *usage])}`", purpose, " ".join(f"`{flag}`" for flag in flags)])
-    check_page("docs/commands.md", table(["Command", "Purpose", "Flags"], rows))
+            rows.append([f"`{' '.join([*path, *usage])}`", purpose])
+    check_page("docs/commands.md", table(["Command", "Purpose"], rows))
 
 
 @cases.case
