@@ -130,7 +130,8 @@ void describe_workers(const worker::worker_board& board, Result& into) {
          .types = report.types,
          .keyed_types = report.keyed_types,
          .has_tasks = report.has_tasks,
-         .own_types = report.own_types});
+         .own_types = report.own_types,
+         .level = report.level});
     for (const auto& instance : report.instances)
       add({.node = report.node, .instances = {instance}});
     for (const auto& standby : report.standbys)
