@@ -29,23 +29,24 @@ bool is_nearly_full(const storage::watched_disk& disk, const storage::file_syste
          || files.free_bytes(disk.options().directory).value_or(UINT64_MAX) < 4 * disk.options().free_min_bytes;
 }
 
-/// What becomes of an entry that was set aside, apart from a full disk.
-enum class aside_fate : std::uint8_t { expires, stays, is_replaced };
+/// What becomes of an entry that was set aside. A nearly full disk deletes all but a last copy.
+enum class aside_fate : std::uint8_t { expires, awaits_copy, may_be_last_copy, is_replaced };
 
 /// The old log of a refill stays until its replica is in sync with a leader that had all committed records.
 aside_fate fate_of(const storage::aside_entry& entry, const metadata::image_ptr& image, node_id self) {
   if (!entry.refill)
     return aside_fate::expires;
   if (!image)
-    return aside_fate::stays;
+    return aside_fate::may_be_last_copy;
   const auto& [name, epoch] = *entry.refill;
   const auto* state = image->find_partition(name);
   if (!state || !metadata::contains(state->replicas, self))
     return aside_fate::expires;
-  const auto is_complete = metadata::contains(state->isr, self) && state->leader_epoch > epoch
-                           && state->unclean_epoch <= epoch
-                           && metadata::skipped_epochs(epoch, state->leader_epoch) == 0;
-  return is_complete ? aside_fate::is_replaced : aside_fate::stays;
+  if (state->leader == metadata::no_leader || state->unclean_epoch > epoch
+      || metadata::skipped_epochs(epoch, state->leader_epoch) != 0)
+    return aside_fate::may_be_last_copy;
+  return metadata::contains(state->isr, self) && state->leader_epoch > epoch ? aside_fate::is_replaced
+                                                                             : aside_fate::awaits_copy;
 }
 
 /// Deletes what was set aside when its time has come, or the oldest tenth while the disk is nearly full, and publishes
@@ -64,9 +65,10 @@ std::function<void()> set_aside_upkeep(const node_parts& parts, std::size_t inde
       const auto has_expired = fate == aside_fate::expires && *phase == admin::node_phase::ready
                                && clock->expiry_wall() - one.time >= storage::aside_retention_ms;
       const auto is_being_written = one.reason.empty() && clock->wall() - one.time < aside_writing_max_ms;
+      const auto may_make_room = !is_being_written && fate != aside_fate::may_be_last_copy;
       if (fate == aside_fate::is_replaced && files->remove_all(one.path))
         spdlog::info("disk_prober: deleted {}, because its replica is in sync again: {}", one.path, one.reason);
-      else if ((has_expired || (!is_being_written && needed-- > 0)) && files->remove_all(one.path))
+      else if ((has_expired || (may_make_room && needed-- > 0)) && files->remove_all(one.path))
         spdlog::warn("disk_prober: deleted {}, because {}: {}", one.path,
                      has_expired ? "a day has passed" : "the disk is nearly full", one.reason);
       else

@@ -77,6 +77,18 @@ CAF_TEST(a partial copy is not elected and an unclean election keeps the old log
   CAF_CHECK_EQUAL(set_aside_bytes(), kept);
 }
 
+CAF_TEST(a nearly full disk deletes the old log only while another replica leads) {
+  CAF_REQUIRE(refill());
+  const auto kept = set_aside_bytes();
+  node(2).process.crash();
+  CAF_REQUIRE(eventually([&] { return partition(1, "t").leader_id == -1; }));
+  node(1).disk.set_capacity(node(1).disk.used_bytes() + node(1).options.journal_file_bytes);
+  runtime.advance(std::chrono::seconds{5});
+  CAF_CHECK_EQUAL(set_aside_bytes(), kept);
+  restart(2);
+  CAF_CHECK(eventually([&] { return set_aside_bytes() == 0; }));
+}
+
 CAF_TEST(the last replica in sync is refused and keeps leading) {
   CAF_CHECK(refill(3).error().detail.find("has no replica") != std::string::npos);
   node(2).process.crash();
