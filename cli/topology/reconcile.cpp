@@ -26,6 +26,14 @@ result<void> tolerate(errc already_done, result<void> outcome) {
   return !outcome && outcome.error() == already_done ? result<void>{} : std::move(outcome);
 }
 
+admin_client::new_topic topic_to_create(const std::string& name, const topology::create_topic& how) {
+  const auto& [partitions, factor, configs] = how.topic;
+  return {name,
+          partitions == 0 ? -1 : partitions,
+          static_cast<std::int16_t>(factor == 0 ? -1 : factor),
+          {configs.begin(), configs.end()}};
+}
+
 struct operation_runner {
   admin_client& admin;
   const reconcile_options& options;
@@ -49,11 +57,7 @@ struct operation_runner {
   result<void> operator()(topology::manual_step) const { return {}; }
 
   result<void> operator()(const topology::create_topic& how) const {
-    auto& [partitions, factor, configs] = how.topic;
-    return admin.create_topic({name,
-                               partitions == 0 ? -1 : partitions,
-                               static_cast<std::int16_t>(factor == 0 ? -1 : factor),
-                               {configs.begin(), configs.end()}});
+    return admin.create_topic(topic_to_create(name, how));
   }
 
   result<void> operator()(topology::add_partitions how) const {
@@ -131,6 +135,37 @@ result<void> check_operation(admin_client& admin, const std::string& name, const
                ? check_may_change_offsets(admin, acl_operation::remove, name, {})
                : result<void>{};
   });
+}
+
+/// Asks the controller, which alone knows some limits, such as whether the cluster has an object store.
+result<void> validate_operation(admin_client& admin, const std::string& name, const topology::operation& how) {
+  if (const auto* created = std::get_if<topology::create_topic>(&how))
+    return tolerate(
+        errc::topic_already_exists,
+        admin.create_topics({topic_to_create(name, *created)}, true).and_then(&operation_runner::all_succeeded));
+  if (const auto* configured = std::get_if<topology::configure_topic>(&how))
+    return admin.alter_configs({admin_client::resource_type::topic, name}, configured->configs, true)
+        .and_then(&admin_client::outcome::to_result);
+  if (const auto* grown = std::get_if<topology::add_partitions>(&how))
+    return add_partitions(admin, name, grown->total, true).and_then(&admin_client::outcome::to_result);
+  const auto* actor = std::get_if<topology::configure_actor>(&how);
+  return actor != nullptr ? alter_actor(admin, name, actor->configs, true) : result<void>{};
+}
+
+/// The dry run of a change. It cannot validate one that depends on an earlier step: a link's topic or a renamed actor.
+std::function<result<void>()> dry_run_of(admin_client& admin, const topology::desired_state& desired,
+                                         const topology::change& what, const topology::operation& how) {
+  const auto is_dependent =
+      what.kind == "actor"
+          ? desired.former_names.contains(what.name)
+          : std::ranges::any_of(desired.linked_topics, [&](const auto& filter) { return filter.matches(what.name); });
+  return [&admin, name = what.name, how, is_dependent]() -> result<void> {
+    if (auto allowed = check_operation(admin, name, how); !allowed || is_dependent)
+      return allowed;
+    // That check has warned of a missing permission.
+    return tolerate(errc::permission_denied,
+                    tolerate(errc::topic_authorization_failed, validate_operation(admin, name, how)));
+  };
 }
 
 /// An actor stops once its input has grown, so whatever a rescale would ask the user must be known before.
@@ -222,7 +257,7 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
                           [run = operation_runner{admin, options, one.what.name, former_ends}, how = one.how] {
                             return std::visit(run, how);
                           },
-                          std::bind_front(check_operation, std::ref(admin), one.what.name, one.how)});
+                          dry_run_of(admin, desired, one.what, one.how)});
   check_rescales(admin, desired, *actual, planned);
   defer_topics_to_links(admin, file, made.steps);
   for (auto& problem : planned.problems)

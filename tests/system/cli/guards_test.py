@@ -97,6 +97,20 @@ def acls_leave_an_administrator(folder):
 
 
 @cases.background
+def a_dry_run_of_apply_reports_what_the_controller_refuses(folder):
+    with node.Node(folder / "dry-run") as one:
+        one.run("topic", "create", "old")
+        file = folder / "tiered.toml"
+        for name in ("new", "old"):
+            file.write_text(f'[[topic]]\nname = "{name}"\nremote.storage.enable = true\n')
+            check_contains(one.refused("apply", file, "--dry-run"), f"topic {name}", "object_store")
+        file.write_text('[[topic]]\nname = "new"\n[[topic]]\nname = "old"\npartitions = 9\nretention.ms = -1\n')
+        before = one.run("plan", file).out
+        one.run("apply", file, "--dry-run")
+        check_contains(one.run("plan", file).out, before, "create topic new", "update topic old")
+
+
+@cases.background
 def a_certificate_for_another_host_is_not_loaded(folder):
     authority = tls_files.Authority()
     with SecureNode(ssl_certificate_file=authority.issue("own")) as one:
