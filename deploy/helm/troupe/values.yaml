@@ -90,6 +90,18 @@ workers:
     requests: {cpu: 250m, memory: 1Gi}
     limits: {memory: 1Gi}
 
+# Applied at each install and upgrade. The entries have the keys of a topology file. Removing one deletes nothing.
+topology:
+  topics: [] # such as {name: orders, partitions: 6, retention.ms: 30d}
+  users: [] # such as {name: billing, secretName: billing}; secretKey names another key than `password`
+  acls: []
+  quotas: []
+  groups: []
+  actors: []
+  allowDataLoss: false # confirms changes that discard data, such as a shorter retention
+  waitSeconds: 240 # for all pods to be ready; keep Helm's --timeout a minute longer
+  clientSecretName: "" # with tls.crt and tls.key, if the brokers require a client certificate
+
 monitoring:
   podMonitor: false # for the Prometheus Operator
   rules: false # the alerts, as a PrometheusRule

@@ -2,6 +2,7 @@
 
 import pathlib
 import shutil
+import tomllib
 
 import helm
 import process
@@ -31,6 +32,11 @@ CLOUD = {
     "external": {"host": "{name}.example.test", "annotations": {"dns": "{name}"}, "sourceRanges": ["10.0.0.0/8"]},
     "objectStore": {"url": "s3://bucket/a", "endpoint": "https://127.0.0.1:9", "region": "here", "secretName": "keys"},
     "workers": {"replicas": 2, "image": "localhost/shop:1"},
+    "topology": {
+        "topics": [{"name": "orders"}],
+        "users": [{"name": "billing", "secretName": "shop.users"}],
+        "clientSecretName": "operator",
+    },
     "monitoring": {"podMonitor": True, "rules": True, "dashboard": True, "labels": {"release": "prometheus"}},
 }
 
@@ -59,6 +65,7 @@ def all_values_give_valid_objects():
     check_equal(str(objects["StatefulSet/events-worker"]).count("journal"), 0, "a worker's journal volumes")
     check_contains(str(objects["Service/events"]), "shop", "PreferDualStack")
     check_contains(str(objects["StatefulSet/events-worker"]), "localhost/shop:1", "5Gi", "events-certificates")
+    check_contains(str(objects["Job/events-topology-apply"]), "events-worker-101.events-worker-nodes.", "nvme")
     file = pathlib.Path(process.workdir("chart")) / "objects.yaml"
     file.write_text(yaml.safe_dump_all(objects.values()))
     said = passes(PYTHON_TOOLS / "kubernetes-validate", "--strict", file)
@@ -94,6 +101,21 @@ def the_http_listener_takes_the_names_of_its_service():
 
 
 @cases.case
+def a_topology_keeps_its_values_in_toml():
+    options = {"text": 'a "${B}" $${C} <\u00e4\U0001f600>\\\n\t# d\u2028', "a.b": [1, "two"], "share": 0.5, "on": True}
+    topics = [{"name": "orders", "retention.ms": 2592000000}]
+    actors = [{"name": "own", "type": "own", "inputs": ["orders"], "options": options}]
+    objects = helm.objects_of(helm.render({"topology": {"topics": topics, "actors": actors}}))
+    text = objects["ConfigMap/troupe-topology"]["data"]["topology.toml"]
+    check_equal(tomllib.loads(text.replace("$${", "${")), {"topic": topics, "actor": actors}, "the entries")
+    file = pathlib.Path(process.workdir("chart")) / "topology.toml"
+    file.write_text(text)
+    check_contains(troupe("topology", "draw", file).out, "orders", "own")
+    nodes = {name: one for name, one in objects.items() if "topology" not in name}
+    check_equal(nodes, helm.objects_of(helm.render({})), "the other objects")
+
+
+@cases.case
 def it_works_as_a_subchart():
     parent = pathlib.Path(process.workdir("parent"))
     shutil.copytree(helm.CHART, parent / "charts/troupe")
@@ -118,6 +140,11 @@ def mistakes_are_named():
         ({"external": {"host": "kafka.test", "insecure": True}}, "must contain {name}"),
         ({"objectStore": {"region": "here"}}, "objectStore.url"),
         ({"options": {"log.dirs": "/tmp"}}, "options.log.dirs cannot be set"),
+        ({"topology": {"topic": []}}, "'topic'"),
+        ({"topology": {"topics": [{"name": "orders", "partitions": None}]}}, "partitions has no value"),
+        ({"topology": {"users": [{"name": "a", "secretName": "a", "password": "b"}]}}, "'password'"),
+        ({**helm.SECURE, "topology": {"users": [{"name": "admin", "secretName": "a"}]}}, "that is sasl.user"),
+        ({"tls": CLOUD["tls"], "topology": {"topics": [{"name": "orders"}]}}, "set topology.clientSecretName"),
     ):
         check_contains(helm.run("template", helm.CHART, values=values, code=1).err, message)
 

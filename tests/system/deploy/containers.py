@@ -207,16 +207,25 @@ def the_compose_cluster_waits_for_its_names(image, network):
 
 
 def pod_container(image, objects, name, network, zone=""):
-    """A secret is the folder of its name in the image's folder."""
     pod = objects[f"StatefulSet/{name.rsplit('-', 1)[0]}"]["spec"]["template"]["spec"]
+    return container_of(image, pod, objects, name, network, zone)
+
+
+def container_of(image, pod, objects, name, network=None, zone=""):
+    """A secret is the folder of its name in the image's folder."""
     (container,) = pod["containers"]
     folder, group = pathlib.Path(process.workdir("pod")), pod["securityContext"]["fsGroup"]
     check_equal("{runAsUser}:{runAsGroup}".format(**pod["securityContext"]), image.config["USER"], "the pod's user")
     contents = {"data": ({"lost+found": ""}, 0o700)}
     for volume in pod["volumes"]:
         if secret := volume.get("secret"):
-            files = [file for file in (image.folder / secret["secretName"]).iterdir() if file.name != "ca.key"]
-            contents[volume["name"]] = ({file.name: file.read_text() for file in files}, secret["defaultMode"])
+            files = {file.name: file.read_text() for file in (image.folder / secret["secretName"]).iterdir()}
+            files.pop("ca.key", None)
+            if "items" in secret:
+                files = {item["path"]: files[item["key"]] for item in secret["items"] if item["key"] in files}
+            contents[volume["name"]] = (files, secret["defaultMode"])
+        elif "emptyDir" in volume:
+            contents[volume["name"]] = ({}, 0)
         else:
             contents[volume["name"]] = (objects[f"ConfigMap/{volume['configMap']['name']}"]["data"], 0o644)
     mounts = {
@@ -227,7 +236,10 @@ def pod_container(image, objects, name, network, zone=""):
         for mount in container["volumeMounts"]
     }
     fields = {"metadata.namespace": "shop", "metadata.labels['topology.kubernetes.io/zone']": zone}
-    env = {one["name"]: fields[one["valueFrom"]["fieldRef"]["fieldPath"]] for one in container["env"]}
+    env = {
+        one["name"]: fields[one["valueFrom"]["fieldRef"]["fieldPath"]] if "valueFrom" in one else one.get("value", "")
+        for one in container["env"]
+    }
     return Container(image, name, network, mounts, env, container.get("command"), container["args"])
 
 

@@ -30,6 +30,7 @@ class ControlPlane:
     def __init__(self):
         self.folder, self.token = pathlib.Path(process.workdir("kubernetes")), secrets.token_hex()
         self.url, certificate = "https://127.0.0.1:6443", self.folder / "apiserver.crt"
+        self.helm_flags = ["--kubeconfig", self.folder / "kubeconfig", "--namespace", NAMESPACE]
         (self.folder / "tokens").write_text(f"{self.token},test,1,system:masters\n")
         (self.folder / "kubeconfig").write_text(
             json.dumps(
@@ -75,7 +76,7 @@ class ControlPlane:
             "--kubeconfig=kubeconfig",
             "--leader-elect=false",
             "--secure-port=0",
-            "--controllers=statefulset,disruption,garbagecollector",
+            "--controllers=statefulset,job,disruption,garbagecollector",
         )
         self.must("POST", "/api/v1/namespaces", {"metadata": {"name": NAMESPACE}})
 
@@ -105,11 +106,11 @@ class ControlPlane:
         return answer
 
     def helm(self, *arguments, values, code=0):
-        where = ["--kubeconfig", self.folder / "kubeconfig", "--namespace", NAMESPACE]
-        return helm.run(*arguments, "troupe", helm.CHART, *where, values=values, code=code)
+        return helm.run(*arguments, "troupe", helm.CHART, *self.helm_flags, values=values, code=code)
 
     def pods(self):
-        return {int(pod["metadata"]["name"].rsplit("-", 1)[1]): pod for pod in self.must("GET", PODS)["items"]}
+        brokers = self.must("GET", f"{PODS}?labelSelector=app.kubernetes.io/name%3Dtroupe")["items"]
+        return {int(pod["metadata"]["name"].rsplit("-", 1)[1]): pod for pod in brokers}
 
 
 class Kubelet:

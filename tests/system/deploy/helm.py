@@ -28,7 +28,9 @@ def program():
 
 
 def run(*arguments, values, code=0):
-    return commands.run(program(), *arguments, "--values", "-", input=json.dumps(values), code=code, deadline_s=300)
+    return commands.run(
+        program(), *arguments, "--values", "-", input=json.dumps(values, ensure_ascii=False), code=code, deadline_s=300
+    )
 
 
 def render(values, release="troupe"):

@@ -1,5 +1,8 @@
 #!/bin/bash
 # `make rollout`: the chart under the real controller manager of each Kubernetes version in VERSIONS.
+#
+#   rollout.sh [CASE...]            all tests, or these cases of rollout.py
+#   rollout.sh topology [CASE...]   topology.py
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 export PYTHONPATH=$PWD/tests/support:$PWD/tests/system/faults PYTHONDONTWRITEBYTECODE=1
@@ -9,10 +12,20 @@ command -v micromamba > /dev/null || { echo "SKIPPED  rollout: micromamba is mis
 "${isolated[@]}" ip link add left type veth peer name right || { echo "SKIPPED  rollout: creating namespaces needs root"; exit 0; }
 python=$(python3 -c 'import packages; print(packages.environment("rollout", ["PyYAML==6.0.2"]))')
 (cd tests/system/deploy && "$python" -c 'import helm; helm.program()')
+if [ $# -eq 0 ]; then
+  scripts=(rollout topology)
+elif [ "$1" = topology ]; then
+  scripts=(topology)
+  shift
+else
+  scripts=(rollout)
+fi
 for version in ${VERSIONS:-1.33.4 1.34.3}; do
   prefix=${TROUPE_CLIENTS_CACHE:-$PWD/build/clients}/kubernetes-$version
   [ -x "$prefix/bin/kube-apiserver" ] ||
     micromamba create -y -q -p "$prefix" --override-channels -c conda-forge "kubernetes-server=$version" etcd
   echo "Kubernetes $version"
-  PATH=$PATH:$prefix/bin "${isolated[@]}" "$python" tests/system/deploy/rollout.py "$@"
+  for script in "${scripts[@]}"; do
+    PATH=$PATH:$prefix/bin "${isolated[@]}" "$python" "tests/system/deploy/$script.py" "$@"
+  done
 done

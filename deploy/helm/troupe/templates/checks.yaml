@@ -38,6 +38,19 @@
 {{- else if or (eq $v.external.type "NodePort") $v.external.annotations $v.external.sourceRanges $v.external.insecure }}
   {{- fail "the values in external need external.host" }}
 {{- end }}
+{{- if include "troupe.topology" . }}
+  {{- if and $v.tls.requireClientCertificate (not $v.topology.clientSecretName) }}
+    {{- fail "with tls.requireClientCertificate, the topology needs a certificate: set topology.clientSecretName" }}
+  {{- end }}
+  {{- if and $v.topology.clientSecretName (not $v.tls.secretName) }}
+    {{- fail "topology.clientSecretName needs tls.secretName" }}
+  {{- end }}
+  {{- range $v.topology.users }}
+    {{- if and $v.sasl.secretName (eq .name $v.sasl.user) }}
+      {{- fail (printf "topology.users cannot have %s: that is sasl.user, who applies the topology" .name) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "troupe.name" $) }}
   {{- $controllers := dig "metadata" "annotations" "troupe/controllers" "3" . }}
   {{- if ne (int $controllers) (int $v.controllers) }}

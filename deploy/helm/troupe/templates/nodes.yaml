@@ -51,27 +51,8 @@ spec:
         {{- merge dict ($v.podAnnotations | default dict) (dict "prometheus.io/scrape" "true" "prometheus.io/port" "9644") | toYaml | nindent 8 }}
         troupe/config: {{ include "troupe.sharedConfig" $ | sha256sum | trunc 16 | quote }} # a change restarts the pods
     spec:
-      {{- range $key, $value := pick $v "serviceAccountName" "nodeSelector" "tolerations" }}
-      {{- if $value }}
-      {{ $key }}: {{ toJson $value }}
-      {{- end }}
-      {{- end }}
-      {{- with $v.imagePullSecrets }}
-      imagePullSecrets:
-        {{- range . }}
-        - name: {{ quote . }}
-        {{- end }}
-      {{- end }}
-      automountServiceAccountToken: false
-      enableServiceLinks: false
+      {{- include "troupe.podSettings" $ | trim | nindent 6 }}
       terminationGracePeriodSeconds: {{ $v.terminationGracePeriodSeconds | default 604800 | int }} # the longest that the preStop hook holds a pod
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
-        fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: {type: RuntimeDefault}
       affinity:
         {{- with $v.affinity }}
         {{- toYaml . | nindent 8 }}
@@ -164,10 +145,7 @@ spec:
           resources:
             {{- toYaml $pool.resources | nindent 12 }}
           securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
+            {{- include "troupe.containerSecurity" $ | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/troupe}
             {{- if $journal }}
