@@ -144,9 +144,9 @@ dist-test: dist ## test that wheel, and that archive in an empty root (as root);
 	@$(call programs,example-event_sourcing)
 	@tests/system/deploy/dist.sh
 
-arm64: ## cross-compile the storage and record tests for arm64, and run them under qemu-user
+arm64: build ## cross-build the archive, wheel and image for arm64, and test them under qemu-user (as root); CASES=dist only builds
 	@$(install) arm64
-	@JOBS=$(JOBS) tests/system/deploy/arm64.sh
+	@JOBS=$(JOBS) tests/system/deploy/arm64.sh $(CASES)
 
 deploy-test: build ## test the image's files in namespaces (as root), the chart, the manifests, alert rules and Grafana queries
 	@$(install) deploy

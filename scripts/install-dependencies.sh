@@ -20,6 +20,7 @@ tests=("${build[@]}" pkg-config librdkafka-dev python3 protobuf-compiler mold)
 
 packages_of() {
   case $1 in
+    # The next two are only for --list.
     libraries) echo "${libraries[@]}" ;;
     sysroot) echo "${inputs[@]}" librdkafka-dev base-files libc-bin ca-certificates busybox bash ;;
     build) echo "${build[@]}" ;;

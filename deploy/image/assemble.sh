@@ -10,6 +10,8 @@ root=$2
 folder=/opt/troupe
 user=10001
 umask 022
+# shellcheck source=scripts/dist/target.sh
+. "$here/../../scripts/dist/target.sh"
 
 mkdir "$root"
 mkdir -p "$root"/{dev,opt,proc,sys,etc/{troupe,ssl/certs,confluent/docker},usr/{bin,sbin,lib/ssl,lib64},var/lib/dpkg/status.d}
@@ -23,7 +25,7 @@ echo 'Commands use /etc/troupe/troupe.toml by default.' > "$root/etc/troupe-imag
 ln -s $folder/bin/troupe "$root/usr/bin"
 install "$here/entrypoint.sh" "$root/usr/bin/troupe-entrypoint"
 install -m 644 "$here/troupe.toml" "$root/etc/troupe"
-install -m 644 /etc/os-release /etc/debian_version "$root/etc"
+install -m 644 "$sysroot"/etc/{os-release,debian_version} "$root/etc"
 install -m 644 "$root$folder/share/ca-certificates.crt" "$root/etc/ssl/certs"
 ln -s /etc/ssl/certs/ca-certificates.crt "$root/usr/lib/ssl/cert.pem"
 printf '%s\n' root:x:0:0::/:/bin/false "troupe:x:$user:$user::/var/lib/troupe:/bin/sh" > "$root/etc/passwd"
@@ -32,16 +34,16 @@ echo 'hosts: files dns' > "$root/etc/nsswitch.conf"
 
 # BusyBox, and programs that a derived image adds, use the folder's loader and libraries.
 ln -s $folder/lib/troupe "$root$(readelf -l "$program" | grep -oP 'interpreter: \K[^]]+')"
-ln -s $folder/lib "$root/usr/lib/$(c++ -print-multiarch)"
+ln -s $folder/lib "$root/usr/lib/$multiarch"
 ln -s $folder/lib/locale "$root/usr/lib"
-install /bin/busybox "$root/usr/bin"
-for applet in $(/bin/busybox --list); do
+install "$sysroot/bin/busybox" "$root/usr/bin"
+for applet in $("$sysroot/bin/busybox" --list); do
   [ "$applet" = busybox ] || [ "$applet" = nc ] || ln -s busybox "$root/usr/bin/$applet"
 done
 
 # What health checks and init steps call.
-install /bin/bash "$root/usr/bin"
-install -m 644 "/usr/lib/$(c++ -print-multiarch)/libtinfo.so.6" "$root/usr/lib"
+install "$sysroot/bin/bash" "$root/usr/bin"
+install -m 644 "$sysroot/usr/lib/$multiarch/libtinfo.so.6" "$root/usr/lib"
 install "$here/nc.sh" "$root/usr/bin/nc"
 install -D "$here/kafka-tool.sh" "$root/usr/lib/kafka-tool"
 mkdir -p "$root"/opt/{kafka,bitnami/kafka}/bin
@@ -65,7 +67,7 @@ ln -s /etc/confluent/docker/configure "$root/opt/bitnami/scripts/kafka/setup.sh"
 # Licences, and the package list that vulnerability scanners read.
 for package in $(tail -n +2 "$root$folder/share/packages.tsv" | cut -f 1) busybox bash libtinfo6; do
   dpkg-query -s "$package" > "$root/var/lib/dpkg/status.d/$package"
-  install -D -m 644 "/usr/share/doc/$package/copyright" "$root/usr/share/doc/$package/copyright"
+  install -D -m 644 "$sysroot/usr/share/doc/$package/copyright" "$root/usr/share/doc/$package/copyright"
 done
 install -D -m 644 "$root$folder/share/licenses/troupe" "$root/usr/share/doc/troupe/copyright"
 ln -s $folder/share/licenses/common-licenses "$root/usr/share"

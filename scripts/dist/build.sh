@@ -4,11 +4,13 @@
 #   scripts/dist/build.sh      TROUPE_BIN=program for another than build/release/troupe; COMPRESSION=1 (fast) to 9
 set -euo pipefail
 cd "$(dirname "$0")/../.."
+# shellcheck source=scripts/dist/target.sh
+. scripts/dist/target.sh
 troupe=$(realpath "${TROUPE_BIN:-build/release/troupe}")
 level=${COMPRESSION:-9}
 version=$("$troupe" --version | cut -d ' ' -f 2)
-name=troupe-$version-linux-$(uname -m)
-out=build/dist
+name=troupe-$version-linux-$machine
+out=build/${sysroot:+arm64/}dist
 folder=$out/$name
 time=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2> /dev/null || stat -c %Y CHANGELOG.md)}
 umask 022
@@ -19,8 +21,8 @@ archive() {
     -C "${1%/*}" "${1##*/}" | gzip -n "-$level"
 }
 
-rm -rf $out
-mkdir -p $out
+rm -rf "$out"
+mkdir -p "$out"
 scripts/dist/pack.sh "$troupe" "$folder" troupe
 mkdir -p "$folder"/share/{bash-completion/completions,zsh/site-functions,man/man1}
 "$troupe" completion bash > "$folder/share/bash-completion/completions/troupe"
@@ -32,9 +34,9 @@ install -D -m 644 -t "$folder/share/monitoring" deploy/monitoring/{alerts.yaml,g
 tar -c --exclude=troupe-data -C examples use-cases | tar -x -C "$folder/share"
 
 archive "$folder" > "$out/$name.tar.gz"
-python3 -B scripts/dist/build_wheel.py "$folder" "$version" "$level"
+python3 -B scripts/dist/build_wheel.py "$folder" "$version" "$level" "$machine"
 archive deploy/helm/troupe > "$out/troupe-$version.tgz"
 cp "$folder/share/packages.tsv" "$out/$name.packages.tsv"
 rm -r "$folder"
-(cd $out && sha256sum troupe[-_]* > SHA256SUMS)
-du -h $out/*
+(cd "$out" && sha256sum troupe[-_]* > SHA256SUMS)
+du -h "$out"/*

@@ -1,8 +1,7 @@
-"""build_wheel.py FOLDER VERSION COMPRESSION: writes the wheel of deploy/python and a packed folder, next to that."""
+"""build_wheel.py FOLDER VERSION COMPRESSION MACHINE: writes the wheel of deploy/python and a packed folder beside it."""
 
 import base64
 import hashlib
-import platform
 import stat
 import sys
 import zipfile
@@ -10,7 +9,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 # The folder has its own C library, so it fits both families.
-PLATFORMS = [f"{family}_{platform.machine()}" for family in ("manylinux2014", "manylinux_2_17", "musllinux_1_1")]
+FAMILIES = ("manylinux2014", "manylinux_2_17", "musllinux_1_1")
 METADATA = """\
 Metadata-Version: 2.1
 Name: troupe-broker
@@ -31,14 +30,15 @@ troupe = troupe.pytest_plugin
 """
 
 
-def build(folder: Path, version: str, compression: int) -> None:
+def build(folder: Path, version: str, compression: int, machine: str) -> None:
+    platforms = [f"{family}_{machine}" for family in FAMILIES]
     stem = f"troupe_broker-{version}"  # an unrelated project has the name troupe on PyPI
     info = f"{stem}.dist-info"
     files = {f"troupe/{path.name}": path for path in (ROOT / "deploy/python/troupe").glob("*.py")}
     files |= {f"troupe/bundle/{path.relative_to(folder)}": path for path in folder.rglob("*") if path.is_file()}
-    tags = "".join(f"Tag: py3-none-{one}\n" for one in PLATFORMS)
+    tags = "".join(f"Tag: py3-none-{one}\n" for one in platforms)
     record = [f"{info}/RECORD,,\n"]
-    with zipfile.ZipFile(folder.with_name(f"{stem}-py3-none-{'.'.join(PLATFORMS)}.whl"), "w") as wheel:
+    with zipfile.ZipFile(folder.with_name(f"{stem}-py3-none-{'.'.join(platforms)}.whl"), "w") as wheel:
 
         def add(name: str, content: bytes, is_program: bool = False) -> None:
             entry = zipfile.ZipInfo(name)
@@ -58,4 +58,4 @@ def build(folder: Path, version: str, compression: int) -> None:
 
 
 if __name__ == "__main__":
-    build(Path(sys.argv[1]), sys.argv[2], int(sys.argv[3]))
+    build(Path(sys.argv[1]), sys.argv[2], int(sys.argv[3]), sys.argv[4])

@@ -10,17 +10,19 @@ root=$2
 name=${3:-$(basename "$1")}
 export LC_ALL=C
 umask 022
+# shellcheck source=scripts/dist/target.sh
+. "$source/scripts/dist/target.sh"
 fail() { echo "pack: $*" >&2; exit 1; }
 
 loader=$(readelf -l "$program" 2> /dev/null | grep -oP 'interpreter: \K[^]]+') || fail "$1 is not a dynamically linked program"
-system=/usr/lib/$(c++ -print-multiarch)
+system=$sysroot/usr/lib/$multiarch
 # Loaded at run time: state on disk, the ciphers of older PKCS #12 stores, the letter case of principals, TLS roots, time zones.
 rocksdb=$system/librocksdb.so
 legacy=$system/ossl-modules/legacy.so
-locale=/usr/lib/locale/C.utf8/LC_CTYPE
-roots=/usr/share/ca-certificates/mozilla
-zones=/usr/share/zoneinfo
-for file in "$rocksdb" "$legacy" $locale $roots $zones; do
+locale=$sysroot/usr/lib/locale/C.utf8/LC_CTYPE
+roots=$sysroot/usr/share/ca-certificates/mozilla
+zones=$sysroot/usr/share/zoneinfo
+for file in "$rocksdb" "$legacy" "$locale" "$roots" "$zones"; do
   [ -e "$file" ] || fail "$file is missing: run scripts/install-dependencies.sh dist"
 done
 needed=$(ldd "$program" "$rocksdb" "$legacy")
@@ -30,18 +32,18 @@ libraries+=("$system/$(readelf -d "$rocksdb" | grep -oP 'soname: \[\K[^]]+')")
 
 mkdir "$root"
 mkdir "$root"/{bin,lib,libexec,share}
-c++ -std=c++20 -Os -static -s -o "$root/bin/$name" "$source/scripts/dist/launcher.cpp"
-install -s "$program" "$root/libexec/$name"
-install "$loader" "$root/lib/$name" # top and pgrep show the loader's file name
+"${compiler[@]}" -std=c++20 -Os -static -s -o "$root/bin/$name" "$source/scripts/dist/launcher.cpp"
+install -s --strip-program="$strip" "$program" "$root/libexec/$name"
+install "$sysroot$loader" "$root/lib/$name" # top and pgrep show the loader's file name
 install -m 644 -t "$root/lib" "${libraries[@]}"
 install -D -m 644 -t "$root/lib/ossl-modules" "$legacy"
-install -D -m 644 -t "$root/lib/locale/C.utf8" $locale
-awk 1 $roots/*.crt > "$root/share/ca-certificates.crt" # without the authorities that were added to this machine
+install -D -m 644 -t "$root/lib/locale/C.utf8" "$locale"
+awk 1 "$roots"/*.crt > "$root/share/ca-certificates.crt" # without the authorities that were added to this machine
 mkdir "$root/share/zoneinfo"
-cp -rL $zones/[A-Z]* "$root/share/zoneinfo" # a wheel cannot hold links
+cp -rL "$zones"/[A-Z]* "$root/share/zoneinfo" # a wheel cannot hold links
 
 # dpkg knows a library with or without /usr.
-mapfile -t patterns < <(realpath "${libraries[@]}" | sed -E 's|^(/usr)?|*|')
+mapfile -t patterns < <(realpath "${libraries[@]}" | while read -r path; do echo "${path#"$sysroot"}"; done | sed -E 's|^(/usr)?|*|')
 owners=$(dpkg-query -S "${patterns[@]}") || echo "pack: add the licences of those libraries to $root/share/licenses" >&2
 mapfile -t packages < <({
   grep -v diversion <<< "$owners" | sed 's/: .*//'
@@ -55,6 +57,6 @@ mapfile -t packages < <({
 } > "$root/share/packages.tsv"
 install -D -m 644 "$source/scripts/deb/copyright" "$root/share/licenses/troupe"
 for package in "${packages[@]%:*}"; do
-  install -m 644 "/usr/share/doc/$package/copyright" "$root/share/licenses/$package"
+  install -m 644 "$sysroot/usr/share/doc/$package/copyright" "$root/share/licenses/$package"
 done
-cp -rL /usr/share/common-licenses "$root/share/licenses"
+cp -rL "$sysroot/usr/share/common-licenses" "$root/share/licenses"

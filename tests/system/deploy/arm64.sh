@@ -1,34 +1,32 @@
 #!/bin/bash
-# `make arm64`: cross-compiles the storage and record tests, and runs them under qemu-user.
-# Debian's arm64 packages are unpacked into build/arm64/sysroot; none is installed on this machine.
+# `make arm64`: builds the program and its packages for arm64, and tests them under qemu-user.
+#
+#   arm64.sh [STEP...]      STEP: dist packages quick storage; by default all. TROUPE_BIN names the x86-64 program.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
-work=$PWD/build/arm64
-sysroot=$work/sysroot
-tests=(test-record test-storage-journal test-storage-log)
-# Seeded simulations that take many minutes under emulation.
-slow='/(journal_crashes|compaction_crashes|node_workload|segment_damage)$'
+export PYTHONPATH=$PWD/tests/support PYTHONDONTWRITEBYTECODE=1
+compile=scripts/dist/compile_arm64.sh
+emulate=scripts/dist/emulate_arm64.sh
+run_tests() { $emulate ctest --test-dir build/arm64/build -j "${JOBS:-2}" --output-on-failure --no-tests=error "$@"; }
 
-if [ ! -e "$sysroot/complete" ]; then
-  mkdir -p "$work"/apt/{lists,archives}/partial "$sysroot"
-  touch "$work/apt/status"
-  apt=(apt-get -qq -o APT::Architecture=arm64 -o APT::Architectures=arm64 -o APT::Sandbox::User="$(id -un)"
-    -o Dir::State="$work/apt" -o Dir::State::status="$work/apt/status" -o Dir::Cache="$work/apt")
-  mapfile -t packages < <(scripts/install-dependencies.sh --list libraries)
-  "${apt[@]}" update
-  "${apt[@]}" install --download-only --no-install-recommends "${packages[@]}" librdkafka-dev
-  for package in "$work/apt/archives"/*.deb; do dpkg-deb -x "$package" "$sysroot"; done
-  [ -e "$sysroot/lib" ] || ln -s usr/lib "$sysroot/lib"
-  find "$sysroot" -lname '/*' | while read -r link; do ln -sfn "$sysroot$(readlink "$link")" "$link"; done
-  rm -r "$work/apt"
-  touch "$sysroot/complete"
-fi
-
-# Without optimization, which compiles faster.
-PKG_CONFIG_LIBDIR=$sysroot/usr/lib/aarch64-linux-gnu/pkgconfig cmake -S . -B "$work/build" -G Ninja --log-level=WARNING \
-  -DCMAKE_BUILD_TYPE=None -DCMAKE_SYSTEM_NAME=Linux -DCMAKE_SYSTEM_PROCESSOR=aarch64 -DCMAKE_SYSROOT="$sysroot" \
-  -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++ -DCMAKE_FIND_ROOT_PATH_MODE_PROGRAM=NEVER \
-  -DCMAKE_CROSSCOMPILING_EMULATOR="qemu-aarch64;-L;$sysroot"
-cmake --build "$work/build" -j "${JOBS:-2}" --target "${tests[@]}"
-ctest --test-dir "$work/build" -j "${JOBS:-2}" --output-on-failure --no-tests=error \
-  -E "$slow" -L "^($(IFS='|' && echo "${tests[*]}"))$"
+[ $# -gt 0 ] || set -- dist packages quick storage
+for step in "$@"; do
+  case $step in
+    dist)
+      $compile troupe
+      $emulate scripts/dist/build_arm64.sh
+      ;;
+    packages) # which must not find the sysroot's libraries
+      TROUPE_TEST_TIMEOUTS=long $emulate env -u QEMU_LD_PREFIX python3 tests/support/sandbox.py python3 tests/system/deploy/arm64.py
+      ;;
+    quick) # the system tests of `make test`
+      $compile troupe example-event_sourcing
+      run_tests -L '^quick$' -R '^(clients|examples)/'
+      ;;
+    storage) # without the seeded simulations that take many minutes under emulation
+      $compile test-record test-storage-journal test-storage-log
+      run_tests -L '^test-(record|storage-journal|storage-log)$' -E '/(journal_crashes|compaction_crashes|node_workload|segment_damage)$'
+      ;;
+    *) echo "unknown step: $step (see the head of $0)" >&2; exit 2 ;;
+  esac
+done

@@ -9,16 +9,23 @@ import signal
 
 import node
 import process
+from commands import run
 from report import check
 
 
 class Image:
-    def __init__(self):
+    def __init__(self, context=None):
+        """`context`: an archive with a Dockerfile and the root file system, instead of this machine's program."""
         self.folder = pathlib.Path(process.workdir("image"))
         self.root, self.hosts = self.folder / "root", self.folder / "hosts"
-        done = process.run([node.ROOT / "deploy/image/assemble.sh", node.BINARY, self.root], 300)
-        check(done.returncode == 0, done.stderr.decode())
-        stage = (node.ROOT / "Containerfile").read_text().split("FROM scratch\n")[1]
+        if context:
+            self.root.mkdir()
+            run("tar", "-xf", context, "-C", self.folder, deadline_s=300)
+            run("tar", "-xf", self.folder / "root.tar", "--numeric-owner", "-C", self.root, deadline_s=300)
+        else:
+            run(node.ROOT / "deploy/image/assemble.sh", node.BINARY, self.root, deadline_s=300)
+        recipe = self.folder / "Dockerfile" if context else node.ROOT / "Containerfile"
+        stage = recipe.read_text().split("FROM scratch\n")[1]
         self.config = dict(line.split(" ", 1) for line in stage.splitlines())
         self.set_hosts({})
 
