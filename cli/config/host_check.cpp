@@ -78,6 +78,7 @@ config::mistakes check_actors_before_start(const config::topology& file) {
     std::error_code missing;
     has_data |= !std::filesystem::is_empty(node.data_directory, missing) && !missing;
     auto& host = expected.workers[node.node_id] = {node.name};
+    host.level = static_cast<std::int16_t>(metadata::metadata_level::latest);
     auto program = program_types();
     add_builtin_actors(program, node);
     for (auto& [name, type] : program.types())

@@ -13,12 +13,13 @@ namespace {
 
 /// More records than this that follow from one record are taken for a cycle.
 constexpr std::size_t caused_records_max = 10'000;
-/// This many timers may fire, and ten more for each record of the sample. Otherwise one that repeats could run for
-/// ever.
+/// This many timers may fire, and ten more for each record of the sample, since one that repeats may never end.
 constexpr std::size_t fired_timers_max = 100'000;
 constexpr std::size_t fired_timers_per_record = 10;
 /// How far the clock may advance at the end of the sample.
 constexpr std::chrono::milliseconds final_timer_span = std::chrono::days{366};
+/// The year 2200. A record may be later, but the handlers' clocks count nanoseconds, which would overflow.
+constexpr std::int64_t sample_clock_max_ms = 7'258'118'400'000;
 constexpr std::string_view end_of_sample = "the end of the sample";
 
 local_topology::entry local_entry_of(const outgoing_message& record) {
@@ -33,7 +34,8 @@ bool reads_local_topic(const actor_definition& actor, std::string_view topic) {
 
 local_topology::local_topology(const std::vector<actor_definition>& actors, const application& types, clock_times times,
                                builtin::lua::trial_settings& scripts)
-    : wall_ms_(times.start_ms), real_ms_(times.real_ms), scripts_(scripts), spare_timers_(fired_timers_max) {
+    : wall_ms_(std::min(times.start_ms, sample_clock_max_ms)), real_ms_(times.real_ms), scripts_(scripts),
+      spare_timers_(fired_timers_max) {
   const testing::test_handler_options options{.start_ms = real_ms_, .is_import = true, .actors = actors};
   for (const auto& actor : actors) {
     if (!types.types().contains(actor.type))
@@ -82,7 +84,7 @@ local_topology::asked* local_topology::find_ask(std::string_view id) {
 
 void local_topology::advance_to(std::int64_t wall_ms, const std::string& origin) {
   origin_ = "a timer before " + origin;
-  wall_ms = std::max(wall_ms, wall_ms_);
+  wall_ms = std::clamp(wall_ms, wall_ms_, sample_clock_max_ms);
   fire_timers([wall_ms](std::int64_t due_ms) { return due_ms < wall_ms; });
   wall_ms_ = wall_ms;
 }
@@ -193,7 +195,7 @@ bool local_topology::has_unfinished_writer(const running_actor& reader) const {
 void local_topology::finish() {
   origin_ = end_of_sample;
   scripts_.repeats_timers = false;
-  const auto end_ms = std::min(std::max(wall_ms_, real_ms_), INT64_MAX / 2) + final_timer_span.count();
+  const auto end_ms = std::max(wall_ms_, real_ms_) + final_timer_span.count();
   for (std::size_t finished = 0; finished < actors_.size(); ++finished) {
     auto& actor = *std::ranges::min_element(actors_, {}, [&](const running_actor& one) {
       return std::pair{one.is_finished, has_unfinished_writer(one)};

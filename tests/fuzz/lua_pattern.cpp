@@ -12,6 +12,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   options.set_log_errors(false);
   const auto code = RE2{*regex, options}.error_code();
   CHECK(code == RE2::NoError || code == RE2::ErrorMissingParen || code == RE2::ErrorUnexpectedParen
-        || code == RE2::ErrorBadCharRange || code == RE2::ErrorPatternTooLarge);
+        || code == RE2::ErrorPatternTooLarge);
   return 0;
 }

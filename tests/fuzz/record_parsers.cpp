@@ -24,6 +24,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     chosen["time_zone"] = "Europe/Berlin";
     option_reader read{chosen};
     const time_parser times{read};
+    write_time(-1, first, times.zone());
     if (const auto time_ms = read.problems().empty() ? times.parse(record, 1'800'000'000'000).value_or(-1) : -1;
         time_ms >= 0)
       CHECK(times.zone().windows_at(time_ms, std::chrono::days{1}, std::chrono::days{1}).size() == 1);

@@ -250,12 +250,9 @@ config::mistakes complete_lua_actor(config::actor_entry& entry, config::topology
   for (const auto& [key, text] : actor.options)
     if (key.starts_with(module_prefix))
       for (auto& found : loaded.check(text, {}))
-        findings.emplace_back(std::move(found)).failure.file = lua::module_file(key.substr(module_prefix.size()));
-  for (const auto& found : findings) {
-    if (found.loses_state)
-      return {files.locate(found.failure)};
-    file.warnings.emplace_back(files.locate(found.failure, "may fail")).is_note = true;
-  }
+        findings.emplace_back(std::move(found)).file = lua::module_file(key.substr(module_prefix.size()));
+  for (const auto& found : findings)
+    file.warnings.emplace_back(files.locate(found, "has a likely mistake")).is_note = true;
   return {};
 }
 

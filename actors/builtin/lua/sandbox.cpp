@@ -20,8 +20,6 @@ constexpr int instructions_per_check = 100;
 constexpr std::size_t error_max_bytes = 1'000;
 /// Lua collects only while it runs, so the garbage of a large record would stay until further records arrive.
 constexpr std::size_t garbage_max_bytes = 512 << 10;
-constexpr std::size_t block_step_bytes = 16;
-constexpr std::size_t kept_blocks_max_bytes = 64 << 10;
 
 std::chrono::nanoseconds read_clock(clockid_t clock) {
   timespec now{};
@@ -128,30 +126,6 @@ void push_compiled(lua_State* vm, std::string_view text, const std::string& file
     lua_error(vm);
 }
 
-block_cache::~block_cache() {
-  for (auto* block : lists_)
-    while (block != nullptr)
-      std::free(std::exchange(block, *static_cast<void**>(block)));
-}
-
-void* block_cache::resize(void* block, std::size_t old_bytes, std::size_t new_bytes) {
-  const auto old_steps = (old_bytes + block_step_bytes - 1) / block_step_bytes;
-  const auto new_steps = (new_bytes + block_step_bytes - 1) / block_step_bytes;
-  if (block == nullptr && new_steps < lists_.size() && lists_[new_steps] != nullptr) {
-    kept_bytes_ -= new_steps * block_step_bytes;
-    return std::exchange(lists_[new_steps], *static_cast<void**>(lists_[new_steps]));
-  }
-  if (new_bytes > 0)
-    return std::realloc(block, new_steps * block_step_bytes);
-  if (block != nullptr && old_steps < lists_.size() && kept_bytes_ < kept_blocks_max_bytes) {
-    kept_bytes_ += old_steps * block_step_bytes;
-    *static_cast<void**>(block) = std::exchange(lists_[old_steps], block);
-  } else {
-    std::free(block);
-  }
-  return nullptr;
-}
-
 sandbox::sandbox(script_limits limits, std::uint64_t seed)
     : limits_(limits), seed_(seed), main_(lua_newstate(allocate, this), lua_close) {
   CHECK(main_ != nullptr, "the memory limit applies only during a call");
@@ -174,8 +148,10 @@ void* sandbox::allocate(void* self, void* block, std::size_t old_bytes, std::siz
   const auto limit_bytes = box.limits_.memory_bytes * (block == nullptr && old_bytes != 0 ? 1 : 2);
   if (box.running_ != nullptr && total_bytes > std::max(box.used_bytes_, limit_bytes))
     return nullptr;
-  auto* resized = box.blocks_.resize(block, old_bytes, new_bytes);
-  if (resized == nullptr && new_bytes > 0)
+  void* resized = nullptr;
+  if (new_bytes == 0)
+    std::free(block);
+  else if (resized = std::realloc(block, new_bytes); resized == nullptr)
     return nullptr;
   box.used_bytes_ = total_bytes;
   return resized;

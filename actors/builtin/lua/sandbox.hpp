@@ -5,7 +5,6 @@
 
 #include <troupe_lua.h>
 
-#include <array>
 #include <chrono>
 #include <exception>
 #include <functional>
@@ -31,21 +30,6 @@ struct script_failure {
   std::string file = main_file;
 
   std::string to_string() const;
-};
-
-/// Keeps some small blocks that Lua has freed, since each call allocates much the same as the one before.
-class block_cache {
-public:
-  block_cache() = default;
-  block_cache(const block_cache&) = delete;
-  ~block_cache();
-
-  /// As realloc(), but a size of 0 frees the block.
-  void* resize(void* block, std::size_t old_bytes, std::size_t new_bytes);
-
-private:
-  std::array<void*, 16> lists_{}; ///< by size; a free block starts with the address of the next
-  std::size_t kept_bytes_ = 0;
 };
 
 /// For one thread at a time.
@@ -86,7 +70,6 @@ private:
 
   script_limits limits_;
   std::uint64_t seed_;
-  block_cache blocks_;
   std::size_t used_bytes_ = 0;
   std::size_t live_bytes_ = 0; ///< after the last full collection
   const action* running_ = nullptr;

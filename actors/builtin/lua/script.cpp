@@ -68,16 +68,6 @@ std::optional<int> parameter_count(lua_State* vm, std::string_view name) {
   return function.nparams;
 }
 
-/// `state = {...}` would save nothing. Lua's compiler finds it in a copy of the script where the parameter is constant.
-void reject_assignment_to_state(lua_State* vm, std::string text) {
-  RE2::GlobalReplace(&text, R"(function\s+(?:handle|expired)\s*\(\s*\w+\s*,\s*(\w+)\s*\))",
-                     R"(\0 local \1 <const> = \1;)");
-  if (luaL_loadbufferx(vm, text.data(), text.size(), "=script", "t") != LUA_ERRSYNTAX)
-    return;
-  if (std::string error{text_at(vm, -1)}; RE2::Replace(&error, "attempt to assign to const variable", "cannot replace"))
-    raise_error(vm, error + replaced_state_hint);
-}
-
 } // namespace
 
 // --- calls of the script ---
@@ -89,16 +79,17 @@ std::optional<script_failure> script::load() {
     const auto parameters = parameter_count(vm, "handle");
     if (!parameters)
       raise_error(vm, "define `function handle(record)` or `function handle(record, state)`, without `local`");
-    reject_assignment_to_state(vm, options_.text);
+    if (const auto failure = find_assignment_to_state(vm, options_.text, R"(function\s+(?:handle|expired))"))
+      raise_error(vm, failure->to_string());
     has_expired_ = parameter_count(vm, "expired").has_value();
     keeps_state_ = *parameters > 1 || has_expired_;
   });
 }
 
-std::vector<script_finding> script::check(const std::string& text, const argument_check& check_argument) {
-  std::vector<script_finding> found;
+std::vector<script_failure> script::check(const std::string& text, const argument_check& check_argument) {
+  std::vector<script_failure> found;
   if (auto failure = sandbox_.run([&](lua_State* vm) { found = check_source(vm, text, check_argument); }))
-    found.push_back({{0, "it was not checked, because " + failure->message}});
+    found.push_back({0, "it was not checked, because " + failure->message});
   return found;
 }
 
@@ -393,8 +384,6 @@ int script::send(lua_State* vm) {
   // gsub() as the last argument adds its count, which is ignored.
   luaL_argcheck(vm, !lua_istable(vm, 4), 4,
                 "to send headers, write send(topic, {key = ..., value = ..., headers = ...})");
-  const auto is_input = call_.input != nullptr && lua_topointer(vm, 2) == call_.record;
-  luaL_argcheck(vm, !is_input || lua_gettop(vm) < 3, 3, "write send(topic, record) or send(topic, record.key, value)");
   outgoing_message record;
   if (lua_gettop(vm) < 3)
     read_record_table(vm, record);
@@ -404,7 +393,8 @@ int script::send(lua_State* vm) {
   const auto value = value_for(vm, topic, -1);
   record.key = key;
   record.value = value;
-  if (is_input && value && call_.input->has_value() && !options_.schemas.contains(topic)
+  if (value && lua_topointer(vm, 2) == call_.record && call_.input != nullptr && call_.input->has_value()
+      && !options_.schemas.contains(topic)
       && (*value == call_.text || (lua_istable(vm, -1) && *value == to_text(input_document_))))
     record.value = call_.input->value();
   if (call_.input != nullptr && record.value != call_.input->value())

@@ -32,7 +32,7 @@ public:
   /// Whether handle() has a second parameter, or there is an expired().
   bool keeps_state() const { return keeps_state_; }
   /// See check_source().
-  std::vector<script_finding> check(const std::string& text, const argument_check& check_argument);
+  std::vector<script_failure> check(const std::string& text, const argument_check& check_argument);
 
   /// An error of the script is a decode_error, because it would happen again and leaves the script intact.
   void handle(const message& input, context& in);

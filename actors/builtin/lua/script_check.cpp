@@ -6,7 +6,9 @@
 #include "actors/builtin/lua/read_only.hpp"
 #include "config/text/mistake.hpp"
 
+#include <algorithm>
 #include <array>
+#include <map>
 
 #include <re2/re2.h>
 
@@ -19,23 +21,21 @@ public:
   source_checker(lua_State* vm, const std::string& text, const argument_check& check_argument)
       : vm_(vm), text_(text), check_argument_(check_argument), code_(compile_with(0, "")) {}
 
-  std::vector<script_finding> run() {
+  std::vector<script_failure> run() {
     static const RE2 name{R"(\b([A-Za-z_]\w*))"};
     re2::StringPiece found;
     for (re2::StringPiece rest{text_}; RE2::FindAndConsume(&rest, name, &found); lua_settop(vm_, 0)) {
       at_ = static_cast<std::size_t>(found.data() - text_.data());
       const auto before = std::string_view{text_}.substr(0, at_);
       const std::string word{found.data(), found.size()};
-      // Each suspect costs a compilation. The code has each global as a string constant, after a byte with its size.
-      if ((!before.ends_with('.') || before.ends_with(".."))
-          && code_.find(static_cast<char>(0x81 + word.size()) + word) != std::string::npos)
+      if ((!before.ends_with('.') || before.ends_with("..")) && may_be_global(word))
         check_name(word, rest);
     }
     return found_;
   }
 
 private:
-  /// Empty after a syntax error, which is then on top of the stack.
+  /// Empty after a syntax error.
   std::string compile_with(std::size_t at, const std::string& inserted) const {
     const auto text = std::string{text_}.insert(at, inserted);
     const lua_Writer append = [](lua_State*, const void* data, std::size_t size, void* to) {
@@ -45,7 +45,18 @@ private:
     std::string code;
     if (luaL_loadbufferx(vm_, text.data(), text.size(), "=", "t") == LUA_OK)
       lua_dump(vm_, append, &code, 1);
+    lua_pop(vm_, 1);
     return code;
+  }
+
+  /// Spares most names a compilation for each of their uses. The code has each global as a string constant, after a
+  /// byte with its size. A local constant of that name changes the code only if it hides a global.
+  bool may_be_global(const std::string& name) {
+    const auto [known, is_new] = may_be_global_.try_emplace(name);
+    if (is_new)
+      known->second = code_.find(static_cast<char>(0x81 + name.size()) + name) != std::string::npos
+                      && compile_with(0, "local " + name + " <const> = nil;") != code_;
+    return known->second;
   }
 
   /// A global compiles to the same as a field of _ENV. In a comment, anything does.
@@ -53,7 +64,7 @@ private:
 
   void note(const std::string& message) {
     const auto line = 1 + std::ranges::count(std::string_view{text_}.substr(0, at_), '\n');
-    found_.push_back({{static_cast<unsigned>(line), message}});
+    found_.push_back({static_cast<unsigned>(line), message});
   }
 
   /// Follows the fields in `rest`, as far as they are known.
@@ -70,14 +81,12 @@ private:
       if (lua_rawget(vm_, -2) == LUA_TNIL && (lua_getmetatable(vm_, -2) != 0 || RE2::Consume(&rest, call))) {
         if (!is_global())
           return;
-        const std::string meant{config::nearest(key, field_names(vm_, table))};
+        const std::string meant{key.size() > 2 ? config::nearest(key, field_names(vm_, table)) : ""};
         return note("'" + path + "' is not defined" + (meant.empty() ? "" : "; did you mean '" + meant + "'?"));
       }
       if (!lua_istable(vm_, -1) || !RE2::Consume(&rest, field, &key))
         break;
     }
-    if (path == "handle" || path == "expired")
-      check_state(rest);
     if (std::array<std::string, 2> arguments; check_argument_ && path.starts_with("troupe.")
                                               && RE2::Consume(&rest, literals, arguments.data(), &arguments[1]))
       for (const auto& argument : arguments)
@@ -86,33 +95,37 @@ private:
           note(why);
   }
 
-  /// As reject_assignment_to_state(), for `handle = function(record, state)`. Release 0.7.0 ran that form, so only a
-  /// new table counts as a loss, and not if the script tests for a state that is nil.
-  void check_state(re2::StringPiece rest) {
-    std::string state;
-    unsigned line = 0;
-    if (!RE2::Consume(&rest, R"(\s*=\s*function\s*\(\s*\w+\s*,\s*(\w+)\s*\))", &state) || !is_global()
-        || !compile_with(text_.size() - rest.size(), " local " + state + " <const> = " + state + ';').empty()
-        || !RE2::PartialMatch(std::string{text_at(vm_, -1)}, R"(^:(\d+):)", &line))
-      return;
-    const auto is_lost =
-        RE2::PartialMatch(rest, R"([\s;])" + state + R"(\s*=\s*\{)")
-        && !RE2::PartialMatch(rest, R"((not\s+|type\W+))" + state + R"([\s)]|\b)" + state + R"(\s*==)");
-    found_.push_back({{line, "cannot replace '" + state + "'" + replaced_state_hint}, is_lost});
-  }
-
   lua_State* vm_;
   const std::string& text_;
   const argument_check& check_argument_;
   std::string code_;
+  std::map<std::string, bool> may_be_global_;
   std::size_t at_ = 0; ///< of the current name
-  std::vector<script_finding> found_;
+  std::vector<script_failure> found_;
 };
 
 } // namespace
 
-std::vector<script_finding> check_source(lua_State* vm, const std::string& text, const argument_check& check_argument) {
-  return source_checker{vm, text, check_argument}.run();
+/// Lua's compiler finds it in a copy of the text where the parameter is constant.
+std::optional<script_failure> find_assignment_to_state(lua_State* vm, std::string text, const std::string& heading) {
+  script_failure found;
+  if (RE2::GlobalReplace(&text, heading + R"(\s*\(\s*\w+\s*,\s*(\w+)\s*\))", R"(\0 local \1 <const> = \1;)") == 0
+      || luaL_loadbufferx(vm, text.data(), text.size(), "=", "t") != LUA_ERRSYNTAX
+      || !RE2::FullMatch(std::string{text_at(vm, -1)}, R"(:(\d+): attempt to assign to const variable ('\w+'))",
+                         &found.line, &found.message))
+    return std::nullopt;
+  found.message =
+      "cannot replace " + found.message + ", which always is a table; set its fields, or call troupe.delete()";
+  return found;
+}
+
+std::vector<script_failure> check_source(lua_State* vm, const std::string& text, const argument_check& check_argument) {
+  auto found = source_checker{vm, text, check_argument}.run();
+  // Release 0.7.0 ran `handle = function`, so script::load() must not refuse that form.
+  if (const auto failure = find_assignment_to_state(
+          vm, text, R"((?:function\s+(?:handle|expired)|\b(?:handle|expired)\s*=\s*function))"))
+    found.push_back(*failure);
+  return found;
 }
 
 } // namespace troupe::builtin::lua

@@ -48,7 +48,6 @@ def mistakes_name_their_line():
         ("options.script = 'local function handle(r) end'", "without `local`"),
         ("options.script = 'while true do end'\noptions.time_limit = '10ms'", "endless loop"),
         ("options.script = 'function handle(r, s) s = {} end'", "script:1: cannot replace 's'"),
-        ("options.script = 'handle = function(r, s) s = {} end'", "script:1: cannot replace 's'"),
         (f"options.script = '--{'x' * 35_000}'", "has 35002 bytes", "may have 32000"),
         ("options.script = 'require \"lib.gone\"'", "line 5", "script:1: cannot require", "lib/gone.lua"),
         ("options.script = 'require \"a\"'", "line 2, column 1 of", "a.lua:2:"),
@@ -58,7 +57,7 @@ def mistakes_name_their_line():
         (valid + "options.time_limt = '1s'", "did you mean 'time_limit'"),
         (valid + "mode = 'queue'", "cannot be a queue"),
     ]:
-        path.write_text(f"{ACTOR}{options}\n[[topic]]\nname = 'in'\n")
+        path.write_text(f"{ACTOR}{options}\n[[topic]]\nname = 'in'\n[[node]]\nallow_scripts = true\n")
         done = troupe("config", "check", path, code=None)
         check(done.returncode != 0, f"accepted: {options}")
         check_contains(done.err, *expected)
@@ -66,15 +65,16 @@ def mistakes_name_their_line():
 
 @cases.case
 def notes_name_their_line_and_pass_a_strict_check():
-    script = """function handle(r)
+    script = """handle = function(r, s)
       troupe.sned("out", os.date())
       troupe.send("nowhere", troupe.lookup("prices", 1))
       troupe.tell("a", 1, 1)
+      s = {n = 1}
     end"""
     notes = troupe("config", "check", "--strict", topology(pathlib.Path(process.workdir("scripts")), script)).err
     check_contains(notes, "line 2, column 1 of", "a.lua", "did you mean 'send'", "'os' is not defined")
     check_contains(notes, "script:3: topic 'nowhere' is not among the actor's outputs", "'prices'", "actor's tables")
-    check_contains(notes, "script:4: topic 'in'", "allow_scripts = true")
+    check_contains(notes, "script:4: topic 'in'", "script:5: cannot replace 's'", "allow_scripts = true")
 
 
 @cases.background
@@ -99,6 +99,9 @@ def state_by_a_field_keeps_the_order_of_a_backlog_and_a_module_is_stored():
         file = site.folder / "lib/steps.lua"
         file.parent.mkdir()
         file.write_text(module % 1, encoding="utf-8-sig", newline="\r\n")
+        alone = site.folder / "alone.toml"
+        alone.write_text(path.read_text() + "\n[[node]]\nallow_scripts = true\n")
+        troupe("config", "check", "--strict", alone)
         site.create_topic("in", 3)
         send(range(60))
         site.run("apply", path)

@@ -72,6 +72,7 @@ def tried(actors, *lines, code=0):
 @cases.case
 def one_clock_fires_the_timers_of_all_actors_between_records():
     saga = """function handle(r, s)
+      if r.topic == "hits" and not s.caller then return end
       if r.topic == "hits" then troupe.reply(s.caller, troupe.now()) return troupe.delete() end
       if r.value == "bad" then error("refused") end
       s.caller = troupe.reply_later()
@@ -114,6 +115,8 @@ def a_timer_repeats_between_records_and_a_failed_one_costs_only_itself():
         [(row["at"], row["key"]) for row in rows if "error" in row], [("a timer before stdin:3", "bad")], "failures"
     )
     check_contains(tried(actors, {"key": "a", "value": "0", "timestamp": 0}, last).err, "over 100000 timers")
+    rows = tried(actors, {"key": "a", "value": "10", "timestamp": 2**63 - 1}).rows
+    check_equal([row["value"] for row in rows if row.get("topic") == "hits"], ["7258118400010"], "the last clock time")
 
 
 @cases.case
