@@ -97,6 +97,14 @@ std::string cell(std::string text) {
   return text;
 }
 
+/// The unit and the allowed values, without saying the same twice.
+std::string unit_and_range(const config::listed_option& option) {
+  if (option.allowed.empty() || option.allowed == option.unit)
+    return option.unit;
+  const auto is_unitless = option.unit == "number" || option.unit == "text" || option.unit.starts_with("word");
+  return is_unitless ? option.allowed : option.unit + ", " + option.allowed;
+}
+
 /// The page describes an option once. Returns false for a row that another table has.
 bool shorten_for_page(const option_group& group, config::listed_option& row) {
   if (group.name == "broker") {
@@ -204,11 +212,11 @@ std::string options_as_markdown(const std::vector<option_group>& groups) {
     text += "\n## " + group.title + "\n\n" + group.where + "\n\n";
     if (group.name == "broker")
       text += "The tables above name most of them after \"Broker config\". These are the others.\n\n";
-    text += "| Option | Default | Unit | Allowed | Meaning |\n|---|---|---|---|---|\n";
+    text += "| Option | Default | Values | Meaning |\n|---|---|---|---|\n";
     for (auto option : group.options)
       if (shorten_for_page(group, option))
-        text += "| `" + option.name + "` | " + cell(option.default_value) + " | " + option.unit + " | "
-                + cell(option.allowed.empty() ? "any" : option.allowed) + " | " + cell(option.sentence) + " |\n";
+        text += "| `" + option.name + "` | " + cell(option.default_value) + " | " + cell(unit_and_range(option)) + " | "
+                + cell(option.sentence) + " |\n";
   }
   return text + kafka_keys_as_markdown();
 }

@@ -127,7 +127,7 @@ CAF_TEST(each line of JSON is an object) {
   CAF_CHECK(count > 50);
 }
 
-CAF_TEST(a row of Markdown has five cells whatever is in it) {
+CAF_TEST(a row of Markdown has four cells whatever is in it) {
   std::istringstream lines{options_as_markdown(list_options())};
   auto rows = 0;
   for (std::string line; std::getline(lines, line);) {
@@ -137,7 +137,7 @@ CAF_TEST(a row of Markdown has five cells whatever is in it) {
     auto bars = 0;
     for (std::size_t i = 0; i < line.size(); ++i)
       bars += line[i] == '|' && (i == 0 || line[i - 1] != '\\');
-    CAF_CHECK_EQUAL(bars, 6);
+    CAF_CHECK_EQUAL(bars, 5);
   }
   CAF_CHECK(rows > 50);
 }
