@@ -79,6 +79,18 @@ bool report_foreign_data(const streams& to, const config::node_options& node) {
   return foreign.has_value();
 }
 
+std::optional<config::admin_address> reachable_admin(const config::node_options& node) {
+  auto admin = config::parse_admin_listener(node.admin_listener, {}).value_or(std::nullopt);
+  if (!admin)
+    return std::nullopt;
+  const auto peer = config::parse_address(node.peer_listener);
+  if (admin->tls && peer && peer->host == admin->host) // its certificate names the advertised host
+    admin->host = config::parse_address(node.advertised_peer()).value_or(*peer).host;
+  else if (config::is_unspecified(admin->host))
+    admin->host = "127.0.0.1";
+  return admin;
+}
+
 std::optional<config::address> client_address(const config::node_options& node) {
   for (auto& listener : config::effective_listeners(node)) {
     if (listener.port == 0)

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/common/outcome.hpp"
+#include "config/node/admin_listener.hpp"
 #include "config/node/listener.hpp"
 #include "config/topology.hpp"
 
@@ -27,6 +28,8 @@ bool report_foreign_data(const streams& to, const config::node_options& node);
 
 /// Where clients of this machine reach a node; nothing if the system chooses its port, or if it takes no clients.
 std::optional<config::address> client_address(const config::node_options& node);
+/// The admin listener with the host to connect to, instead of the one that it binds. Nothing if it is off.
+std::optional<config::admin_address> reachable_admin(const config::node_options& node);
 
 /// A line for each on the error stream.
 void report(const streams& to, const config::mistakes& all);

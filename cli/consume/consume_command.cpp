@@ -222,6 +222,7 @@ int run_consume(const consume_arguments& arguments, const streams& to, session& 
   }
   if (auto closed = login ? reader.close() : login; !closed)
     return report(to, closed.error());
+  selection->report_missing_fields();
   if (printer.printed == 0 && !options->until.empty() && !options->group
       && options->from.where == start_point::kind::end)
     report(to,

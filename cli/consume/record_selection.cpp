@@ -4,6 +4,7 @@
 #include "cli/common/json.hpp"
 #include "cli/schema/registry_access.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/schema_client/legacy_text.hpp"
 
 #include <re2/re2.h>
@@ -58,6 +59,16 @@ private:
   bool is_binary_ = false;
 };
 
+/// As in a condition, any element of an array counts.
+bool has_nested_field(const schema::json::value& node, std::string_view steps) {
+  if (steps.empty())
+    return true;
+  if (auto rest = steps; const auto* child = schema_client::take_step(node, rest))
+    return has_nested_field(*child, rest);
+  return node.is(schema::json::kind::array)
+         && std::ranges::any_of(node.items, [&](const auto& item) { return has_nested_field(item, steps); });
+}
+
 } // namespace
 
 void selection_arguments::add_to(CLI::App& consume) {
@@ -96,6 +107,10 @@ result<record_selection> record_selection::open(const selection_arguments& argum
   record_selection made;
   made.arguments_ = arguments;
   made.warn_ = std::move(warn);
+  for (const auto& condition : arguments.conditions)
+    for (auto& field : condition.fields())
+      if (std::ranges::count(made.missing_fields_, field.name, &schema_client::field_path::name) == 0)
+        made.missing_fields_.push_back(std::move(field));
   made.may_hint_ = arguments.pattern || !arguments.conditions.empty() || ::isatty(STDOUT_FILENO) == 1;
   if (!arguments.decodes)
     return made;
@@ -151,8 +166,19 @@ result<bool> record_selection::take(const client::received_record& record, shown
   const filtered_part key{shown.key, shown.decoded_key.or_else(shown.key), arguments_.key_format};
   const filtered_part value{shown.value, shown.decoded_value.or_else(shown.value), arguments_.value_format};
   const auto& text = arguments_.condition_text;
+  has_tested_ = true;
+  std::erase_if(missing_fields_, [&](const auto& field) {
+    return has_nested_field(schema_client::document_of((field.is_on_key ? key : value).compared_by(text)), field.steps);
+  });
   return (!arguments_.pattern || key.contains(*arguments_.pattern) || value.contains(*arguments_.pattern))
          && schema_client::meets_all(arguments_.conditions, key.compared_by(text), value.compared_by(text));
+}
+
+void record_selection::report_missing_fields() const {
+  if (!has_tested_)
+    return;
+  for (const auto& field : missing_fields_)
+    warn_("note: no record had the field '" + printable(field.name) + "' of --where");
 }
 
 } // namespace troupe::command

@@ -41,6 +41,9 @@ public:
   /// its schema stays as it is. Error: the registry is unreachable or refuses the user.
   result<bool> take(const client::received_record& record, shown_record& shown);
 
+  /// Names each field of the conditions that none of the records has had, because it may be misspelt.
+  void report_missing_fields() const;
+
 private:
   result<void> decode(const client::received_record& record, schema_client::record_part part, shown_record& shown);
   void hint_at_decoding(const client::received_record& record);
@@ -49,6 +52,8 @@ private:
   std::optional<schema_client::schema_cache> schemas_;
   warning_sink warn_;
   std::set<std::string> warned_;
+  std::vector<schema_client::field_path> missing_fields_;
+  bool has_tested_ = false;
   bool may_hint_ = false;
 };
 

@@ -226,13 +226,8 @@ std::vector<std::string> bundled_admins(const bundle_arguments& arguments,
   if (std::erase(admins, "none") > 0 || !admins.empty())
     return admins;
   for (const auto& node : nodes)
-    if (auto admin = config::parse_admin_listener(node.admin_listener, {}).value_or(std::nullopt)) {
-      auto host = config::is_unspecified(admin->host) ? "127.0.0.1" : admin->host;
-      auto peer = config::parse_address(node.peer_listener);
-      if (admin->tls && peer && peer->host == admin->host) // its certificate names the advertised host
-        host = config::parse_address(node.advertised_peer()).value_or(*peer).host;
-      admins.push_back(config::written_address(host, admin->port));
-    }
+    if (const auto admin = reachable_admin(node))
+      admins.push_back(config::written_address(admin->host, admin->port));
   if (nodes.empty())
     for (const auto& host : hosts)
       admins.push_back(config::written_address(host, config::admin_address{}.port));

@@ -4,6 +4,7 @@
 #include "cli/config/option_listing.hpp"
 #include "cli/help/kafka_spellings.hpp"
 #include "cli/profile/profiles.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 
 #include <algorithm>
@@ -192,6 +193,12 @@ std::string unknown_word(const CLI::App& command, const std::string& word) {
   auto problem = (is_option ? "unknown option '" : "unknown command '") + printable(name) + "'";
   if (auto advice = equivalent_of(command, name); !advice.empty())
     return problem + "; " + std::string{advice};
+  std::vector<std::string> nested;
+  for (const auto* family : command.get_subcommands([&](const CLI::App*) { return !is_option; }))
+    if (!family->get_subcommands([&](const CLI::App* one) { return one->get_name() == name; }).empty())
+      nested.push_back("'" + family->get_name() + ' ' + name + "'");
+  if (!nested.empty())
+    return problem + "; did you mean " + (nested.size() > 1 ? "one of " : "") + strings::join(nested, ", ") + '?';
   return problem + did_you_mean(name, {known.begin(), known.end()});
 }
 

@@ -86,8 +86,8 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
   for (const auto& warning : plan->warnings)
     to.err << "warning: " << warning << '\n';
   if (plan->may_reorder)
-    to.err << "warning: after a rescale, or with clients that partition differently, a key has records in several "
-              "partitions. They are merged by time, which is their former order only if their times ascend\n";
+    to.err << "note: if a key has records in several partitions, as after a rescale or with clients that partition "
+              "differently, they are merged by time. That is their former order only if their times ascend\n";
   if (!arguments.only_shows) {
     auto effect = std::string{"the reset discards the "}
                   + (!plan->offsets    ? "state"

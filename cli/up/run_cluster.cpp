@@ -7,6 +7,7 @@
 #include "cli/up/child_process.hpp"
 #include "cli/up/status_board.hpp"
 #include "runtime/base/check.hpp"
+#include "runtime/net/socket.hpp"
 
 #include <algorithm>
 #include <csignal>
@@ -120,6 +121,17 @@ std::vector<board_node> board_nodes(const cluster_run& run) {
   return nodes;
 }
 
+/// Of the first node that will have a console, or empty. Call it before the nodes start.
+std::string console_url(const cluster_run& run) {
+  for (const auto& node : run.nodes) {
+    const auto admin = reachable_admin(node);
+    // A node starts without its default port if another process has that.
+    if (admin && admin->port != 0 && (!admin->may_fail || net::bind_to({admin->host, admin->port})))
+      return (admin->tls ? "https://" : "http://") + config::written_address(admin->host, admin->port) + '/';
+  }
+  return {};
+}
+
 class cluster_shell {
 public:
   cluster_shell(const cluster_run& run, const streams& to)
@@ -214,6 +226,8 @@ private:
         print(text);
     if (!came_up_ && supervisor_.has_come_up()) {
       came_up_ = true;
+      if (!console_url_.empty())
+        print("console: " + console_url_);
       std::vector<std::int32_t> brokers;
       for (auto& node : run_.nodes)
         if (node.is_broker() && client_address(node))
@@ -245,6 +259,7 @@ private:
 
   const cluster_run& run_;
   const streams& to_;
+  std::string console_url_ = console_url(run_);
   // Before the thread of the watch: it inherits what is blocked.
   awaited_signals signals_;
   ready_socket ready_;

@@ -63,6 +63,10 @@ std::string describe_stall(const worker::record_id& next, const worker::instance
          + "; see `troupe actor describe " + status.actor + "`";
 }
 
+std::string skipping_advice(const worker::instance_status& status) {
+  return status.blocked_at ? "; fix the cause, or give that up with `troupe actor skip " + status.actor + "`" : "";
+}
+
 std::string awaited_by(const worker::instance_status& status, bool is_input_handled) {
   const auto needs_input = status.watermark_ms >= 0 && status.timers > 0 && is_input_handled;
   return status.waits_for.empty() && needs_input ? "a newer record" : status.waits_for;
@@ -92,7 +96,7 @@ std::vector<std::string> actor_problems(const std::vector<worker::node_report>& 
       else if (status.is_state_lost || status.needs_operator)
         by_actor.emplace(status.actor, subject + "cannot continue: " + status.last_error);
       else if (status.state == worker::instance_state::restarting && status.restarts >= restarts_of_a_problem)
-        by_actor.emplace(status.actor, subject + "keeps failing: " + status.last_error);
+        by_actor.emplace(status.actor, subject + "keeps failing: " + status.last_error + skipping_advice(status));
       else if (status.stalled_input)
         by_actor.emplace(status.actor, subject + describe_stall(*status.stalled_input, status));
       else if (status.input_gaps > 0)

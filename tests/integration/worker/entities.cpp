@@ -77,6 +77,7 @@ CAF_TEST(an ask that a mistake in the definition blocks names it and so does the
     report.instances.push_back(one);
   const auto problems = topology::actor_problems({report}, {{"a", cluster.actor}});
   CAF_CHECK(problems.size() == 1 && has_text(problems[0], "keeps failing"));
+  CAF_CHECK(has_text(problems.at(0), "`troupe actor skip a`"));
 }
 
 CAF_TEST(mistakes get clear errors) {

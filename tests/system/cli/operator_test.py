@@ -22,6 +22,8 @@ def help_version_and_suggestions(_):
     for line, hint in {
         "topics list": "did you mean 'topic'",
         "topic craete x": "did you mean 'create'",
+        "ask accounts ada": "did you mean 'actor ask'?",
+        "describe orders": "'topic describe'",
         "help prodcue": "'produce'",
         "consume x --from-begining": "'--from-beginning'",
         "consume x -p -1": "'-1' is not a non-negative integer",

@@ -1,6 +1,7 @@
 """troupe schema, produce --schema and consume --decode against the built-in registry."""
 
 import json
+import re
 
 import console_api
 import wire
@@ -172,6 +173,8 @@ def records_are_filtered_and_odd_ones_kept(broker):
     check_equal(ids("-w", "id>=8"), [8, 9, 8, 11], "a condition")
     check_equal(ids("-w", "id>2", "--where", "total.cents < 600", "--count", "2"), [3, 4], "two conditions")
     check_equal(ids("--filter", '"cents":[12]00'), [1, 2], "a pattern")
+    noted = broker.consume("mixed", "-d", "-w", "total.cents=1 or totl.cents=1 or totl.cents=2").err
+    check_equal(re.findall("no record had the field '(.*?)'", noted), ["totl.cents"], "the misspelt fields")
     with_header = broker.consume("mixed", "-d", "--json", "-w", "id=11").rows
     broker.produce_json("mixed-copy", with_header, "--input-format", "json", "--schema", "mixed-value")
     check_equal(
