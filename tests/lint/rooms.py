@@ -95,7 +95,7 @@ ROOMS = {
                           "runtime/metrics", "runtime/monitoring"],
     "runtime/worker": ["runtime/base", "runtime/client", "runtime/record", "runtime/wire"],
     "actors/worker": ["actors/scheduler", "actors/client", "actors/interface", "actors/remote", "actors/supervision", "runtime/base",
-                      "runtime/client", "runtime/metadata", "runtime/record", "runtime/security:client_security", "runtime/wire", "runtime/worker"],
+                      "runtime/client", "runtime/memory:free_memory", "runtime/metadata", "runtime/record", "runtime/security:client_security", "runtime/wire", "runtime/worker"],
     "actors/application": ["runtime/schema_client:record_filter", "runtime/security:crypto",
                            "actors/admin_client", "actors/client", "actors/interface", "actors/remote", "actors/supervision", "actors/worker",
                            "actors/scheduler", "runtime/base", "runtime/client", "runtime/metadata", "runtime/security:client_security", "runtime/wire", "runtime/worker"],

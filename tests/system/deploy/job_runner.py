@@ -14,7 +14,7 @@ NODE = "jobs"
 
 class Logs(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
-        """/containerLogs/NAMESPACE/POD/CONTAINER"""
+        """The path ends with the namespace, the pod and the container."""
         self.send_response(200)
         self.end_headers()
         self.wfile.write(self.server.logs[self.path.split("/")[3]].read_bytes())
