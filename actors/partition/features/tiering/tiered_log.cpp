@@ -232,8 +232,9 @@ void tiered_log::follow_local_start() {
   const auto& state = context_.role.state;
   // Any other follower first compares its log with the leader's, and sets aside what the store may lack.
   const auto may_trim = metadata::contains(state.isr, context_.environment.self) || context_.is_disk_filling();
+  const auto awaits_retry = replica_.has_flush_failed() && local().is_deleting(); // which housekeeping makes
   if (const auto end = std::min(state.local_start, removable_end());
-      may_trim && end > local().log_start() && !replica_.has_flush_failed())
+      may_trim && end > local().log_start() && !awaits_retry)
     replica_.evict_copy({end});
   const auto wanted = std::max(local().log_start(), checked_start_);
   raise_local_start(is_elected() ? std::min(wanted, removable_end()) : wanted);
