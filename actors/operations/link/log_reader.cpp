@@ -85,6 +85,8 @@ result<log_chunk> cluster_log_reader::read(offset from, bool read_committed) {
   request.min_bytes = 1;
   request.max_bytes = fetch_bytes_;
   request.isolation_level = read_committed ? 1 : 0;
+  if (replica_) // a follower serves only clients that name a rack
+    request.rack_id = "(this replica)";
   auto& wanted = request.topics.emplace_back();
   wanted.topic = topic_.name;
   auto& partition = wanted.partitions.emplace_back();
@@ -99,6 +101,8 @@ result<log_chunk> cluster_log_reader::read(offset from, bool read_committed) {
         return fail(errc::busy, "a quota throttles the Fetch requests");
       });
     const auto& fetched = response.responses.front().partitions.front();
+    if (fetched.preferred_read_replica >= 0)
+      return retriable_result(wire::number(wire::error_code::not_leader_or_follower));
     return retriable_result(fetched.error_code)
         .and_then([&] { return open_fetched(topic_.name, fetched, from, read_committed); })
         .map([&](log_chunk&& opened) { chunk = std::move(opened); });

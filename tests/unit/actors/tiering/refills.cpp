@@ -89,6 +89,15 @@ CAF_TEST(a nearly full disk deletes the old log only while another replica leads
   CAF_CHECK(eventually([&] { return set_aside_bytes() == 0; }));
 }
 
+CAF_TEST(the source of a copy is read whether it leads or follows) {
+  auto client = admin();
+  for (int broker : {1, 2}) {
+    const command::refill_target target{"t", partition_id{0}, broker};
+    CAF_CHECK(command::read_refill_source(client, target, command::check_refill(client, target).value(),
+                                          [](offset) { return true; }));
+  }
+}
+
 CAF_TEST(the last replica in sync is refused and keeps leading) {
   CAF_CHECK(refill(3).error().detail.find("has no replica") != std::string::npos);
   node(2).process.crash();
