@@ -153,8 +153,8 @@ std::string changes_text(const replica_changes& changes) {
   if (changes.moved_away.empty())
     return deletions_text(changes);
   return deletions_text(changes)
-         + "These partitions have moved away from this node since. They wait for the nodes that have their records, "
-           "or for\nan unclean election:\n"
+         + "These partitions have moved away from this node since. Those with other replicas wait for the nodes that "
+           "have\ntheir records, or for an unclean election:\n"
          + risk_table(changes.moved_away, "REPLICA HERE");
 }
 

@@ -120,11 +120,12 @@ void replica_directories::review(const topic_partition& name) {
 }
 
 // Recovered metadata may count on a replica that had moved away since. It must not lead before those that have the
-// later records, so it takes the steps of a lost one before it starts. True until it has.
+// later records, so it takes the steps of a lost one before it starts, unless it is the only replica. True until it
+// has.
 bool replica_directories::review_unassigned(const topic_partition& name, const metadata::partition& state) {
   if (!unassigned_ || !unassigned_->contains(name))
     return false;
-  if (image_->level() >= metadata::metadata_level::release_0_3
+  if (image_->level() >= metadata::metadata_level::release_0_3 && state.replicas.size() > 1
       && (metadata::contains(state.isr, node_) || metadata::contains(state.elr, node_)))
     report(name, metadata::contains(state.offline, node_) ? replica_state::lost : replica_state::offline);
   else
