@@ -57,6 +57,9 @@ std::function<void()> set_aside_upkeep(const node_parts& parts, std::size_t inde
           entries = std::vector<storage::aside_entry>{}]() mutable {
     if (auto listed = storage::list_aside(*files, disk->options().directory, entries))
       entries = std::move(*listed);
+    auto remove = [&](const std::string& path) {
+      return files->remove_all(path) && files->sync_directory(std::filesystem::path{path}.parent_path().string());
+    };
     std::uint64_t size_bytes = 0;
     auto needed = !entries.empty() && is_nearly_full(*disk, *files) ? std::ssize(entries) / 10 + 1 : 0;
     for (const auto& one : entries) {
@@ -66,9 +69,9 @@ std::function<void()> set_aside_upkeep(const node_parts& parts, std::size_t inde
                                && clock->expiry_wall() - one.time >= storage::aside_retention_ms;
       const auto is_being_written = one.reason.empty() && clock->wall() - one.time < aside_writing_max_ms;
       const auto may_make_room = !is_being_written && fate != aside_fate::may_be_last_copy;
-      if (fate == aside_fate::is_replaced && files->remove_all(one.path))
+      if (fate == aside_fate::is_replaced && remove(one.path))
         spdlog::info("disk_prober: deleted {}, because its replica is in sync again: {}", one.path, one.reason);
-      else if ((has_expired || (may_make_room && needed-- > 0)) && files->remove_all(one.path))
+      else if ((has_expired || (may_make_room && needed-- > 0)) && remove(one.path))
         spdlog::warn("disk_prober: deleted {}, because {}: {}", one.path,
                      has_expired ? "a day has passed" : "the disk is nearly full", one.reason);
       else
