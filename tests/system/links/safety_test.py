@@ -156,6 +156,7 @@ def a_topic_counts_as_deleted_only_when_every_source_broker_says_so(_, standby):
             check("deleted at the source" not in link("status", code=None), "a deletion that is not confirmed")
             proxy.drops = lambda _: False
             link.until(lambda status: "deleted at the source" in str(status))
+            link("failover", "--yes")
             link("delete", "--yes")
 
 
