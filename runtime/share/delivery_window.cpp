@@ -202,8 +202,12 @@ std::optional<offset_run> delivery_window::choose_next(offset log_end, const win
   retry_debt_ms_ += (context.now_ms - std::exchange(chosen_at_ms_, context.now_ms))
                     * std::exchange(chosen_debt_per_ms_, debt_per_ms_);
   retry_debt_ms_ = next ? std::max<std::int64_t>(retry_debt_ms_, 0) : 1;
-  is_retry_turn_ = !due_.empty() && (!next || retry_debt_ms_ == 0);
-  if (due_.upper_bound(next_retry_) == due_.end())
+  auto has_retry_from = [&](offset from) { // a new leader's high watermark may still be below a postponed record
+    const auto at = due_.upper_bound(from);
+    return at != due_.end() && std::max(from, runs_.at(*at).first) < log_end;
+  };
+  is_retry_turn_ = has_retry_from(start_) && (!next || retry_debt_ms_ == 0);
+  if (!has_retry_from(next_retry_))
     next_retry_ = start_;
   return is_retry_turn_ ? next_available(start_, context.config) : next;
 }

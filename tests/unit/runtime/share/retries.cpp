@@ -76,6 +76,20 @@ CAF_TEST(the pauses of a postponed record double from a second to a minute and s
   CAF_CHECK(totals.waiting == 0 && totals.discarded == 1);
 }
 
+CAF_TEST(a postponed record that a new leader cannot read yet waits for the log) {
+  config.reads_committed = true;
+  append(1);
+  take();
+  acknowledge(0, 0, verdict::postpone);
+  run(1'000);
+  fail_over();
+  log.last_stable = offset{0};
+  CAF_CHECK_EQUAL(take(), -1);
+  log.last_stable = log.high_watermark;
+  core.log_grew();
+  CAF_CHECK_EQUAL(take(), 0);
+}
+
 CAF_TEST(the limit that a group sets counts every delivery) {
   config.has_own_limit = true;
   config.backoff_ms = 1;
