@@ -84,7 +84,8 @@ void adaptive_window::adapt_to_latency(const ticket& attempt, double latency_ms)
   }
   const auto target_ms = std::min(2 * base_ms + timeout_ms_ / 20, (base_ms + timeout_ms_) / 2);
   auto step = 2 * latency_ms < base_ms + target_ms && size_ < slow_start_threshold_ ? 1 : window_step;
-  if (latency_ms * (size() + 1) > timeout_ms_ * attempt.in_flight) // one more attempt times out if they run in turn
+  // If the attempts run in turn, one more would leave no room before the timeout.
+  if (std::max(latency_ms, base_ms) * (size() + 2) > timeout_ms_ * attempt.in_flight)
     step *= window_step;
   if (latency_ms > target_ms)
     size_ = std::max(size_ - window_step * std::min(latency_ms / target_ms, 5.0), 1.0);

@@ -235,7 +235,7 @@ CAF_TEST(a service that sheds load with 503 is kept busy without a flood) {
       model service{1};
       std::tie(service.workers, service.latency_ms) = std::pair{workers, latency_ms};
       std::tie(service.queue_max, service.overflow) = std::pair{2, service_failure::error};
-      service.add("good", 400 + 30 * workers);
+      service.add("good", 400 + 100 * workers); // so that some are ready while the refused ones back off
       const auto used = service.utilization(200 + 25 * workers);
       CAF_MESSAGE(workers << " workers, " << latency_ms << " ms: " << used << ", " << service.requests << " requests");
       CAF_CHECK(used > 0.8 && service.requests < 7 * service.done);
