@@ -16,6 +16,8 @@ std::string regex_class(char letter) {
   constexpr std::array names{"alpha", "cntrl", "digit", "graph", "lower", "punct", "space", "upper", "alnum", "xdigit"};
   if (const auto at = letters.find(letter); at != letters.npos)
     return std::string{at < names.size() ? "[:" : "[:^"} + names[at % names.size()] + ":]";
+  if (letter == 'z' || letter == 'Z') // deprecated, but Lua 5.4 still has it
+    return letter == 'z' ? R"(\x00)" : R"(\x01-\xff)";
   return regex_byte(letter);
 }
 

@@ -245,7 +245,7 @@ CAF_TEST(each writer and its reader agree) {
 
 CAF_TEST(a regex reads bytes that are not UTF 8 as their letters) {
   CAF_CHECK_EQUAL(outcome_of(R"lua(
-    local function converted(text) return (text:gsub("\xE9", "é"):gsub("\x80", "€")) end
+    local function converted(text) return (text:gsub("\xFF", "ÿ"):gsub("\x80", "€")) end
     local function matches(text, pattern)
       local all = {troupe.regex.gsub(text, pattern, "<%1>")}
       for one in troupe.regex.gmatch(text, pattern) do all[#all + 1] = one end
@@ -254,8 +254,8 @@ CAF_TEST(a regex reads bytes that are not UTF 8 as their letters) {
     end
     for round = 1, 2000 do
       local text = round % 100 == 0 and ("a"):rep(5000) or ""
-      for _ = 1, any{1, 4, 9} do text = text .. any{"a", " ", "\xE9", "\x80", "ü"} end
-      local pattern = any{".", [[\S+]], [[\pL+]], "é", "(€|ü)a?", "[^a]*", "^..", ".$", ""}
+      for _ = 1, any{1, 4, 9} do text = text .. any{"a", " ", "\xFF", "\x80", "ü"} end
+      local pattern = any{".", [[\S+]], [[\pL+]], "ÿ", "(€|ü)a?", "[^a]*", "^..", ".$", ""}
       same(converted(matches(text, pattern)), matches(converted(text), pattern))
     end)lua"),
                   "ok");
@@ -263,7 +263,7 @@ CAF_TEST(a regex reads bytes that are not UTF 8 as their letters) {
 
 CAF_TEST(nothing of one record reaches the next) {
   const std::string script = R"(function handle(r)
-    local seen = troupe.to_json{r.value, troupe.decoded_key()}
+    local seen = troupe.to_json{value = r.value, key = troupe.decoded_key()}
     r.value = r.headers.value and troupe.from_json(r.headers.value) or r.value
     troupe.send("out", r)
     troupe.send("out", nil, seen)
@@ -399,7 +399,7 @@ CAF_TEST(the check finds what needs no record) {
            {"troupe.sned('x',\n'a'..os.date())",
             "script:2: 'troupe.sned' is not defined\nscript:3: 'os' is not defined"},
            {many_constants + "return typo", "script:302: 'typo' is not defined"},
-           {"return function() return math.pow(2, 2) end", "script:2: 'math.pow' is not defined"},
+           {"return function() return math.round(2.5) end", "script:2: 'math.round' is not defined"},
            {"troupe.regex.split ''", "script:2: 'troupe.regex.split' is not defined"},
            {"troupe.lookup('a', 1) troupe.tell(\"b\", 1, 1)", "script:2: lookup a\nscript:2: tell b"},
            {"troupe.send(r.key == 'k' and 'a' or 'b', r)", "script:2: send a\nscript:2: send b"},
@@ -467,7 +467,7 @@ CAF_TEST(patterns match as in the original library) {
   builtin::lua::sandbox box{{.cpu_time = 200s}};
   const auto failure = box.load(R"lua(
     local items = {"a", "b", ".", "%d", "%S", "%p", "%.", "[ab]", "[^a-c]", "[]%d-]", "[%W_]", "\xE9", "^", "$", "*", "\\",
-                   "[%w_-.]", "[z-a]", "[^z-a]", "[.-%]]", "[a-]", "[^]]", "[%a-z]", "[\x80-\xFF]", "%z", "%]", "]", "-", "%g"}
+                   "[%w_-.]", "[z-a]", "[^z-a]", "[.-%]]", "[a-]", "[^]]", "[%a-z]", "[\x80-\xFF]", "%z", "[%Z]", "%]", "]", "-", "%g"}
     local seed = 1
     local function any(list)
       seed = seed * 48271 % 2147483647
