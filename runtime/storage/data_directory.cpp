@@ -182,7 +182,10 @@ private:
   /// A directory that was in use has had a journal. Opening it would make a new one, and so hide the loss.
   result<void> note_lost_journal() {
     auto has_files = has_journal_files(fs_, options_.journal.directory);
-    if (!has_files || *has_files || (out_.meta.broker_epoch == 0 && known_.partitions.empty()))
+    const auto& meta = out_.meta; // an extra directory may note its inode before it has a journal
+    const auto was_used =
+        meta.broker_epoch != 0 || (meta.lock_inode != 0 && !meta.is_extra) || !known_.partitions.empty();
+    if (!has_files || *has_files || !was_used)
       return has_files.map([](bool) {});
     report("the journal of " + options_.path + " is gone, with the records that were not in segments yet");
     return note_damage();

@@ -309,7 +309,8 @@ result<directory_totals> verify_directory(file_system& fs, const std::string& di
     ++totals.findings;
     report(f);
   };
-  if (auto meta = read_meta(fs, directory); !meta && meta.error().code != errc::corrupt)
+  auto meta = read_meta(fs, directory);
+  if (!meta && meta.error().code != errc::corrupt)
     return fail(std::move(meta));
   auto lock = fs.lock(directory + "/lock");
   if (!lock && lock.error().code == errc::in_use)
@@ -349,7 +350,7 @@ result<directory_totals> verify_directory(file_system& fs, const std::string& di
   if (found && !found->mismatch.empty())
     counted({"journal", 0, found->mismatch});
   const auto has_files = found.and_then([&](const found_journal& one) { return has_journal_files(fs, one.folder); });
-  if (!has_files.value_or(true) && totals.partitions > 0)
+  if (!has_files.value_or(true) && (totals.partitions > 0 || (meta && meta->lock_inode != 0 && !meta->is_extra)))
     counted({"journal", 0, "the journal is gone, with the records that were not in segments yet"});
   totals.journal_groups = journal->groups;
   totals.journal_entries = journal->entries;

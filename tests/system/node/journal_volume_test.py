@@ -184,7 +184,7 @@ def a_node_ends_when_its_volume_vanishes():
         broker.volume.rename(broker.folder / "unmounted")
 
         def has_ended():
-            broker.run("produce", "events", "--timeout", "1s", lines=["x"], code=None)
+            broker.run("produce", "events", "--timeout", "1s", "--delivery-timeout", "1s", lines=["x"], code=None)
             return not broker.alive()
 
         process.wait_until(has_ended, 60, "the node's end", step_s=0.1)
