@@ -38,7 +38,7 @@ public:
     auto& known = replicas_[{event.node, event.where}];
     if (event.epoch < known.since || event.high_watermark <= known.high_watermark)
       return;
-    if (is_empty_newcomer(event))
+    if (is_empty_newcomer(event) || is_given_up(event.node, event.where))
       return;
     known.high_watermark = event.high_watermark;
     for (auto& batch : batches_of(event.node, event.where, known.compared, known.high_watermark)) {
@@ -102,6 +102,13 @@ private:
   bool is_empty_newcomer(const high_watermark_known& event) {
     return std::ranges::count(state_of(event.where)->adding, event.node) > 0
            && batches_of(event.node, event.where, 0, event.high_watermark).empty();
+  }
+
+  /// A refill empties such a replica, which follows its leader until then.
+  bool is_given_up(node_id node, const place& where) const {
+    const auto& state = *state_of(where);
+    return std::ranges::count(state.offline, node) > 0
+           && std::ranges::count(state.isr, node) + std::ranges::count(state.elr, node) == 0;
   }
 
   bool restarts_copy(const log_cut& event) {
