@@ -143,7 +143,8 @@ storage::data_directory_options directory_options(const node_parts& parts, std::
   wanted.segments = sizes.segments;
   // Records never fill the disk: what deletes them is written before it frees anything.
   wanted.journal.disk_reserve_bytes = wanted.segments.disk_reserve_bytes = wanted.journal.file_size_bytes / 2;
-  wanted.journal_volume = options.journal_directory;
+  if (options.is_broker()) // no other node writes to its journal, or moves it back when it stops
+    wanted.journal_volume = options.journal_directory;
   if (index < parts.ports.disks.size())
     wanted.when_journal_placed = [disk = parts.ports.disks[index]](const auto& folder) { disk->watch_journal(folder); };
   wanted.is_extra = index > 0;
