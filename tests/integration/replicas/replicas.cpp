@@ -200,6 +200,7 @@ CAF_TEST(what follows a batch that was refused below the minimum is refused in t
                                               : std::string{name(w.mail(1).appended.back().code)};
   };
   CAF_CHECK_EQUAL(send(7, 0), name(errc::none));
+  w.pass(10s); // a new partition first waits for sequence 0
   for (int id : {2, 3}) {
     w.crash(id);
     w.fence(id);

@@ -26,7 +26,8 @@ struct fixture : partition_workshop {
     request.user = user;
     caf::anon_send(one, std::move(request));
     run();
-    sync();
+    if (!box.appends.empty())
+      sync();
     const auto& reply = box.appended.back();
     CAF_REQUIRE(reply.code == errc::none || reply.code == errc::not_enough_replicas);
     return reply.base_offset.value();
@@ -94,6 +95,7 @@ CAF_TEST(many similar users are throttled together at twice the limit) {
 }
 
 CAF_TEST(other users and evicted producers are not throttled) {
+  wait(10'000); // a new partition first waits for sequence 0
   flood();
   CAF_CHECK_GREATER(send(1, 0, bystander), 0);
   CAF_CHECK(box.appended.back().has_new_producer);
@@ -104,6 +106,7 @@ CAF_TEST(other users and evicted producers are not throttled) {
 }
 
 CAF_TEST(a later batch does not overtake one that was refused) {
+  wait(10'000); // a new partition first waits for sequence 0
   flood();
   auto last = next_id + 1'100; // more than are noted one by one
   for (auto id = next_id; id <= last; ++id)
