@@ -29,7 +29,9 @@ UNDER_TEST = re.compile(
     r"|\bgetenv\s*\(\s*\"\w*(?:TEST|SIMULAT)|(?:->|\.)run_until\b(?!\s*\(|[^;]*run_until\s*\()",
     re.M,
 )
-SETS_WATERMARK = re.compile(r"\b(?:set_watermark|start_watermark|advance_idle|note_activity)\s*\(|\btimes_?\.(?:observe|set_progress)\b")
+SETS_WATERMARK = re.compile(
+    r"\b(?:set_watermark|start_watermark|advance_idle|note_activity)\s*\(|\btimes_?\.(?:observe|set_progress)\b"
+)
 WATERMARK_OWNERS = ("runtime/worker/time/watermark.", "runtime/worker/time/stored_time.")
 COMMENT = re.compile(r"//[^\n]*")
 
