@@ -31,7 +31,7 @@ std::string_view take_directive(std::string_view& format) {
   return next;
 }
 
-/// Reads %f, %.f, %L, %s or %Z at the start of `text`, and returns its size.
+/// Reads %f, %.f, %L, %s, %V or %Z at the start of `text`, and returns its size.
 std::optional<std::size_t> scan_extension(std::string_view directive, std::string_view text, written_time& into) {
   auto span = [&](std::size_t from, auto belongs) {
     return text.substr(
@@ -45,6 +45,8 @@ std::optional<std::size_t> scan_extension(std::string_view directive, std::strin
     into.unix_s = strings::to_number<std::int64_t>(text.substr(0, size));
     return into.unix_s > -year_10000_s && into.unix_s < year_10000_s ? std::optional{size} : std::nullopt;
   }
+  if (directive == "%V")
+    return span(0, is_digit).substr(0, 2).size();
   if (directive == "%Z" && text.starts_with(':')) // the seconds of a longer format
     return 0;
   if (directive == "%Z") {
@@ -62,34 +64,55 @@ std::optional<std::size_t> scan_extension(std::string_view directive, std::strin
   return mark + digits.size();
 }
 
-/// strptime() has no fractions and skips zone names, so those are cut out of both the text and the format. Each call
-/// starts from the beginning, because directives such as %I and %p work only together.
+/// Turns the year and the weekday into the date in that ISO 8601 week. False if the year has no such week.
+bool apply_iso_week(std::tm& parts, int week) {
+  using namespace std::chrono;
+  const year iso_year{parts.tm_year + 1900};
+  const sys_days january_4{iso_year / January / 4};
+  const sys_days monday = january_4 - (weekday{january_4} - Monday) + weeks{week - 1};
+  const year_month_day date{monday + (weekday{static_cast<unsigned>(parts.tm_wday)} - Monday)};
+  parts.tm_year = static_cast<int>(date.year()) - 1900;
+  parts.tm_mon = static_cast<int>(static_cast<unsigned>(date.month())) - 1;
+  parts.tm_mday = static_cast<int>(static_cast<unsigned>(date.day()));
+  return year_month_day{monday + days{3}}.year() == iso_year;
+}
+
+/// strptime() has no fractions, and skips zone names and ISO weeks, so those are cut out of both the text and the
+/// format. Each call starts from the beginning, because directives such as %I and %p work only together.
 std::optional<written_time> scan_time(std::string text, std::string_view format) {
   written_time time;
   std::string standard;
   std::size_t scanned_size = 0;
+  std::optional<int> iso_week;
   const char* end = text.c_str();
   auto scan_standard = [&] {
     if (std::exchange(scanned_size, standard.size()) == standard.size() && !standard.empty())
       return true;
     time.parts = {};
     time.parts.tm_gmtoff = time.parts.tm_year = time.parts.tm_mon = written_time::missing;
+    time.parts.tm_wday = 1; // a week starts on Monday
     end = ::strptime(text.c_str(), standard.c_str(), &time.parts);
     return end != nullptr;
   };
   while (!format.empty()) {
     const auto next = take_directive(format);
-    if (next != "%f" && next != "%.f" && next != "%L" && next != "%s" && next != "%Z") {
-      standard += next;
+    if (next != "%f" && next != "%.f" && next != "%L" && next != "%s" && next != "%V" && next != "%Z") {
+      standard += next == "%G" ? "%Y" : next == "%g" ? "%y" : next;
       continue;
     }
     const auto size = scan_standard() ? scan_extension(next, end, time) : std::nullopt;
     if (!size)
       return std::nullopt;
     const auto at = static_cast<std::size_t>(end - text.c_str());
+    if (next == "%V")
+      iso_week = strings::to_number<int>(text.substr(at, *size)).value_or(0);
     end = text.erase(at, *size).c_str() + at;
   }
-  return scan_standard() && end == text.c_str() + text.size() ? std::optional{time} : std::nullopt;
+  if (!scan_standard() || end != text.c_str() + text.size())
+    return std::nullopt;
+  const auto needs_week =
+      iso_week && time.parts.tm_mon == written_time::missing && time.parts.tm_year != written_time::missing;
+  return !needs_week || apply_iso_week(time.parts, *iso_week) ? std::optional{time} : std::nullopt;
 }
 
 /// Of Z, UTC, +01:00, GMT-0800 and the like.

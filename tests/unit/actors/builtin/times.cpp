@@ -72,6 +72,13 @@ CAF_TEST(a time does not depend on the one before it) {
     }
 }
 
+CAF_TEST(an ISO week gives its date) {
+  CAF_CHECK_EQUAL(parsed("2020-W05-6", "%G-W%V-%u"), "2020-02-01 00:00:00");
+  CAF_CHECK_EQUAL(parsed("2020W537", "%GW%V%u"), "2021-01-03 00:00:00");
+  CAF_CHECK_EQUAL(parsed("2020-W01", "%G-W%V"), "2019-12-30 00:00:00");
+  CAF_CHECK_EQUAL(parsed("2021-W53", "%G-W%V"), "\"2021-W53\" is not a time in the format %G-W%V");
+}
+
 CAF_TEST(a Unix time is the same in each zone) {
   CAF_CHECK_EQUAL(parsed("1761082076+0230", "%s%z", "Asia/Tokyo"), "2025-10-21 21:27:56");
   CAF_CHECK_EQUAL(parsed("at 1761082076.25 PST", "at %s%.f %Z"), "2025-10-21 21:27:56.25");
