@@ -2,6 +2,7 @@
 #include "actors/admin_client/poll_timer.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "actors/operations/refill.hpp"
+#include "cli/cluster/replica_placement.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/interruption.hpp"
