@@ -26,6 +26,7 @@ ELSEWHERE = (
     "!tier repair, !cluster elect-leaders, cluster reassign, cluster upgrade, actor replay, group replay, "
     "!cluster refill, !actor cancel, user reset-password"
 ).split(", ")
+ROUTES_ELSEWHERE = {"letters/replay", "letters/skip", "actors/skip"}  # see node/console_failures_test.py
 
 ACL = {"principal": "User:u", "permission": "allow", "operation": "read", "resource": "topic", "pattern": "literal"}
 # The command, the same change in the console, and a command whose output it changes. Without that, it is refused.
@@ -160,7 +161,7 @@ def no_command_or_route_is_left_out(_):
         check({"--dry-run", "--json"} <= flags and ("--yes" in flags or line[0] != "!"), line)
     code = "".join(file.read_text() for file in (node.ROOT / "actors/admin/console").glob("*_api.cpp"))
     routes = {name for name, verb in re.findall(r'"(\w+/(\w+))",\s*route_kind::write', code) if verb not in UNCHANGING}
-    check_equal(routes, {route[0] for _, route, _ in STEPS if route}, "the routes")
+    check_equal(routes, {route[0] for _, route, _ in STEPS if route} | ROUTES_ELSEWHERE, "the routes")
 
 
 @cases.case

@@ -19,12 +19,13 @@ struct repaired_rig : tier::tier_rig {
   }
 
   /// On a copy of the bucket that responds at once.
-  std::optional<repair_plan> plan() {
+  std::optional<repair_plan> plan(std::optional<offset> local_start = {}) {
     objects::simulated_bucket copy{1, [](std::int64_t, const std::function<void()>& step) { step(); }};
     objects::simulated_object_store store{copy};
     for (const auto& [key, content] : bucket.objects())
       CAF_REQUIRE(objects::blocking_store{store}.put(key, {content}));
-    return plan_repair(store, folder(), {state(), log.log_start()}, image().store_writer(), 1, clock.wall()).value();
+    const live_partition live{state(), local_start.value_or(log.log_start())};
+    return plan_repair(store, folder(), live, image().store_writer(), 1, clock.wall()).value();
   }
 
   /// False if the source of a copy is gone.
@@ -198,12 +199,16 @@ CAF_TEST(a repair outlasts the removal of an orphan that it has used) {
   }
 }
 
-CAF_TEST_FIXTURE_SCOPE_END()
-
 CAF_TEST(keeping the disks loses what lies between the known objects and the log) {
-  command::partition_choice one{"t", {}, {{.kind = metadata::tier_kind::tiered, .end = offset{5}}, offset{7}}};
-  auto lost = one.lost_on_disks();
-  CAF_CHECK(lost.size() == 1 && lost[0].base == offset{5} && lost[0].end == offset{7});
-  one.keeps = command::kept_history::store;
+  upload(3);
+  settle();
+  const auto end = state().end;
+  partition_choice one;
+  one.repair = plan(end + 2);
+  const auto lost = one.lost_on_disks();
+  CAF_CHECK(lost.size() == 1 && lost[0].base == end && lost[0].end == end + 2);
+  one.repair = plan(end);
   CAF_CHECK(one.lost_on_disks().empty());
 }
+
+CAF_TEST_FIXTURE_SCOPE_END()

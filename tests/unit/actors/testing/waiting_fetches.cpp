@@ -203,6 +203,7 @@ CAF_TEST(waiting share fetches learn of records in drained partitions) {
   }
 }
 
+// The seed shuffles the wake-ups of one instant, so only a long run shows each worker's share.
 CAF_TEST(waiting queue workers take turns) {
   testing::test_cluster nodes;
   CAF_REQUIRE(admin_client{nodes.client()}.create_topic({"t", 1, 1}));
@@ -211,12 +212,12 @@ CAF_TEST(waiting queue workers take turns) {
   for (auto& count : handled)
     workers.push_back(nodes.client().work({"g", {"t"}}, [&count](const message&, context&) { ++count; }));
   nodes.advance(15s);
-  for (int written = 0; written < 40; ++written) {
+  for (int written = 0; written < 400; ++written) {
     nodes.write("t", {{"key", "job"}});
     nodes.advance(900ms);
   }
   for (auto count : handled)
-    CAF_CHECK_GREATER_OR_EQUAL(count, 8);
+    CAF_CHECK_GREATER_OR_EQUAL(count, 80);
 }
 
 CAF_TEST(a fetch session at a follower learns of a new log start) {
