@@ -137,7 +137,7 @@ def a_single_node_from_its_archive():
         operator = Operator(brokers)
         operator.run(f"echo saved | troupe produce {brokers.create_topic('orders', replicas=1)}")
         lost_id = 1
-        for _ in range(2):  # the first archive is older than _schemas
+        for skipped in (1, 2):  # the first archive is older than _schemas
             operator.back_up()
             brokers.start()
             operator.run("echo lost | troupe produce orders")
@@ -150,7 +150,8 @@ def a_single_node_from_its_archive():
             brokers.start()
             check_equal(operator.values("orders"), ["saved"], "the records")
             next_id = registry.register(f"next-{lost_id}", avro_record(f"g{lost_id}"))
-            check_equal((next_id - lost_id) // 1_000_000, 1, "the millions of ids that are skipped")
+            # The start from copied files skips a second million, if the archive has the topic.
+            check_equal((next_id - lost_id) // 1_000_000, skipped, "the millions of ids that are skipped")
             lost_id = next_id + 1
         operator.put_back()
         brokers.start()
