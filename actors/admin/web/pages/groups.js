@@ -9,6 +9,8 @@ import { failureCount } from "./failures.js";
 
 const TOPICS_SHOWN = 2;
 /** @type {import("../components/table.js").Column<Group>[]} */
+const WAITING_COLUMNS = [numberColumn("Waiting", "waiting")];
+/** @type {import("../components/table.js").Column<Group>[]} */
 const FAILURE_COLUMNS = [
   { ...numberColumn("Failed", "failed"), cell: group => failureCount(group.failed, group.name, true) },
   { ...numberColumn("Discarded", "discarded"), cell: group => failureCount(group.discarded, group.name, true) },
@@ -43,7 +45,7 @@ export function GroupList({ title, query }) {
       { title: "Type", sort: "type", width: 7, cell: group => group.type },
       { title: "Topics", cell: topicsCell },
       numberColumn("Members", "member_count"), numberColumn("Total lag", "lag", count, 9),
-      ...(groups.some(group => group.waiting) ? [numberColumn("Waiting", "waiting")] : []),
+      ...(groups.some(group => group.waiting) ? WAITING_COLUMNS : []),
       ...(groups.some(group => group.failed) ? FAILURE_COLUMNS : []),
       { title: "Trend", width: 7, numeric: true, cell: lagTrend },
     ], { rowKey: group => group.name, empty: `No ${title.toLowerCase()} found.` }),
