@@ -1,6 +1,6 @@
 // GET /topics/NAME: finds where the stream starts, and connects it to the stream_hub and to consumers.
 #include "actors/http_listener/routes.hpp"
-#include "actors/operations/start_position.hpp"
+#include "actors/operations/moment.hpp"
 #include "actors/security/node_security.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "actors/worker/instance/actor_request.hpp"

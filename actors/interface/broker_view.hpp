@@ -7,16 +7,48 @@
 #include "actors/interface/node_health.hpp"
 #include "actors/interface/session_messages.hpp"
 #include "actors/interface/share_reply.hpp"
-#include "actors/interface/topic_scope.hpp"
 #include "actors/interface/transaction_messages.hpp"
 #include "runtime/metadata/image.hpp"
 
+#include <algorithm>
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
 namespace troupe {
+
+/// The topics whose metadata a client needs.
+struct topic_scope {
+  std::optional<std::set<std::string>> names{}; ///< nothing: all topics
+
+  static topic_scope none() { return {std::set<std::string>{}}; }
+  template <class Names>
+  static topic_scope of(const Names& names) {
+    return {std::set<std::string>(std::begin(names), std::end(names))};
+  }
+  static topic_scope only(const std::string& name) { return {std::set{name}}; }
+
+  bool contains(const std::string& name) const { return !names || names->contains(name); }
+  bool includes(const topic_scope& other) const {
+    return !names
+           || (other.names && std::ranges::all_of(*other.names, [this](const auto& one) { return contains(one); }));
+  }
+  void add(const topic_scope& other) {
+    if (names && other.names)
+      names->insert(other.names->begin(), other.names->end());
+    else
+      names.reset();
+  }
+
+  bool operator==(const topic_scope&) const = default;
+};
+
+/// To a client inside a node. The broker that it asks may learn of the change a little later.
+struct metadata_changed {};
 
 /// The partitions of one topic, by partition id; an empty handle where the partition is not on this node.
 using topic_routes = std::shared_ptr<const std::vector<partition_actor>>;
@@ -126,6 +158,7 @@ using session_client =
 
 } // namespace troupe
 
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::metadata_changed)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::view_update)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::request_deadline)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::view_subscription)

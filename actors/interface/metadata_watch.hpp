@@ -1,21 +1,12 @@
 // How a node tells a client inside it that the metadata of its topics have changed. Thread-safe.
 #pragma once
 
-#include "actors/interface/topic_scope.hpp"
+#include "actors/interface/broker_view.hpp"
 #include "runtime/metadata/image.hpp"
 
 #include <mutex>
 
 #include <caf/all.hpp>
-
-namespace troupe {
-
-/// To the client. The broker that it asks may learn of the change a little later.
-struct metadata_changed {};
-
-} // namespace troupe
-
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::metadata_changed)
 
 namespace troupe {
 

@@ -1,14 +1,13 @@
 // Time as the command line counts it: milliseconds and nanoseconds of the machine's clocks.
 #pragma once
 
+#include "actors/admin_client/start_point.hpp"
 #include "runtime/base/types.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
-
-namespace troupe {
-class admin_client;
-}
+#include <string_view>
 
 namespace troupe::command {
 
@@ -26,5 +25,12 @@ void sleep_ms(std::int64_t duration_ms) noexcept;
 
 /// On the clock of the client's actors, which a simulation replaces.
 timestamp_ms wall_time(const admin_client& admin);
+
+/// "beginning", "end", "17", "-5" (five before the end), "@1700000000000" (milliseconds since 1970) or
+/// "@2026-01-31T12:00:00Z"; also "earliest", "latest" and "@-15m" (that long ago). The error's detail is a sentence.
+result<start_point> parse_start(std::string_view text);
+
+/// RFC 3339, as milliseconds since 1970. The zone defaults to UTC, and the time to midnight.
+std::optional<std::int64_t> parse_date(std::string_view text);
 
 } // namespace troupe::command

@@ -1,5 +1,3 @@
-#include "actors/operations/start_position.hpp"
-
 #include "actors/operations/moment.hpp"
 #include "config/text/quantity.hpp"
 #include "runtime/schema_client/record_filter.hpp"

@@ -1,8 +1,8 @@
 // What a cluster, rather than a partition, is asked.
 #pragma once
 
+#include "actors/interface/broker_view.hpp"
 #include "actors/interface/controller_messages.hpp"
-#include "actors/interface/topic_scope.hpp"
 #include "actors/remote/request_call.hpp"
 #include "runtime/wire/metadata.hpp"
 

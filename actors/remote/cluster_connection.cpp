@@ -1,5 +1,6 @@
 #include "actors/remote/cluster_connection.hpp"
 
+#include "actors/interface/metadata_watch.hpp"
 #include "actors/remote/gateway.hpp"
 #include "actors/remote/native_link.hpp"
 #include "actors/remote/request_router.hpp"

@@ -1,5 +1,6 @@
 #include "actors/remote/gateway.hpp"
 
+#include "actors/interface/metadata_watch.hpp"
 #include "runtime/base/text.hpp"
 
 #include <algorithm>

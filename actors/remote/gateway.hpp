@@ -7,7 +7,7 @@
 // It asks only for the topics that its subscribers have named.
 #pragma once
 
-#include "actors/interface/metadata_watch.hpp"
+#include "actors/interface/broker_view.hpp"
 #include "actors/remote/broker_routes.hpp"
 #include "actors/remote/cluster_calls.hpp"
 #include "actors/remote/cluster_picture.hpp"
@@ -20,6 +20,10 @@
 #include <optional>
 #include <string>
 #include <vector>
+
+namespace troupe {
+class metadata_watch;
+} // namespace troupe
 
 namespace troupe::remote {
 

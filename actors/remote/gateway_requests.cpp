@@ -1,4 +1,5 @@
 // The gateway's control link: metadata, new topics, producer ids.
+#include "actors/interface/metadata_watch.hpp"
 #include "actors/remote/gateway.hpp"
 
 #include <algorithm>

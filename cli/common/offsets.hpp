@@ -1,7 +1,7 @@
 // The offsets of a topic's partitions: where they begin and end, and which one has a time.
 #pragma once
 
-#include "actors/operations/start_position.hpp"
+#include "actors/operations/moment.hpp"
 #include "cli/common/session.hpp"
 
 #include <cstdint>

@@ -12,7 +12,6 @@
 #include "runtime/wire/list_config_resources.hpp"
 #include "runtime/wire/partition_reassignments.hpp"
 #include "runtime/wire/raft_voters.hpp"
-#include "runtime/wire/refill_replica.hpp"
 #include "runtime/wire/scram_credentials.hpp"
 #include "runtime/wire/unregister_broker.hpp"
 #include "runtime/wire/unregister_controller.hpp"
@@ -31,10 +30,6 @@ alter_replica_log_dirs(guard<wire::alter_replica_log_dirs_request, wire::alter_r
   if (!call.require(op::alter, on::cluster))
     for (const auto& directory : call.request.dirs)
       fail_topics(directory.topics, call.refusal->results, call.code);
-}
-
-inline void refill_replica(guard<wire::refill_replica_request, wire::refill_replica_response>& call) {
-  call.require(op::alter, on::cluster);
 }
 
 inline void elect_leaders(guard<wire::elect_leaders_request, wire::elect_leaders_response>& call) {

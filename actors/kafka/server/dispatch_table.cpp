@@ -2,6 +2,7 @@
 
 #include "actors/kafka/access/cluster_rules.hpp"
 #include "actors/kafka/access/group_rules.hpp"
+#include "actors/kafka/access/refill_rules.hpp"
 #include "actors/kafka/access/share_rules.hpp"
 #include "actors/kafka/access/streams_rules.hpp"
 #include "actors/kafka/access/topic_rules.hpp"

@@ -1,4 +1,5 @@
 #define CAF_SUITE control_link
+#include "actors/interface/metadata_watch.hpp"
 #include "actors/remote/broker_peer.hpp"
 #include "actors/remote/gateway.hpp"
 #include "runtime/metadata/records.hpp"
