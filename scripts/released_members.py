@@ -13,7 +13,7 @@ import tempfile
 from pathlib import Path
 from typing import NamedTuple
 
-RELEASES = {"0.3.0": "e3acb34", "0.4.0": "10ef482", "0.5.0": "f9fb7d1", "0.6.0": "b6afb64"}
+RELEASES = {"0.3.0": "e3acb34", "0.4.0": "10ef482", "0.5.0": "f9fb7d1", "0.6.0": "b6afb64", "0.7.0": "a0b36b7c"}
 FOLDERS = ["actors", "config", "include", "runtime"]
 CTAGS = ["ctags", "--output-format=json", "--language-force=C++", "--kinds-C++=+p-d-n", "--fields=+aiS", "-f-", "-L-"]
 

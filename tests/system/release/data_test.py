@@ -7,6 +7,7 @@ import released
 import stored_features
 import stored_groups
 import stored_pipeline
+import stored_scripts
 import stored_services
 import stored_state
 import stored_work
@@ -79,6 +80,8 @@ for version in released.RELEASES:
         cases.add(f"{version}/{stored_work.FIXTURE}", functools.partial(stored_work.check_restored, version))
     if version >= released.SIXTH:
         cases.add(f"{version}/{stored_pipeline.FIXTURE}", functools.partial(stored_pipeline.check_restored, version))
+    if version >= released.SEVENTH:
+        cases.add(f"{version}/{stored_scripts.FIXTURE}", functools.partial(stored_scripts.check_restored, version))
 
 if __name__ == "__main__":
     main(cases)

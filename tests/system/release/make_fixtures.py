@@ -20,6 +20,7 @@ import released
 import stored_features
 import stored_groups
 import stored_pipeline
+import stored_scripts
 import stored_services
 import stored_state
 import stored_work
@@ -111,6 +112,8 @@ if RELEASE >= released.FIFTH:
     fixtures.add(stored_work.FIXTURE, lambda: pack(stored_work.FIXTURE, *stored_work.populate(SOURCE)))
 if RELEASE >= released.SIXTH:
     fixtures.add(stored_pipeline.FIXTURE, lambda: pack(stored_pipeline.FIXTURE, *stored_pipeline.populate()))
+if RELEASE >= released.SEVENTH:
+    fixtures.add(stored_scripts.FIXTURE, lambda: pack(stored_scripts.FIXTURE, *stored_scripts.populate()))
 fixtures.add(
     "sources", lambda: pack("sources", SOURCE, [*sorted(SOURCE.glob("examples/*.*")), SOURCE / "config/topologies"])
 )

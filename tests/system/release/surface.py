@@ -248,6 +248,8 @@ FIFTH_ONLINE = (
 )
 # Since 0.6.0.
 SIXTH_ONLINE = ("quota traffic", "cluster reassign --dry-run", "actor reset copier --dry-run")
+# Since 0.7.0.
+SEVENTH_ONLINE = ("actor wait copier", "actor close-windows copier --dry-run", "cluster refill orders --dry-run")
 FIFTH_ON_FILES = ("log set-aside data-2 --json", "log set-aside data-2 --free --dry-run --json")
 REGISTRY_ROUTES = (
     "/subjects",
@@ -452,6 +454,8 @@ def running_cluster(release):
             yield from commands(FIFTH_ONLINE)
         if release >= released.SIXTH:
             yield from commands(SIXTH_ONLINE)
+        if release >= released.SEVENTH:
+            yield from commands(SEVENTH_ONLINE)
         consumer.kill()
         yield from commands(MEMBERSHIP, flag="")
         for member in brokers.members:
@@ -459,6 +463,9 @@ def running_cluster(release):
         third.kill()
         brokers.await_membership()
         yield from commands(STATUS[:2], " (one node down)")
+        if release >= released.SIXTH:  # the node checks the cluster only from time to time
+            listed = "GET /health: $.problems[] string"
+            process.wait_until(lambda: listed in set(routes(first, ["/health"])), 90, "the problem", step_s=0.5)
         for member in (first, second):
             yield from routes(member)
     yield from commands(["topic list"], " (stopped)")
