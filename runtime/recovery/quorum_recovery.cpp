@@ -259,7 +259,7 @@ result<void> rejoin(storage::file_system& fs, const rejoin_plan& plan) {
                    ? result<void>{}
                    : storage::write_file_atomically(
                        fs, directories::unassigned_path(plan.directory),
-                       directories::encode_catalog({{.path = plan.directory, .replicas = plan.unassigned}}));
+                       directories::encode_catalog({{.id = {}, .path = plan.directory, .replicas = plan.unassigned}}));
   return noted.and_then([&] { return fs.remove_all(path); })
       .and_then([&] { return fs.sync_directory(plan.directory); })
       .and_then([&] { return storage::durable_log::open(fs, {.directory = path}); })

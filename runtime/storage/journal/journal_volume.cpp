@@ -342,7 +342,7 @@ result<void> leave_journal_volume(file_system& fs, journal_options options) {
   const auto anchor = std::exchange(options.anchor, nullptr);
   options.directory = anchor->home();
   const journal_wish wish{
-      .on_mismatch = [](const std::string& why) -> result<void> { return fail(errc::corrupt, why); }};
+      .volume = {}, .on_mismatch = [](const std::string& why) -> result<void> { return fail(errc::corrupt, why); }};
   return anchor->close().and_then([&] { return place_journal(fs, options, wish); }).map([](const auto&) {});
 }
 
