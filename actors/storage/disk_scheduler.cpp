@@ -9,6 +9,7 @@
 #include <atomic>
 #include <chrono>
 #include <list>
+#include <system_error>
 #include <utility>
 
 namespace troupe {
@@ -20,6 +21,19 @@ constexpr auto window_wait_max = std::chrono::milliseconds{100};
 /// A volume limits operations too, so a sync or a small write takes this much of the window.
 constexpr std::size_t operation_bytes = 64 * limits::kib;
 
+/// I/O that shares one window.
+struct lane {
+  std::list<std::condition_variable> waiting; ///< one per blocked thread
+  std::size_t in_flight_bytes = 0;
+
+  void wake_next() {
+    if (!waiting.empty())
+      waiting.front().notify_one();
+  }
+};
+
+thread_local bool runs_bypass = false;
+
 class disk_scheduler final : public storage::io_scheduler {
 public:
   explicit disk_scheduler(const clock_port& clock) : clock_(clock), accounted_ns_(clock.monotonic_ns()) {}
@@ -27,7 +41,22 @@ public:
   std::unique_ptr<storage::file> in_background(std::unique_ptr<storage::file> plain) override;
 
   void run_all(std::size_t count, const std::function<void(std::size_t)>& task) override {
-    threads_.run_all(count, task);
+    count == 1 ? task(0) : threads_.run_all(count, task);
+  }
+
+  void start(const std::function<void()>& work, bool is_bypass) override {
+    if (!is_bypass)
+      has_background_task_ = true;
+    auto job = [work, is_bypass] {
+      runs_bypass = is_bypass;
+      work();
+      runs_bypass = false;
+    };
+    try {
+      tasks_.post(job);
+    } catch (const std::system_error&) { // the process is at its thread limit
+      job();
+    }
   }
 
   void journal_write_planned(std::size_t partitions) override {
@@ -38,14 +67,15 @@ public:
   void set_journal_filling(bool is_filling) override {
     std::lock_guard lock{mutex_};
     window_.set_journal_filling(is_filling);
-    wake_next();
+    background_.wake_next();
+    bypass_.wake_next();
   }
 
   void journal_write_started() override {
     std::lock_guard lock{mutex_};
     journal_began_ns_ = account_time();
     is_journaling_ = true;
-    overlaps_ = in_flight_bytes_ > 0 || is_flushing_;
+    overlaps_ = background_.in_flight_bytes > 0 || flushes_ > 0;
   }
 
   void journal_write_finished(std::uint64_t batch_bytes) override {
@@ -68,13 +98,15 @@ public:
   void flush_started() override {
     std::lock_guard lock{mutex_};
     account_time();
-    is_flushing_ = true;
+    ++flushes_;
   }
 
   void flush_finished(std::uint64_t size_bytes, std::uint64_t bypassed_bytes) override {
     std::lock_guard lock{mutex_};
     account_time();
-    is_flushing_ = false;
+    --flushes_;
+    if (bypassed_bytes == 0)
+      has_background_task_ = false;
     usage_.flushed_bytes += size_bytes;
     usage_.bypassed_bytes += bypassed_bytes;
     close_interval();
@@ -86,45 +118,43 @@ public:
   std::size_t acquire(std::size_t wanted_bytes) {
     std::unique_lock lock{mutex_};
     std::size_t granted = 0;
-    auto turn = waiting_.emplace(waiting_.end());
+    auto& own = own_lane();
+    auto turn = own.waiting.emplace(own.waiting.end());
     turn->wait_for(lock, window_wait_max, [&] {
       auto window = window_.size_bytes(clock_.monotonic_ns());
       granted = std::min<std::size_t>(wanted_bytes, window);
-      was_throttled_ |= in_flight_bytes_ + wanted_bytes > window;
-      return turn == waiting_.begin() && in_flight_bytes_ + granted <= window;
+      was_throttled_ |= own.in_flight_bytes + wanted_bytes > window;
+      return turn == own.waiting.begin() && own.in_flight_bytes + granted <= window;
     });
-    waiting_.erase(turn);
-    in_flight_bytes_ += granted;
+    own.waiting.erase(turn);
+    own.in_flight_bytes += granted;
     overlaps_ = true;
-    wake_next();
+    own.wake_next();
     return granted;
   }
 
   void release(std::size_t granted_bytes) {
     std::lock_guard lock{mutex_};
-    in_flight_bytes_ -= granted_bytes;
-    wake_next();
+    own_lane().in_flight_bytes -= granted_bytes;
+    own_lane().wake_next();
   }
 
 private:
-  void wake_next() {
-    if (!waiting_.empty())
-      waiting_.front().notify_one();
-  }
+  lane& own_lane() { return runs_bypass ? bypass_ : background_; }
 
   /// Returns the current time.
   std::int64_t account_time() {
     auto now_ns = clock_.monotonic_ns();
     auto elapsed_ns = now_ns - std::exchange(accounted_ns_, now_ns);
     usage_.duration_ns += elapsed_ns;
-    if (is_journaling_ || is_flushing_)
+    if (is_journaling_ || flushes_ > 0)
       usage_.busy_ns += elapsed_ns;
     return now_ns;
   }
 
-  /// Not during a flush, whose bytes count at its end.
+  /// Not during a background task, whose many bytes count at its end.
   void close_interval() {
-    if (is_flushing_ || usage_.duration_ns < storage::bypass_policy::interval_ns)
+    if (has_background_task_ || usage_.duration_ns < storage::bypass_policy::interval_ns)
       return;
     policy_.observe(usage_);
     usage_ = {.latency_ns = usage_.latency_ns};
@@ -134,10 +164,11 @@ private:
   const clock_port& clock_;
   io_threads threads_;
   std::atomic<bool> prefers_bypass_{false};
+  std::atomic<bool> has_background_task_{false};
   std::mutex mutex_; ///< guards all that follows
   storage::background_window window_;
-  std::list<std::condition_variable> waiting_; ///< one per blocked thread
-  std::size_t in_flight_bytes_ = 0;
+  lane background_;
+  lane bypass_;
   bool overlaps_ = false;      ///< background I/O ran during the current journal write
   bool was_throttled_ = false; ///< since the last journal write
   storage::bypass_policy policy_;
@@ -145,7 +176,8 @@ private:
   std::int64_t accounted_ns_;
   std::int64_t journal_began_ns_ = 0;
   bool is_journaling_ = false;
-  bool is_flushing_ = false;
+  int flushes_ = 0; ///< that are running
+  worker_pool tasks_{"flusher-task", worker_pool::on_demand{io_threads::concurrency + 1, SIZE_MAX}};
 };
 
 /// Reads and writes in slices that fit the window.

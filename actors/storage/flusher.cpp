@@ -1,10 +1,13 @@
 #include "actors/storage/flusher.hpp"
 
 #include "actors/supervision/supervisor.hpp"
+#include "runtime/base/io_threads.hpp"
+#include "runtime/storage/segment/flush_task.hpp"
 
 #include <algorithm>
 #include <chrono>
 
+#include <caf/send.hpp>
 #include <spdlog/spdlog.h>
 
 namespace troupe {
@@ -19,13 +22,20 @@ constexpr auto longest_checkpoint_interval = std::chrono::milliseconds{300};
 constexpr int checkpoint_pause_factor = 20;
 /// Between files that are removed, others are written.
 constexpr auto removal_interval = std::chrono::milliseconds{10};
-/// A round is answered as a whole, and the next bypass write waits for it.
-constexpr std::uint64_t round_bytes = 16 * limits::mib;
-constexpr std::uint64_t round_bytes_beside_bypass = 4 * limits::mib;
+/// A task is answered as a whole, and its batches stay in memory until then.
+constexpr std::uint64_t task_max_bytes = 16 * limits::mib;
 /// What an order costs besides its batches.
 constexpr std::uint64_t order_overhead_bytes = 16 * limits::kib;
 
 } // namespace
+
+flusher_state::~flusher_state() {
+  for (auto& task : running_) {
+    task.done.wait();
+    static_cast<void>(segments_->end_flush(*task.work));
+    metrics_->scheduler->flush_finished(0, 0);
+  }
+}
 
 void flusher_state::start(std::shared_ptr<storage::segment_store> segments, disk_actor disk, reader_actor reader,
                           storage_metrics_ptr metrics) {
@@ -56,7 +66,9 @@ result<void> flusher_state::set_aside(const storage::aside_request& request) {
 
 // The files go once the checkpoint that does not know them is durable; nobody may read them from now on.
 void flusher_state::remove(const remove_partitions& message) {
-  static_cast<void>(set_aside(message.aside));
+  end_tasks(true);
+  if (!is_broken_)
+    static_cast<void>(set_aside(message.aside));
   if (is_broken_)
     return;
   for (auto& partition : message.partitions) {
@@ -74,38 +86,76 @@ void flusher_state::arm() {
 }
 
 void flusher_state::flush_all(flush_group why) {
-  do
+  do {
+    end_tasks(true);
     flush_round(why);
-  while (!is_broken_ && !(bypassing_.empty() && background_.empty()));
+  } while (!is_broken_ && !running_.empty());
 }
 
 void flusher_state::flush_round(flush_group why) {
   (why.alarm ? alarm_set_ : armed_) = false;
-  std::vector<storage::flush_request> orders;
-  std::vector<client> clients;
-  auto take = [&](std::deque<flush_order>& queue, std::uint64_t limit_bytes) {
-    for (std::uint64_t taken = 0; !queue.empty() && taken < limit_bytes; queue.pop_front()) {
-      auto& [request, reply_to] = queue.front();
-      taken += request.size_bytes + order_overhead_bytes;
-      clients.push_back({std::move(reply_to), request.moves_log_start});
-      orders.push_back(std::move(request));
-    }
-    if (!queue.empty())
-      arm();
-  };
-  take(bypassing_, round_bytes);
-  take(background_, orders.empty() ? round_bytes : round_bytes_beside_bypass);
-  metrics_->scheduler->flush_started();
-  auto begin = self_->clock().now();
-  auto results = segments_->flush(orders);
-  if (!orders.empty())
-    metrics_->flush_duration.observe(std::chrono::nanoseconds{self_->clock().now() - begin}.count());
-  count(orders, results);
-  answer(clients, results);
+  end_tasks(false);
+  if (is_broken_)
+    return;
+  auto count = [&](bool is_bypass) { return std::ranges::count(running_, is_bypass, &running_task::is_bypass); };
+  while (std::cmp_less(count(true), io_threads::concurrency) && start_task(true)) {
+  }
+  if (count(false) == 0)
+    start_task(false);
   if (segments_->has_news() && self_->clock().now() >= next_checkpoint_)
     write_checkpoint();
   else
     tidy_up();
+}
+
+bool flusher_state::start_task(bool is_bypass) {
+  auto& queue = is_bypass ? bypassing_ : background_;
+  if (queue.empty())
+    return false;
+  running_task task{segments_->begin_flush(), {}, is_bypass, self_->clock().now()};
+  const auto limit_bytes = is_bypass ? 1 : task_max_bytes;
+  for (std::uint64_t taken = 0;
+       !queue.empty() && taken < limit_bytes && segments_->can_add(*task.work, queue.front().request.partition);
+       queue.pop_front()) {
+    auto& [request, reply_to] = queue.front();
+    taken += request.size_bytes + order_overhead_bytes;
+    task.clients.push_back({std::move(reply_to), request.moves_log_start});
+    segments_->add(*task.work, std::move(request));
+  }
+  if (task.clients.empty())
+    return false;
+  auto& started = running_.emplace_back(std::move(task));
+  auto job = std::make_shared<std::packaged_task<void()>>([&started, address = self_->address()] {
+    try {
+      started.work->run();
+    } catch (...) {
+      started.thrown = std::current_exception();
+    }
+    started.has_run->store(true);
+    caf::anon_send(caf::actor_cast<flusher_actor>(address), flush_group{});
+  });
+  started.done = job->get_future();
+  metrics_->scheduler->flush_started();
+  metrics_->scheduler->start([job] { (*job)(); }, is_bypass);
+  return true;
+}
+
+void flusher_state::end_tasks(bool waits) {
+  for (auto next = running_.begin(); next != running_.end() && !is_broken_;) {
+    if (!waits && !*next->has_run) {
+      ++next;
+      continue;
+    }
+    next->done.wait();
+    if (next->thrown)
+      std::rethrow_exception(next->thrown);
+    auto task = std::move(*next);
+    next = running_.erase(next);
+    auto results = segments_->end_flush(*task.work);
+    metrics_->flush_duration.observe(std::chrono::nanoseconds{self_->clock().now() - task.began}.count());
+    count(*task.work);
+    answer(task.clients, results);
+  }
 }
 
 /// Removes some more files, and wakes up for the rest, or for the next checkpoint.
@@ -143,19 +193,18 @@ void flusher_state::answer(std::vector<client>& clients, std::vector<result<stor
   }
 }
 
-void flusher_state::count(const std::vector<storage::flush_request>& orders,
-                          const std::vector<result<storage::flush_result>>& results) {
+void flusher_state::count(const storage::flush_task& task) {
   std::uint64_t size_bytes = 0;
   std::uint64_t bypassed_bytes = 0;
-  for (std::size_t i = 0; i < results.size(); ++i) {
-    if (!results[i]) {
+  for (const auto& one : task.flushes) {
+    if (!one.outcome) {
       metrics_->flush_failures.add_alone();
       continue;
     }
     metrics_->flushes.add_alone();
-    size_bytes += orders[i].size_bytes;
-    bypassed_bytes += orders[i].bypassed_bytes;
-    metrics_->removed_segments.add_alone(orders[i].removed.size());
+    size_bytes += one.request.size_bytes;
+    bypassed_bytes += one.request.bypassed_bytes;
+    metrics_->removed_segments.add_alone(one.request.removed.size());
   }
   metrics_->flushed_bytes.add_alone(size_bytes);
   metrics_->bypassed_bytes.add_alone(bypassed_bytes);
@@ -198,6 +247,8 @@ void flusher_state::wake_after(std::chrono::milliseconds delay) {
 
 void flusher_state::cut(cut_order& order) {
   flush_all({});
+  if (is_broken_) // tasks may still be running
+    return;
   if (order.aside) {
     auto kept = set_aside(*order.aside);
     if (!is_broken_)
@@ -223,6 +274,9 @@ void flusher_state::cut(cut_order& order) {
 
 // What cannot be patched is no worse than before: the partition hears of it, and the node goes on.
 void flusher_state::patch(const patch_order& order) {
+  end_tasks(true);
+  if (is_broken_)
+    return;
   auto done = segments_->patch(order.patch);
   self_->send(reader_, partitions_forgotten{{order.patch.where.partition}}); // what is there now is read anew
   self_->send(order.reply_to, patch_done{order.round, std::move(done)});
@@ -244,7 +298,8 @@ void flusher_state::stop(const caf::error& reason) {
   flush_all({});
   if (segments_->checkpoint_due())
     write_checkpoint();
-  segments_->close();
+  if (running_.empty())
+    segments_->close();
   self_->quit(reason);
 }
 

@@ -55,7 +55,7 @@ void storage_metrics::collect(const cache_budget& cache, metrics::sink& to) cons
              of(&storage_metrics::bypassed_bytes));
   to.counter("troupe_flush_failures_total", "Writes to segment files that failed; they are tried again.",
              of(&storage_metrics::flush_failures));
-  histogram("troupe_flush_duration_seconds", "Time to write and sync one round of segment files.",
+  histogram("troupe_flush_duration_seconds", "Time to write and sync the segment files of one flush task.",
             &storage_metrics::flush_duration);
   to.counter("troupe_removed_segments_total",
              "Segment files that retention, compaction or a deletion of records removed.",

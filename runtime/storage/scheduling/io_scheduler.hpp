@@ -19,7 +19,8 @@ public:
 
   /// Wraps a file so that its reads and writes yield to the journal. The scheduler must outlive it.
   virtual std::unique_ptr<file> in_background(std::unique_ptr<file> plain) { return plain; }
-  /// Calls task(0) to task(count - 1), possibly concurrently, and waits for them. For one caller at a time.
+  /// Calls task(0) to task(count - 1), possibly concurrently, and waits for them. With several tasks, for one caller
+  /// at a time.
   virtual void run_all(std::size_t count, const std::function<void(std::size_t)>& task) {
     for (std::size_t i = 0; i < count; ++i)
       task(i);
@@ -37,6 +38,9 @@ public:
   virtual void journal_write_planned(std::size_t /*partitions*/) {}
   /// While the journal is filling up, flushes need not yield to it.
   virtual void set_journal_filling(bool /*is_filling*/) {}
+  /// Runs `work`, possibly on another thread and after this returns. The I/O of a bypass write is paced by itself, so
+  /// it does not wait in line with background I/O.
+  virtual void start(const std::function<void()>& work, bool /*is_bypass*/) { work(); }
 };
 
 using io_scheduler_ptr = std::shared_ptr<io_scheduler>;

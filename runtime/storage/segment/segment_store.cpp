@@ -2,10 +2,13 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/storage/checkpoint_writer.hpp"
+#include "runtime/storage/segment/flush_task.hpp"
 #include "runtime/storage/segment/index_search.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 
 #include <algorithm>
+#include <iterator>
+#include <utility>
 
 namespace troupe::storage {
 
@@ -31,48 +34,55 @@ segment_store::segment_store(file_system& fs, segment_store_options options, con
 
 segment_store::~segment_store() = default;
 
-/// Everything is written before anything is synced: then one commit of the file system's journal does for all.
 std::vector<result<flush_result>> segment_store::flush(std::span<const flush_request> requests) {
   std::vector<result<flush_result>> results;
-  results.reserve(requests.size());
-  touched what;
-  for (auto& written : write_all(requests, what)) {
-    auto& request = requests[results.size()];
-    if (written)
-      results.push_back(flush_result{request.partition, request.checkpoint.flushed_end});
-    else
-      results.push_back(fail(std::move(written)));
-  }
-  auto synced = sync_touched(requests, what);
-  for (std::size_t i = 0; i < requests.size(); ++i) {
-    if (results[i] && synced[i])
-      note(requests[i]);
-    else if (results[i])
-      results[i] = fail(std::move(synced[i]));
+  for (auto next = requests.begin(); next != requests.end();) {
+    auto task = begin_flush();
+    do
+      add(*task, *next++);
+    while (next != requests.end() && can_add(*task, next->partition));
+    task->run();
+    std::ranges::move(end_flush(*task), std::back_inserter(results));
   }
   return results;
 }
 
-/// A queued write needs its file open, so the queue is submitted before a request could close one.
-std::vector<result<void>> segment_store::write_all(std::span<const flush_request> requests, touched& out) {
-  std::vector<result<void>> results(requests.size());
-  for (std::size_t next = 0; next < requests.size();) {
-    auto first = next;
-    std::set<topic_partition> queued;
-    for (; next < requests.size() && queued.size() < options_.open_files_max
-           && queued.insert(requests[next].partition).second;
-         ++next)
-      if (auto accepted = queue_write(requests[next], out, results[next]); !accepted)
-        results[next] = std::move(accepted);
-    queue_.submit();
-    for (auto i = first; i < next; ++i)
-      if (results[i] && writes_to_segment(requests[i]))
-        complete_write(requests[i], out);
+std::shared_ptr<flush_task> segment_store::begin_flush() { return std::make_shared<flush_task>(fs_, options_); }
+
+bool segment_store::can_add(const flush_task& task, const topic_partition& partition) const {
+  return task.flushes.size() < options_.open_files_max && !flushing_.contains(partition);
+}
+
+void segment_store::add(flush_task& task, flush_request request) {
+  CHECK(can_add(task, request.partition));
+  task.flushes.push_back({std::move(request)});
+  auto& added = task.flushes.back();
+  flushing_.emplace(added.request.partition, &added.request);
+  added.outcome = prepare(added.request, task);
+}
+
+std::vector<result<flush_result>> segment_store::end_flush(flush_task& task) {
+  std::vector<result<flush_result>> results;
+  results.reserve(task.flushes.size());
+  for (auto& [request, log, outcome, is_written] : task.flushes) {
+    flushing_.erase(request.partition);
+    if (is_written) {
+      auto& target = *open_by_partition_.at(request.partition);
+      target.end = request.position + request.size_bytes;
+      target.allocated = std::max(target.allocated, whole_blocks(target.end));
+      written_bytes_ += whole_blocks(request.position % block_size_bytes + request.size_bytes);
+      if (!outcome)
+        close_partition(request.partition);
+    }
+    if (outcome)
+      note(request);
+    results.push_back(outcome ? result<flush_result>{flush_result{request.partition, request.checkpoint.flushed_end}}
+                              : tl::unexpected{outcome.error()});
   }
   return results;
 }
 
-result<void> segment_store::queue_write(const flush_request& request, touched& out, result<void>& outcome) {
+result<void> segment_store::prepare(const flush_request& request, flush_task& out) {
   if (!request.adopted_from.empty())
     return adopt(request, out);
   if (removed_.contains(request.partition))
@@ -100,67 +110,17 @@ result<void> segment_store::queue_write(const flush_request& request, touched& o
     return fail(std::move(block));
   if (auto room = make_room(**target, request.position + request.size_bytes); !room)
     return room;
-  queue_.add(*(*target)->log, request.position - block->size(), *block, request.batches, outcome);
+  auto& added = out.flushes.back();
+  added.log = (*target)->log.get();
+  out.queue.add(*added.log, request.position - block->size(), *block, request.batches, added.outcome);
   return {};
 }
 
-void segment_store::complete_write(const flush_request& request, touched& out) {
-  auto& target = *open_by_partition_.at(request.partition);
-  target.end = request.position + request.size_bytes;
-  target.allocated = std::max(target.allocated, whole_blocks(target.end));
-  written_bytes_ += whole_blocks(request.position % block_size_bytes + request.size_bytes);
-  ++out.segments;
-  write_index(request);
-}
-
-std::vector<result<void>> segment_store::sync_touched(std::span<const flush_request> requests, const touched& what) {
-  std::vector<result<void>> results(requests.size());
-  // A sync of the file system would also write the spool, and so every cached batch twice.
-  auto segments = std::ranges::any_of(requests, &flush_request::is_cached) ? 0 : what.segments;
-  if (is_direct_ && segments + what.directories.size() > options_.sync_each_max) {
-    if (auto synced = fs_.sync_all(options_.directory); !synced) {
-      directories_.clear();
-      topic_directories_.clear();
-      std::fill(results.begin(), results.end(), synced);
-    }
-    return results;
-  }
-  result<void> named;
-  for (auto& path : what.directories)
-    if (auto synced = fs_.sync_directory(path); !synced)
-      named = synced;
-  if (!named) {
-    directories_.clear();
-    topic_directories_.clear();
-  }
-  options_.scheduler->run_all(requests.size(), [&](std::size_t i) {
-    if (writes_to_segment(requests[i]))
-      results[i] = sync_segment(requests[i]);
-  });
-  for (std::size_t i = 0; i < requests.size(); ++i) {
-    if (!results[i])
-      close_partition(requests[i].partition);
-    if (results[i] && (requests[i].creates_segment || requests[i].compacted || !requests[i].adopted_from.empty()))
-      results[i] = named;
-  }
-  return results;
-}
-
-result<void> segment_store::sync_segment(const flush_request& request) const {
-  auto open = open_by_partition_.find(request.partition);
-  if (open != open_by_partition_.end())
-    return open->second->log->sync();
-  auto log = fs_.open(segment_path(options_.directory, request.partition, request.segment), {.write = true});
-  if (!log)
-    return fail(std::move(log));
-  return (*log)->sync();
-}
-
-result<void> segment_store::make_directory(const topic_partition& partition, touched& out) {
+result<void> segment_store::make_directory(const topic_partition& partition, flush_task& out) {
   if (directories_.contains(partition))
     return {};
   auto topic = topic_directory(options_.directory, partition.topic);
-  if (!topic_directories_.contains(partition.topic)) {
+  if (!topic_directories_.contains(partition.topic) && !out.directories.contains(topic)) {
     auto topics = options_.directory + "/topics";
     if (auto made = fs_.make_directory(topics); !made)
       return made;
@@ -168,13 +128,23 @@ result<void> segment_store::make_directory(const topic_partition& partition, tou
       return made;
     out.directories.insert(options_.directory);
     out.directories.insert(topics);
-    topic_directories_.insert(partition.topic);
   }
   if (auto made = fs_.make_directory(partition_directory(options_.directory, partition)); !made)
     return made;
   out.directories.insert(topic);
-  directories_.insert(partition);
   return {};
+}
+
+/// A segment that a task is writing stays open, even beyond the limit.
+void segment_store::evict_for_another() {
+  for (auto kept = open_.end(); open_.size() >= options_.open_files_max && kept != open_.begin();) {
+    if (auto oldest = std::prev(kept); flushing_.contains(oldest->partition)) {
+      kept = oldest;
+    } else {
+      close_segment(oldest);
+      ++evictions_;
+    }
+  }
 }
 
 result<segment_store::open_segment*> segment_store::open(const flush_request& request) {
@@ -186,8 +156,8 @@ result<segment_store::open_segment*> segment_store::open(const flush_request& re
     }
     close_segment(known->second);
   }
-  while (open_.size() >= options_.open_files_max)
-    close_segment(std::prev(open_.end()));
+  auto evictions = evictions_;
+  evict_for_another();
   auto path = segment_path(options_.directory, request.partition, request.segment);
   if (request.creates_segment && garbage_.contains({request.partition, request.segment})) // it may have been set aside
     static_cast<void>(fs_.remove(path));
@@ -213,9 +183,8 @@ result<segment_store::open_segment*> segment_store::open(const flush_request& re
   if (!request.creates_segment)
     if (auto trimmed = trim_index(request); !trimmed)
       return fail(std::move(trimmed));
-  is_direct_ = is_direct_ && (*opened)->is_direct();
   open_.push_front({request.partition, request.segment, options_.scheduler->in_background(std::move(*opened)), *size,
-                    request.position});
+                    request.position, evictions});
   open_by_partition_[request.partition] = open_.begin();
   return &open_.front();
 }
@@ -255,8 +224,10 @@ result<std::string> segment_store::last_block(const open_segment& target, const 
       .first->second.data;
 }
 
-/// Large segments grow in steps, so that their blocks lie together; small ones (there may be thousands) don't.
+/// Large segments grow in steps, so that their blocks lie together; small ones (there may be thousands) don't. Nor
+/// does any while segments are evicted, because each eviction gives the space back.
 result<void> segment_store::make_room(open_segment& target, std::uint64_t end) {
+  auto has_evicted = std::exchange(target.evictions, evictions_) != evictions_;
   if (end <= target.allocated)
     return {};
   auto room_for = [&](std::uint64_t size) {
@@ -264,7 +235,7 @@ result<void> segment_store::make_room(open_segment& target, std::uint64_t end) {
   };
   if (auto room = room_for(whole_blocks(end)); !room)
     return room;
-  if (end < limits::mib)
+  if (end < limits::mib || has_evicted)
     return {};
   auto ahead = std::clamp<std::uint64_t>(end / 4, limits::mib, options_.preallocate_max_bytes);
   auto size = whole_blocks(end + ahead);
@@ -275,25 +246,6 @@ result<void> segment_store::make_room(open_segment& target, std::uint64_t end) {
   else if (made.error().code != errc::no_space) // what is needed now may still fit
     return made;
   return {};
-}
-
-/// An index can always be rebuilt, so that a failure here is not the flush's.
-void segment_store::write_index(const flush_request& request) {
-  if (request.index.empty())
-    return;
-  std::string entries;
-  for (auto& entry : request.index)
-    encode_index_entry(entry, entries);
-  auto path = index_path(options_.directory, request.partition, request.segment);
-  auto index = fs_.open(path, {.create = true, .write = true});
-  if (!index)
-    return;
-  if (request.creates_segment)
-    static_cast<void>((*index)->truncate(0));
-  if (auto size = (*index)->size(); size) {
-    auto position = (*size + index_entry_size_bytes - 1) / index_entry_size_bytes * index_entry_size_bytes;
-    static_cast<void>((*index)->write_at(position, entries));
-  }
 }
 
 /// Only padding is cut, so that a failure leaves the segment as good as it was.
@@ -316,6 +268,10 @@ void segment_store::finish(const topic_partition& partition, const finished_segm
 void segment_store::note(const flush_request& request) {
   checkpoint_->update(request.partition, request.checkpoint, request.changes);
   dirty_ = true;
+  if (request.creates_segment && request.adopted_from.empty()) {
+    directories_.insert(request.partition);
+    topic_directories_.insert(request.partition.topic);
+  }
   if (!request.adopted_from.empty()) {
     removed_.erase(request.partition);
     doomed_.erase(request.partition);

@@ -1,7 +1,7 @@
 // Writes and removes segment files: the flusher's part of storage. Single owner; a segment_reader may read the same
 // files at the same time.
 //
-// Order of a round, which is what keeps acknowledged data safe:
+// This order keeps acknowledged data safe:
 //   flush(requests)      writes and syncs; nothing refers to it yet
 //   write_checkpoint()   makes the requests' checkpoints durable, then removes what they gave up
 //   only then            journal::checkpointed(partition, flushed_end) may be told
@@ -31,6 +31,7 @@
 namespace troupe::storage {
 
 class checkpoint_writer;
+class flush_task;
 
 struct segment_store_options {
   std::string directory; ///< the data directory; must be locked by this process
@@ -57,6 +58,14 @@ public:
   /// Carries out all requests, each with its own result, in their order; all that succeed are synced on return.
   /// A request that fails (errc::no_space, errc::io_error) leaves its partition as it was and may be given again.
   std::vector<result<flush_result>> flush(std::span<const flush_request> requests);
+
+  /// The same in steps: add() requests to a new task, run it on any thread, and end it. Until then, only other flushes,
+  /// write_checkpoint() and remove_garbage() may be called.
+  std::shared_ptr<flush_task> begin_flush();
+  /// False if the task has no descriptor left, or if any task has a request of the partition.
+  bool can_add(const flush_task& task, const topic_partition& partition) const;
+  void add(flush_task& task, flush_request request);
+  std::vector<result<flush_result>> end_flush(flush_task& task);
 
   /// Takes the end of a partition's segments away, as of the next checkpoint: until it is durable, a crash brings it
   /// back. Nobody else may have an order for the partition. What rotted below the end stays as it is; a cut in the
@@ -109,6 +118,7 @@ private:
     std::unique_ptr<file> log;
     std::uint64_t allocated = 0; ///< the file's size
     std::uint64_t end = 0;       ///< what of it is data
+    std::uint64_t evictions = 0; ///< evictions_ before its last flush
   };
   using open_list = std::list<open_segment>;
 
@@ -119,26 +129,16 @@ private:
     std::string data;
   };
 
-  /// What a round of flushes has touched, to be synced before anything of it counts.
-  struct touched {
-    std::size_t segments = 0;
-    std::set<std::string> directories;
-  };
-
-  std::vector<result<void>> write_all(std::span<const flush_request> requests, touched& out);
-  result<void> adopt(const flush_request& request, touched& out);
-  result<void> queue_write(const flush_request& request, touched& out, result<void>& outcome);
-  void complete_write(const flush_request& request, touched& out);
-  std::vector<result<void>> sync_touched(std::span<const flush_request> requests, const touched& what);
-  result<void> sync_segment(const flush_request& request) const;
+  result<void> adopt(const flush_request& request, flush_task& out);
+  result<void> prepare(const flush_request& request, flush_task& out);
   result<open_segment*> open(const flush_request& request);
   result<std::unique_ptr<file>> open_to_patch(const segment_patch& request);
-  result<void> make_directory(const topic_partition& partition, touched& out);
+  result<void> make_directory(const topic_partition& partition, flush_task& out);
+  void evict_for_another();
   result<std::string> last_block(const open_segment& target, const flush_request& request);
   result<void> make_room(open_segment& target, std::uint64_t end);
-  void write_index(const flush_request& request);
   void finish(const topic_partition& partition, const finished_segment& segment);
-  result<void> name_compacted(const topic_partition& partition, segment_name name, touched& out);
+  result<void> name_compacted(const topic_partition& partition, segment_name name, flush_task& out);
   void find_leftovers(const topic_partition& partition);
   void trim_cuts();
   result<void> trim_index(const flush_request& request);
@@ -166,15 +166,15 @@ private:
   std::vector<segment_garbage> unlinked_;             ///< of garbage_: removed, but not durably
   std::map<topic_partition, segment_info> cuts_;      ///< last segments with something behind their size
   std::set<topic_id> emptied_;                        ///< some of their partitions were removed
-  std::unordered_set<topic_partition> directories_;   ///< made durably, or to be made so by this round
+  std::unordered_set<topic_partition> directories_;   ///< made durably
   std::unordered_set<topic_id> topic_directories_;
-  bool is_direct_ = true;
-  open_list open_; ///< most recently used first
+  std::unordered_map<topic_partition, const flush_request*> flushing_; ///< in tasks that have not ended
+  std::uint64_t evictions_ = 0;                                        ///< of open segments, for their descriptors
+  open_list open_;                                                     ///< most recently used first
   std::unordered_map<topic_partition, open_list::iterator> open_by_partition_;
   std::unordered_map<topic_partition, partial_block> blocks_;
   std::size_t blocks_size_bytes_ = 0;
   aligned_buffer buffer_;
-  write_queue queue_{*options_.scheduler, options_.write_size_bytes};
   bool dirty_ = false;
   std::uint64_t written_bytes_ = 0;
 };

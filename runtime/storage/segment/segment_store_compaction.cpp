@@ -1,4 +1,5 @@
 // The part of the segment store that puts what compaction wrote in the place of what it was made from.
+#include "runtime/storage/segment/flush_task.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 #include "runtime/storage/segment/segment_scan.hpp"
 #include "runtime/storage/segment/segment_store.hpp"
@@ -6,7 +7,7 @@
 namespace troupe::storage {
 
 /// The index first, since nobody looks for one without its segment. Both were synced where they were written.
-result<void> segment_store::name_compacted(const topic_partition& partition, segment_name name, touched& out) {
+result<void> segment_store::name_compacted(const topic_partition& partition, segment_name name, flush_task& out) {
   auto& directory = options_.directory;
   out.directories.insert(partition_directory(directory, partition));
   auto indexed = fs_.rename(new_index_path(directory, partition, name), index_path(directory, partition, name));

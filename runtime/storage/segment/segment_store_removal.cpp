@@ -4,6 +4,8 @@
 #include "runtime/storage/segment/segment_files.hpp"
 #include "runtime/storage/segment/segment_store.hpp"
 
+#include <algorithm>
+
 namespace troupe::storage {
 
 namespace {
@@ -31,14 +33,13 @@ void segment_store::remove_partition(const topic_partition& partition) {
 }
 
 /// Until the request has succeeded, the partition counts as removed. A log without segments brings no files.
-result<void> segment_store::adopt(const flush_request& request, touched& out) {
+result<void> segment_store::adopt(const flush_request& request, flush_task& out) {
   auto& partition = request.partition;
   remove_partition(partition);
   std::erase_if(unlinked_, [&](const segment_garbage& g) { return g.partition == partition; });
   auto path = partition_directory(options_.directory, partition);
   if (auto made = make_directory(partition, out); !made)
     return made;
-  directories_.erase(partition);
   if (auto removed = fs_.remove_all(path); !removed || request.checkpoint.segments.empty())
     return removed;
   return fs_.rename(request.adopted_from, path);
@@ -71,7 +72,9 @@ bool segment_store::remove_garbage() {
       removable_segments_.pop_back();
       --left;
     } else if (!removable_partitions_.empty()) {
-      if (remove_some(removable_partitions_.back(), left)) {
+      if (flushing_.contains(removable_partitions_.back())) { // it is adopting a log
+        removable_partitions_.pop_back();
+      } else if (remove_some(removable_partitions_.back(), left)) {
         remove_files(removable_partitions_.back());
         removable_partitions_.pop_back();
       }
@@ -86,6 +89,9 @@ void segment_store::remove_segment(const segment_garbage& garbage) {
   if (!garbage_.contains(garbage)) // its partition was deleted meanwhile
     return;
   auto& [partition, name] = garbage;
+  if (auto flush = flushing_.find(partition);
+      flush != flushing_.end() && std::ranges::count(flush->second->checkpoint.segments, name, &segment_info::name) > 0)
+    return; // the name is being taken again
   auto open = open_by_partition_.find(partition);
   if (open != open_by_partition_.end() && open->second->name == name)
     close_segment(open->second);

@@ -38,10 +38,24 @@ CAF_TEST(background transfers are sliced only while the journal is in use) {
 
 CAF_TEST_FIXTURE_SCOPE(flusher_tests, partition_workshop)
 
-CAF_TEST(a bypass write overtakes a backlog which a stop still completes) {
+CAF_TEST(a bypass write waits for no other partition and a stop completes the backlog) {
+  /// Holds every task but that of the second bypass write.
+  struct slow_disk : storage::io_scheduler {
+    void start(const std::function<void()>& work, bool is_bypass) override {
+      if (is_slow && !(is_bypass && ++bypass_writes == 2))
+        held.push_back(work);
+      else
+        work();
+    }
+    bool is_slow = true;
+    int bypass_writes = 0;
+    std::vector<std::function<void()>> held;
+  };
   test::simulated_file_system files;
   CAF_REQUIRE(files.make_directories("data"));
   auto metrics = std::make_shared<storage_metrics>();
+  auto disk = std::make_shared<slow_disk>();
+  metrics->scheduler = disk;
   auto store =
       std::make_shared<storage::segment_store>(files, storage::segment_store_options{"data"}, storage::checkpoint{});
   auto writer = sys.spawn(flusher, store, environment.disk, environment.reader, metrics);
@@ -50,14 +64,17 @@ CAF_TEST(a bypass write overtakes a backlog which a stop still completes) {
     flush_order order;
     order.request.partition.partition = partition_id{i};
     order.request.size_bytes = 8 * limits::mib;
-    order.request.bypassed_bytes = i == 20 ? 1 : 0;
+    order.request.bypassed_bytes = i >= 19 ? i : 0;
     caf::anon_send(writer, order);
+    run();
   }
-  while (metrics->flushes.value() == 0)
-    CAF_REQUIRE(sched.try_run_once());
-  CAF_CHECK_EQUAL(metrics->flushes.value(), 2u);
-  CAF_CHECK_EQUAL(metrics->bypassed_bytes.value(), 1u);
+  CAF_CHECK_EQUAL(metrics->flushes.value(), 1u);
+  CAF_CHECK_EQUAL(metrics->bypassed_bytes.value(), 20u);
+  CAF_CHECK_EQUAL(disk->held.size(), 2u);
   caf::anon_send_exit(writer, caf::exit_reason::user_shutdown);
+  disk->is_slow = false;
+  for (const auto& work : disk->held)
+    work();
   run();
   CAF_CHECK_EQUAL(metrics->flushes.value(), 21u);
 }

@@ -1,0 +1,112 @@
+// What the segment store may do while a flush is running, and what it preallocates.
+#define CAF_SUITE flush_tasks
+#include "caf/test/unit_test.hpp"
+
+#include "runtime/storage/segment/flush_task.hpp"
+#include "runtime/storage/segment/segment_files.hpp"
+#include "tests/unit/runtime/storage/log/log_workshop.hpp"
+
+using namespace troupe;
+using namespace troupe::storage;
+using namespace troupe::test;
+
+namespace {
+
+struct store_fixture {
+  store_fixture() { CHECK(disk.make_directories("data").has_value()); }
+
+  /// Appends one batch to the partition's only segment.
+  flush_request next(int partition, std::size_t payload_bytes = 100) {
+    auto& [end, content] = logs[partition];
+    flush_request request;
+    request.partition = log_partition(partition);
+    request.segment = offset{0};
+    request.position = content.size();
+    request.creates_segment = content.empty();
+    request.batches = {make_batch({.base = end, .payload_bytes = payload_bytes}).data};
+    request.size_bytes = request.batches[0].size();
+    content += request.batches[0].view();
+    request.checkpoint.flushed_end = offset{++end};
+    request.checkpoint.segments = {{offset{0}, content.size(), no_timestamp, {}}};
+    return request;
+  }
+
+  std::shared_ptr<flush_task> begin(flush_request request) {
+    auto task = store->begin_flush();
+    store->add(*task, std::move(request));
+    return task;
+  }
+
+  void end(flush_task& task) {
+    task.run();
+    CAF_CHECK(store->end_flush(task).at(0).has_value());
+  }
+
+  void flush(flush_request request) { end(*begin(std::move(request))); }
+
+  bool is_durable(int partition) {
+    auto found = disk.durable_copy()->content(segment_path("data", log_partition(partition), offset{0}));
+    return found && found->starts_with(logs[partition].second);
+  }
+
+  simulated_file_system disk;
+  segment_store_options options{.directory = "data", .open_files_max = 3};
+  std::unique_ptr<segment_store> store = std::make_unique<segment_store>(disk, options, checkpoint{});
+  std::map<int, std::pair<std::int64_t, std::string>> logs;
+};
+
+} // namespace
+
+CAF_TEST_FIXTURE_SCOPE(flush_task_tests, store_fixture)
+
+CAF_TEST(a flush is durable by itself and keeps its file while others overtake it) {
+  auto slow = begin(next(0));
+  CAF_CHECK(!store->can_add(*store->begin_flush(), log_partition(0)));
+  for (int partition = 1; partition < 10; ++partition) {
+    flush(next(partition));
+    CAF_CHECK(is_durable(partition));
+  }
+  end(*slow);
+  CAF_CHECK(is_durable(0));
+}
+
+CAF_TEST(a checkpoint does not remove a segment whose name a running flush takes again) {
+  checkpoint known;
+  known.garbage.insert({log_partition(0), offset{0}});
+  store = std::make_unique<segment_store>(disk, options, known);
+  auto task = begin(next(0));
+  CAF_REQUIRE(store->write_checkpoint());
+  end(*task);
+  CAF_REQUIRE(store->write_checkpoint());
+  CAF_CHECK(is_durable(0));
+}
+
+CAF_TEST(a checkpoint does not remove a log that a running flush adopts) {
+  auto request = next(0);
+  request.adopted_from = "data/moving/0";
+  request.creates_segment = false;
+  request.batches.clear();
+  auto path = segment_path("data", log_partition(0), offset{0});
+  CAF_REQUIRE(disk.make_directories(request.adopted_from));
+  CAF_REQUIRE(write_file_atomically(disk, request.adopted_from + path.substr(path.rfind('/')), logs[0].second));
+  auto task = begin(request);
+  CAF_REQUIRE(store->write_checkpoint());
+  end(*task);
+  CAF_REQUIRE(store->write_checkpoint());
+  CAF_CHECK(is_durable(0));
+}
+
+CAF_TEST(segments are preallocated only while none is evicted) {
+  std::map<std::string, int, std::less<>> counts;
+  for (int partition = 0; partition < 5; ++partition)
+    flush(next(partition));
+  disk.on_operation = [&](std::string_view kind, const std::string&) { ++counts[std::string{kind}]; };
+  for (int i = 0; i < 15; ++i)
+    flush(next(i % 5, 1'100'000));
+  CAF_CHECK_EQUAL(counts["allocate"] + counts["truncate"], 0);
+  flush(next(4));
+  flush(next(4, 1'100'000));
+  CAF_CHECK_EQUAL(counts["allocate"], 1);
+}
+
+CAF_TEST_FIXTURE_SCOPE_END()
