@@ -127,6 +127,8 @@ void check_tiers(admin_client& client, cluster_status& status) {
   if (auto tiers = describe_tiers(client, std::nullopt); has_report(tiers, "the object store", status)) {
     status.tier_problems = tier_problems_of(*tiers);
     status.warnings.insert(status.warnings.end(), tiers->warnings.begin(), tiers->warnings.end());
+  } else if (tiers.error().detail.ends_with(wire::store_is_needed_text)) {
+    status.tier_problems = {tiers.error().detail};
   }
 }
 

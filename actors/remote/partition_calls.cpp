@@ -160,7 +160,9 @@ fetch_reply to_fetch_reply(wire::fetch_response::partition_data& from) {
     reply.diverging_epoch = leader_epoch{from.diverging_epoch.epoch};
     reply.diverging_end = offset{from.diverging_epoch.end_offset};
   }
-  if (reply.code != errc::none)
+  if (cannot_be_read)
+    reply.message = "KAFKA_STORAGE_ERROR: the broker cannot read the records from its disk or its object store";
+  else if (reply.code != errc::none)
     reply.message = wire::name(wire::error_code{from.error_code});
   else if (from.preferred_read_replica >= 0)
     reply.nearest = node_id{from.preferred_read_replica};

@@ -20,6 +20,9 @@ void describe(F& f, describe_tiers_request& m) {
   f("topics", m.topics);
 }
 
+/// Ends the message of a broker without an object store, if a topic uses one.
+constexpr std::string_view store_is_needed_text = ", because topics have records there";
+
 /// Errors: INVALID_CONFIG if the broker has no object store. Of a topic: UNKNOWN_TOPIC_OR_PARTITION,
 /// TOPIC_AUTHORIZATION_FAILED.
 struct describe_tiers_response {

@@ -295,8 +295,14 @@ result<operation_ptr> handle_describe_tiers(const operation_context& context, co
   auto request = wire::decode<wire::describe_tiers_request>(body, header.version);
   if (!request)
     return fail(std::move(request));
-  if (!context.environment.tiers)
-    return answer(without_store<wire::describe_tiers_response>(context));
+  if (!context.environment.tiers) {
+    auto refusal = without_store<wire::describe_tiers_response>(context);
+    auto is_needed = false;
+    context.view.image->for_each_topic([&](const metadata::topic& topic) { is_needed |= uses_store(topic); });
+    if (is_needed)
+      *refusal.error_message += wire::store_is_needed_text;
+    return answer(std::move(refusal));
+  }
   const permissions client{context, header.key};
   const auto with_details = client.has(acl_operation::describe, acl_resource::cluster);
   const tier_description description{context, with_details};

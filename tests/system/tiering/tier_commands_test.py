@@ -18,6 +18,18 @@ def verify(store, *arguments, code=0):
 
 
 @cases.case
+def status_fails_when_the_option_of_a_used_store_is_gone():
+    with StoreCluster(new_store()) as brokers:
+        brokers.produce_numbers(brokers.add_topic("events", TIERED), range(10))
+        brokers.await_backup("events")
+        check_equal(brokers.stop(), 0, "exit status")
+        del brokers.settings["object_store"]
+        brokers.write()
+        brokers.start()
+        check_contains(brokers.run("status", "--admin", "none", code=1).text, "because topics have records there")
+
+
+@cases.case
 def status_shows_offsets_and_problems():
     with StoreCluster(None) as plain:
         check_contains(plain.run("tier", "status", code=1).text, "has no object store")
