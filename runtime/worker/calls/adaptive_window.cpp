@@ -11,6 +11,9 @@ namespace {
 constexpr int initial_window = 4;
 constexpr std::int64_t probe_interval_ms = 20;
 constexpr std::int64_t probe_interval_max_ms = 2'000;
+/// An outage looks like a run of bad records, so probes reach every waiting call in this time, up to that rate.
+constexpr std::int64_t probe_round_ms = 30'000;
+constexpr std::int64_t probes_per_second_max = 10;
 /// A longer delay may be meant for some records only, so another one probes after this time.
 constexpr std::int64_t destination_delay_max_ms = 300'000;
 /// For each success after the slow start. An overload response takes one place, so the window holds its size while
@@ -26,9 +29,12 @@ std::int64_t adaptive_window::next_start_ms(bool is_repeat) const {
   return std::max(delayed_until_ms_, (is_repeat ? is_probing() : is_down()) ? next_probe_ms_ : 0);
 }
 
-adaptive_window::ticket adaptive_window::start(std::int64_t now_ms, bool is_repeat) {
+adaptive_window::ticket adaptive_window::start(std::int64_t now_ms, bool is_repeat, std::int64_t waiting) {
+  const auto round_calls = seems_overloaded_ ? 1 : waiting + 1;
+  const auto longest_ms =
+      std::clamp(probe_round_ms / round_calls, 1'000 / probes_per_second_max, probe_interval_max_ms);
   if (is_probing())
-    next_probe_ms_ = now_ms + doubled_backoff(probes_++, probe_interval_ms, probe_interval_max_ms);
+    next_probe_ms_ = now_ms + doubled_backoff(probes_++, probe_interval_ms, longest_ms);
   return {++latest_start_, now_ms, ++in_flight_, is_repeat, failures_ > 0};
 }
 
@@ -60,6 +66,7 @@ void adaptive_window::failed(const ticket& attempt, failure kind, std::int64_t n
   const auto has_timed_out =
       kind == failure::no_response
       && static_cast<double>(now_ms - attempt.started_ms) >= std::min(2 * mean_latency_ms_ + 500, 0.95 * timeout_ms_);
+  seems_overloaded_ = has_timed_out || kind == failure::overload;
   if (attempt.in_flight > 1 && (kind == failure::overload || delay_ms > 0)) {
     slow_start_threshold_ = size_ = std::max(size_ - 1, 1.0);
   } else if (attempt.in_flight > 1 && has_timed_out && attempt.number > halves_after_) {

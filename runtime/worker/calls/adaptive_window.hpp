@@ -26,7 +26,8 @@ public:
 
   /// The earliest start of an attempt. Repeats that fail do not delay a record's first attempt.
   std::int64_t next_start_ms(bool is_repeat) const;
-  ticket start(std::int64_t now_ms, bool is_repeat);
+  /// `waiting`: the other calls that are ready for an attempt.
+  ticket start(std::int64_t now_ms, bool is_repeat, std::int64_t waiting = 0);
 
   void succeeded(const ticket& attempt, std::int64_t now_ms);
   /// `delay_ms` is what the destination has asked for.
@@ -53,6 +54,7 @@ private:
   std::optional<double> base_latency_ms_; ///< under little load
   double mean_latency_ms_ = 0;
   int in_flight_ = 0;
+  bool seems_overloaded_ = false; ///< by the last failure
 
   // These are numbers of tickets.
   std::uint64_t latest_start_ = 0;

@@ -113,7 +113,7 @@ void call_schedule::enter(entry& call, stage next, std::int64_t until_ms) {
     running_bytes_ -= one.size_bytes;
   }
   if (next == stage::running) {
-    one.task->service.started(one.history, steady_ms_, one.row.failed_attempts > 0);
+    one.task->service.started(one.history, steady_ms_, one.row.failed_attempts > 0, one.task->probes.size());
     ++running_;
     running_bytes_ += one.size_bytes;
   }

@@ -22,6 +22,7 @@ public:
     newest_.erase({failures, ~serial});
     shuffled_.erase({failures, random_source{serial}.next()});
   }
+  std::int64_t size() const { return std::ssize(newest_); }
   bool has_only_repeats() const { return newest_.empty() || newest_.begin()->first.first > 0; }
   /// Only while it has a call.
   std::string take_turn() { return *(turns_++ % 2 == 0 ? newest_ : shuffled_).begin()->second; }

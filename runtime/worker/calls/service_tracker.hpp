@@ -27,8 +27,8 @@ public:
     return options_.is_adaptive ? window_.next_start_ms(is_repeat) : 0;
   }
 
-  void started(call_history& call, std::int64_t now_ms, bool is_repeat) {
-    call.attempt = window_.start(now_ms, is_repeat);
+  void started(call_history& call, std::int64_t now_ms, bool is_repeat, std::int64_t waiting = 0) {
+    call.attempt = window_.start(now_ms, is_repeat, waiting);
   }
   void succeeded(call_history& call, std::int64_t now_ms);
   /// Only with an attempt in flight. Returns the longest pause before a retry, or nothing if the failure is final.

@@ -170,6 +170,7 @@ CAF_TEST(a service gets most of its capacity around an outage and no good record
     }
     const auto before = service.utilization(count);
     service.outage = static_cast<service_failure>(service.below(4));
+    const auto is_overloaded = service.outage == service_failure::overloaded;
     const auto requests = service.requests;
     const auto outage_ms = service.run(10'000 + service.below(5 * minute_ms));
     const auto probes = service.requests - requests;
@@ -178,7 +179,7 @@ CAF_TEST(a service gets most of its capacity around an outage and no good record
     const auto after = service.utilization(count);
     CAF_MESSAGE("seed " << seed << ": " << before << ", " << probes << " probes, " << after);
     CAF_CHECK(before >= 0.8 && after >= 0.8);
-    CAF_CHECK_LESS(probes, 300 + outage_ms / 2'000);
+    CAF_CHECK_LESS(probes, 300 + outage_ms / (is_overloaded ? 2'000 : 100));
     service.run(30 * minute_ms);
     CAF_CHECK_EQUAL(service.done, 2 * count + 150);
     CAF_CHECK_EQUAL(service.failures.size(), refusable);
@@ -291,6 +292,36 @@ CAF_TEST(long runs of bad records leave the good ones most of the capacity) {
     }
 }
 
+CAF_TEST(good records get past bad ones wherever they stand and while a backend is down) {
+  for (const auto bad_first : {0, 150, 300})
+    for (const auto down : {0, 1})
+      for (std::uint64_t seed = 0; seed < 4; ++seed) {
+        model service{seed};
+        std::tie(service.backends_down, service.backend_failure) = std::pair{down, service_failure::no_response};
+        service.add("500", bad_first);
+        service.add("good", 50, seed % 2 == 0 ? "" : "key");
+        service.add("500", 300 - bad_first);
+        const auto backlog_ms = service.run(60 * minute_ms, 50);
+        std::int64_t slowest_ms = 0;
+        for (int i = 0; i < 20; ++i) {
+          service.run(service.below(5'000));
+          service.add("good");
+          service.add("500", 5);
+          slowest_ms = std::max(slowest_ms, service.run(60 * minute_ms, service.done + 1));
+        }
+        CAF_MESSAGE(bad_first << " first, " << down << " down: " << backlog_ms << " ms, then " << slowest_ms << " ms");
+        CAF_CHECK(backlog_ms < 2 * minute_ms && slowest_ms < minute_ms);
+      }
+}
+
+CAF_TEST(an outage with few waiting records gets one request in two seconds) {
+  model service;
+  service.outage = service_failure::error;
+  service.add("good", 14);
+  service.run(10 * minute_ms);
+  CAF_CHECK_LESS(service.requests, 320);
+}
+
 CAF_TEST(repeats that keep failing do not delay a new record) {
   model service;
   service.is_steady = true;
@@ -302,7 +333,7 @@ CAF_TEST(repeats that keep failing do not delay a new record) {
     service.run(minute_ms);
     const auto requests = service.requests;
     service.run(minute_ms + 700);
-    CAF_CHECK_LESS(service.requests - requests, 35);
+    CAF_CHECK_LESS(service.requests - requests, 620);
     service.add("good");
     CAF_CHECK_LESS(service.run(minute_ms, service.done + 1), 60);
   }
