@@ -188,6 +188,7 @@ struct fetch_request {
   /// Despite `at_least_one`, a first batch that exceeds `max_bytes` or the allowance is not loaded from a segment. The
   /// reply is then empty, with `from_disk` and `has_more` set.
   bool defers_oversized_batch = false;
+  bool accepts_file_ranges = false; ///< see segment_read::allows_file_ranges
 };
 
 struct list_offset_request {

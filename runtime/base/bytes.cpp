@@ -1,9 +1,11 @@
 #include "runtime/base/bytes.hpp"
 
 #include "runtime/base/check.hpp"
+#include "runtime/base/file_range.hpp"
 
 #include <cstdlib>
 #include <cstring>
+#include <memory>
 #include <new>
 
 namespace troupe {
@@ -14,8 +16,11 @@ bytes::bytes(const bytes& other) noexcept : chunk_(other.chunk_), data_(other.da
 }
 
 bytes::~bytes() {
-  if (chunk_ && chunk_->references.fetch_sub(1, std::memory_order_acq_rel) == 1)
-    std::free(chunk_);
+  if (!chunk_ || chunk_->references.fetch_sub(1, std::memory_order_acq_rel) != 1)
+    return;
+  if (chunk_->begins_with_range)
+    std::destroy_at(reinterpret_cast<file_range*>(chunk_ + 1));
+  std::free(chunk_);
 }
 
 bytes bytes::allocate(std::size_t size) {
@@ -25,7 +30,7 @@ bytes bytes::allocate(std::size_t size) {
   auto* memory = std::malloc(sizeof(chunk) + size);
   if (!memory)
     throw std::bad_alloc{};
-  result.chunk_ = new (memory) chunk{{1}, size};
+  result.chunk_ = new (memory) chunk{{1}, size, false};
   result.data_ = static_cast<char*>(memory) + sizeof(chunk);
   result.size_ = size;
   return result;
@@ -47,5 +52,20 @@ bytes bytes::slice(std::size_t position, std::size_t size) const {
 }
 
 std::size_t bytes::retained_bytes() const noexcept { return chunk_ ? chunk_->size + sizeof(chunk) : 0; }
+
+bytes bytes_for(file_range range) {
+  auto size = range.size_bytes;
+  auto whole = bytes::allocate(sizeof range + size);
+  new (whole.data_) file_range{std::move(range)};
+  whole.chunk_->begins_with_range = true;
+  return whole.slice(sizeof range, size);
+}
+
+file_range range_of(const bytes& data) {
+  CHECK(data.is_in_file());
+  const auto* whole = reinterpret_cast<const file_range*>(data.chunk_ + 1);
+  auto skipped = static_cast<std::uint64_t>(data.data_ - reinterpret_cast<const char*>(whole + 1));
+  return {whole->owner, whole->descriptor, whole->position + skipped, data.size_};
+}
 
 } // namespace troupe

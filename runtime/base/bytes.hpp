@@ -10,6 +10,8 @@
 
 namespace troupe {
 
+struct file_range;
+
 class bytes {
 public:
   bytes() noexcept = default;
@@ -48,6 +50,9 @@ public:
   /// The memory that stays allocated as long as this object lives: the whole chunk's size.
   std::size_t retained_bytes() const noexcept;
 
+  /// Whether they are from bytes_for(), in file_range.hpp.
+  bool is_in_file() const noexcept { return chunk_ && chunk_->begins_with_range; }
+
   void swap(bytes& other) noexcept {
     std::swap(chunk_, other.chunk_);
     std::swap(data_, other.data_);
@@ -57,9 +62,13 @@ public:
   friend bool operator==(const bytes& a, const bytes& b) noexcept { return a.view() == b.view(); }
 
 private:
+  friend bytes bytes_for(file_range range);
+  friend file_range range_of(const bytes& data);
+
   struct chunk {
     std::atomic<std::size_t> references;
-    std::size_t size;
+    std::size_t size : 63;
+    std::size_t begins_with_range : 1; ///< see bytes_for()
   };
 
   chunk* chunk_ = nullptr;

@@ -23,15 +23,11 @@ constexpr std::array retention_keys{"cleanup.policy"sv, "delete.retention.ms"sv,
 constexpr std::array other_effective_keys{"max.compaction.lag.ms"sv,          "max.message.bytes"sv,
                                           "message.timestamp.after.max.ms"sv, "message.timestamp.before.max.ms"sv,
                                           "message.timestamp.type"sv,         "min.cleanable.dirty.ratio"sv};
-constexpr std::array local_key_prefixes{"confluent."sv,
-                                        "flush."sv,
-                                        "follower.replication."sv,
-                                        "leader.replication."sv,
-                                        "local.retention."sv,
-                                        "min.insync.replicas"sv,
-                                        "remote."sv,
-                                        "unclean.leader.election.enable"sv,
-                                        "write.caching"sv};
+constexpr std::array local_key_prefixes{
+    "confluent."sv,          "flush."sv,           "follower.replication."sv,
+    "leader.replication."sv, "local.retention."sv, "min.insync.replicas"sv,
+    "read.verification"sv,   "remote."sv,          "unclean.leader.election.enable"sv,
+    "write.caching"sv};
 
 class topic_planner {
 public:

@@ -1,12 +1,17 @@
 #include "runtime/net/stream.hpp"
 
+#include "runtime/base/check.hpp"
+#include "runtime/base/file_range.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <csignal>
 #include <system_error>
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <sys/sendfile.h>
 
 namespace troupe::net {
 
@@ -92,6 +97,21 @@ result<std::size_t> stream::write(std::span<const std::string_view> parts) {
   if (!flushed)
     return fail(std::move(flushed));
   return taken;
+}
+
+result<std::size_t> stream::write_file(const file_range& range) {
+  CHECK(!tls_);
+  if (thread_local bool blocks_sigpipe = false; !std::exchange(blocks_sigpipe, true)) { // sendfile has no MSG_NOSIGNAL
+    sigset_t broken_pipe;
+    sigemptyset(&broken_pipe);
+    sigaddset(&broken_pipe, SIGPIPE);
+    ::pthread_sigmask(SIG_BLOCK, &broken_pipe, nullptr);
+  }
+  auto position = static_cast<off_t>(range.position);
+  auto sent = ::sendfile(socket_.get(), range.descriptor, &position, range.size_bytes);
+  if (sent == 0)
+    return fail(errc::end_of_input, "a segment was truncated while it was being sent");
+  return transferred(sent);
 }
 
 result<std::size_t> stream::send(std::span<const std::string_view> parts) {

@@ -7,6 +7,10 @@
 
 #include <span>
 
+namespace troupe {
+struct file_range;
+}
+
 namespace troupe::net {
 
 class stream {
@@ -31,6 +35,9 @@ public:
 
   /// Sends what is buffered, then a prefix of `parts`, and returns the size of that prefix. Errors: end_of_input.
   result<std::size_t> write(std::span<const std::string_view> parts);
+  /// Sends a prefix of the range, and returns its size. Not for TLS. Errors: end_of_input, also if the file is too
+  /// short.
+  result<std::size_t> write_file(const file_range& range);
   /// Ciphertext that the socket has not taken yet. Call write() again, with or without parts.
   std::size_t buffered_bytes() const noexcept { return tls_ ? tls_->output().size() - flushed_bytes_ : 0; }
   /// The socket takes no more while about this much waits in the kernel. Bytes in flight do not count.

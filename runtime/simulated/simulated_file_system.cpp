@@ -87,6 +87,7 @@ public:
     if (auto bad = got > 0 ? node_->content.get(position, to, got) : std::nullopt)
       return fs_.failed({outcome::failure, errc::io_error}, "read", path_ + " at " + std::to_string(*bad));
     fs_.read_bytes_ += got;
+    fs_.direct_read_bytes_ += is_direct() ? got : 0;
     return got;
   }
 
@@ -128,6 +129,7 @@ public:
     return node_->content.size();
   }
 
+  std::size_t cached_bytes(std::uint64_t, std::size_t size) const override { return fs_.has_cold_cache ? 0 : size; }
   bool is_direct() const noexcept override { return options_.direct && fs_.direct_; }
   const std::string& path() const noexcept override { return path_; }
 

@@ -92,6 +92,7 @@ public:
   // --- looking ---
   std::uint64_t operations() const noexcept { return operations_; }
   std::uint64_t read_bytes() const noexcept { return read_bytes_; }
+  std::uint64_t direct_read_bytes() const noexcept { return direct_read_bytes_; }
   /// Each has lost the unsynced content of its file.
   std::uint64_t failed_syncs() const noexcept { return failed_syncs_; }
   /// A hash over every operation with its arguments and outcome.
@@ -104,6 +105,8 @@ public:
   std::function<void(const std::string& path, std::string_view data)> on_durable_write;
   /// Called with the data of a write that has failed. Any part of it may have reached the file.
   std::function<void(const std::string& path, std::string_view data)> on_failed_write;
+  /// Files report that the page cache has none of their bytes.
+  bool has_cold_cache = false;
   /// Called before each operation with its kind and path.
   std::function<void(std::string_view kind, const std::string& path)> on_operation;
 
@@ -153,6 +156,7 @@ private:
   std::uint64_t boot_ = 1;
   std::uint64_t failed_syncs_ = 0;
   std::uint64_t read_bytes_ = 0;
+  std::uint64_t direct_read_bytes_ = 0;
   std::optional<std::uint64_t> crash_at_;
   mutable std::uint64_t operations_ = 0;
   mutable std::uint64_t trace_ = 0xcbf29ce484222325ull;

@@ -142,6 +142,8 @@ struct segment_read {
   /// Set in a read for a consumer, which leaves out empty batches: see is_hidden_from_consumer().
   std::optional<offset> high_watermark = {};
   std::size_t first_batch_max_bytes = limits::large_batch_max_bytes; ///< bounds `at_least_one`
+  /// Large batches in the page cache may be returned unverified, as bytes_for() their range with only their headers.
+  bool allows_file_ranges = false;
 };
 
 /// The first batch that ends behind `from` and has a timestamp of at least `timestamp`, in the segments given.

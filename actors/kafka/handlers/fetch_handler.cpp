@@ -254,16 +254,16 @@ private:
     auto max_bytes = std::min(static_cast<std::int32_t>(sendable_bytes()), part.wanted->partition_max_bytes);
     if (part.nearest)
       max_bytes = 0; // the leader only says whether the offset is good
-    caf::anon_send(*partition,
-                   ::troupe::fetch_request{
-                       context.part(index), offset{part.wanted->fetch_offset},
-                       leader_epoch{part.wanted->current_leader_epoch},
-                       static_cast<std::uint32_t>(std::max(max_bytes, 0)), !part.nearest,
-                       part.nearest ? 0 : wake_below(), context.environment.self, says_rack(),
-                       leader_epoch{part.wanted->last_fetched_epoch}, part.opens_response ? nullptr : from_disk_,
-                       std::string{}, [memory = memory_] { return memory->is_tight(); },
-                       request_.isolation_level == read_committed, [memory = memory_] { return memory->disk_bytes(); },
-                       !context.environment.principal.is_console, false, index > 0 && !part.opens_response});
+    caf::anon_send(
+        *partition,
+        ::troupe::fetch_request{
+            context.part(index), offset{part.wanted->fetch_offset}, leader_epoch{part.wanted->current_leader_epoch},
+            static_cast<std::uint32_t>(std::max(max_bytes, 0)), !part.nearest, part.nearest ? 0 : wake_below(),
+            context.environment.self, says_rack(), leader_epoch{part.wanted->last_fetched_epoch},
+            part.opens_response ? nullptr : from_disk_, std::string{},
+            [memory = memory_] { return memory->is_tight(); }, request_.isolation_level == read_committed,
+            [memory = memory_] { return memory->disk_bytes(); }, !context.environment.principal.is_console, false,
+            index > 0 && !part.opens_response, context.environment.sends_files});
   }
 
   /// Only the first batch of a response may exceed the limits, so no other such batch is read from disk. Returns

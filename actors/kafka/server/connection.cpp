@@ -6,6 +6,7 @@
 #include "actors/kafka/server/session_behavior.hpp"
 #include "actors/scheduler/pinned_actor.hpp"
 #include "actors/security/node_security.hpp"
+#include "runtime/base/file_range.hpp"
 #include "runtime/net/stream.hpp"
 
 #include <array>
@@ -98,6 +99,7 @@ private:
     environment.self = caf::actor_cast<session_client>(keep_alive_);
     environment.principal = {};
     environment.principal.host = environment.client_address = setup_.client.from.host();
+    environment.sends_files = !setup_.tls;
     return environment;
   }
 
@@ -229,9 +231,10 @@ private:
     for (std::size_t total = 0; !awaits_writable_;) {
       auto count = session_.gather(parts, turn_bytes);
       auto buffered = stream_.buffered_bytes();
-      if (count == 0 && buffered == 0)
+      auto in_file = session_.next_file_range();
+      if (count == 0 && buffered == 0 && in_file.empty())
         break;
-      auto size = stream_.write({parts.data(), count});
+      auto size = in_file.empty() ? stream_.write({parts.data(), count}) : stream_.write_file(range_of(in_file));
       if (!size) {
         close(size.error().detail);
         return;

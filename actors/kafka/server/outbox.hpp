@@ -34,15 +34,24 @@ public:
     return own_.data() + first_byte;
   }
 
-  /// Points `parts` at the next `max_bytes` or fewer, without copying. Returns how many parts it has set.
+  /// Points `parts` at the next `max_bytes` or fewer, without copying. Returns how many parts it has set. It stops
+  /// before bytes that are in a file.
   std::size_t gather(std::span<std::string_view> parts, std::size_t max_bytes) const {
     std::size_t count = 0;
     auto at = at_;
-    for (auto left = std::min(max_bytes, size_); left > 0 && count < parts.size(); ++count) {
+    for (auto left = std::min(max_bytes, size_); left > 0 && count < parts.size() && !is_in_file(at); ++count) {
       parts[count] = advance(at, left);
       left -= parts[count].size();
     }
     return count;
+  }
+
+  /// The bytes before which gather() has stopped, if they come next.
+  bytes next_file_range() const {
+    if (!is_in_file(at_))
+      return {};
+    const auto& data = splices_[at_.splice].data;
+    return data.slice(at_.in_splice, data.size() - at_.in_splice);
   }
 
   void consume(std::size_t size_bytes) {
@@ -89,6 +98,11 @@ private:
     std::size_t splice = 0;
     std::size_t in_splice = 0;
   };
+
+  bool is_in_file(const position& at) const {
+    return at.splice < splices_.size() && splices_[at.splice].position == at.own
+           && splices_[at.splice].data.is_in_file();
+  }
 
   /// Steps over the next contiguous part and returns it.
   std::string_view advance(position& at, std::size_t max_bytes) const {

@@ -102,7 +102,9 @@ void session::account_for_unsent() noexcept {
 }
 
 void session::release_if_stalled(std::int64_t stalled_ns) {
-  if (stalled_ns < release_after_ns || !environment_.budget->is_contended())
+  // An open segment keeps its disk space when it is deleted.
+  auto blocks_deletion = uses_files_ && stalled_ns >= blocking_stall_ns;
+  if (!blocks_deletion && (stalled_ns < release_after_ns || !environment_.budget->is_contended()))
     return;
   for (auto& waiting : slots_)
     waiting.work->drop_records();
@@ -403,6 +405,8 @@ void session::fill_outbox(std::size_t min_bytes) {
     environment_.budget->used.fetch_sub(front.size_bytes, std::memory_order_relaxed);
     slots_.pop_front();
     ++first_request_;
+    if (!sources_.empty()) // only the last response can be parked without a copy
+      break;
   }
 }
 

@@ -123,6 +123,7 @@ struct session_environment {
   std::weak_ptr<objects::object_store> store = {};
   /// False for actors, which also ask for topics that they can do without.
   bool audits_metadata = true;
+  bool sends_files = false; ///< the host of the session uses gather() and next_file_range(), never drain()
 };
 
 class session {
@@ -169,6 +170,8 @@ public:
       if constexpr (std::is_same_v<Reply, fetch_reply>)
         on_reloaded(reply);
     } else if (auto* work = find(request)) {
+      if constexpr (std::is_same_v<Reply, fetch_reply>)
+        uses_files_ |= std::ranges::any_of(reply.batches, &bytes::is_in_file);
       work->on_reply(context_of(request), any_reply::of(reply));
       check_finished(request);
     }
@@ -179,6 +182,8 @@ public:
   void drain(std::vector<char>& out, std::size_t max_bytes);
   /// The same without a copy: returns how many of `parts` it has set. They are valid until consume().
   std::size_t gather(std::span<std::string_view> parts, std::size_t max_bytes);
+  /// The bytes that come next, if they are in a file: gather() sets no part then. See range_of().
+  bytes next_file_range() const { return outbox_.next_file_range(); }
   void consume(std::size_t size_bytes) { outbox_.consume(size_bytes); }
   bool has_output() const { return !parked_.empty() || (!slots_.empty() && slots_.front().work->done()); }
   /// How many bytes of what was drained the client has not taken yet.
@@ -282,6 +287,7 @@ private:
   std::unique_ptr<authenticator> sasl_;
   std::optional<std::int64_t> opened_isolated_ns_; ///< if the node was isolated when the client connected
   bool has_used_partitions_ = false;
+  bool uses_files_ = false; ///< a response has had records that are sent from a segment
   bool revoked_ = false;
   bool got_invalid_request_ = false;
   std::size_t mutes_ = 0;  ///< quota delays that have not ended

@@ -51,6 +51,8 @@ void consumer_reads::fetch(const fetch_request& request, errc refusal, replicati
     return;
   }
   if (plan->segment) {
+    plan->segment->allows_file_ranges = request.accepts_file_ranges && !context_.options.read_verification
+                                        && context_.environment.corruption->size() == 0;
     context_.self->send(context_.environment.reader,
                         read_order{std::move(*plan->segment), std::move(reply), request.reply_to,
                                    request.is_counted ? context_.counters : nullptr, context_.self, request.from_disk,

@@ -89,6 +89,7 @@ struct topic_options {
   bool value_schema_validation = false;
   subject_strategy key_subject_strategy = subject_strategy::topic_name;
   subject_strategy value_subject_strategy = subject_strategy::topic_name;
+  bool read_verification = true;
 
   friend bool operator==(const topic_options&, const topic_options&) = default;
 };

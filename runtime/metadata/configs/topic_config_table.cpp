@@ -195,6 +195,13 @@ constexpr topic_row topic_table[] = {
             "which a node's file writes as 0."),
      "min.insync.replicas", &topic_options::min_insync_replicas, &node_options::min_insync_replicas},
     {flag("preallocate", "false", none, "Whether segment files are allocated in advance."), "log.preallocate"},
+    {flag("read.verification", "true", full,
+          "Whether the checksum of every batch that a consumer reads from a segment is verified. Otherwise plaintext "
+          "responses use sendfile, as in Kafka."),
+     "read.verification",
+     &topic_options::read_verification,
+     {},
+     metadata_level::release_0_8},
     {number("remote.copy.lag.bytes", int64, "-1", -1, any64, none,
             "Delays uploads in Kafka. Troupe's uploads are also its backup, and follow remote_object_bytes."),
      "log.remote.copy.lag.bytes",

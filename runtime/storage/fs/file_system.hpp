@@ -57,6 +57,10 @@ public:
   virtual void prefetch(std::uint64_t /*position*/, std::size_t /*size*/) const {}
   /// As write_at() with the parts joined. They may have any addresses and sizes, also with direct I/O.
   virtual result<void> write_parts_at(std::uint64_t position, std::span<const std::string_view> parts);
+  /// How much of a range can be read without waiting for the device. If that is not known, all of it.
+  virtual std::size_t cached_bytes(std::uint64_t /*position*/, std::size_t size) const { return size; }
+  /// For sendfile(); -1 if there is none.
+  virtual int descriptor() const noexcept { return -1; }
 };
 
 /// Holds a lock on a file until destroyed.

@@ -18,6 +18,7 @@
 #include <fcntl.h>
 #include <linux/magic.h>
 #include <sys/file.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
 #include <sys/statvfs.h>
@@ -170,6 +171,21 @@ public:
     static_cast<void>(read_at(position + size - 1, &byte, 1));
   }
 
+  // cachestat() would need Linux 6.5, and does not see through overlayfs.
+  std::size_t cached_bytes(std::uint64_t position, std::size_t size) const override {
+    static const auto page_bytes = static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+    auto length = size + position % page_bytes;
+    auto* mapped =
+        ::mmap(nullptr, length, PROT_NONE, MAP_SHARED, fd_.get(), static_cast<off_t>(position - position % page_bytes));
+    if (mapped == MAP_FAILED)
+      return size;
+    std::vector<unsigned char> pages((length + page_bytes - 1) / page_bytes, 1);
+    static_cast<void>(::mincore(mapped, length, pages.data()));
+    ::munmap(mapped, length);
+    auto missing = std::ranges::count_if(pages, [](unsigned char state) { return (state & 1) == 0; });
+    return size - std::min(size, static_cast<std::size_t>(missing) * page_bytes);
+  }
+
   result<void> sync() override {
     if (uninterrupted([&] { return ::fdatasync(fd_.get()); }) != 0)
       return failure(errno, "sync", path_);
@@ -203,6 +219,7 @@ public:
 
   bool is_direct() const noexcept override { return direct_ || writes_through_; }
   const std::string& path() const noexcept override { return path_; }
+  int descriptor() const noexcept override { return fd_.get(); }
 
 private:
   result<void> write_back(off_t begin, off_t end) {
@@ -227,7 +244,7 @@ private:
             "direct I/O is in whole blocks");
   }
 
-  descriptor fd_;
+  storage::descriptor fd_;
   std::string path_;
   bool direct_;
   bool writes_through_;

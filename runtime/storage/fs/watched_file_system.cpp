@@ -82,6 +82,10 @@ public:
   result<std::uint64_t> size() const override { return plain_->size(); }
   bool is_direct() const noexcept override { return plain_->is_direct(); }
   const std::string& path() const noexcept override { return plain_->path(); }
+  std::size_t cached_bytes(std::uint64_t position, std::size_t size) const override {
+    return plain_->cached_bytes(position, size);
+  }
+  int descriptor() const noexcept override { return plain_->descriptor(); }
 
 private:
   std::shared_ptr<file_system> owner_;

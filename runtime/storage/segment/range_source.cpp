@@ -1,6 +1,7 @@
 #include "runtime/storage/segment/range_source.hpp"
 
 #include "runtime/base/check.hpp"
+#include "runtime/storage/fs/aligned_buffer.hpp"
 
 #include <algorithm>
 
@@ -11,6 +12,11 @@ namespace {
 /// Beyond the likely end, each step adds this fraction of what has been loaded. That bounds what is read in vain.
 constexpr std::uint64_t speculation_divisor = 16;
 constexpr std::uint64_t steps_per_buffer_max = 8;
+
+bytes allocate_aligned(std::size_t size, std::size_t alignment) {
+  auto memory = bytes::allocate(size + alignment - 1);
+  return memory.slice(-reinterpret_cast<std::uintptr_t>(memory.data()) % alignment, size);
+}
 
 } // namespace
 
@@ -32,18 +38,22 @@ bool range_source::agrees_with(const index_entry& entry) {
 }
 
 result<void> range_source::load(std::uint64_t position, std::size_t size) {
+  const auto unit = log_.is_direct() ? block_size_bytes : 1;
   auto needed_end = position + size;
+  position -= position % unit;
   auto with_next_header = [&](std::uint64_t end) {
-    return std::min(std::max(end, needed_end) + limits::batch_header_size_bytes, this->size());
+    return (std::min(std::max(end, needed_end) + limits::batch_header_size_bytes, this->size()) + unit - 1) / unit
+           * unit;
   };
   auto guess = std::max(likely_end_, needed_end + loaded_bytes_ / speculation_divisor);
   if (needed_end <= possible_end_)
     guess = std::min(guess, possible_end_);
   auto end = with_next_header(std::min(guess, position + step_bytes_));
+  end_ -= end_ % unit; // a direct read that has met the end of the file
   auto continues = position >= begin_ && position <= end_;
   if (!continues || needed_end > begin_ + buffer_.size()) {
     auto buffer_end = with_next_header(std::min(possible_end_, position + steps_per_buffer_max * step_bytes_));
-    auto next = bytes::allocate(std::max(end, buffer_end) - position);
+    auto next = allocate_aligned(std::max(end, buffer_end) - position, unit);
     end_ = position + (continues ? buffer_.view().copy(next.mutable_data(), end_ - position, position - begin_) : 0);
     begin_ = position;
     buffer_ = std::move(next);

@@ -1,5 +1,6 @@
-// The bytes of a segment for one read. They go from the page cache into one buffer, from which they are verified and
-// sent. Nothing is kept for later reads, so the source reads as little as it can beyond what is asked for.
+// The bytes of a segment for one read. They go from the page cache, or directly from the disk, into one buffer, from
+// which they are verified and sent. Nothing is kept for later reads, so the source reads as little as it can beyond
+// what is asked for.
 #pragma once
 
 #include "runtime/storage/segment/segment_walk.hpp"

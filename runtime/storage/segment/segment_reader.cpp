@@ -1,8 +1,10 @@
 #include "runtime/storage/segment/segment_reader.hpp"
 
 #include "runtime/base/check.hpp"
+#include "runtime/base/file_range.hpp"
 #include "runtime/storage/fs/aligned_buffer.hpp"
 #include "runtime/storage/log/consumer_view.hpp"
+#include "runtime/storage/segment/header_run.hpp"
 #include "runtime/storage/segment/index_search.hpp"
 #include "runtime/storage/segment/range_source.hpp"
 #include "runtime/storage/segment/read_history.hpp"
@@ -11,6 +13,7 @@
 #include "runtime/storage/segment/segment_walk.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace troupe::storage {
 
@@ -20,6 +23,8 @@ namespace {
 constexpr std::uint64_t index_spacing_bytes = 32 * limits::kib;
 /// How many chunks a segment may have between two index entries.
 constexpr std::uint64_t gap_chunks_max = 32;
+/// Smaller reads go through the page cache, where prefetching turns them into large requests to the disk.
+constexpr std::uint64_t direct_min_bytes = 256 * limits::kib;
 
 /// Whether a batch in [begin, end) begins too far from `begin`. One large batch needs no entries inside it.
 bool is_gap_too_long(segment_source& source, std::uint64_t begin, std::uint64_t end, std::size_t chunk_size) {
@@ -83,9 +88,11 @@ bool lacks_entries(chunk_source& source, const std::vector<index_entry>& entries
 
 struct segment_reader::open_segment {
   segment_key key;
-  std::unique_ptr<file> log;
+  std::shared_ptr<file> log;
   std::vector<index_entry> index;  // thinned; loaded only if the file could not be searched
   std::uint64_t indexed_bytes = 0; // the segment's size when the index was loaded; 0: it is not
+  std::uint64_t direct_end = 0;    // of the batches that were read directly
+  bool is_shared = false;          // some of those were asked for again
 
   void unload_index() {
     index = std::vector<index_entry>{};
@@ -280,8 +287,14 @@ result<void> segment_reader::read_segment(const segment_read& order, const segme
   if (!opened)
     return fail(std::move(opened));
   auto& segment = **opened;
-  range_source source{*segment.log, extent.size_bytes, options_.chunk_size_bytes, read_bytes_};
+  if (order.allows_file_ranges && take_file_range(order, extent, segment, out))
+    return {};
   auto cursor = history_->find(segment.key, out.next);
+  auto direct = cursor ? open_if_cold(segment, cursor->position,
+                                      std::min(bytes_left(order, extent, out),
+                                               extent.size_bytes - std::min(extent.size_bytes, cursor->position)))
+                       : nullptr;
+  range_source source{direct ? *direct : *segment.log, extent.size_bytes, options_.chunk_size_bytes, read_bytes_};
   result<index_entry> start = index_entry{out.next, cursor ? cursor->position : 0};
   if (cursor) {
     auto end = cursor->position + bytes_left(order, extent, out);
@@ -299,8 +312,48 @@ result<void> segment_reader::read_segment(const segment_read& order, const segme
   auto next = take_batches(order, extent, segment, source, *start, cursor->largest_batch_bytes, out);
   if (!next)
     return fail(std::move(next));
-  history_->advance(segment.key, *cursor, *next, extent.size_bytes);
+  if (direct)
+    segment.direct_end = next->position;
+  history_->advance(segment.key, *cursor, *next, direct ? 0 : extent.size_bytes);
   return {};
+}
+
+/// What is not in the page cache is read directly, until a second consumer asks for the same bytes of the segment.
+/// Null for any other read.
+std::unique_ptr<file> segment_reader::open_if_cold(open_segment& segment, std::uint64_t position,
+                                                   std::uint64_t size_bytes) {
+  segment.is_shared |= position < segment.direct_end;
+  if (segment.is_shared || size_bytes < direct_min_bytes
+      || segment.log->cached_bytes(position, size_bytes) > size_bytes / 2)
+    return nullptr;
+  auto log = fs_.open(segment.log->path(), {.direct = true});
+  return log && (*log)->is_direct() ? options_.scheduler->in_background(std::move(*log)) : nullptr;
+}
+
+/// Adds the large batches that continue an earlier read, if they are in the page cache, without loading them. Returns
+/// whether nothing more is to be read from the segment.
+bool segment_reader::take_file_range(const segment_read& order, const segment_extent& extent,
+                                     const open_segment& segment, segment_batches& out) {
+  auto cursor = history_->find(segment.key, out.next);
+  // A range keeps its descriptor open, also after the segment has been evicted.
+  auto has_descriptor =
+      segment.log->descriptor() >= 0 && std::cmp_less_equal(loans_.use_count(), options_.open_segments_max / 4);
+  if (!cursor || !has_descriptor || cursor->position >= extent.size_bytes)
+    return false;
+  auto room = std::min(bytes_left(order, extent, out), extent.size_bytes - cursor->position);
+  if (room < header_run::batch_min_bytes || segment.log->cached_bytes(cursor->position, room) < room)
+    return false;
+  auto run = read_header_run(*segment.log, {out.next, cursor->position}, room, std::min(order.limit, extent.end),
+                             order.epochs);
+  if (run.size_bytes == 0)
+    return false;
+  auto loan = std::make_shared<std::pair<std::shared_ptr<file>, std::shared_ptr<int>>>(segment.log, loans_);
+  out.batches.push_back(bytes_for({std::move(loan), segment.log->descriptor(), cursor->position, run.size_bytes}));
+  run.place_headers(out.batches.back());
+  out.size_bytes += run.size_bytes;
+  out.next = run.end;
+  history_->advance(segment.key, *cursor, {run.end, cursor->position + run.size_bytes}, extent.size_bytes);
+  return run.is_complete;
 }
 
 /// Adds batches to `out` until it is full, and returns the first one that it has not taken.

@@ -1,7 +1,7 @@
 // Reads batches from segment files: the reader's part of storage. Single owner; may run beside the segment_store that
 // writes the same files, since an order never reaches beyond what is synced.
 //
-// Reads go through the page cache. Every batch is checked before it is given out: structure, checksum, offset and
+// Unless the order allows file ranges, every batch is checked before it is given out: structure, checksum, offset and
 // epoch. A bad one is errc::corrupt with file and position, and is never served; what lies behind it is found again.
 #pragma once
 
@@ -90,6 +90,9 @@ private:
   result<void> store_index(const segment_key& key, const std::vector<index_entry>& entries);
   result<void> replace_index(const topic_partition& partition, const segment_extent& extent);
   result<void> read_segment(const segment_read& order, const segment_extent& extent, segment_batches& out);
+  std::unique_ptr<file> open_if_cold(open_segment& segment, std::uint64_t position, std::uint64_t size_bytes);
+  bool take_file_range(const segment_read& order, const segment_extent& extent, const open_segment& segment,
+                       segment_batches& out);
   result<index_entry> take_batches(const segment_read& order, const segment_extent& extent, const open_segment& segment,
                                    range_source& source, const index_entry& start, std::size_t& largest_batch_bytes,
                                    segment_batches& out);
@@ -106,6 +109,7 @@ private:
   std::map<segment_key, open_list::iterator> by_key_;
   std::uint64_t read_bytes_ = 0;
   std::optional<segment_rot> rot_;
+  std::shared_ptr<int> loans_ = std::make_shared<int>(); ///< each file range that is given out holds a copy
 };
 
 } // namespace troupe::storage

@@ -17,20 +17,19 @@ constexpr std::size_t search_window_bytes = 64 * limits::kib;
 /// read of up to the largest batch.
 constexpr std::int64_t lost_offsets_max = std::int64_t{1} << 48;
 
-/// The batch size in a header; 0 if it is impossible with `left_bytes` to the end of the segment.
-std::size_t claimed_size(const char* header, std::uint64_t left_bytes) noexcept {
+} // namespace
+
+std::size_t claimed_batch_size(const char* header, std::uint64_t left_bytes) noexcept {
   auto length = load_be<std::int32_t>(header + record::position::length);
   auto size = static_cast<std::size_t>(std::max(length, 0)) + record::length_prefix_bytes;
   return size >= limits::batch_header_size_bytes && size <= limits::large_batch_max_bytes && size <= left_bytes ? size
                                                                                                                 : 0;
 }
 
-leader_epoch epoch_by(const std::vector<epoch_start>& epochs, offset o) {
+leader_epoch epoch_at(const std::vector<epoch_start>& epochs, offset o) {
   auto above = std::partition_point(epochs.begin(), epochs.end(), [&](const epoch_start& e) { return e.start <= o; });
   return above == epochs.begin() ? no_leader_epoch : std::prev(above)->epoch;
 }
-
-} // namespace
 
 result<bytes> chunk_source::range(std::uint64_t position, std::size_t size) {
   CHECK(position <= this->size() && size <= this->size() - position, "nothing is read beyond a segment's end");
@@ -62,7 +61,7 @@ std::size_t segment_source::batch_size_at(std::uint64_t position) {
   if (position + limits::batch_header_size_bytes > size_)
     return 0;
   auto header = range(position, record::length_prefix_bytes);
-  return header ? claimed_size(header->data(), size_ - position) : 0;
+  return header ? claimed_batch_size(header->data(), size_ - position) : 0;
 }
 
 result<bytes> read_blocks(const file& from, std::uint64_t begin, std::uint64_t end, std::uint64_t size,
@@ -138,7 +137,7 @@ result<segment_walk::checked> segment_walk::check_at(std::uint64_t position, boo
   auto header = source_.range(position, limits::batch_header_size_bytes);
   if (!header)
     return fail(std::move(header));
-  auto size = claimed_size(header->data(), left);
+  auto size = claimed_batch_size(header->data(), left);
   if (size == 0)
     return checked{std::nullopt, "invalid batch length"};
   auto data = source_.range(position, size);
@@ -159,7 +158,7 @@ result<segment_walk::checked> segment_walk::check_at(std::uint64_t position, boo
   if (wrong_offset)
     return checked{std::nullopt, "the batch's offset is " + std::to_string(view->base_offset().value()) + " instead of "
                                      + std::to_string(expected_.value())};
-  auto epoch = epoch_by(epochs_, view->base_offset());
+  auto epoch = epoch_at(epochs_, view->base_offset());
   if (epoch != no_leader_epoch && view->partition_leader_epoch() != epoch)
     return checked{std::nullopt, "the batch's leader epoch is " + std::to_string(view->partition_leader_epoch().value())
                                      + " instead of " + std::to_string(epoch.value())};
@@ -213,7 +212,7 @@ bool segment_walk::is_plausible(const char* header, std::uint64_t position) cons
   auto base = offset{load_be<std::int64_t>(header)};
   if (base < expected_ || base - expected_ > lost_offsets_max || (end_ != no_offset && base >= end_))
     return false;
-  return claimed_size(header, source_.size() - position) > 0;
+  return claimed_batch_size(header, source_.size() - position) > 0;
 }
 
 result<bool> segment_walk::is_all_zero_from(std::uint64_t position) {

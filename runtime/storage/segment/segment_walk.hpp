@@ -20,6 +20,11 @@
 
 namespace troupe::storage {
 
+/// The batch size in a header; 0 if it is impossible with `left_bytes` to the end of the segment.
+std::size_t claimed_batch_size(const char* header, std::uint64_t left_bytes) noexcept;
+/// The leader epoch that a batch with this offset must have; no_leader_epoch if that is not known.
+leader_epoch epoch_at(const std::vector<epoch_start>& epochs, offset o);
+
 /// The bytes of a segment.
 class segment_source {
 public:

@@ -29,7 +29,15 @@ def records_of(response, topic):
 
 @cases.case
 def others_get_full_responses_and_the_stalled_lose_nothing(broker):
-    topic = broker.create_topic("stalled")
+    stall_on(broker, broker.create_topic("stalled"))
+
+
+@cases.case
+def likewise_when_responses_are_sent_from_files(broker):
+    stall_on(broker, broker.create_topic("unverified", configs={"read.verification": "false"}))
+
+
+def stall_on(broker, topic):
     batch = wire.batch([os.urandom(100_000)])
     with contextlib.ExitStack() as stack:
         healthy = stack.enter_context(broker.connect(30))
@@ -37,13 +45,14 @@ def others_get_full_responses_and_the_stalled_lose_nothing(broker):
             check_equal(healthy.produce(topic, 0, batch)[0], 0, "error of a produce")
 
         def fetch():
-            return b"".join(one.raw for one in healthy.fetch(topic, 0, 0, max_bytes=FETCH_BYTES)[2])
+            return b"".join(one.raw for one in healthy.fetch(topic, 0, 1, max_bytes=FETCH_BYTES)[2])
 
+        healthy.fetch(topic, 0, 0, max_bytes=1)  # only a read that continues another is sent from a file
         expected = fetch()
         stalled = [stack.enter_context(broker.connect(30)) for _ in range(30)]
         for connection in stalled:
             for _ in range(3):
-                connection.send(wire.FETCH, 4, wire.fetch_body(topic, 0, 0, max_bytes=FETCH_BYTES))
+                connection.send(wire.FETCH, 4, wire.fetch_body(topic, 0, 1, max_bytes=FETCH_BYTES))
             check(select.select([connection.socket], [], [], 30)[0], "no response has begun")
         process.wait_until(lambda: fetch() == expected, 30, "a full response beside the stalled consumers")
         for connection in stalled:

@@ -103,6 +103,49 @@ CAF_TEST(a read that continues takes one system call) {
   CAF_CHECK_EQUAL(s.disk.operations() - before, 1u);
 }
 
+CAF_TEST(a cold replay is read directly with batches and fetches of any size) {
+  for (auto [least, most] : {std::pair{10u, 3'000u}, {4'035u, 4'035u}, {10u, 150'000u}, {700'000u, 700'000u}})
+    for (std::size_t max_bytes : {100'000u, 300'000u, 1'000'000u}) {
+      planted_segments s{1, static_cast<int>(20'000'000 / (most + least)), least, most};
+      s.disk.has_cold_cache = true;
+      for (offset from{0}; from < s.extent.end;)
+        from = s.read(0, from, max_bytes);
+      CAF_CHECK(s.is_proportional());
+      CAF_CHECK(max_bytes < 256 * limits::kib ? s.disk.direct_read_bytes() == 0
+                                              : s.disk.direct_read_bytes() > s.served_bytes * 4 / 5);
+    }
+}
+
+CAF_TEST(a segment that is cached or that a second consumer follows is not read directly) {
+  planted_segments s{1, 1'000, 10'000, 10'000};
+  auto first = s.read(0, offset{0}, limits::mib);
+  auto second = s.read(0, first, limits::mib);
+  CAF_CHECK_EQUAL(s.disk.direct_read_bytes(), 0u);
+  s.disk.has_cold_cache = true;
+  auto third = s.read(0, second, limits::mib);
+  auto direct_bytes = s.disk.direct_read_bytes();
+  CAF_CHECK_GREATER(direct_bytes, 0u);
+  s.read(0, second, limits::mib);
+  s.read(0, third, limits::mib);
+  CAF_CHECK_EQUAL(s.disk.direct_read_bytes(), direct_bytes);
+}
+
+CAF_TEST(a direct read finds a flipped bit and a file that is too short) {
+  for (auto is_short : {false, true}) {
+    planted_segments s{1, 100, 10'000, 10'000};
+    s.disk.has_cold_cache = true;
+    auto from = s.read(0, offset{0}, 1);
+    auto path = segment_path("data", log_partition(0), offset{0});
+    auto position = s.below(offset{50}).size_bytes + 100;
+    if (is_short)
+      CAF_REQUIRE(s.disk.open(path, {.write = true}).value()->truncate(position));
+    else
+      s.disk.flip_bit(path, position, 0);
+    CAF_CHECK(s.read(0, from, limits::mib) == offset{50});
+    CAF_CHECK(s.disk.direct_read_bytes() > 0 && s.reader.rot().has_value());
+  }
+}
+
 CAF_TEST(every read is verified and what it has returned stays intact) {
   planted_segments s{1, 10, 100, 100};
   const segment_read order{log_partition(0), offset{0}, everything, limits::mib, true, {s.extent}, {}};
