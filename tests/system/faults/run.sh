@@ -10,4 +10,6 @@ build=${TROUPE_BUILD:-build/release}
 command -v kcat > /dev/null || { echo "faults: kcat is missing: apt-get install kcat" >&2; exit 2; }
 export TROUPE_FAULTS_PROGRAMS="$PWD/$build/tests/system/faults" TROUPE_BIN="${TROUPE_BIN:-$PWD/$build/troupe}"
 export TROUPE_COMPARE_PROGRAMS="$PWD/$build/tests/bench"
+# A mount namespace that another program creates would keep a copy of each file system, so that a remount had no effect.
+! unshare --mount true 2> /dev/null || exec unshare --mount python3 tests/system/faults/faults.py "$@"
 exec python3 tests/system/faults/faults.py "$@"
