@@ -41,7 +41,7 @@ public:
   std::unique_ptr<storage::file> in_background(std::unique_ptr<storage::file> plain) override;
 
   void run_all(std::size_t count, const std::function<void(std::size_t)>& task) override {
-    count == 1 ? task(0) : threads_.run_all(count, task);
+    threads_.run_all(count, task);
   }
 
   void start(const std::function<void()>& work, bool is_bypass) override {

@@ -10,6 +10,11 @@ io_threads::io_threads(const char* name, std::size_t threads_max)
     : helpers_(name, worker_pool::on_demand{std::max<std::size_t>(threads_max, 1) - 1, threads_max}) {}
 
 void io_threads::run_all(std::size_t count, const std::function<void(std::size_t)>& task) {
+  if (count <= 1) { // such a call may come while another is running
+    if (count == 1)
+      task(0);
+    return;
+  }
   std::unique_lock lock{mutex_};
   task_ = &task;
   count_ = count;

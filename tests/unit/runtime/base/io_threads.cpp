@@ -40,3 +40,18 @@ CAF_TEST(helpers that are late for short tasks take no thread from the next call
     CAF_CHECK(runs == std::vector<int>(20, 200));
   }
 }
+
+// A bypass write makes such calls during a background flush, with no task if its segment could not be opened.
+CAF_TEST(a call with at most one task leaves a running call alone) {
+  for (const std::size_t count : {0U, 1U}) {
+    io_threads threads{"test-io", 1};
+    std::vector<int> runs(5);
+    std::size_t other_runs = 0;
+    threads.run_all(runs.size(), [&](std::size_t i) {
+      ++runs[i];
+      threads.run_all(count, [&](std::size_t) { ++other_runs; });
+    });
+    CAF_CHECK(runs == std::vector<int>(5, 1));
+    CAF_CHECK_EQUAL(other_runs, 5 * count);
+  }
+}
