@@ -186,7 +186,7 @@ CAF_TEST(brokers refuse what they cannot change while they run) {
 CAF_TEST(every option of a broker can be set or says that it cannot) {
   for (auto node : {1, 2})
     core.features().connected(node_id{node}, supported_features());
-  CAF_REQUIRE_EQUAL(finalize_upgrade(10), "");
+  CAF_REQUIRE_EQUAL(finalize_upgrade(14), "");
   for (auto& option : broker_options_table()) {
     std::string name{option.is.name};
     if (!option.dynamic) {

@@ -201,7 +201,7 @@ CAF_TEST(every option of a broker is found and those of topics have their defaul
     CAF_CHECK_EQUAL(option.is.default_value, option.topic->default_value);
     CAF_CHECK_EQUAL(option.is.most, option.topic->most);
   }
-  CAF_CHECK_EQUAL(defaults, 33u);
+  CAF_CHECK_EQUAL(defaults, 34u);
   CAF_CHECK(find_broker_option("retention.ms") == nullptr);
   CAF_CHECK(find_default_of(*find_topic_option("remote.storage.enable")) == nullptr);
 }
