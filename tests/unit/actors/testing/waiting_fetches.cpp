@@ -212,12 +212,12 @@ CAF_TEST(waiting queue workers take turns) {
   for (auto& count : handled)
     workers.push_back(nodes.client().work({"g", {"t"}}, [&count](const message&, context&) { ++count; }));
   nodes.advance(15s);
-  for (int written = 0; written < 400; ++written) {
+  for (int written = 0; written < 2000; ++written) {
     nodes.write("t", {{"key", "job"}});
     nodes.advance(900ms);
   }
   for (auto count : handled)
-    CAF_CHECK_GREATER_OR_EQUAL(count, 80);
+    CAF_CHECK_GREATER_OR_EQUAL(count, 400);
 }
 
 CAF_TEST(a fetch session at a follower learns of a new log start) {
