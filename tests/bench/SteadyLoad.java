@@ -1,5 +1,5 @@
 // A producer at a fixed rate and a consumer group, with 1 KiB records:
-// SteadyLoad BROKERS TOPIC RATE WARM_UP_S SECONDS PAUSE_S
+// SteadyLoad BROKERS TOPIC RATE WARM_UP_S SECONDS PAUSE_S [CA_FILE]
 // Prints "measuring" after the warm-up, and then its figures as JSON. Latency counts from when a record was due.
 // The consumers build a backlog for the first PAUSE_S of the measured time.
 import java.nio.ByteBuffer;
@@ -13,7 +13,7 @@ import org.apache.kafka.common.serialization.*;
 
 public class SteadyLoad {
   static final long SECOND = 1_000_000_000L;
-  static String brokers, topic;
+  static String brokers, topic, authority;
   static int rate;
   static long[] acknowledged, received;
   static CountDownLatch missing;
@@ -35,8 +35,16 @@ public class SteadyLoad {
     }
   }
 
+  static Map<String, Object> settings(Map<String, Object> own) {
+    var all = new HashMap<>(own);
+    all.put("bootstrap.servers", brokers);
+    if (authority != null)
+      all.putAll(Map.of("security.protocol", "SSL", "ssl.truststore.type", "PEM", "ssl.truststore.location", authority));
+    return all;
+  }
+
   static void consume() {
-    var consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", brokers, "group.id", topic, "auto.offset.reset", "earliest"),
+    var consumer = new KafkaConsumer<>(settings(Map.of("group.id", topic, "auto.offset.reset", "earliest")),
         new ByteBufferDeserializer(), new ByteBufferDeserializer());
     consumer.subscribe(List.of(topic));
     while (true)
@@ -63,13 +71,14 @@ public class SteadyLoad {
     Thread.setDefaultUncaughtExceptionHandler((thread, error) -> fail(error));
     brokers = arguments[0];
     topic = arguments[1];
+    authority = arguments.length > 6 ? arguments[6] : null;
     rate = Integer.parseInt(arguments[2]);
     int warmUp = Integer.parseInt(arguments[3]), total = rate * Integer.parseInt(arguments[4]), pause = Integer.parseInt(arguments[5]);
     acknowledged = new long[total];
     received = new long[total];
     missing = new CountDownLatch(2 * total);
     new Thread(SteadyLoad::consume).start();
-    var producer = new KafkaProducer<>(Map.of("bootstrap.servers", brokers, "linger.ms", rate < 1000 ? 0 : 1),
+    var producer = new KafkaProducer<>(settings(Map.of("linger.ms", rate < 1000 ? 0 : 1)),
         new ByteArraySerializer(), new ByteArraySerializer());
     int partitions = producer.partitionsFor(topic).size();
     var payload = ByteBuffer.allocate(1024);

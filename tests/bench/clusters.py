@@ -2,6 +2,7 @@
 import os
 
 import cluster
+import commands
 import loads
 import node
 import process
@@ -122,15 +123,32 @@ def add_kafka_listener(kafka, protocol, port, certificate):
 
 
 def add_tls(broker):
-    """Before the start of a single node."""
-    authority = tls_files.Authority()
-    broker.tls_port, broker.ca_file, certificate = process.free_port(), authority.file, authority.issue("server")
-    if isinstance(broker, node.Kafka):
-        add_kafka_listener(broker, "SSL", broker.tls_port, certificate)
-    else:
-        broker.settings["ssl_certificate_file"] = certificate
-        argv = broker.argv
-        broker.argv = lambda: [*argv(), f"--listen=SSL://127.0.0.1:{broker.tls_port}"]
+    """Before the start. Several nodes also use TLS between them."""
+    authority, members = tls_files.Authority(), getattr(broker, "members", [broker])
+    certificate = authority.issue("server")
+    broker.ca_file = authority.file
+    for member in members:
+        member.tls_port = process.free_port()
+        if isinstance(member, node.Kafka):
+            add_kafka_listener(member, "SSL", member.tls_port, certificate)
+        else:
+            listeners = [f"--listen={member.address}"] * (len(members) > 1) + [f"--listen=SSL://127.0.0.1:{member.tls_port}"]
+            member.argv = lambda argv=member.argv, more=listeners: [*argv(), *more, f"--set=ssl_certificate_file={certificate}"]
+    broker.tls_port = members[0].tls_port
+    if isinstance(members[0], KafkaMember):
+        for member in members:
+            member.settings |= {"inter.broker.listener.name": "SSL", "ssl.truststore.type": "PEM", "ssl.truststore.location": authority.file}
+    elif len(members) > 1:
+        add_peer_tls(members[0].cluster)
+
+
+def add_peer_tls(nodes):
+    certificates = nodes.folder / "certs"
+    commands.troupe("cert", "authority", certificates)
+    for member in nodes.members:
+        commands.troupe("cert", "node", certificates, "--node", member.node_id)
+    nodes.settings["tls_directory"] = f'"{certificates}"'
+    nodes.write()
 
 
 def place_on(broker, volumes):

@@ -55,7 +55,7 @@ def running(system, row, options, volumes):
     try:
         if volumes:
             clusters.place_on(broker, volumes)
-        elif system != "null" and row.nodes == 1 and not row.cold:
+        elif system != "null" and (row.nodes == 1 or row.tls) and not row.cold:
             clusters.add_tls(broker)
         broker.start()
         if system != "null" and not row.cold:
@@ -82,13 +82,15 @@ def warm_up(broker, row, options):
 
 @contextlib.contextmanager
 def new_topic(broker):
-    """A name for a load's topic. Deletes the topic afterwards, which returns its disk space and page cache."""
+    """A name, or a prefix, for a load's topics. Deletes them afterwards, which returns their disk space and page cache."""
     topic = f"load-{time.monotonic_ns()}"
     disk.wait_until_quiet(broker.folder, quiet_s=0.2)
     yield topic
     if broker.alive() and broker.variant.system != "null":
         with broker.connect(120) as connection:
-            connection.delete_topic(topic)
+            for name in connection.metadata()[1]:
+                if name.startswith(topic):
+                    connection.delete_topic(name)
         places = [broker.folder, *str(getattr(broker, "settings", {}).get("log.dirs", getattr(broker, "data", ""))).split(",")]
         process.wait_until(lambda: not any(name.startswith(topic) for place in places for _, names, _ in os.walk(place) for name in names),
                            120, "the topic's files to be deleted", 0.1)
@@ -136,7 +138,7 @@ def measure(row, brokers, options):
         print(f"  {name:13} {row.name}: " + ", ".join(f"{k} {v:.4g}" for k, v in kept.items()), flush=True)
         for key, value in kept.items():
             values[name].setdefault(key, []).append(value)
-    return values
+    return values | {name: values[other] for name, other in row.shares.items() if other in values}
 
 
 def start_variants(sharing: list[rows.Row], options: argparse.Namespace, stack: contextlib.ExitStack) -> dict[str, Configured]:
@@ -157,7 +159,7 @@ def measure_all(selected, options):
     folder = pathlib.Path(process.workdir("compare-disk"))
     results = {"machine": table.machine(), "runs": options.runs, "seconds": options.seconds, "steady_seconds": options.steady_seconds,
                "disk": [], "rows": {}}
-    for _, group in itertools.groupby(selected, lambda row: row.name if row.cold else (row.nodes, row.volumes, row.round_trip_ms)):
+    for _, group in itertools.groupby(selected, lambda row: row.name if row.cold else (row.nodes, row.volumes, row.round_trip_ms, row.tls)):
         sharing = list(group)
         disk.wait_until_quiet(folder)
         results["disk"].append(disk.limits(folder))

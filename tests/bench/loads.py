@@ -113,6 +113,18 @@ def lean(partitions: int, **given: int) -> Load:
     return flood(partitions, program=LEAN, **given)
 
 
+def mixed(broker: node.Broker, topic: str, options: argparse.Namespace) -> Figures:
+    """The latency of 20 batches of 300 KB a second, with the rate of the small batches on 100 other partitions."""
+    broker.create_topic(topic, 100)
+    large = broker.create_topic(f"{topic}-large")
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        small = pool.submit(lean(100, rate=2000), broker, topic, options)
+        found = load(
+            broker, "produce", large, 1, program=LEAN, seconds=options.seconds, connections=1, records=300, rate=20
+        )
+        return found | {"mb_s": small.result()["mb_s"]}
+
+
 def java_defaults(broker: node.Broker, topic: str, options: argparse.Namespace) -> Figures:
     """kafka-producer-perf-test with prepared payloads. It has no time limit, so this follows its reports and then ends
     it."""

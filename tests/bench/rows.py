@@ -2,6 +2,7 @@
 
 import dataclasses
 from collections.abc import Callable
+from typing import Any
 
 import loads
 import steady_loads
@@ -10,6 +11,8 @@ from variants import DEFAULTS, PAIRS
 
 RATE, DELAY = ("mb_s", "broker_cpu_s_per_gb"), ("p50_ms", "p99_ms")
 END_TO_END = ("cpu_percent", *DELAY)
+READS_ONLY = {"kafka-synced": "kafka"}
+NO_TOPIC = READS_ONLY | {"troupe-cached": "troupe"}
 OWN, PAIRS_AND_NULL, DEFAULTS_AND_NULL = ("troupe",), (*PAIRS, "null"), (*DEFAULTS, "null")
 
 
@@ -27,9 +30,12 @@ class Row:
     warm_up: bool = True  # Starts with an uncounted run on each system.
     runs: int | None = None  # Replaces --runs, for a figure that hardly varies.
     round_trip_ms: int | None = None  # The brokers reach each other through a relay that adds this.
+    tls: bool = False  # Several nodes use TLS between them, and offer it to clients. A single node always offers it.
+    # Variants whose configs do not affect the load, with the variant whose figures they share.
+    shares: dict[str, str] = dataclasses.field(default_factory=dict)
 
     def runs_on(self, variant: str) -> bool:
-        return ("troupe" if variant == "baseline" else variant) in self.variants
+        return ("troupe" if variant == "baseline" else variant) in self.variants and variant not in self.shares
 
 
 LEAN = Row("lean", "Lean client, 16 KB batches, 16 connections", RATE, lean(12), sustained=True)
@@ -45,22 +51,22 @@ def on_cloud_volume(row: Row, **changes: object) -> Row:
 
 
 def produce(name: str, title: str, once: loads.Load, **more: int) -> Row:
-    return Row(name, title, RATE, once, DEFAULTS, sustained=True, **more)
+    return Row(name, title, RATE, once, sustained=True, **more)
 
 
-def steady(name: str, title: str, once: loads.Load, shown: tuple[str, ...] = END_TO_END, **more: int) -> Row:
-    return Row(name, title, shown, once, DEFAULTS, warm_up=False, **more)
+def steady(name: str, title: str, once: loads.Load, shown: tuple[str, ...] = END_TO_END, **more: Any) -> Row:
+    return Row(name, title, shown, once, warm_up=False, **more)
 
 
 def replay(name: str, title: str, once: loads.Load, warm_up: bool = True) -> Row:
-    return Row(name, title, RATE, once, DEFAULTS, warm_up=warm_up)
+    return Row(name, title, RATE, once, warm_up=warm_up, shares=READS_ONLY)
 
 
 def across_zones(round_trip_ms: int) -> list[Row]:
     name, title = f"zones-{round_trip_ms}", f"Three replicas, {round_trip_ms} ms apart"
     where = {"nodes": 3, "round_trip_ms": round_trip_ms}
     return [
-        Row(f"{name}-latency", f"{title}: 200 records/s", DELAY, paced(200, 3), DEFAULTS, warm_up=False, **where),
+        Row(f"{name}-latency", f"{title}: 200 records/s", DELAY, paced(200, 3), warm_up=False, **where),
         produce(f"{name}-produce", f"{title}: produce", lean(12, records=1000), **where),
     ]
 
@@ -68,7 +74,7 @@ def across_zones(round_trip_ms: int) -> list[Row]:
 # The manual shows these.
 ROWS = [
     LATENCY,
-    Row("latency-20k", "20,000 records/s, 1 partition", DELAY, paced(20000), DEFAULTS),
+    Row("latency-20k", "20,000 records/s, 1 partition", DELAY, paced(20000)),
     steady("steady-100", "5,000 records/s to a Java group, 100 partitions", steady_loads.java(5000, 100)),
     LEAN,
     SMALL,
@@ -81,15 +87,32 @@ ROWS = [
     replay("fan-out", "Warm replay by three groups, in total", loads.fan_out(3)),
     produce("tls-produce", "Produce with TLS", flood(12, tls=True)),
     replay("tls-replay", "Warm replay with TLS", loads.replay(tls=True)),
-    Row("memory", "Peak memory after these loads", ("rss_mb",), loads.peak_memory, DEFAULTS, warm_up=False),
+    Row(
+        "memory",
+        "Peak memory after these loads",
+        ("rss_mb",),
+        loads.peak_memory,
+        warm_up=False,
+        runs=1,
+        shares=NO_TOPIC,
+    ),
     on_cloud_volume(LATENCY, once=paced(200, settle_ms=500), title="200 records/s, 1 partition"),
     on_cloud_volume(SMALL),
-    on_cloud_volume(Row("paced", "40 MB/s on 100 partitions", DELAY, lean(100, rate=2441), DEFAULTS, sustained=True)),
+    on_cloud_volume(Row("paced", "40 MB/s on 100 partitions", DELAY, lean(100, rate=2441), sustained=True)),
+    on_cloud_volume(Row("mixed", "300 KB batches beside 33 MB/s of small ones", DELAY, loads.mixed, sustained=True)),
     on_cloud_volume(produce("wide", "Lean client, 100 partitions", lean(100))),
     produce("two-volumes", "Lean client, 100 partitions, two cloud volumes", lean(100), volumes=2),
     *across_zones(0),
     across_zones(30)[1],
-    Row("start", "Startup, empty", ("start_ms", "rss_mb"), loads.start_empty, DEFAULTS, cold=True),
+    steady(
+        "three-tls",
+        "Three replicas with TLS: 2,000 records/s to a Java group",
+        steady_loads.java(2000, 12, tls=True),
+        ("cpu_percent", "p99_ms"),
+        nodes=3,
+        tls=True,
+    ),
+    Row("start", "Startup, empty", ("start_ms", "rss_mb"), loads.start_empty, cold=True, shares=NO_TOPIC),
 ]
 # These run only when --rows names them.
 MORE_ROWS = [

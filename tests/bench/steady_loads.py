@@ -14,7 +14,7 @@ CLIENT_WARM_UP_S = 5
 RETENTION = {"retention.ms": "45000", "segment.ms": "20000"}
 
 
-def java(rate: int, partitions: int, backlog_share: float = 0) -> loads.Load:
+def java(rate: int, partitions: int, backlog_share: float = 0, tls: bool = False) -> loads.Load:
     """The consumer pauses for `backlog_share` of the run, but never until its records expire."""
 
     def once(broker: node.Broker, topic: str, options: argparse.Namespace) -> loads.Figures:
@@ -24,7 +24,8 @@ def java(rate: int, partitions: int, backlog_share: float = 0) -> loads.Load:
         log = broker.folder / f"java-{topic}.out"
         pause_s = min(int(options.steady_seconds * backlog_share), 30)
         jvm = ["java", "-Xms512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", f"{node.Kafka.home}/libs/*"]
-        arguments = [broker.address, topic, rate, CLIENT_WARM_UP_S, options.steady_seconds, pause_s]
+        arguments = [f"127.0.0.1:{broker.tls_port}" if tls else broker.address, topic, rate, CLIENT_WARM_UP_S]
+        arguments += [options.steady_seconds, pause_s, *([broker.ca_file] if tls else [])]
         client = process.launch([*jvm, pathlib.Path(__file__).with_name("SteadyLoad.java"), *arguments], log)
         try:
             process.wait_until(lambda: "measuring" in log.read_text() or client.poll(), 300, "the warm-up", 0.05)

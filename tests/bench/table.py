@@ -19,10 +19,14 @@ UNITS = {"mb_s": "MB/s", "broker_cpu_s_per_gb": "CPU s/GB", "p50_ms": "p50 ms", 
          "drain_s": "s to drain", "ack_p99_ms": "producer, p99 ms",
          "start_ms": "ms", "restart_ms": "ms", "rss_mb": "MB", "cpu_percent": "% CPU"}
 GLANCE_BEGIN, GLANCE_END = "<!-- at a glance: written by `make compare` -->", "<!-- end of at a glance -->"
-# The README shows these rows, each with this figure. They vary little between runs, and include Troupe's weak points.
-HEADLINES = {"produce-1k": "mb_s", "cold-replay": "mb_s", "memory": "rss_mb", "cloud-latency-1k": "p50_ms"}
+# The README shows these rows, each with this figure.
+HEADLINES = {"lean": "mb_s", "replay": "mb_s", "memory": "rss_mb", "cloud-latency-1k": "p50_ms", "cloud-wide": "mb_s", "three-tls": "p99_ms"}
+RATIOS = {("troupe", "kafka"): "Ratio: defaults", ("troupe-cached", "kafka"): "Ratio: Kafka's guarantees",
+          ("troupe", "kafka-synced"): "Ratio: Troupe's guarantees", ("troupe", "baseline"): "Troupe / baseline"}
 # A column is a variant, or the ratio of two.
-COLUMNS = [("kafka",), ("troupe",), ("troupe", "kafka"), ("troupe-cached",), ("kafka-synced",), ("null",)]
+GLANCE_COLUMNS = [("kafka",), ("troupe",), ("troupe-cached", "kafka"), ("troupe", "kafka-synced")]
+COLUMNS = [("kafka",), ("troupe",), ("troupe", "kafka"), ("troupe-cached",), ("troupe-cached", "kafka"),
+           ("kafka-synced",), ("troupe", "kafka-synced"), ("null",)]
 BASELINE_COLUMNS = [("baseline",), ("troupe", "baseline")]
 CLIENT_MARK, NULL_SHARE, CLIENT_CORES, LEAN_FACTOR = "†", 0.75, 0.75, 2
 
@@ -63,7 +67,10 @@ def cell(entries: Entries, key: str, column: tuple[str, ...], has_spread: bool) 
     if not all(variant in entries for variant in column):
         return ""
     if len(column) == 2:
-        return f"**{ratio(entries, key, *column):.2f}**"
+        ours, theirs = (entries[variant][key] for variant in column)
+        overlaps = min(ours) <= max(theirs) and min(theirs) <= max(ours)
+        value = ratio(entries, key, *column)
+        return "even" if overlaps else f"**{value:{'.2f' if value >= 0.01 else '.1g'}}**"
     values = entries[column[0]][key]
     return (figure(values) if has_spread else short(statistics.median(values))) + (mark(entries, *column) if key == "mb_s" else "")
 
@@ -72,7 +79,7 @@ def markdown(lines: list[tuple[Row, str]], columns: list[tuple[str, ...]], measu
     """One line for each load and figure. Leaves out empty columns."""
     cells = {column: [cell(measured.get(row.name, {}), key, column, has_spread) for row, key in lines] for column in columns}
     shown = [column for column in columns if any(cells[column])]
-    head = ["Load", "Unit", *(" / ".join(column).title() if column[1:] else VARIANTS[column[0]].title for column in shown)]
+    head = ["Load", "Unit", *(RATIOS[column] if column[1:] else VARIANTS[column[0]].title for column in shown)]
     body = [["" if number and lines[number - 1][0] is row else row.title, UNITS[key], *(cells[column][number] for column in shown)]
             for number, (row, key) in enumerate(lines)]
     return "\n".join("| " + " | ".join(line) + " |" for line in [head, ["---", "---", *["---:"] * len(shown)], *body])
@@ -133,7 +140,7 @@ def replace_between(path: pathlib.Path, begin: str, end: str, content: str) -> N
 def write(path, rows, results):
     replace_between(path, BEGIN, END, text(rows, results, COLUMNS))
     headlines = [(row, HEADLINES[row.name]) for row in rows if row.name in HEADLINES]
-    glance = markdown(headlines, [("kafka",), ("troupe",)], results["rows"], has_spread=False)
+    glance = markdown(headlines, GLANCE_COLUMNS, results["rows"], has_spread=False)
     replace_between(node.ROOT / "README.md", GLANCE_BEGIN, GLANCE_END, glance)
     chart.write(path.with_suffix(".svg"),
                 {title: {row.title: bars(results["rows"][row.name]) for row in members if "mb_s" in row.shown and "kafka" in row.variants}

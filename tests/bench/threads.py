@@ -25,7 +25,6 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import cluster
 import clusters
-import commands
 import loads
 import process
 import rows
@@ -125,12 +124,9 @@ def measure(row, broker, options):
 
 def large_cluster(folder):
     """Three nodes with TLS between them, and the peer connections and threads of a large node."""
-    certificates = folder / "certs"
-    commands.troupe("cert", "authority", certificates)
-    for number in range(1, clusters.NODES + 1):
-        commands.troupe("cert", "node", certificates, "--node", number)
-    settings = {"peer_connections": PEER_THREADS, "tls_directory": f'"{certificates}"'}
-    return clusters.Several(folder, cluster.Cluster(folder, settings=settings).members)
+    nodes = cluster.Cluster(folder, settings={"peer_connections": PEER_THREADS})
+    clusters.add_peer_tls(nodes)
+    return clusters.Several(folder, nodes.members)
 
 
 def main():
