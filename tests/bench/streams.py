@@ -81,7 +81,9 @@ class Job:
 
     @staticmethod
     def orders(keys):
-        return wire.batch(keys, body=b"".join(wire.record(i, b"%d" % key, ORDER) for i, key in enumerate(keys)))
+        """They have the current time, because retention would delete old ones during the run."""
+        body = b"".join(wire.record(i, b"%d" % key, ORDER) for i, key in enumerate(keys))
+        return wire.batch(keys, first_time=int(time.time() * 1000), body=body)
 
     def send(self, batch):
         check_equal(self.connection.produce("t0", 0, batch)[0], 0, "the error of a produce")
