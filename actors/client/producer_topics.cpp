@@ -10,6 +10,7 @@ namespace troupe::client {
 namespace {
 
 constexpr std::int64_t create_topics_every_ms = 1'000;
+constexpr auto unreported_leader = ~caf::actor_id{0};
 
 } // namespace
 
@@ -47,13 +48,10 @@ void producer_topics::on_view(view_ptr view, std::int64_t now_ms) {
 void producer_topics::refresh(topic_index index, std::int64_t now_ms) {
   auto& known = topics_[index];
   auto* topic = view_->image->find_topic(core_.topic_name(index));
-  if (topic) {
-    if (std::exchange(known.id, topic->id) != topic->id)
-      core_.topic_changed(index);
-    core_.topic_found(static_cast<std::int32_t>(topic->partitions.size()), now_ms, index);
-    missing_.erase(index);
-  }
-  known.leaders.resize(static_cast<std::size_t>(core_.partition_count(index)));
+  if (topic && std::exchange(known.id, topic->id) != topic->id)
+    core_.topic_changed(index);
+  const auto count = topic ? static_cast<std::int32_t>(topic->partitions.size()) : core_.partition_count(index);
+  known.leaders.resize(static_cast<std::size_t>(count), unreported_leader);
   for (std::size_t i = 0; i < known.leaders.size(); ++i) {
     const partition_id partition{static_cast<std::int32_t>(i)};
     auto* actor = topic ? leader(index, partition) : nullptr;
@@ -62,7 +60,9 @@ void producer_topics::refresh(topic_index index, std::int64_t now_ms) {
       core_.leader_changed(partition, actor != nullptr, index);
   }
   if (!topic)
-    report_missing(index);
+    return report_missing(index);
+  core_.topic_found(count, now_ms, index); // this partitions the waiting records, so it must know the leaders
+  missing_.erase(index);
 }
 
 void producer_topics::report_missing(topic_index index) {

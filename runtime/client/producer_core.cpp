@@ -27,6 +27,11 @@ std::optional<std::string_view> text_of(const std::optional<bytes>& data) {
   return data ? std::optional{data->view()} : std::nullopt;
 }
 
+void make_room(auto& topic, std::int32_t partition_count) {
+  topic.lanes.resize(std::max(topic.lanes.size(), static_cast<std::size_t>(partition_count)));
+  topic.reachable.resize(topic.lanes.size());
+}
+
 } // namespace
 
 producer_core::producer_core(const producer_options& options, std::uint64_t seed, credit_sink& gate)
@@ -223,8 +228,7 @@ void producer_core::topic_changed(topic_index topic) {
 void producer_core::topic_found(std::int32_t partition_count, std::int64_t now_ms, topic_index topic) {
   auto& found = topics_[topic];
   auto is_new = !has_topic(topic);
-  found.lanes.resize(std::max(found.lanes.size(), static_cast<std::size_t>(partition_count)));
-  found.reachable.resize(found.lanes.size());
+  make_room(found, partition_count);
   for (auto gone = partition_count; gone < found.partition_count; ++gone) {
     found.reachable[static_cast<std::size_t>(gone)] = false;
     if (auto* lane = found.at(gone))
@@ -242,6 +246,7 @@ void producer_core::topic_found(std::int32_t partition_count, std::int64_t now_m
 }
 
 void producer_core::leader_changed(partition_id of, bool is_reachable, topic_index topic) {
+  make_room(topics_[topic], of.value() + 1);
   topics_[topic].reachable[static_cast<std::size_t>(of.value())] = is_reachable;
   if (auto* lane = topics_[topic].at(of.value())) {
     lane->queue.leader_changed(is_reachable);

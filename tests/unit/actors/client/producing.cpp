@@ -174,6 +174,20 @@ CAF_TEST(records without a key stay together and spread over all partitions in t
     CAF_CHECK_EQUAL(cluster.log("t", p).values().size(), 6u);
 }
 
+CAF_TEST(the first record without a key also goes to a partition with a leader) {
+  for (int alive = 0; alive < 8; ++alive) {
+    options.topic = "t" + std::to_string(alive);
+    cluster.create(options.topic, 8);
+    for (int step = 1; step < 8; ++step)
+      cluster.kill(options.topic, (alive + step) % 8);
+    auto producer = spawn_producer(sys, cluster.access(), options).value();
+    started.push_back(caf::actor_cast<caf::strong_actor_ptr>(producer));
+    send(producer, listener(box), 0, 1); // before the producer has its metadata
+    settle();
+    CAF_CHECK_EQUAL(cluster.log(options.topic, alive).values(), numbers(0, 1));
+  }
+}
+
 CAF_TEST(each delivery has the time of its own first record) {
   cluster.create("t", 1);
   options.linger_ms = 10;
