@@ -60,9 +60,10 @@ void job_pool::on_ended(std::uint64_t id, const result<int>& wait_status, std::i
   if (!status_)
     schedule_.enter(job_schedule::phase::stopping);
   schedule_.ended(id, how,
-                  !wait_status ? "could not be started"
-                  : code >= 0  ? "exited with " + std::to_string(code)
-                               : "was killed by signal " + std::to_string(WTERMSIG(*wait_status)),
+                  !wait_status               ? "could not be started"
+                  : code >= 0                ? "exited with " + std::to_string(code)
+                  : WIFSTOPPED(*wait_status) ? "tried to use the terminal"
+                                             : "was killed by signal " + std::to_string(WTERMSIG(*wait_status)),
                   now_ms);
 }
 

@@ -55,6 +55,13 @@ bool has_child_ended(int child) {
   }
 }
 
+/// The child is in the background, so the kernel suspends its group when a member reads or configures the terminal.
+bool waits_for_terminal(int child) {
+  siginfo_t info{};
+  return ::waitid(P_PID, static_cast<id_t>(child), &info, WSTOPPED | WNOHANG) == 0 && info.si_pid == child
+         && (info.si_status == SIGTTIN || info.si_status == SIGTTOU);
+}
+
 /// Runs after a fork, so it must not allocate or lock.
 void guard_child(int parent, const sigset_t& blocked, const std::function<void(int)>& execute, guard_report& report) {
   if (::prctl(PR_SET_PDEATHSIG, guard_kill_signal) != 0 || ::getppid() != parent)
@@ -74,9 +81,11 @@ void guard_child(int parent, const sigset_t& blocked, const std::function<void(i
   ::setpgid(child, child);
   ::closefrom(STDERR_FILENO + 1); // a broker must notice when the parent closes a connection
   auto is_stopped = false;
-  for (auto received = 0; received != guard_kill_signal && !has_child_ended(child);) {
+  auto needs_terminal = false;
+  for (auto received = 0; received != guard_kill_signal && !needs_terminal && !has_child_ended(child);) {
     received = ::sigwaitinfo(&blocked, nullptr);
-    is_stopped |= received == guard_stop_signal || received == guard_kill_signal;
+    needs_terminal = waits_for_terminal(child);
+    is_stopped |= received == guard_stop_signal || received == guard_kill_signal || needs_terminal;
     if (received == guard_stop_signal) {
       ::kill(-child, SIGTERM);
       ::alarm(guard_grace_s);
@@ -87,6 +96,8 @@ void guard_child(int parent, const sigset_t& blocked, const std::function<void(i
     ::kill(child, SIGKILL);
   }
   ::waitpid(child, &report.wait_status, 0);
+  if (needs_terminal)
+    report.wait_status = W_STOPCODE(SIGTTIN);
   while (is_stopped && kill_children())
     ::wait(nullptr);
 }

@@ -61,7 +61,8 @@ def troupe(*args, **options):
 
 def on_terminal(broker, typed, *args, redirect="", in_script=False, launcher=""):
     """(the exit code, the screen)"""
-    line = shlex.join([BINARY, *args, "--server", broker.address])
+    end = args.index("--exec") if "--exec" in args else len(args)
+    line = shlex.join([BINARY, *args[:end], "--server", broker.address, *args[end:]])
     pid, terminal = pty.fork()
     if pid == 0:
         signal.alarm(60)

@@ -9,6 +9,7 @@ import time
 
 import node
 import process
+from commands import on_terminal
 from report import Cases, check, check_contains, check_equal, main
 
 cases = Cases("jobs")
@@ -144,6 +145,16 @@ def only_a_job_that_is_stopped_loses_its_processes(broker):
     process.wait_until(log.read_text, 30, "the job")
     running.kill()
     process.wait_until(lambda: is_gone(log.read_text()), 30, "the end of the killed worker's job")
+
+
+@cases.case
+def a_job_that_reads_the_terminal_fails(broker):
+    worker = queue(broker, "prompts", ["asks", "good"])
+    broker.run("group", "config", "prompts", "-c", "share.delivery.count.limit=1")
+    job = shell('[ "$(cat)" = good ] && echo finished || head -n 1 /dev/tty')
+    _, seen = on_terminal(broker, "", *worker, *job)
+    check_contains(seen, "tried to use the terminal")
+    check_contains(seen, "finished")
 
 
 @cases.case
