@@ -35,9 +35,17 @@ int literal_to_string(lua_State* vm) {
   return 1;
 }
 
-int literals_equal(lua_State* vm) {
-  lua_pushboolean(vm, literal_at(vm, 1) == literal_at(vm, 2));
-  return 1;
+/// Equal numbers are one object, so that they are one key in a table.
+void push_long_number(lua_State* vm, const std::string& digits) {
+  luaL_checkstack(vm, slots_per_level, nullptr);
+  lua_rawgetp(vm, LUA_REGISTRYINDEX, &long_number_type);
+  if (lua_getfield(vm, -1, digits.c_str()) == LUA_TNIL) {
+    lua_pop(vm, 1);
+    push_literal(vm, digits, long_number_type);
+    lua_pushvalue(vm, -1);
+    lua_setfield(vm, -3, digits.c_str());
+  }
+  lua_remove(vm, -2);
 }
 
 /// False if the number would be written with other digits.
@@ -50,7 +58,7 @@ bool push_number(lua_State* vm, const std::string& digits) {
     json::print_real(shortest, *real);
     return shortest == digits;
   } else {
-    push_literal(vm, digits, long_number_type);
+    push_long_number(vm, digits);
   }
   return true;
 }
@@ -401,9 +409,14 @@ void add_json_tables(lua_State* vm) {
   for (const auto* type : {null_type, long_number_type}) {
     luaL_newmetatable(vm, type);
     add_function<literal_to_string>(vm, "__tostring");
-    add_function<literals_equal>(vm, "__eq");
     lua_pop(vm, 1);
   }
+  lua_newtable(vm); // the long numbers that are in use, by their digits
+  lua_newtable(vm);
+  push_text(vm, "v");
+  lua_setfield(vm, -2, "__mode");
+  lua_setmetatable(vm, -2);
+  lua_rawsetp(vm, LUA_REGISTRYINDEX, &long_number_type);
   push_literal(vm, "null", null_type);
   lua_pushvalue(vm, -1);
   lua_rawsetp(vm, LUA_REGISTRYINDEX, &null_type);

@@ -113,6 +113,9 @@ public:
       return {std::string{detail::excluded_key}};
     const auto releaser = fields_.releaser();
     fields_.reset(input);
+    for (const auto& field : key_)
+      if (fields_.get(field).is(json::kind::null))
+        fields_.reject(field, "it is null, so the record has no key");
     return {fields_.key_from(key_)};
   }
   void operator()(const message& input, context& in) { script_->handle(input, in); }

@@ -16,6 +16,20 @@ namespace troupe::builtin::lua {
 
 namespace {
 
+/// Finds the calls that run without an error, but seldom do what was meant. `rest` is the text after the name.
+std::string misuse_of(const std::string& function, re2::StringPiece rest) {
+  static const std::string argument = R"((?:[^(),]|\((?:[^()]|\([^()]*\))*\))+)";
+  static const RE2 has_optional_arguments{R"(troupe\.(sha256|parse_time|format_time|tell|tell_sender))"};
+  static const RE2 ends_with_assert{R"(\s*\((?:)" + argument + R"(,)*\s*assert\s*\()" + argument + ',' + argument
+                                    + R"(\)\s*\))"};
+  static const RE2 value_as_record{R"(\s*\()" + argument + R"(,\s*\w+\.value\s*\))"};
+  if (RE2::FullMatch(function, has_optional_arguments) && RE2::Consume(&rest, ends_with_assert))
+    return "the message of assert() becomes a further argument of " + function + "; write (assert(...))";
+  if (function == "troupe.send" && RE2::Consume(&rest, value_as_record))
+    return "send() takes this value for a whole record; write send(topic, key, value)";
+  return {};
+}
+
 class source_checker {
 public:
   source_checker(lua_State* vm, const std::string& text, const argument_check& check_argument)
@@ -87,6 +101,8 @@ private:
       if (!lua_istable(vm_, -1) || !RE2::Consume(&rest, field, &key))
         break;
     }
+    if (const auto why = misuse_of(path, rest); !why.empty() && is_global())
+      note(why);
     if (std::array<std::string, 2> arguments; check_argument_ && path.starts_with("troupe.")
                                               && RE2::Consume(&rest, literals, arguments.data(), &arguments[1]))
       for (const auto& argument : arguments)

@@ -141,6 +141,9 @@ CAF_TEST(values and helpers) {
   for (const auto& [body, expected] : text_pairs{
            {"return {b = {}, a = troupe.array(), c = troupe.null, d = 4 / 2}", R"({"a":[],"b":{},"c":null,"d":2.0})"},
            {"return {v.none or 'default', v.long, v.price + 1}", R"(["default",12345678901234567890123,2.5])"},
+           {"return ({[v.long] = 1})[troupe.from_json('12345678901234567890123')]", "1"},
+           {"return {v.long == troupe.from_json(tostring(v.long)), v.long == troupe.from_json(tostring(v.long) .. 0)}",
+            "[true,false]"},
            {"local s = '' v.a = 1 for k in pairs(v) do s = s .. k .. ' ' end return s", "price none long a "},
            {"return {#fixed, table.concat(fixed), next(fixed), fixed}", R"([2,"34",1,[3,4]])"},
            {"local t = {3, 1, 2} table.sort(t) table.insert(t, 1, table.remove(t)) return t", "[3,1,2]"},
@@ -363,6 +366,13 @@ CAF_TEST(a field can be the key of the state) {
   for (const auto* value : {R"({"user":{"id":7}})", R"({"user":{"id":"7"}})", R"({"user":{"id":8}})"})
     actor.handle("in", {std::nullopt, value});
   actor.handle("in", {"tombstone"});
+  for (const auto* value : {R"({"user":{"id":null}})", R"({"user":{}})"})
+    try {
+      actor.handle("in", {std::nullopt, value});
+      CAF_FAIL("a record without the key was handled");
+    } catch (const decode_error& thrown) {
+      CHECK_CONTAINS(thrown.what(), "user.id");
+    }
   CAF_CHECK_EQUAL(strings::join(actor.keys(), " "), "7 8");
   CAF_CHECK_EQUAL(actor.ask("7", "").value_or(""), "73");
 }
@@ -405,6 +415,11 @@ CAF_TEST(the check finds what needs no record) {
            {"troupe.send(r.key == 'k' and 'a' or 'b', r)", "script:2: send a\nscript:2: send b"},
            {"do local total = 0 end total = 1", "script:2: 'total' is not defined"},
            {"s = {n = s.n}", "script:2: cannot replace 's'"},
+           {"troupe.tell('out', r.key:sub(1, 2), assert(tonumber(r.value, 16), 'no number'))",
+            "script:2: the message of assert() becomes a further argument of troupe.tell"},
+           {"troupe.send('out', r.value)", "script:2: send() takes this value for a whole record"},
+           {"troupe.sha256((assert(r.key, 'a'))) troupe.sha256(assert(tonumber(r.key, 16)))", ""},
+           {"troupe.send('out', r.key, r.value) troupe.send('out', r.key, assert(r.value, 'a'))", ""},
            {"local s = s s = {}", ""},
            {"local os, troupe = r, r os.date() troupe.sned('a', {os = 1}) troupe.send('a', r)", ""},
            {"s.os = 'os.date()' --[[ os.date() troupe.send('a', r) ]]", ""},
