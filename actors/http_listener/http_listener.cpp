@@ -97,7 +97,7 @@ std::size_t cost_bytes_of(const http_request& request) {
   auto repeated = request.path.size() + request.header("idempotency-key").size() + request.header("traceparent").size();
   for (const auto& [name, value] : request.query)
     repeated += value.size();
-  const auto lines = request.media_type() == lines_media_type ? record_lines(request.body, lines_max).size() : 1;
+  const auto lines = has_lines(request) ? record_lines(request.body, lines_max).size() : 1;
   return request_bytes + 2 * (request.body.size() + lines * (record_bytes + repeated));
 }
 

@@ -6,6 +6,12 @@
 
 namespace troupe::web {
 
+bool has_lines(const http::http_request& request) {
+  const auto type = request.media_type();
+  return type == "application/x-ndjson" || type == "application/ndjson" || type == "application/jsonl"
+         || type == "application/jsonlines" || type == "application/x-jsonlines";
+}
+
 std::optional<std::string> route_call::parameter(const std::string& which) const {
   const auto found = request.query.find(which);
   return found == request.query.end() ? std::nullopt : std::optional{found->second};

@@ -17,7 +17,9 @@ namespace troupe::web {
 
 constexpr std::int64_t ask_timeout_max_ms = 60'000;
 constexpr std::size_t lines_max = 50'000;
-constexpr std::string_view lines_media_type = "application/x-ndjson";
+
+/// Whether the body has a record on each line.
+bool has_lines(const http::http_request& request);
 
 /// The parts of the listener's state that routes use. It outlives whatever runs in `self`.
 struct route_context {

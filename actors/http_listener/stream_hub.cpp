@@ -3,6 +3,7 @@
 #include "runtime/base/limits.hpp"
 
 #include <algorithm>
+#include <unordered_set>
 
 #include <nlohmann/json.hpp>
 
@@ -57,7 +58,7 @@ std::string stream_hub::next(stream_id id) {
     append_with_id(one.position, "retry: 1000\n", piece);
   if (one.reader == 0 && !one.is_queued && !attach(one, queue_.empty())) {
     one.is_queued = true;
-    queue_.push_back(id);
+    queue_.insert(one.has_had_reader ? queue_.end() : queue_.begin(), id);
   }
   if (one.reader != 0)
     read(one, piece);
@@ -97,6 +98,7 @@ void stream_hub::join(stream& one, reader_id to) {
   detach(one);
   auto& joined = readers_.at(one.reader = to);
   one.item = joined.end_item();
+  one.has_had_reader = true;
   joined.streams.insert(&one);
   wake(one);
 }
@@ -158,8 +160,29 @@ void stream_hub::append(reader& to, window_item item) {
   else
     to.position.set(item.partition, item.next);
   to.window_bytes += to.window.emplace_back(std::move(item)).size_bytes();
-  for (auto* one : to.streams)
-    wake(*one);
+  offer_last_item(to);
+}
+
+/// A waiting stream whose key is not in the item passes it without reading its records.
+void stream_hub::offer_last_item(reader& from) {
+  const auto& item = from.window.back();
+  std::unordered_set<std::string_view> keys;
+  if (std::ranges::any_of(from.streams, [](const auto* one) { return one->key.has_value(); }))
+    for (const auto& record : item.records)
+      if (record.key)
+        keys.insert(*record.key);
+  auto is_passed = false;
+  for (auto* one : from.streams)
+    if (one->key && one->is_waiting && one->item + 1 == from.end_item() && item.event.empty()
+        && !keys.contains(*one->key)) {
+      ++one->item;
+      one->position.set(item.partition, item.next);
+      is_passed = true;
+    } else {
+      wake(*one);
+    }
+  if (is_passed && from.acknowledge)
+    std::exchange(from.acknowledge, nullptr)();
 }
 
 /// Drops what every stream has passed, and beyond the size of a window, also what only the slower ones need.

@@ -61,6 +61,7 @@ private:
     int ticks_to_heartbeat = 0;
     bool is_waiting = false; ///< its client has taken all that it was given
     bool is_queued = false;
+    bool has_had_reader = false;
     bool has_ended = false;
   };
 
@@ -94,6 +95,7 @@ private:
   void detach(stream& one);
   void read(stream& one, std::string& piece);
   void append(reader& to, window_item item);
+  static void offer_last_item(reader& from);
   void trim(reader& from);
   void merge_readers();
   static void wake(stream& one);
@@ -102,7 +104,7 @@ private:
   std::size_t used_bytes_ = 0;
   std::map<stream_id, stream> streams_;
   std::map<reader_id, reader> readers_;
-  std::deque<stream_id> queue_; ///< of those that wait for memory
+  std::deque<stream_id> queue_; ///< of those that wait for memory; a new stream goes first
   std::uint64_t last_id_ = 0;
 };
 

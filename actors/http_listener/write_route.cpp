@@ -1,6 +1,7 @@
 // POST /topics/NAME.
 #include "actors/http_listener/routes.hpp"
 #include "actors/supervision/supervisor.hpp"
+#include "runtime/base/file_format.hpp"
 
 #include <troupe/messages.hpp>
 
@@ -90,7 +91,9 @@ std::vector<client::new_record> records_of(const route_call& call, const std::ve
 void write_topic(route_context& context, route_call call) {
   if (!permitted_topic(context, call, metadata::acl_operation::write))
     return;
-  const auto are_lines = call.request.media_type() == lines_media_type;
+  const auto are_lines = has_lines(call.request);
+  if (are_lines && is_utf16(call.request.body))
+    return call.respond(admin::refusal(415, "the lines are encoded as UTF-16: send them as UTF-8"));
   const auto values =
       are_lines ? record_lines(call.request.body, lines_max) : std::vector<std::string_view>{call.request.body};
   if (values.size() > lines_max)

@@ -122,6 +122,10 @@ def a_body_is_one_record_or_one_for_each_line(node):
         "the records",
     )
     check_equal(rows[0]["headers"], [{"key": "traceparent", "value": traced["traceparent"]}], "the headers")
+    for name in ("ndjson", "jsonl", "jsonlines", "x-jsonlines"):
+        written = node.web.ok("/topics/written", "1\n2\n", {"Content-Type": f"application/{name}"})
+        check_equal(len(written.json["offsets"]), 2, f"records of application/{name}")
+    node.web.refuses(415, "UTF-16", "/topics/written", "1\n2\n".encode("utf-16"), LINES)
 
 
 @cases.case

@@ -174,6 +174,45 @@ CAF_TEST(a key selects records and a heartbeat carries the position past the oth
   CAF_CHECK(one.last_id.ends_with(".5.0"));
 }
 
+CAF_TEST(a new stream does not wait behind those that take turns) {
+  world all{2 * limits::mib};
+  all.value_bytes = 10'000;
+  all.ends = {100'000, 0};
+  std::vector<world::subscriber*> slow;
+  auto round = [&] {
+    all.deliver(0);
+    for (auto* one : slow)
+      all.read(*one);
+    all.hub.balance();
+  };
+  for (std::int64_t i = 0; i < 50; ++i)
+    slow.push_back(&all.subscribe({i * 1'000, 0}));
+  for (int i = 0; i < 100; ++i)
+    round();
+  auto& late = *slow.emplace_back(&all.subscribe({99'999, 0}));
+  for (int i = 0; i < 6; ++i)
+    round();
+  CAF_CHECK_EQUAL(late.offsets[0].size(), 1u);
+}
+
+CAF_TEST(records of other keys do not wake a stream) {
+  world all;
+  auto& one = all.subscribe({0, 0}, 1, "odd");
+  auto& other = all.subscribe({0, 0}, 1, "rare");
+  all.run({&one, &other}, 1);
+  all.ends = {100, 0};
+  all.run({&one});
+  CAF_CHECK_EQUAL(one.offsets[0].size(), 50u);
+  all.hub.remove(one.id);
+  all.ends = {200, 70};
+  all.run({});
+  CAF_CHECK(!other.is_ready);
+  for (int second = 0; second < 15; ++second)
+    all.hub.tick();
+  all.read(other);
+  CAF_CHECK(other.last_id.ends_with(".200.70"));
+}
+
 CAF_TEST(lost records and failures are events) {
   world all;
   auto& one = all.subscribe({3, 0});
