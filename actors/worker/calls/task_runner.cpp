@@ -125,6 +125,7 @@ void task_runner::drain(std::function<void()> done) {
   if (!has_started_ || schedule_.is_settled())
     return done();
   on_drained_ = std::move(done);
+  advance();
 }
 
 void task_runner::finish() {

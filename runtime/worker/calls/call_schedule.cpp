@@ -11,6 +11,7 @@ namespace {
 constexpr std::size_t task_error_max_bytes = 500;
 /// Attempts start singly while the handler is this far behind with their results.
 constexpr std::size_t undelivered_max_bytes = 8 << 20;
+constexpr std::int64_t probe_commit_interval_ms = 2'000;
 
 } // namespace
 
@@ -162,7 +163,7 @@ std::optional<std::string> call_schedule::next_to_start(const std::string& name,
                                                         const call_limits& limits) {
   const auto reserved_ms = std::exchange(task.reserved_start_ms, {});
   const auto usual = task.slots.next(task.service.concurrency());
-  auto start_ms = task.service.next_start_ms(task.probes.has_only_repeats());
+  auto start_ms = task.service.next_start_ms(!task.probes.has_call_with_at_most(0));
   if (is_draining_ || !usual || !is_within(limits))
     return std::nullopt;
   if (start_ms <= steady_ms_ && task.options.rate > 0) {
@@ -235,8 +236,11 @@ void call_schedule::retry(entry& call, const std::string& why, std::int64_t now_
   const auto backoff_ms = doubled_backoff(row.failed_attempts, options.backoff.count(),
                                           std::min(options.backoff_max.count(), backoff_max_ms));
   enter(call, stage::reported);
-  call.second.task->last_error = why;
+  auto& task = *call.second.task;
+  task.last_error = why;
   outcomes_.push_back({call.first, {}, why, now_ms + std::max(backoff_ms, delay_ms)});
+  const auto can_wait = task.service.is_probing() && task.probes.has_call_with_at_most(row.failed_attempts);
+  outcomes_due_ms_ = std::min(outcomes_due_ms_, steady_ms_ + (can_wait ? probe_commit_interval_ms : 0));
 }
 
 void call_schedule::give_up(entry& call, call_failure reason, const std::string& detail) {
@@ -248,14 +252,23 @@ void call_schedule::finish(entry& call, call_outcome outcome) {
   call.second.result_bytes = outcome.value.size() + call_row_overhead_bytes;
   uncommitted_result_bytes_ += call.second.result_bytes;
   outcomes_.push_back(std::move(outcome));
+  outcomes_due_ms_ = steady_ms_;
+}
+
+std::vector<call_outcome> call_schedule::take_outcomes() {
+  if (steady_ms_ < outcomes_due_ms_ && !is_draining_)
+    return {};
+  outcomes_due_ms_ = INT64_MAX;
+  return std::exchange(outcomes_, {});
 }
 
 // --- queries ---
 
 std::optional<std::int64_t> call_schedule::due_at_ms() const {
-  if (due_.empty())
-    return std::nullopt;
-  return std::min(due_.begin()->first, next_start_ms_.value_or(INT64_MAX));
+  auto due_ms = due_.empty() ? INT64_MAX : std::min(due_.begin()->first, next_start_ms_.value_or(INT64_MAX));
+  if (!outcomes_.empty() && outcomes_due_ms_ > steady_ms_)
+    due_ms = std::min(due_ms, wall_ms_.value_or(0) + outcomes_due_ms_ - steady_ms_);
+  return due_ms < INT64_MAX ? std::optional{due_ms} : std::nullopt;
 }
 
 std::string call_schedule::missing_task() const {

@@ -76,8 +76,8 @@ public:
 
   /// The attempts to start now. Each is answered with ended(), unless it hangs.
   std::vector<task_start> advance(std::int64_t now_ms, const call_limits& limits = {});
-  /// To be stored, in this order.
-  std::vector<call_outcome> take_outcomes() { return std::exchange(outcomes_, {}); }
+  /// To be stored, in this order. A failed probe waits to share a commit while other calls go before its retry.
+  std::vector<call_outcome> take_outcomes();
   /// When to call advance() even without an event.
   std::optional<std::int64_t> due_at_ms() const;
   /// Also adds the calls that have expired since the last time.
@@ -138,6 +138,7 @@ private:
   ordered_calls ordered_;
   std::vector<std::string> next_in_order_; ///< row keys whose turn has come since read_stores()
   std::vector<call_outcome> outcomes_;
+  std::int64_t outcomes_due_ms_ = INT64_MAX; ///< as steady_ms_
   std::optional<std::int64_t> wall_ms_;
   std::int64_t steady_ms_ = 0; ///< follows the wall clock, but never back
   std::optional<std::int64_t> next_start_ms_;

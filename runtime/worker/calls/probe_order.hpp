@@ -23,7 +23,9 @@ public:
     shuffled_.erase({failures, random_source{serial}.next()});
   }
   std::int64_t size() const { return std::ssize(newest_); }
-  bool has_only_repeats() const { return newest_.empty() || newest_.begin()->first.first > 0; }
+  bool has_call_with_at_most(std::int64_t failures) const {
+    return !newest_.empty() && newest_.begin()->first.first <= failures;
+  }
   /// Only while it has a call.
   std::string take_turn() { return *(turns_++ % 2 == 0 ? newest_ : shuffled_).begin()->second; }
 

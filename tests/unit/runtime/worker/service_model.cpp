@@ -74,7 +74,9 @@ struct model {
   }
 
   void commit() {
-    for (const auto& outcome : schedule.take_outcomes())
+    const auto outcomes = schedule.take_outcomes();
+    commits += outcomes.empty() ? 0 : 1;
+    for (const auto& outcome : outcomes)
       store_outcome(stores, outcome);
     for (auto& results = stores.table(result_table); delivers && results.size() > 0;) {
       const auto row = *results.earliest();
@@ -133,6 +135,7 @@ struct model {
   std::string error_text = "error";
   std::int64_t deadline_ms = 10'000 * minute_ms;
   bool delivers = true;
+  std::int64_t commits = 0; ///< with outcomes
   call_limits limits;
 
   std::int64_t requests = 0;
@@ -320,6 +323,15 @@ CAF_TEST(an outage with few waiting records gets one request in two seconds) {
   service.add("good", 14);
   service.run(10 * minute_ms);
   CAF_CHECK_LESS(service.requests, 320);
+}
+
+CAF_TEST(an outage with many waiting records has one commit in two seconds) {
+  model service;
+  service.outage = service_failure::error;
+  service.add("good", 2'000);
+  service.run(10 * minute_ms);
+  CAF_CHECK_GREATER(service.requests, 5'000);
+  CAF_CHECK_LESS(service.commits, 320);
 }
 
 CAF_TEST(repeats that keep failing do not delay a new record) {
