@@ -174,7 +174,7 @@ std::vector<std::string> with_upstream(const actors_by_name& actors, const std::
   worker::actor_graph graph;
   for (const auto& [name, actor] : actors) {
     worker::actor_graph::actor node{name, actor.inputs, actor.outputs};
-    node.inputs.insert(node.inputs.end(), actor.tables.begin(), actor.tables.end());
+    node.tables = actor.tables;
     node.outputs.push_back(actor.dead_letter_topic);
     graph.add(node);
   }

@@ -110,7 +110,8 @@ private:
       if (!definition->inputs.empty())
         inputs[actor] = definition->inputs.front();
       graph->add({actor, definition->inputs, definition->outputs, definition->is_queue(), definition->paused,
-                  definition->timestamps == metadata::actor_timestamps::input});
+                  definition->timestamps == metadata::actor_timestamps::input,
+                  definition->wait_for_upstream ? definition->tables : std::vector<std::string>{}});
       if (definition->paused)
         paused_.insert(actor);
       if (types_->resolves_here(*definition))

@@ -2,9 +2,19 @@
 
 namespace troupe::worker {
 
+namespace {
+
+std::vector<std::string> awaited_topics(const actor_graph::actor& one) {
+  auto topics = one.inputs;
+  topics.insert(topics.end(), one.tables.begin(), one.tables.end());
+  return topics;
+}
+
+} // namespace
+
 void actor_graph::add(const actor& one) {
   actors_.emplace(one.name, one);
-  for (const auto& topic : one.inputs)
+  for (const auto& topic : awaited_topics(one))
     readers_.emplace(topic, one.name);
   for (const auto& topic : one.outputs)
     writers_.emplace(topic, one.name);
@@ -18,7 +28,7 @@ actor_graph::actor_list actor_graph::reachable(const std::string& name, bool is_
 }
 
 void actor_graph::visit(const actor& from, bool is_upstream, std::set<std::string>& visited, actor_list& found) const {
-  for (const auto& topic : is_upstream ? from.inputs : from.outputs)
+  for (const auto& topic : is_upstream ? awaited_topics(from) : from.outputs)
     for (auto [link, end] = (is_upstream ? writers_ : readers_).equal_range(topic); link != end; ++link)
       if (const auto& next = actors_.at(link->second); visited.insert(next.name).second) {
         visit(next, is_upstream, visited, found);

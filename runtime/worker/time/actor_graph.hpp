@@ -17,6 +17,7 @@ public:
     bool is_queue = false;
     bool is_paused = false;
     bool stamps_with_input_time = false;
+    std::vector<std::string> tables{}; ///< those whose writers it waits for, as for those of its inputs
   };
   using actor_list = std::vector<const actor*>;
 

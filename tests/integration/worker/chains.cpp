@@ -197,3 +197,39 @@ CAF_TEST(with wait_for_upstream a record waits for a paused stage and an ask doe
   cluster.change("parser", [](auto& actor) { actor.paused = false; });
   CAF_CHECK_EQUAL(cluster.contents("out"), (lines{"other=ask", "k=order", "k=payment"}));
 }
+
+CAF_TEST(with wait_for_upstream a lookup waits for the actor that writes its table) {
+  for (const auto& [partitions, keeps_state] : {std::pair{1, "false"}, {3, "false"}, {3, "true"}}) {
+    chain cluster{{}, partitions};
+    cluster.add("writer", "copy", {"first"}, "second");
+    cluster.add("reader", "lua", {"in"}, "out",
+                {{"script", "function handle(r) troupe.send('out', r.key, troupe.lookup('second', r.key) or '?') end"},
+                 {"keeps_state", keeps_state}});
+    cluster.change("reader", [](auto& actor) {
+      actor.tables = {"second"};
+      actor.wait_for_upstream = true;
+    });
+    cluster.change("writer", [](auto& actor) { actor.paused = true; });
+    cluster.write("first", {{"k", "row"}});
+    cluster.advance(1s);
+    cluster.write("in", {{"k", "order"}});
+    cluster.advance(2min);
+    CAF_CHECK_EQUAL(cluster.contents("out"), lines{});
+    cluster.change("writer", [](auto& actor) { actor.paused = false; });
+    CAF_CHECK_EQUAL(cluster.contents("out"), lines{"k=row"});
+  }
+}
+
+CAF_TEST(an actor does not wait for a table that is made from its own outputs) {
+  chain cluster;
+  cluster.add("writer", "copy", {"out"}, "second");
+  cluster.add("reader", "lua", {"in"}, "out", {{"script", "function handle(r) troupe.send('out', r) end"}});
+  cluster.change("reader", [](auto& actor) {
+    actor.tables = {"second"};
+    actor.wait_for_upstream = true;
+  });
+  cluster.change("writer", [](auto& actor) { actor.wait_for_upstream = true; });
+  for (int record = 0; record < 3; ++record)
+    CAF_CHECK_LESS(cluster.delay_of("in").count(), 2'000);
+  CAF_CHECK(cluster.run_until([&] { return cluster.records("second").size() == 3; }));
+}
