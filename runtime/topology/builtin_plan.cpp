@@ -50,8 +50,12 @@ void note_unfit_state(const metadata::actor_definition& before, const metadata::
         "warning: the script has no `expired`, so each timer that is still set fails when it is due");
   }
   if (after.type == "lua" && !is_stateless_script(before) && !is_stateless_script(after)
-      && script_key(before) != script_key(after))
-    what.details.emplace_back("warning: its state and timers stay under their former keys");
+      && script_key(before) != script_key(after)) {
+    what.details.push_back("its state, timers and dead letters, and the records that it has already read, keep their "
+                           "former keys; `troupe actor reset "
+                           + after.name + "` handles the input again");
+    what.discards_data = true;
+  }
   auto shaping_options = [](config_map options) {
     for (const auto* key : {"grace", "idle", "late", "optional"})
       options.erase(key);
@@ -67,11 +71,11 @@ void note_unfit_state(const metadata::actor_definition& before, const metadata::
 
 bool has_inputs_of_unequal_depth(const metadata::actor_definition& actor,
                                  const std::map<std::string, metadata::actor_definition>& actors) {
-  if (actor.inputs.size() < 2)
+  if (actor.inputs.size() + actor.tables.size() < 2)
     return false;
   worker::actor_graph graph;
   for (const auto& [name, one] : actors)
-    graph.add({name, one.inputs, one.outputs});
+    graph.add({.name = name, .inputs = one.inputs, .outputs = one.outputs, .tables = one.tables});
   const auto downstream = graph.downstream_of(actor.name);
   std::map<std::string, int> depths; // by topic
   for (const auto* one : graph.upstream_of(actor.name)) {
@@ -81,8 +85,9 @@ bool has_inputs_of_unequal_depth(const metadata::actor_definition& actor,
     for (const auto& topic : one->outputs)
       depths[topic] = std::max(depths[topic], std::ranges::count(downstream, one) > 0 ? 0 : depth + 1);
   }
-  return std::ranges::any_of(actor.inputs,
-                             [&](const auto& topic) { return depths[topic] != depths[actor.inputs.front()]; });
+  return std::ranges::any_of(actor.tables, [&](const auto& topic) { return depths[topic] > 0; })
+         || std::ranges::any_of(actor.inputs,
+                                [&](const auto& topic) { return depths[topic] != depths[actor.inputs.front()]; });
 }
 
 std::optional<problem> check_older_hosts(const metadata::actor_definition& actor, const desired_state& desired,

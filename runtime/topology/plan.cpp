@@ -329,18 +329,19 @@ private:
       what.details.emplace_back("keys move to other instances, but their state does not");
     if (existing && has_state(owner) && existing->type != wanted.type)
       what.details.push_back(
-          "warning: unless the new type reads the same state, this abandons its timers, windows, "
-          "open calls and forwarded records, and may repeat others; first stop its input and run `troupe actor wait "
-          + owner.name + "`");
+          "warning: unless the new type reads the same state, it abandons its timers, delayed records, windows, open "
+          "calls and forwarded records, or misreads them; first stop its input, run `troupe actor wait "
+          + owner.name + "`, and let its timers and delays end, which that command does not wait for");
     if (existing && has_state(owner) && desired_.builtin_actors.contains(wanted.name))
       note_unfit_state(*existing, wanted, what);
     if (!wanted.is_queue() && !is_singleton(wanted) && input_sizes(wanted).size() > 1)
       what.details.emplace_back(
           "warning: the inputs differ in their partition counts, so equal keys reach different instances");
-    if (!wanted.wait_for_upstream && wanted.type != "aggregate" && (rescales(wanted) || has_state(owner))
+    if (!wanted.wait_for_upstream && wanted.type != "aggregate"
+        && (rescales(wanted) || has_state(owner) || !wanted.tables.empty())
         && has_inputs_of_unequal_depth(wanted, desired_.actors))
       what.details.emplace_back(
-          "note: its inputs pass through different actors, so a record can overtake an earlier one; "
+          "note: its inputs or tables pass through different actors, so a record can overtake an earlier one; "
           "wait_for_upstream = true keeps their order");
     if (!existing && actual_.groups.contains(wanted.name)) {
       what.details.push_back("takes over the existing group " + wanted.name + ", whose consumers would miss records");
@@ -352,7 +353,11 @@ private:
                                "outputs; renamed_from keeps them");
       what.discards_data = true;
     }
-    if (const auto* told = told_entity(wanted); told && wanted.guarantee == metadata::actor_guarantee::at_least_once)
+    // These have key_of(), which implies exactly-once.
+    const auto repartitions =
+        desired_.builtin_actors.contains(wanted.name) && (wanted.type == "aggregate" || wanted.type == "http");
+    if (const auto* told = told_entity(wanted);
+        told && !repartitions && wanted.guarantee == metadata::actor_guarantee::at_least_once)
       what.details.push_back("warning: what it tells " + *told
                              + " can repeat after a failure, unless its guarantee is exactly-once");
     if (!changes.empty())

@@ -157,6 +157,9 @@ def results_equal_a_model_through_kills_a_rescale_and_a_change():
         check_equal(site.run("actor", "get", "a", "u1").rows[0]["balance"], balances["u1"], "the stored balance")
         check_equal(["script:4: attempt" in str(row) for row in rows(site, "failed")], [True] * 3, "the dead letters")
         site.run("plan", path, "--check")
+        path.write_text(path.read_text().replace("options.script", 'options.key = "user"\noptions.script', 1))
+        for text in ("former keys", "DISCARDS DATA"):
+            check_contains(site.run("plan", path).text, text)
         stateless = topology(site.folder, "function handle(record) end", LETTERS, 5)
         check_contains(site.run("plan", stateless).text, "abandons its state")
 

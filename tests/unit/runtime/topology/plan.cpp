@@ -168,6 +168,10 @@ CAF_TEST(tells that can repeat are pointed out) {
   desired.actors["entity"] = actual.actors["entity"] = {"entity", "copy", {"t"}};
   auto& teller = desired.actors["teller"] = {"teller", "copy", {}, {"t"}};
   CAF_CHECK(summary().find("what it tells entity can repeat") != std::string::npos);
+  actual.workers[1].types.insert(teller.type = "aggregate");
+  desired.builtin_actors.insert("teller");
+  CAF_CHECK(summary().find("+teller") != std::string::npos && summary().find("warning") == std::string::npos);
+  teller.type = "copy";
   teller.guarantee = metadata::actor_guarantee::exactly_once;
   CAF_CHECK(summary().find("warning") == std::string::npos);
 }
@@ -201,6 +205,14 @@ CAF_TEST(inputs of unequal depth and a new type for existing state are pointed o
   CAF_CHECK(summary().find("abandons its timers") == std::string::npos);
   ledger.type = "other";
   CAF_CHECK(summary().find("abandons its timers") != std::string::npos);
+}
+
+CAF_TEST(a table that another actor writes is pointed out) {
+  desired.topics["rows"] = {3};
+  desired.actors["reader"] = {.name = "reader", .type = "copy", .inputs = {"t"}, .tables = {"rows"}};
+  CAF_CHECK(summary().find("keeps their order") == std::string::npos);
+  desired.actors["writer"] = {"writer", "copy", {"t"}, {"rows"}};
+  CAF_CHECK(summary().find("keeps their order") != std::string::npos);
 }
 
 CAF_TEST(an actor cannot use its own changelog) {
