@@ -93,7 +93,7 @@ def test_the_schema_registry(troupe_node, troupe_cluster):
 @pytest.mark.troupe(http_listener=True)
 def test_the_http_listener(troupe_node, troupe_cluster):
     for target in (troupe_node, troupe_cluster):
-        target.run("topic", "create", "orders")
+        target.run("topic", "create", "orders", "--partitions", "1")
         with urllib.request.urlopen(f"{target.http_url}/topics/orders", b"one", timeout=60) as response:
             assert json.load(response) == {"offsets": [{"partition": 0, "offset": 0}]}
 
