@@ -117,9 +117,10 @@ def the_wheel_installs_for_aarch64_and_runs_a_node(_):
     run(sys.executable, "-m", "venv", f"{site}/venv", deadline_s=300)
     run(f"{site}/venv/bin/pip", "install", *only_this_file, "--target", site, built("*.whl"), deadline_s=300)
     script = """
-import subprocess, troupe
-with troupe.Node() as one:
-    subprocess.run([troupe.PROGRAM, "topic", "create", "orders", "--server", one.bootstrap_servers], check=True)
+import troupe
+with troupe.Cluster(1) as one:
+    one.run("topic", "create", "orders")
+    print(one.run("topic", "list"))
 """
     check_contains(run(sys.executable, "-c", script, env={"PYTHONPATH": site}, deadline_s=300).out, "orders")
 
