@@ -21,7 +21,8 @@ std::shared_ptr<void> start_consumer(caf::event_based_actor* listener, const use
   for (std::size_t i = 0; i < position.offsets.size(); ++i)
     options.assignments.push_back(
         {topic, partition_id{static_cast<std::int32_t>(i)}, client::start_point::at(offset{position.offsets[i]})});
-  options.assignments.push_back({topic}); // those that are added later
+  // Partitions that are newer than the position start at 0, so that a loss of their first records is reported too.
+  options.assignments.push_back({topic, client::all_partitions, client::start_point::at(offset{0})});
   options.isolation = client::isolation_level::read_committed;
   options.max_partition_fetch_bytes = stream_fetch_bytes;
   options.buffer_memory_bytes = 2 * stream_fetch_bytes;

@@ -219,6 +219,19 @@ def a_stream_has_only_committed_records(node):
 
 
 @cases.case
+def a_stream_reports_deleted_records_of_a_partition_that_its_id_lacks(node):
+    node.create_topic("grown", 1)
+    with node.web.follow("/topics/grown") as stream:
+        first_id = stream.last_id
+    node.run("topic", "alter", "grown", "--partitions", 2, "--yes")
+    node.run("produce", "grown", "--partition", 1, input=b"a\nb\nc\n")
+    node.run("topic", "delete-records", "grown", "--partition", 1, "--before", 2, "--yes")
+    with node.web.follow("/topics/grown", first_id) as stream:
+        check_equal(stream.event(), ("reset", {"partition": 1, "from": 0, "to": 2}), "the first event")
+        check_equal(stream.values(1), ["c"], "the rest")
+
+
+@cases.case
 def a_stream_reports_deleted_records_and_ends_with_its_topic(node):
     node.create_topic("brief")
     with node.web.follow("/topics/brief") as stream:
