@@ -16,6 +16,9 @@ std::string chunk_of(std::string_view piece) {
   return std::string{size.data(), end}.append("\r\n").append(piece).append("\r\n");
 }
 
+/// Some clients send a line end after a body, which a server should ignore (RFC 9112, section 2.2).
+bool starts_request(std::string& input) { return !input.erase(0, input.find_first_not_of("\r\n")).empty(); }
+
 } // namespace
 
 http_session::http_session(const clock_port& clock, const site& served, const http_limits& limits,
@@ -27,7 +30,7 @@ void http_session::receive(std::string_view data) {
   if (is_aborted_ || (is_last_ && phase_ != phase::body))
     return;
   in_ += data;
-  if (phase_ == phase::idle)
+  if (phase_ == phase::idle && starts_request(in_))
     enter(phase::header);
   if (phase_ == phase::header)
     read_head();
@@ -171,7 +174,7 @@ void http_session::resume() {
 void http_session::finish_if_sent() {
   if (phase_ != phase::response || !out_.empty() || stream_ || is_aborted_)
     return;
-  enter(in_.empty() || is_last_ ? phase::idle : phase::header);
+  enter(!starts_request(in_) || is_last_ ? phase::idle : phase::header);
   if (phase_ == phase::header)
     read_head();
 }

@@ -64,6 +64,19 @@ CAF_TEST(requests that are sent ahead are answered one after the other) {
   CAF_CHECK(one.session.take_request().value().path == "/metrics");
 }
 
+CAF_TEST(line ends between requests are ignored wherever the input is split) {
+  const auto text = simple + "\r\n" + simple;
+  for (auto first = simple.size(); first < text.size(); ++first) {
+    client one;
+    one.send(text.substr(0, first));
+    CAF_REQUIRE(one.session.take_request().has_value());
+    one.session.respond({});
+    CAF_CHECK_EQUAL(one.status(), 200u);
+    one.send(text.substr(first));
+    CAF_CHECK(one.session.take_request().has_value());
+  }
+}
+
 CAF_TEST(HEAD brings the header alone) {
   client one;
   one.send("HEAD /x HTTP/1.1\r\nHost: localhost\r\n\r\n");
