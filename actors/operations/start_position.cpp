@@ -31,7 +31,7 @@ result<start_point> parse_start(std::string_view text) {
     if (time && *time >= 0)
       return start_point{at_time, *time};
   } else if (auto number = config::parse_integer(text); number && *number != INT64_MIN) {
-    return *number < 0 ? start_point{before_end, -*number} : start_point{at_offset, *number};
+    return text.starts_with('-') ? start_point{before_end, -*number} : start_point{at_offset, *number};
   }
   return fail(errc::invalid_argument, "'" + std::string{text}
                                           + "' is not a valid position: use beginning, end, an offset, -N for the last "

@@ -23,6 +23,7 @@ CAF_TEST(places to begin at) {
   CAF_CHECK(starts("0", kind::at_offset, 0));
   CAF_CHECK(starts("17", kind::at_offset, 17));
   CAF_CHECK(starts("-5", kind::before_end, 5));
+  CAF_CHECK(starts("-0", kind::before_end, 0));
   CAF_CHECK(starts("@1700000000123", kind::at_time, 1700000000123));
   CAF_CHECK(starts("@1970-01-02", kind::at_time, 86400000));
   CAF_CHECK(starts("@2023-11-14T22:13:20Z", kind::at_time, 1700000000000));
