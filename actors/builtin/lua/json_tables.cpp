@@ -48,6 +48,15 @@ void push_long_number(lua_State* vm, const std::string& digits) {
   lua_remove(vm, -2);
 }
 
+/// Lua's `tonumber`, which is the upvalue, reads a long number as it reads its digits.
+int any_to_number(lua_State* vm) {
+  if (luaL_testudata(vm, 1, long_number_type) != nullptr) {
+    push_text(vm, literal_at(vm, 1));
+    lua_replace(vm, 1);
+  }
+  return lua_tocfunction(vm, lua_upvalueindex(1))(vm);
+}
+
 /// False if the number would be written with other digits.
 bool push_number(lua_State* vm, const std::string& digits) {
   if (const auto integer = strings::to_number<lua_Integer>(digits)) {
@@ -424,6 +433,9 @@ void add_json_tables(lua_State* vm) {
   add_function<new_array>(vm, "array");
   lua_register(vm, "pairs", guarded<ordered_pairs>);
   lua_register(vm, "next", next_of_contents);
+  lua_getglobal(vm, "tonumber");
+  lua_pushcclosure(vm, any_to_number, 1);
+  lua_setglobal(vm, "tonumber");
 }
 
 void make_next_repeatable(lua_State* vm) { lua_register(vm, "next", next_by_key); }

@@ -141,6 +141,7 @@ CAF_TEST(values and helpers) {
   for (const auto& [body, expected] : text_pairs{
            {"return {b = {}, a = troupe.array(), c = troupe.null, d = 4 / 2}", R"({"a":[],"b":{},"c":null,"d":2.0})"},
            {"return {v.none or 'default', v.long, v.price + 1}", R"(["default",12345678901234567890123,2.5])"},
+           {"return {tonumber(v.long) > 1e22, tonumber('ff', 16), tonumber('x') == nil}", "[true,255,true]"},
            {"return ({[v.long] = 1})[troupe.from_json('12345678901234567890123')]", "1"},
            {"return {v.long == troupe.from_json(tostring(v.long)), v.long == troupe.from_json(tostring(v.long) .. 0)}",
             "[true,false]"},
