@@ -94,7 +94,7 @@ bool record_steps::take(const message& input) {
     return end_call(&record_steps::record_handled);
   }
   const auto time_ms = stored_.observe(input, arrival_);
-  if (stored_.fire_next(step_) || stored_.fire_before(input, time_ms, step_))
+  if (stored_.fire_next(step_) || stored_.fire_before(input, arrival_, time_ms, step_))
     return end_call(&record_steps::accept_call) && !should_yield();
   if (holds_records_)
     state_.held_record = input;

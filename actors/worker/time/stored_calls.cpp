@@ -106,7 +106,7 @@ bool stored_calls::fire_next(handler_step& step) {
 }
 
 /// A wall-clock timer goes by the record's timestamp, unless an earlier record of the key may still be on its way.
-bool stored_calls::fire_before(const message& input, std::int64_t time_ms, handler_step& step) {
+bool stored_calls::fire_before(const message& input, arrival kind, std::int64_t time_ms, handler_step& step) {
   if (!state_.takes_timers || !input.has_key() || !state_.times.is_used())
     return false;
   key_deadlines until{.event_timers_ms = event_ms_.value_or(INT64_MIN)};
@@ -114,6 +114,9 @@ bool stored_calls::fire_before(const message& input, std::int64_t time_ms, handl
       state_.times.timer_due_ms().value_or(INT64_MAX) < written_ms
       && (!watermark_.is_shared() || state_.settings.merges_forwarded))
     until.timers_ms = std::min(written_ms - 1, state_.wall_ms());
+  // An ask does not wait for the upstream, so it is no proof that the earlier records have arrived.
+  if (state_.settings.definition.wait_for_upstream && (kind == arrival::ask || kind == arrival::reply_to))
+    until.timers_ms = std::min(until.timers_ms, state_.timers_cleared_ms);
   return fire_of_key(input.key(), until, step);
 }
 

@@ -27,7 +27,7 @@ public:
   /// none. The caller accepts the call or rolls it back.
   bool fire_next(handler_step& step);
   /// Likewise for a timer of the record's key that was due before the record, even if other keys have not got so far.
-  bool fire_before(const message& input, std::int64_t time_ms, handler_step& step);
+  bool fire_before(const message& input, arrival kind, std::int64_t time_ms, handler_step& step);
   /// Before such a call is accepted. False if defers_deletion() has rolled it back.
   bool end_row();
   /// Rolls the call back if it deletes an entity whose window or result was due before. Those are fired next.

@@ -233,3 +233,27 @@ CAF_TEST(an actor does not wait for a table that is made from its own outputs) {
     CAF_CHECK_LESS(cluster.delay_of("in").count(), 2'000);
   CAF_CHECK(cluster.run_until([&] { return cluster.records("second").size() == 3; }));
 }
+
+CAF_TEST(an ask does not fire a timer that waits for the upstream) {
+  chain cluster;
+  cluster.add("parser", "copy", {"first"}, "second");
+  cluster.add("silence", "lua", {"second"}, "out",
+              {{"script", "function handle(record, state)\n"
+                          "  if record.value ~= 'ask' then troupe.schedule_at('silent', record.timestamp + 20000) end\n"
+                          "end\n"
+                          "function expired(timer, state) troupe.send('out', timer.key, 'silent') end"},
+               {"keeps_state", "true"}});
+  cluster.change("silence", [](auto& actor) { actor.wait_for_upstream = true; });
+  cluster.write("first", {{"k", "reading"}});
+  cluster.advance(1s);
+  cluster.change("parser", [](auto& actor) { actor.paused = true; });
+  for (int reading = 0; reading < 4; ++reading) {
+    cluster.advance(10s);
+    cluster.write("first", {{"k", "reading"}});
+  }
+  CAF_CHECK(cluster.client().ask("silence", "k", "ask"));
+  cluster.change("parser", [](auto& actor) { actor.paused = false; });
+  CAF_CHECK_EQUAL(cluster.contents("out"), lines{});
+  cluster.advance(30s);
+  CAF_CHECK_EQUAL(cluster.contents("out"), lines{"k=silent"});
+}
