@@ -29,6 +29,13 @@ std::string script_key(const metadata::actor_definition& script) {
   return script.options.contains("key") ? script.options.at("key") : "";
 }
 
+worker::actor_graph graph_of(const std::map<std::string, metadata::actor_definition>& actors) {
+  worker::actor_graph graph;
+  for (const auto& [name, one] : actors)
+    graph.add({.name = name, .inputs = one.inputs, .outputs = one.outputs, .tables = one.tables});
+  return graph;
+}
+
 } // namespace
 
 bool is_script_text(std::string_view key) { return key == "options.script" || key.starts_with("options.modules."); }
@@ -73,9 +80,7 @@ bool has_inputs_of_unequal_depth(const metadata::actor_definition& actor,
                                  const std::map<std::string, metadata::actor_definition>& actors) {
   if (actor.inputs.size() + actor.tables.size() < 2)
     return false;
-  worker::actor_graph graph;
-  for (const auto& [name, one] : actors)
-    graph.add({.name = name, .inputs = one.inputs, .outputs = one.outputs, .tables = one.tables});
+  const auto graph = graph_of(actors);
   const auto downstream = graph.downstream_of(actor.name);
   std::map<std::string, int> depths; // by topic
   for (const auto* one : graph.upstream_of(actor.name)) {
@@ -88,6 +93,18 @@ bool has_inputs_of_unequal_depth(const metadata::actor_definition& actor,
   return std::ranges::any_of(actor.tables, [&](const auto& topic) { return depths[topic] > 0; })
          || std::ranges::any_of(actor.inputs,
                                 [&](const auto& topic) { return depths[topic] != depths[actor.inputs.front()]; });
+}
+
+std::vector<std::string> topics_in_cycle(const metadata::actor_definition& actor,
+                                         const std::map<std::string, metadata::actor_definition>& actors) {
+  const auto graph = graph_of(actors);
+  std::set<std::string> reached{actor.outputs.begin(), actor.outputs.end()};
+  for (const auto* one : graph.downstream_of(actor.name))
+    reached.insert(one->outputs.begin(), one->outputs.end());
+  auto topics = actor.inputs;
+  topics.insert(topics.end(), actor.tables.begin(), actor.tables.end());
+  std::erase_if(topics, [&](const auto& topic) { return !reached.contains(topic); });
+  return topics;
 }
 
 std::optional<problem> check_older_hosts(const metadata::actor_definition& actor, const desired_state& desired,

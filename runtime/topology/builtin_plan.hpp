@@ -17,6 +17,9 @@ void note_unfit_state(const metadata::actor_definition& before, const metadata::
 /// Whether the longest chains of actors before its inputs differ. Actors that its own outputs reach do not count.
 bool has_inputs_of_unequal_depth(const metadata::actor_definition& actor,
                                  const std::map<std::string, metadata::actor_definition>& actors);
+/// Its inputs and tables that its own outputs can reach.
+std::vector<std::string> topics_in_cycle(const metadata::actor_definition& actor,
+                                         const std::map<std::string, metadata::actor_definition>& actors);
 
 /// A node of an earlier release would ignore newer options, and copy a field that is to be dropped.
 std::optional<problem> check_older_hosts(const metadata::actor_definition& actor, const desired_state& desired,

@@ -331,7 +331,8 @@ private:
       what.details.push_back(
           "warning: unless the new type reads the same state, it abandons its timers, delayed records, windows, open "
           "calls and forwarded records, or misreads them; first stop its input, run `troupe actor wait "
-          + owner.name + "`, and let its timers and delays end, which that command does not wait for");
+          + owner.name
+          + "`, close its windows, and let its timers and delays end, which that command does not wait for");
     if (existing && has_state(owner) && desired_.builtin_actors.contains(wanted.name))
       note_unfit_state(*existing, wanted, what);
     if (!wanted.is_queue() && !is_singleton(wanted) && input_sizes(wanted).size() > 1)
@@ -343,6 +344,10 @@ private:
       what.details.emplace_back(
           "note: its inputs or tables pass through different actors, so a record can overtake an earlier one; "
           "wait_for_upstream = true keeps their order");
+    if (wanted.wait_for_upstream)
+      for (const auto& topic : topics_in_cycle(wanted, desired_.actors))
+        what.details.push_back("warning: its own outputs can reach " + topic
+                               + ", so wait_for_upstream does not wait for the actors on that cycle");
     if (!existing && actual_.groups.contains(wanted.name)) {
       what.details.push_back("takes over the existing group " + wanted.name + ", whose consumers would miss records");
       what.discards_data = true;

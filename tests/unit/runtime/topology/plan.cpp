@@ -191,6 +191,19 @@ CAF_TEST(inputs with different partition counts are pointed out) {
   CAF_CHECK_EQUAL(summary(), "+u[partitions: 3]+a[inputs: t,u][type: copy]");
 }
 
+CAF_TEST(a cycle in which wait_for_upstream has no effect is pointed out) {
+  desired.topics["rows"] = desired.topics["refresh"] = {3};
+  desired.actors["writer"] = {"writer", "copy", {"refresh"}, {"rows"}};
+  auto& reader = desired.actors["reader"] = {"reader", "copy", {"t"}};
+  reader.tables = {"rows"};
+  reader.wait_for_upstream = true;
+  CAF_CHECK(summary().find("cycle") == std::string::npos);
+  for (const auto* output : {"refresh", "rows"}) {
+    reader.outputs = {output};
+    CAF_CHECK(summary().find("its own outputs can reach rows") != std::string::npos);
+  }
+}
+
 CAF_TEST(inputs of unequal depth and a new type for existing state are pointed out) {
   for (auto& [id, worker] : actual.workers)
     worker = {worker.name, {"copy", "ledger", "other"}, {"ledger"}};
