@@ -130,7 +130,7 @@ std::function<void()> journal_volume_check(const node_parts& parts) {
     for (const auto& folder : orphans)
       post(folder, "no data directory uses the journal " + folder
                        + ". It was left by a restored, copied or replaced data directory, whose newest records it may "
-                         "hold. If this node was restored, its log says which records are missing. Delete the folder "
+                         "hold. If this node was restored, its log says which part is missing. Delete the folder "
                          "once no copy of that data directory will be started again");
   };
 }
