@@ -298,6 +298,19 @@ private:
     return nullptr;
   }
 
+  void note_overtaking(const metadata::actor_definition& actor, bool keeps_state, change& what) const {
+    if (actor.wait_for_upstream) {
+      for (const auto& topic : topics_in_cycle(actor, desired_.actors))
+        what.details.push_back("warning: its own outputs can reach " + topic
+                               + ", so wait_for_upstream does not wait for the actors on that cycle");
+    } else if (actor.type != "aggregate" && (rescales(actor) || keeps_state || !actor.tables.empty())
+               && has_inputs_of_unequal_depth(actor, desired_.actors)) {
+      what.details.emplace_back(
+          "note: its inputs or tables pass through different actors, so a record can overtake an earlier one; "
+          "wait_for_upstream = true keeps their order");
+    }
+  }
+
   void define(metadata::actor_definition wanted, const metadata::actor_definition* existing) {
     if (existing && existing->mode != wanted.mode)
       return plan_.problems.push_back({"actor", wanted.name, "mode",
@@ -338,16 +351,7 @@ private:
     if (!wanted.is_queue() && !is_singleton(wanted) && input_sizes(wanted).size() > 1)
       what.details.emplace_back(
           "warning: the inputs differ in their partition counts, so equal keys reach different instances");
-    if (!wanted.wait_for_upstream && wanted.type != "aggregate"
-        && (rescales(wanted) || has_state(owner) || !wanted.tables.empty())
-        && has_inputs_of_unequal_depth(wanted, desired_.actors))
-      what.details.emplace_back(
-          "note: its inputs or tables pass through different actors, so a record can overtake an earlier one; "
-          "wait_for_upstream = true keeps their order");
-    if (wanted.wait_for_upstream)
-      for (const auto& topic : topics_in_cycle(wanted, desired_.actors))
-        what.details.push_back("warning: its own outputs can reach " + topic
-                               + ", so wait_for_upstream does not wait for the actors on that cycle");
+    note_overtaking(wanted, has_state(owner), what);
     if (!existing && actual_.groups.contains(wanted.name)) {
       what.details.push_back("takes over the existing group " + wanted.name + ", whose consumers would miss records");
       what.discards_data = true;
