@@ -86,18 +86,22 @@ void operator_steps::refill() {
     });
   };
   result<leader_epoch> emptied = fail(errc::busy, "it was not sent");
-  auto had_records = false;
+  std::optional<offset> old_end; // of a log that must be set aside
   driver_.operate(cluster(), fmt::format("refill {}-{} on {}", target.topic, name.partition.value(), target.broker),
                   [&](admin_client& admin) {
                     emptied = command::check_refill(admin, target).and_then([&](const auto& found) {
                       auto logs = command::describe_replica_logs(admin, {{target.topic, {name.partition}}});
                       const auto& log = logs[{target.topic, name.partition, target.broker}];
-                      had_records = log.start < log.end && !drawn.removes_records()
-                                    && std::ranges::count(found.partitions.front().in_sync, target.broker) > 0;
+                      if (log.start < log.end && !drawn.removes_records()
+                          && std::ranges::count(found.partitions.front().in_sync, target.broker) > 0)
+                        old_end = offset{log.end};
                       return command::begin_refill(admin, target);
                     });
                     return emptied.map([](leader_epoch) {});
                   });
+  // Tiering may have released all those records between the description and the refill.
+  const auto* after = cluster().image().find_partition(name);
+  const auto had_records = old_end && (after == nullptr || after->local_start < *old_end);
   if (!emptied || (!had_records && !has_old_log()))
     return;
   auto was_in_sync = false;
