@@ -98,6 +98,8 @@ def uploads_stay_within_the_memory_budget():
         ]
         check_equal(await_refusals(partial), {503}, "partial requests")
         node.web.ok("/actors/accounts/ada", "1")
+        # The gauge is sampled, so without this step, the 0 below could be older than the uploads.
+        expect(lambda: node.metric("troupe_http_memory_bytes") >= MIB, True, "the memory of the other uploads")
         crowd.close()
         node.run("actor", "pause", "gate")
         expect(lambda: node.metric("troupe_http_memory_bytes"), 0, "the memory of clients that have gone")
