@@ -21,10 +21,18 @@ tl::unexpected<error> contradiction(const char* what, std::string_view name) {
   return fail(errc::corrupt, std::string{"metadata log: "} + what + " " + std::string{name});
 }
 
+/// Sets the fields that the record has. All others keep their values.
 template <class Record>
-partition state_in(const Record& r) {
-  return {r.replicas,       r.isr,    r.leader,  r.leader_epoch, r.partition_epoch, r.elr,
-          r.last_known_elr, r.adding, r.removing};
+void assign_state(partition& to, const Record& r) {
+  to.replicas = r.replicas;
+  to.isr = r.isr;
+  to.leader = r.leader;
+  to.leader_epoch = r.leader_epoch;
+  to.partition_epoch = r.partition_epoch;
+  to.elr = r.elr;
+  to.last_known_elr = r.last_known_elr;
+  to.adding = r.adding;
+  to.removing = r.removing;
 }
 
 } // namespace
@@ -149,7 +157,7 @@ public:
       return contradiction("partition record for unknown topic", r.topic.to_string());
     if (r.partition.value() != static_cast<std::int32_t>(t->partitions.size()))
       return contradiction("a gap in the partitions of", t->name);
-    t->partitions.push_back(state_in(r));
+    assign_state(t->partitions.emplace_back(), r);
     ++image_->partition_count_;
     changes_[r.topic].partitions.insert(r.partition);
     return {};
@@ -164,19 +172,12 @@ public:
     auto shrinks = r.replicas.size() - r.removing.size() < known->replicas.size() - known->removing.size();
     auto t = edit(r.topic);
     auto& state = t->partitions[static_cast<std::size_t>(r.partition.value())];
-    auto before = std::exchange(state, state_in(r));
-    state.offline = std::move(before.offline);
+    assign_state(state, r);
     std::erase_if(state.offline, [&r](node_id node) { return !contains(r.replicas, node); });
-    state.unsynced = std::move(before.unsynced);
     std::erase_if(state.unsynced, [&r](node_id node) { return !contains(r.last_known_elr, node); });
-    state.unclean_epoch = before.unclean_epoch;
-    state.sick = std::move(before.sick);
     std::erase_if(state.sick, [&r](node_id node) { return !contains(r.replicas, node); });
-    state.move_bytes = state.adding.empty() ? -1 : before.move_bytes;
-    state.pinned = before.pinned;
-    state.tier = std::move(before.tier);
-    state.mirror = std::move(before.mirror);
-    state.cause = state.is_reassigned() ? before.cause : move_cause::manual;
+    state.move_bytes = state.adding.empty() ? -1 : state.move_bytes;
+    state.cause = state.is_reassigned() ? state.cause : move_cause::manual;
     if (shrinks && is_internal_topic(t->name)) {
       t->excluded_brokers.clear();
       image_->for_each_broker([&t](const broker& b) { t->excluded_brokers.push_back(b.node); });

@@ -115,6 +115,18 @@ CAF_TEST(only the leader raises the local start and disabling makes it the log s
   CAF_CHECK_EQUAL(first("t").local_start, offset{0});
 }
 
+CAF_TEST(the local start outlasts changes of the ISR and of the leader) {
+  commit({feature_level_record{"metadata.version", 14}});
+  CAF_REQUIRE(send(1, 0, stored(1, 0, 10), 0));
+  run<fencing_reply>(commit_local_starts{node_id{1}, epoch_of(1), {{id, partition_id{0}, leader_epoch{0}, offset{8}}}});
+  for (const auto node : {2, 1}) {
+    const auto before = first("t").partition_epoch;
+    fence(node);
+    CAF_REQUIRE(first("t").partition_epoch > before);
+    CAF_CHECK_EQUAL(first("t").local_start, offset{8});
+  }
+}
+
 CAF_TEST(a commit needs the current leader epoch and the previous sequence) {
   auto partition_epoch = first("t").partition_epoch;
   CAF_CHECK(send(1, 0, stored(1, 0, 10), 0));
