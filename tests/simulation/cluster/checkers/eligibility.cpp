@@ -27,7 +27,15 @@ public:
     if (event.image->version() <= newest_->version())
       return;
     auto before = std::exchange(newest_, event.image);
+    // A failback creates a topic again under its name, and the new one owes nothing to the old one.
+    auto is_deleted = [&](const place& where) {
+      const auto* topic = before->find_topic(where.topic);
+      return topic != nullptr && newest_->find_topic(topic->id) == nullptr;
+    };
+    for (auto& [node, ends] : committed_)
+      std::erase_if(ends, [&](const auto& one) { return is_deleted(one.first); });
     for (auto& [node, places] : incomplete_) {
+      std::erase_if(places, is_deleted);
       const auto* was = before->find_broker(node);
       const auto* is = newest_->find_broker(node);
       if (was && is && was->incarnation == is->incarnation)
