@@ -44,11 +44,13 @@ def stall_on(broker, topic):
         for _ in range(60):
             check_equal(healthy.produce(topic, 0, batch)[0], 0, "error of a produce")
 
-        def fetch():
-            return b"".join(one.raw for one in healthy.fetch(topic, 0, 1, max_bytes=FETCH_BYTES)[2])
+        def fetch(offset=1, max_bytes=FETCH_BYTES):
+            return b"".join(one.raw for one in healthy.fetch(topic, 0, offset, max_bytes=max_bytes)[2])
 
-        healthy.fetch(topic, 0, 0, max_bytes=1)  # only a read that continues another is sent from a file
-        expected = fetch()
+        expected = b"".join(fetch(1 + i, max_bytes=1) for i in range(FETCH_BYTES // len(batch)))
+        fetch(0, max_bytes=1)  # only a read that continues another is sent from a file
+        # A read from disk ends where the cache begins, so responses are shorter until enough has been flushed.
+        process.wait_until(lambda: fetch() == expected, 30, "a full response from disk")
         stalled = [stack.enter_context(broker.connect(30)) for _ in range(30)]
         for connection in stalled:
             for _ in range(3):
