@@ -22,7 +22,7 @@ archiver::archiver(const tier_ports& ports, archiver_ports partition, const stor
                    archiver_start start)
     : ports_(ports), partition_(std::move(partition)), log_(log), start_(std::move(start)), random_(start_.seed),
       schedule_(ports.options.upload_interval_ms, ports.now_ms()), succession_(ports, state_, others_, start_.epoch),
-      sweeper_(ports, others_, start_.folder, start_.epoch) {}
+      sweeper_(ports, others_, start_.name, start_.folder, start_.epoch) {}
 
 void archiver::advance(const metadata::shared_tier_state& committed, const archiver_goal& goal) {
   requested_start_ = std::max(requested_start_, goal.start);

@@ -1,11 +1,12 @@
-// Removes the objects that a partition's own history has abandoned, unless another head needs them. Its
-// listings also show which objects the store has lost.
+// Removes the objects that a partition's own history has abandoned, unless another head or a restored copy in the
+// cluster needs them. Its listings also show which objects the store has lost.
 //
 // Whether an object can still be committed follows from its key and from one committed state. So even a leader that has
 // been deposed and does not know it removes nothing that its successor needs.
 #pragma once
 
 #include "runtime/tier/other_heads.hpp"
+#include "runtime/tier/restored_copies.hpp"
 #include "runtime/tier/tier_ports.hpp"
 
 #include <deque>
@@ -14,8 +15,8 @@ namespace troupe::tier {
 
 class sweeper {
 public:
-  sweeper(const tier_ports& ports, other_heads& others, std::string folder, leader_epoch epoch)
-      : ports_(ports), others_(others), folder_(std::move(folder)), epoch_(epoch),
+  sweeper(const tier_ports& ports, other_heads& others, topic_partition name, std::string folder, leader_epoch epoch)
+      : ports_(ports), others_(others), folder_(std::move(folder)), copies_(ports.store, name, folder_), epoch_(epoch),
         search_at_ms_(ports.now_ms() + ports.options.grace_ms()) {}
 
   /// A commit has dropped its reference to `key`.
@@ -46,7 +47,7 @@ private:
 
   bool may_remove_from(const std::string& key) const;
   std::int64_t removal_ms() const;
-  void remove_due();
+  void remove_due(const restored_copies::key_set& copied);
   void load_references(const std::shared_ptr<search>& current, std::size_t index);
   /// Like step_pacer::then(), but a failure ends the search.
   template <class T, class Next>
@@ -58,6 +59,7 @@ private:
   const tier_ports& ports_;
   other_heads& others_;
   std::string folder_;
+  restored_copies copies_;
   leader_epoch epoch_;
   bool removes_restored_ = false;
   std::int64_t search_at_ms_;

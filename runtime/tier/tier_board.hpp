@@ -2,6 +2,7 @@
 #pragma once
 
 #include "runtime/base/types.hpp"
+#include "runtime/metadata/image.hpp"
 #include "runtime/metrics/registry.hpp"
 
 #include <algorithm>
@@ -107,6 +108,16 @@ public:
     return !abandoned_writers_ || std::ranges::count(*abandoned_writers_, std::to_string(writer)) > 0;
   }
 
+  /// The node's metadata, which are at least as new as the state of any of its partitions.
+  void set_image(metadata::image_ptr newest) {
+    const std::lock_guard lock{mutex_};
+    image_.swap(newest);
+  }
+  metadata::image_ptr image() const {
+    const std::lock_guard lock{mutex_};
+    return image_;
+  }
+
   /// A search for orphans runs while it holds a permit. Returns null if `permits_max` are held.
   std::shared_ptr<const void> take_search_permit(long permits_max) {
     const std::lock_guard lock{mutex_};
@@ -119,6 +130,7 @@ private:
   std::map<topic_partition, std::pair<leader_epoch, std::uint64_t>> undecided_;
   problems problems_;
   std::string warning_;
+  metadata::image_ptr image_ = metadata::metadata_image::empty();
   std::shared_ptr<const std::vector<std::string>> abandoned_writers_;
   std::shared_ptr<const void> search_permit_ = std::make_shared<char>();
 };

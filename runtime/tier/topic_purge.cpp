@@ -1,5 +1,7 @@
 #include "runtime/tier/topic_purge.hpp"
 
+#include "runtime/tier/restored_copies.hpp"
+
 #include <algorithm>
 
 namespace troupe::tier {
@@ -18,13 +20,6 @@ std::vector<std::string> manifests_in(const listing& objects) {
     keys.push_back(one.key);
   }
   return keys;
-}
-
-/// A restore creates a state without a history, and a backup leaves its source with its first manifest.
-bool may_be_restored(const metadata::tier_state& state, const std::string& folder) {
-  const auto& writers = state.history.writers;
-  auto began_here = !writers.empty() && writers.front().token != no_writer && writers.front().first_sequence == 1;
-  return !state.manifest.empty() && !began_here && (state.is_tiered() || !state.manifest.starts_with(folder));
 }
 
 } // namespace

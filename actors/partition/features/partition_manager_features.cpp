@@ -28,6 +28,7 @@ void partition_manager_state::update_features(const metadata_update& update) {
     const auto& ownership = update.image->store_ownership();
     tier->resources->is_detached = ownership.is_detached();
     tier->resources->was_never_attached = ownership.generation > 0 && ownership.era() == 0;
+    tier->resources->board->set_image(update.image);
     const auto& deleted = update.image->deleted_names();
     if (auto writers = deleted.find(metadata::abandon_histories::kind); writers != deleted.end())
       tier->resources->board->set_abandoned_writers(writers->second);

@@ -172,6 +172,8 @@ void operator_steps::copy_topic() {
   auto copy = original + "." + std::to_string(++count_) + ".copy";
   if (!restore_topic(driver_, cluster(), original, copy).problem.empty())
     driver_.run_for(10'000); // a broker repeats the request for that long, and could create the topic again
+  else
+    driver_.run_for(driver_.draw(15'000)); // the original goes on dropping objects
   driver_.await_admin(cluster(), "the deletion of " + copy, [&](admin_client& admin) {
     auto deleted = admin.delete_topic(copy);
     return deleted || cluster().image().find_topic(copy) ? deleted : result<void>{};

@@ -29,14 +29,14 @@ void store_checker::learn(const metadata::image_ptr& image) {
   cluster_id_ = cluster_lineage::parse(image->cluster_id()).cluster_id;
   writers_.insert(image->store_writer());
   std::set<std::string> live;
-  copies_.clear();
+  std::map<std::string, metadata::tier_state> copy_states;
   image->for_each_topic([&](const metadata::topic& topic) {
     for (std::int32_t i = 0; const auto& one : topic.partitions) {
       const auto& folder = *live.insert(tier::partition_folder(cluster_id_, {topic.id, partition_id{i++}})).first;
       auto& known = partitions_[folder];
-      if (is_passing_copy(topic.name)) { // its original may remove the objects
+      if (is_passing_copy(topic.name)) { // its original may have dropped objects before the restore was committed
         deleted_.insert(folder);
-        copies_.insert(folder);
+        copy_states.emplace(folder, *one.tier);
         continue;
       }
       auto previous_epoch = std::exchange(known.epoch, one.leader_epoch);
@@ -58,11 +58,25 @@ void store_checker::learn(const metadata::image_ptr& image) {
       follow_inherited_heads(folder); // a partition that a disaster took may have been created again
     }
   });
+  follow_copies(copy_states);
   for (const auto& [folder, known] : partitions_)
     if (!live.contains(folder) && known.committed.sequence > 0)
       deleted_.insert(folder);
   image->retired_topics().for_each(
       [this](const topic_id& id, bool) { deleted_.insert(tier::topic_folder(cluster_id_, id)); });
+}
+
+void store_checker::follow_copies(const std::map<std::string, metadata::tier_state>& states) {
+  std::erase_if(copies_, [&](const auto& one) { return !states.contains(one.first); });
+  for (const auto& [folder, state] : states) {
+    const auto listed = references_of(objects_, state, true).value_or(references{}).keys;
+    auto [owed, is_new] = copies_.try_emplace(folder, listed);
+    std::erase_if(owed->second, [&, is_first = is_new](const std::string& key) {
+      const auto original = partitions_.find(partition_folder_of(key));
+      return is_first ? original == partitions_.end() || !original->second.of_committed.contains(key)
+                      : !listed.contains(key);
+    });
+  }
 }
 
 bool store_checker::is_deleted(const std::string& key) const {
@@ -180,6 +194,9 @@ void store_checker::before_remove(const std::string& key) {
     return;
   if (found->second.of_committed.contains(key))
     wrong(key + " is removed, but commit " + std::to_string(found->second.committed.sequence) + " needs it");
+  for (const auto& [folder, owed] : copies_)
+    if (owed.contains(key))
+      wrong(key + " is removed, but the copy in " + folder + " needs it");
   if (found->second.of_head.contains(key))
     wrong(key + " is removed, but a restore from " + found->second.head + " needs it");
 }

@@ -59,6 +59,8 @@ private:
     std::vector<stored_range> ranges;
   };
 
+  /// A copy is owed what its original still listed when it was restored, for as long as it lists that itself.
+  void follow_copies(const std::map<std::string, metadata::tier_state>& states);
   /// Those from before inherit() that equal the last commit, so that no leader needs to write another.
   void follow_inherited_heads(const std::string& folder);
   result<void> follow_head(partition_objects& partition, const std::string& key, std::string_view content);
@@ -71,7 +73,7 @@ private:
   std::set<std::string> inherited_;
   std::set<metadata::writer_token> writers_;                             ///< that this cluster has had
   std::map<std::string, partition_objects> partitions_;                  ///< by folder
-  std::set<std::string> copies_;                                         ///< folders of the passing copies that exist
+  std::map<std::string, std::set<std::string>> copies_;                  ///< what each passing copy is owed, by folder
   std::set<std::string> deleted_;                                        ///< folders of partitions and topics
   std::map<std::string, std::shared_ptr<const object_records>> records_; ///< by key
 };

@@ -66,6 +66,22 @@ struct keepers : tier_rig {
     leaders.emplace_back(*this, partition().leader, partition().leader_epoch);
   }
 
+  /// The original stays the rig's partition, and the copy has no leader.
+  void copy_as(const std::string& topic, metadata::tier_state head, const std::string& origin) {
+    head.history = {};
+    metadata::restore_topic wanted{{topic, 1, 1, {}, {{"remote.storage.enable", "true"}}},
+                                   {{partition_id{0}, leader_epoch{0}, head}}};
+    const auto id = run<metadata::create_topics_reply>(wanted).topics.front().id;
+    if (!origin.empty())
+      commit({metadata::topic_config_record{id, "remote.log.restored.from", origin}});
+  }
+
+  void turn_tiering_off() {
+    commit({metadata::topic_config_record{name.topic, "remote.storage.enable", "false"},
+            metadata::topic_config_record{name.topic, "remote.log.delete.on.disable", "true"}});
+    goal.kind = metadata::tier_kind::none;
+  }
+
   void restart_brokers() {
     brokers.clear();
     brokers.emplace_back(*this, bucket, 1);
@@ -172,6 +188,51 @@ CAF_TEST(the objects of a deleted topic stay while a restored copy lists them) {
   CAF_CHECK(keys({}, source).empty() && keys().empty());
 }
 
+CAF_TEST(an object stays while a copy in the cluster lists it whatever its original does) {
+  const std::vector<std::function<void(keepers&)>> changes{
+      [](keepers& rig) { rig.turn_tiering_off(); }, [](keepers& rig) { rig.goal.start = rig.state().end; },
+      [](keepers& rig) { rig.write(600); }, // replaces the manifest
+  };
+  for (const auto& change : changes)
+    for (const std::string origin : {"original", "none", "a purged copy"}) {
+      keepers rig;
+      rig.write(600);
+      rig.pass(20'000);
+      auto listed = rig.reachable();
+      std::erase_if(listed, [](const std::string& key) { return key.ends_with(".head"); });
+      const auto source = origin == "original" ? rig.name.topic : topic_id{};
+      rig.copy_as("copy", rig.state(), origin == "none" ? "" : "one/" + source.to_string());
+      change(rig);
+      rig.settle();
+      rig.elect_other();
+      rig.settle();
+      CAF_CHECK(std::ranges::includes(rig.keys(), listed));
+      rig.delete_topic("copy");
+      rig.settle();
+      CAF_CHECK(!std::ranges::includes(rig.keys(), listed));
+      CAF_CHECK(rig.keys() == rig.reachable());
+    }
+}
+
+CAF_TEST(a copy holds up removals while its manifest is missing but not for a page of the original) {
+  write(1'200);
+  pass(20'000);
+  const auto head = state();
+  const auto content = bucket.objects().at(head.manifest);
+  const auto data = keys(".data");
+  copy_as("copy", head, "one/" + name.topic.to_string());
+  bucket.drop(head.manifest);
+  turn_tiering_off();
+  settle();
+  CAF_CHECK(keys(".data") == data);
+  CAF_CHECK(current().report().problem.find("restored copy") != std::string::npos);
+  bucket.drop(*keys(".page").begin());
+  reader_store->put(head.manifest, {content}, [](const auto&) {});
+  settle();
+  CAF_CHECK_EQUAL(keys(".data").size(), data.size() - options.page_objects);
+  CAF_CHECK_EQUAL(current().report().problem, "");
+}
+
 CAF_TEST(a copy that owns its source removes nothing of a live topic) {
   write(600);
   pass(20'000);
@@ -201,7 +262,7 @@ CAF_TEST(a page that a copy has lost does not hold up the purge of another topic
     pass(20'000);
   }
   leaders.clear();
-  bucket.drop(page); // as the original's retention does
+  bucket.drop(page); // as the original's retention did before 0.8.0
   CAF_REQUIRE(!keys().empty());
   delete_topic("other");
   settle();

@@ -85,6 +85,7 @@ struct tier_rig : metadata::controller_fixture {
     auto due_ms = jobs.empty() ? INT64_MAX : jobs.begin()->first;
     goal.stable_end = log.last_stable(log.log_end());
     goal.writer = image().store_writer();
+    board.set_image(core.image());
     for (auto& one : leaders) {
       if (const auto* known = image().find_partition(name); known && known->leader_epoch == one.epoch)
         one.seen = known->tier;
