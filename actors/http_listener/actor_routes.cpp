@@ -1,8 +1,11 @@
 // POST and GET /actors/NAME/KEY. The responses are built in the user's actor_caller.
 #include "actors/application/actor_caller.hpp"
 #include "actors/http_listener/routes.hpp"
+#include "actors/security/node_security.hpp"
 #include "config/text/quantity.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/metadata/actor_definition.hpp"
+#include "runtime/worker/asks/state_read.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -20,13 +23,30 @@ http::http_response ask_response(result<std::string> reply) {
                : admin::refusal(status_of(reply.error().code, 503), reply.error().detail);
 }
 
+// The brokers check again, but the caller's producer would wait for an input that it may not describe, and write the
+// ask once the user gets the permission.
+bool lacks_write_on_input(const route_context& context, const route_call& call) {
+  const auto& security = *context.node.security;
+  const auto configs = context.image->actors().find(call.name());
+  if (security.acls() == nullptr || configs == context.image->actors().end())
+    return false;
+  const auto actor = metadata::parse_actor(call.name(), configs->second);
+  return actor && !actor->inputs.empty()
+         && !security.authorize(context.image->security(), call.client.user, metadata::acl_operation::write,
+                                metadata::acl_resource::topic, actor->inputs.front(), "POST /actors");
+}
+
 } // namespace
 
-void ask_actor(route_context& /*context*/, route_call call) {
+void ask_actor(route_context& context, route_call call) {
   const auto timeout = call.parameter("timeout");
   const auto timeout_ms = timeout ? config::parse_duration_ms(*timeout).value_or(0) : call_timeout_ms;
   if (timeout_ms < 1 || timeout_ms > ask_timeout_max_ms)
     return call.respond(admin::refusal(400, "timeout must be a duration of at most 60s, such as 500ms or 30s"));
+  if (lacks_write_on_input(context, call))
+    return call.respond(
+        admin::refusal(403, "actor '" + call.name() + "': permission denied: it needs "
+                                + worker::permissions_to_reach(metadata::changelog_topic(call.name()))));
   auto done = [respond = call.respond](result<std::string> reply) { respond(ask_response(std::move(reply))); };
   auto on_unknown_outcome = [respond = call.respond](const error& why) {
     const auto can_be_repeated = status_of(why.code, 504) == 504;

@@ -78,7 +78,7 @@ std::string missing_actor_permission(const operation_context& context, const wir
       || (is_asking && !input.empty() ? client.check(acl_operation::write, acl_resource::topic, input)
                                       : client.check(acl_operation::read, acl_resource::topic, changelog)))
     return {};
-  return is_locating ? "Write on its first input to ask it, or Read on topic '" + changelog + "' to read it"
+  return is_locating ? worker::permissions_to_reach(changelog)
          : is_asking ? "Write on its first input"
                      : "Read on topic '" + changelog + "'";
 }

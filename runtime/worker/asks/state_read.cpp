@@ -85,6 +85,10 @@ wire::read_actor_response refuse_read(wire::error_code code, std::string why) {
   return {.error_code = static_cast<std::int16_t>(code), .error_message = std::move(why)};
 }
 
+std::string permissions_to_reach(const std::string& changelog) {
+  return "Write on its first input to ask it, or Read on topic '" + changelog + "' to read it";
+}
+
 std::string check_read(const wire::read_actor_request& request, std::int32_t instances) {
   using namespace wire::actor_read;
   if (request.kind < locate || request.kind > replies || request.key_order < 0

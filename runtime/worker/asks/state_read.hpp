@@ -22,6 +22,8 @@ constexpr std::string_view pending_work_store = "__troupe.pending";
 std::string_view window_key_in(std::string_view entry);
 
 wire::read_actor_response refuse_read(wire::error_code code, std::string why);
+/// What a client is told that it needs to reach an actor. The text does not tell whether the actor exists.
+std::string permissions_to_reach(const std::string& changelog);
 
 /// What is wrong with a request for an actor with this many instances; empty: nothing.
 std::string check_read(const wire::read_actor_request& request, std::int32_t instances);

@@ -68,6 +68,26 @@ def logins_and_acls_are_those_of_the_cluster():
 
 
 @cases.case
+def an_ask_without_write_is_refused_and_has_no_effect_later():
+    broker, port = secure(
+        authorizer_enable="true", ssl_client_auth="requested", super_users="User:ANONYMOUS;User:native;User:CN=root"
+    )
+    with broker:
+        alice = Web(port, (USER, PASSWORD), broker.authority.context())
+        root = Web(port, tls=broker.authority.context(broker.authority.issue("root")))
+        web_client.start_actors(broker, root)
+        hidden = [alice.post(f"/actors/{name}/ada", "1").json["error"].replace(name, "") for name in ("accounts", "xy")]
+        check_equal(*hidden, "a refusal does not tell whether the actor exists")
+        broker.allow(USER, WRITE, TOPIC, "failed")
+        broker.allow(USER, READ, TOPIC, "accounts-changelog")
+        expect(lambda: alice.send("GET", "/actors/accounts/ada").status, 404, "a read with Read on the changelog")
+        alice.refuses(403, "Write on its first input", "/actors/accounts/ada?timeout=1s", "100")
+        broker.allow(USER, WRITE, TOPIC, "payments")
+        expect(lambda: alice.post(*CALLS[0]).status, 200, "an ask with Write on the input")
+        check_equal(alice.ok(*CALLS[1]).json, {"cents": 1}, "the state")
+
+
+@cases.case
 def a_stream_ends_with_its_token():
     provider = IdentityProvider()
     broker, port = secure(**provider.node_settings(), sasl_oauthbearer_clock_skew_seconds=0)
