@@ -1,5 +1,6 @@
 #include "actors/builtin/lua/json_tables.hpp"
 
+#include "actors/builtin/lua/key_order.hpp"
 #include "actors/builtin/lua/read_only.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
@@ -20,10 +21,6 @@ constexpr auto null_type = "null";
 constexpr auto long_number_type = "long number";
 constexpr int table_depth_max = 128;
 constexpr int slots_per_level = 12;
-
-std::string_view literal_at(lua_State* vm, int index) {
-  return {static_cast<const char*>(lua_touserdata(vm, index)), static_cast<std::size_t>(lua_rawlen(vm, index))};
-}
 
 void push_literal(lua_State* vm, std::string_view text, const char* type) {
   text.copy(static_cast<char*>(lua_newuserdatauv(vm, text.size(), 0)), text.size());
@@ -165,11 +162,7 @@ public:
       lua_rawseti(vm_, -2, ++count);
     }
     if (has_other_types)
-      for (lua_pushnil(vm_); lua_next(vm_, contents_) != 0; lua_pop(vm_, 1))
-        if (lua_type(vm_, -2) != LUA_TSTRING && !lua_isinteger(vm_, -2)) {
-          lua_pushvalue(vm_, -2);
-          lua_rawseti(vm_, -4, ++count);
-        }
+      append_other_keys(vm_, contents_);
   }
 
   /// Pushes the value for the key on top of the stack; troupe.null for a null field. False if there is no entry.
@@ -380,30 +373,6 @@ int next_of_contents(lua_State* vm) {
   return 1;
 }
 
-bool is_key_before(lua_State* vm, int left, int right) {
-  const auto type = lua_type(vm, left);
-  if (type == lua_type(vm, right) && (type == LUA_TSTRING || type == LUA_TNUMBER))
-    return lua_compare(vm, left, right, LUA_OPLT) != 0;
-  auto rank = [vm](int index) {
-    return std::tuple{lua_type(vm, index), lua_toboolean(vm, index), lua_topointer(vm, index)};
-  };
-  return rank(left) < rank(right);
-}
-
-int next_by_key(lua_State* vm) {
-  enum stack_slot : int { previous = 2, contents, least };
-  luaL_checktype(vm, 1, LUA_TTABLE);
-  sandbox::of(vm).check_time(vm);
-  lua_settop(vm, previous);
-  push_contents(vm, 1);
-  lua_pushnil(vm);
-  for (lua_pushnil(vm); lua_next(vm, contents) != 0; lua_pop(vm, 1))
-    if (is_key_before(vm, previous, -2) && (lua_isnil(vm, least) || is_key_before(vm, -2, least)))
-      lua_copy(vm, -2, least);
-  lua_pushvalue(vm, least);
-  return lua_rawget(vm, contents) == LUA_TNIL ? 1 : 2;
-}
-
 int new_array(lua_State* vm) {
   luaL_argcheck(vm, lua_gettop(vm) == 0, 1, "it takes no arguments");
   lua_newtable(vm);
@@ -437,8 +406,6 @@ void add_json_tables(lua_State* vm) {
   lua_pushcclosure(vm, any_to_number, 1);
   lua_setglobal(vm, "tonumber");
 }
-
-void make_next_repeatable(lua_State* vm) { lua_register(vm, "next", next_by_key); }
 
 void push_null(lua_State* vm) { lua_rawgetp(vm, LUA_REGISTRYINDEX, &null_type); }
 

@@ -14,8 +14,6 @@ namespace troupe::builtin::lua {
 
 /// Adds `null` and `array` to the table on top of the stack. Replaces pairs() by one with the order of JSON output.
 void add_json_tables(lua_State* vm);
-/// Replaces next() by one that has the same order in each process, and looks at all keys in each step.
-void make_next_repeatable(lua_State* vm);
 
 void push_json(lua_State* vm, const schema::json::value& value);
 /// Puts the items of an object or array into the table on top of the stack, and replaces its metatable.

@@ -96,6 +96,11 @@ inline std::string_view text_at(lua_State* vm, int index) {
   return {data, size};
 }
 
+/// The JSON text of troupe.null or of a long number, which are the only userdata.
+inline std::string_view literal_at(lua_State* vm, int index) {
+  return {static_cast<const char*>(lua_touserdata(vm, index)), static_cast<std::size_t>(lua_rawlen(vm, index))};
+}
+
 /// Lua would swallow a C++ exception, so each function that it calls needs this wrapper.
 template <lua_CFunction Function>
 int guarded(lua_State* vm) {

@@ -1,6 +1,7 @@
 #include "actors/builtin/lua/script.hpp"
 
 #include "actors/builtin/lua/json_tables.hpp"
+#include "actors/builtin/lua/key_order.hpp"
 #include "actors/builtin/lua/read_only.hpp"
 #include "actors/builtin/record_fields.hpp"
 #include "config/text/quantity.hpp"

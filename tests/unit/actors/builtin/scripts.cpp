@@ -146,6 +146,10 @@ CAF_TEST(values and helpers) {
            {"return {v.long == troupe.from_json(tostring(v.long)), v.long == troupe.from_json(tostring(v.long) .. 0)}",
             "[true,false]"},
            {"local s = '' v.a = 1 for k in pairs(v) do s = s .. k .. ' ' end return s", "price none long a "},
+           {"local t, keys = {}, {} for _, last in ipairs{7, 10, 3, 9, 1, 5} do\n"
+            "  t[troupe.from_json(tostring(v.long) .. last)], t[last + 0.5] = last, -last end\n"
+            "for _, last in pairs(t) do keys[#keys + 1] = last end return keys",
+            "[-1,-3,-5,-7,-9,-10,1,3,5,7,9,10]"},
            {"return {#fixed, table.concat(fixed), next(fixed), fixed}", R"([2,"34",1,[3,4]])"},
            {"local t = {3, 1, 2} table.sort(t) table.insert(t, 1, table.remove(t)) return t", "[3,1,2]"},
            {"return {pcall(error, 'no')}", R"([false,"no"])"},
