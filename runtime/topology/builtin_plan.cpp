@@ -107,6 +107,17 @@ std::vector<std::string> topics_in_cycle(const metadata::actor_definition& actor
   return topics;
 }
 
+std::vector<std::string> waiters_in_cycle(const metadata::actor_definition& actor,
+                                          const std::map<std::string, metadata::actor_definition>& actors) {
+  const auto graph = graph_of(actors);
+  const auto upstream = graph.upstream_of(actor.name);
+  std::vector<std::string> names;
+  for (const auto* one : graph.downstream_of(actor.name))
+    if (actors.at(one->name).wait_for_upstream && std::ranges::count(upstream, one) > 0)
+      names.push_back(one->name);
+  return names;
+}
+
 std::optional<problem> check_older_hosts(const metadata::actor_definition& actor, const desired_state& desired,
                                          const cluster_state& actual) {
   const auto levels = desired.option_levels.find(actor.name);

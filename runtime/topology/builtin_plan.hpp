@@ -20,6 +20,9 @@ bool has_inputs_of_unequal_depth(const metadata::actor_definition& actor,
 /// Its inputs and tables that its own outputs can reach.
 std::vector<std::string> topics_in_cycle(const metadata::actor_definition& actor,
                                          const std::map<std::string, metadata::actor_definition>& actors);
+/// The other actors with wait_for_upstream that are on a cycle with it.
+std::vector<std::string> waiters_in_cycle(const metadata::actor_definition& actor,
+                                          const std::map<std::string, metadata::actor_definition>& actors);
 
 /// A node of an earlier release would ignore newer options, and copy a field that is to be dropped.
 std::optional<problem> check_older_hosts(const metadata::actor_definition& actor, const desired_state& desired,

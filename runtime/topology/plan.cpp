@@ -299,6 +299,9 @@ private:
   }
 
   void note_overtaking(const metadata::actor_definition& actor, bool keeps_state, change& what) const {
+    for (const auto& name : waiters_in_cycle(actor, desired_.actors))
+      what.details.push_back("warning: it is on a cycle with " + name
+                             + ", whose wait_for_upstream does not wait for it");
     if (actor.wait_for_upstream) {
       for (const auto& topic : topics_in_cycle(actor, desired_.actors))
         what.details.push_back("warning: its own outputs can reach " + topic

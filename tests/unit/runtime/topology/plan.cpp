@@ -204,6 +204,18 @@ CAF_TEST(a cycle in which wait_for_upstream has no effect is pointed out) {
   }
 }
 
+CAF_TEST(an actor that closes such a cycle is pointed out too) {
+  desired.topics["parsed"] = desired.topics["alerts"] = desired.topics["mails"] = {3};
+  desired.actors["parser"] = {"parser", "copy", {"t"}, {"parsed"}};
+  desired.actors["silence"] = {"silence", "copy", {"parsed"}, {"alerts"}};
+  desired.actors["silence"].wait_for_upstream = true;
+  actual.actors = desired.actors;
+  auto& added = desired.actors["added"] = {"added", "copy", {"alerts"}, {"mails"}};
+  CAF_CHECK(summary().find("cycle") == std::string::npos);
+  added.outputs = {"t"};
+  CAF_CHECK(summary().find("on a cycle with silence") != std::string::npos);
+}
+
 CAF_TEST(inputs of unequal depth and a new type for existing state are pointed out) {
   for (auto& [id, worker] : actual.workers)
     worker = {worker.name, {"copy", "ledger", "other"}, {"ledger"}};
