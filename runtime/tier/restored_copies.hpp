@@ -1,8 +1,10 @@
-// Finds the objects of a partition that restored copies in the same cluster still list.
+// Finds the objects of a partition that restored copies in the same cluster still list. A deleted copy counts for as
+// long as it can be restored.
 #pragma once
 
 #include "runtime/metadata/image.hpp"
 #include "runtime/tier/catalog.hpp"
+#include "runtime/tier/tier_ports.hpp"
 
 namespace troupe::tier {
 
@@ -13,21 +15,22 @@ class restored_copies {
 public:
   using key_set = std::set<std::string>;
 
-  restored_copies(objects::object_store& store, topic_partition original, std::string folder)
-      : store_(store), original_(original), folder_(std::move(folder)) {}
+  restored_copies(const tier_ports& ports, topic_partition original, std::string folder)
+      : ports_(ports), original_(original), folder_(std::move(folder)) {}
 
   /// Fails if what a copy lists cannot be known. May call `done` before it returns.
-  void load_keys(const metadata::metadata_image& image, objects::completion<key_set> done);
+  void load_keys(objects::completion<key_set> done);
 
 private:
   struct search;
   using search_ptr = std::shared_ptr<search>;
 
   bool may_descend_from_original(const metadata::metadata_image& image, const metadata::topic& topic) const;
+  void load_next_deleted(const search_ptr& work);
   void load_next_copy(const search_ptr& work);
   void add_parts(const search_ptr& work, const manifest_ptr& listed, std::size_t index);
 
-  objects::object_store& store_;
+  const tier_ports& ports_;
   topic_partition original_;
   std::string folder_;
   key_set unrelated_; ///< the folders of partitions whose manifests do not name this one

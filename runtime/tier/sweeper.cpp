@@ -117,8 +117,7 @@ void sweeper::advance(const metadata::tier_state& state, const std::string& head
     return;
   if (may_remove_ && !garbage_.empty() && garbage_.front().due_ms <= now_ms) {
     others_.refresh(pacer_.then<void>([this] {
-      copies_.load_keys(*ports_.board.image(),
-                        pacer_.then<restored_copies::key_set>(std::bind_front(&sweeper::remove_due, this)));
+      copies_.load_keys(pacer_.then<restored_copies::key_set>(std::bind_front(&sweeper::remove_due, this)));
     }));
     return;
   }
@@ -158,9 +157,10 @@ void sweeper::load_references(const std::shared_ptr<search>& current, std::size_
   list_folder(current, 0);
 }
 
-// A later search finds the spared objects again.
 void sweeper::remove_due(const restored_copies::key_set& copied) {
-  std::erase_if(garbage_, [&](const garbage& one) { return others_.need(one.key) || copied.contains(one.key); });
+  std::erase_if(garbage_, [this](const garbage& one) { return others_.need(one.key); });
+  if (std::erase_if(garbage_, [&](const garbage& one) { return copied.contains(one.key); }) > 0)
+    search_soon(); // which finds them again, so that they go soon after the copy drops them
   std::vector<std::string> keys;
   for (const auto& one : garbage_) {
     if (one.due_ms > ports_.now_ms() || keys.size() == keys_per_removal)

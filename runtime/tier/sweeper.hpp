@@ -16,7 +16,7 @@ namespace troupe::tier {
 class sweeper {
 public:
   sweeper(const tier_ports& ports, other_heads& others, topic_partition name, std::string folder, leader_epoch epoch)
-      : ports_(ports), others_(others), folder_(std::move(folder)), copies_(ports.store, name, folder_), epoch_(epoch),
+      : ports_(ports), others_(others), folder_(std::move(folder)), copies_(ports, name, folder_), epoch_(epoch),
         search_at_ms_(ports.now_ms() + ports.options.grace_ms()) {}
 
   /// A commit has dropped its reference to `key`.

@@ -224,6 +224,15 @@ std::set<std::string> store_checker::unreferenced() const {
   return keys;
 }
 
+std::string store_checker::holder_of(const std::string& key) const {
+  for (const auto& [name, content] : objects_)
+    if (!is_deleted(key) && is_deleted(name) && tier::head_name_of(partition_folder_of(name), name))
+      if (const auto state = tier::decode_head(content.view());
+          state && references_of(objects_, *state, true).value_or(references{}).keys.contains(key))
+        return name;
+  return key;
+}
+
 bool store_checker::may_be_committed(const std::string& key) const {
   auto found = partitions_.find(partition_folder_of(key));
   auto id = found == partitions_.end() || is_deleted(key) ? std::nullopt : tier::id_of(found->first, key);

@@ -45,6 +45,8 @@ public:
   /// By folder.
   std::map<std::string, offset> committed_starts() const;
   bool is_deleted(const std::string& key) const;
+  /// The head of a deleted copy that leads to this object of another topic, or else the object itself.
+  std::string holder_of(const std::string& key) const;
   /// Whether the current leader wrote it for a commit that it can still make.
   bool may_be_committed(const std::string& key) const;
 

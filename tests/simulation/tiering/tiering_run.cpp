@@ -200,7 +200,7 @@ void tiering_run::await_cleanup(const std::function<void()>& turn, const std::fu
   };
   auto first_orphan = [&](bool is_cleaned) -> std::string {
     for (const auto& key : objects_.unreferenced()) // an upload may have been committed since
-      if (orphans.contains(key) && !is_delayed(key) && !objects_.may_be_committed(key)
+      if (orphans.contains(key) && !is_delayed(objects_.holder_of(key)) && !objects_.may_be_committed(key)
           && (is_cleaned || !objects_.may_stay(key)))
         return "the orphan " + key + " is still there";
     return {};

@@ -214,6 +214,37 @@ CAF_TEST(an object stays while a copy in the cluster lists it whatever its origi
     }
 }
 
+CAF_TEST(the objects that a copy has held go soon after it) {
+  write(600);
+  pass(20'000);
+  copy_as("copy", state(), "");
+  goal.start = state().end;
+  for (int wait = 0; wait < 20; ++wait)
+    pass(options.grace_ms());
+  CAF_CHECK(!keys(".data").empty());
+  delete_topic("copy");
+  pass(4 * options.grace_ms());
+  CAF_CHECK(keys(".data").empty());
+}
+
+CAF_TEST(a deleted copy keeps its objects while it can be restored) {
+  options.deletion_delay_ms = 3 * options.sweep_interval_ms();
+  write(600);
+  pass(20'000);
+  const auto data = keys(".data");
+  copy_as("copy", state(), "");
+  const topic_partition copy{image().find_topic("copy")->id, name.partition};
+  const auto head = *image().find_partition(copy)->tier;
+  reader_store->put(head_key(partition_folder(cluster_id, copy), head), {encode_head(head)}, [](const auto&) {});
+  pass(100);
+  delete_topic("copy");
+  turn_tiering_off();
+  pass(options.deletion_delay_ms - options.grace_ms());
+  CAF_CHECK(keys(".data") == data);
+  pass(6 * options.grace_ms());
+  CAF_CHECK(keys(".data").empty());
+}
+
 CAF_TEST(a copy holds up removals while its manifest is missing but not for a page of the original) {
   write(1'200);
   pass(20'000);
