@@ -15,6 +15,7 @@ bool may_be_restored(const metadata::tier_state& state, const std::string& folde
 
 struct restored_copies::search {
   struct copy {
+    topic_partition name;
     std::string folder;
     metadata::shared_tier_state state;
     bool is_deleted = false; ///< no restore or repair can get past its damage
@@ -49,15 +50,15 @@ void restored_copies::load_keys(objects::completion<key_set> done) {
     const auto* one = topic.find_partition(original_.partition);
     if (one == nullptr || topic.id == original_.topic || !one->tier->has_records())
       return;
-    auto folder = partition_folder(image.cluster_id(), {topic.id, original_.partition});
+    const topic_partition name{topic.id, original_.partition};
+    auto folder = partition_folder(image.cluster_id(), name);
     if (may_be_restored(*one->tier, folder) && !unrelated_.contains(folder) && may_descend_from_original(image, topic))
-      work->copies.push_back({std::move(folder), one->tier});
+      work->copies.push_back({name, std::move(folder), one->tier});
   });
   if (ports_.options.deletion_delay_ms > 0)
     image.retired_topics().for_each([&](const topic_id& id, bool) {
       const topic_partition name{id, original_.partition};
-      if (auto folder = partition_folder(image.cluster_id(), name);
-          !ports_.board.is_deleted_original(name) && !unrelated_.contains(folder))
+      if (auto folder = partition_folder(image.cluster_id(), name); !unrelated_.contains(folder))
         work->deleted.emplace_back(name, std::move(folder));
     });
   load_next_deleted(work);
@@ -65,6 +66,8 @@ void restored_copies::load_keys(objects::completion<key_set> done) {
 
 // The purge removes the heads when the delay has passed.
 void restored_copies::load_next_deleted(const search_ptr& work) {
+  while (!work->deleted.empty() && ports_.board.is_original(work->deleted.back().first))
+    work->deleted.pop_back();
   if (work->deleted.empty())
     return load_next_copy(work);
   auto take = [this, work](const result<metadata::tier_state>& head) {
@@ -72,9 +75,9 @@ void restored_copies::load_next_deleted(const search_ptr& work) {
       return work->done(tl::unexpected<error>{head.error()});
     const auto& [name, folder] = work->deleted.back();
     if (head && head->has_records() && may_be_restored(*head, folder))
-      work->copies.push_back({folder, metadata::shared_tier_state{*head}, true});
+      work->copies.push_back({name, folder, metadata::shared_tier_state{*head}, true});
     else if (head)
-      ports_.board.add_deleted_original(name);
+      ports_.board.add_original(name);
     work->deleted.pop_back();
     load_next_deleted(work);
   };
@@ -89,6 +92,8 @@ void restored_copies::load_next_deleted(const search_ptr& work) {
 }
 
 void restored_copies::load_next_copy(const search_ptr& work) {
+  while (!work->copies.empty() && ports_.board.is_original(work->copies.back().name))
+    work->copies.pop_back();
   if (work->copies.empty())
     return work->done(std::move(work->keys));
   load_manifest(ports_.store, work->copies.back().state->manifest, [this, work](result<manifest> loaded) {
@@ -100,7 +105,10 @@ void restored_copies::load_next_copy(const search_ptr& work) {
           fail(loaded.error().code,
                "cannot tell which objects a restored copy needs, so none is removed: " + loaded.error().message()));
     if (std::ranges::count(loaded->folders, folder_) == 0) {
-      unrelated_.insert(copy.folder);
+      if (loaded->folders == std::vector{copy.folder})
+        ports_.board.add_original(copy.name);
+      else
+        unrelated_.insert(copy.folder);
       loaded->parts.clear();
     }
     work->keys.insert(copy.state->manifest);

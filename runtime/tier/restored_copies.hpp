@@ -33,7 +33,7 @@ private:
   const tier_ports& ports_;
   topic_partition original_;
   std::string folder_;
-  key_set unrelated_; ///< the folders of partitions whose manifests do not name this one
+  key_set unrelated_; ///< the folders of copies whose manifests do not name this one
 };
 
 } // namespace troupe::tier

@@ -120,16 +120,18 @@ public:
     return image_;
   }
 
-  /// The partitions of deleted topics that are known to list no objects of other topics.
-  void add_deleted_original(const topic_partition& name) {
+  /// The partitions, live or deleted, that are known to list no objects of other topics.
+  void add_original(const topic_partition& name) {
     const std::lock_guard lock{mutex_};
-    if (std::has_single_bit(deleted_originals_.size()))
-      std::erase_if(deleted_originals_, [&](const auto& one) { return !image_->retired_topics().find(one.topic); });
-    deleted_originals_.insert(name);
+    if (std::has_single_bit(originals_.size()))
+      std::erase_if(originals_, [&](const topic_partition& one) {
+        return !image_->find_topic(one.topic) && !image_->retired_topics().find(one.topic);
+      });
+    originals_.insert(name);
   }
-  bool is_deleted_original(const topic_partition& name) const {
+  bool is_original(const topic_partition& name) const {
     const std::lock_guard lock{mutex_};
-    return deleted_originals_.contains(name);
+    return originals_.contains(name);
   }
 
   /// A search for orphans runs while it holds a permit. Returns null if `permits_max` are held.
@@ -144,7 +146,7 @@ private:
   std::map<topic_partition, std::pair<leader_epoch, std::uint64_t>> undecided_;
   problems problems_;
   std::string warning_;
-  std::set<topic_partition> deleted_originals_;
+  std::set<topic_partition> originals_;
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   std::shared_ptr<const std::vector<std::string>> abandoned_writers_;
   std::shared_ptr<const void> search_permit_ = std::make_shared<char>();

@@ -245,6 +245,32 @@ CAF_TEST(a deleted copy keeps its objects while it can be restored) {
   CAF_CHECK(keys(".data").empty());
 }
 
+CAF_TEST(a node reads the manifest of an unrelated old topic only once) {
+  constexpr std::uint64_t old_topics = 100;
+  write(10);
+  pass(20'000);
+  for (std::uint64_t i = 0; i < old_topics; ++i) { // their histories no longer show how they began
+    const topic_partition other{spread("old" + std::to_string(i), {1, 2}, {}).id, name.partition};
+    auto old = state();
+    old.history = {};
+    old.manifest = partition_folder(cluster_id, other) + old.manifest.substr(folder().size());
+    reader_store->put(old.manifest, {encode_manifest({.folders = {partition_folder(cluster_id, other)}})},
+                      [](const auto&) {});
+    commit({metadata::tier_record{other.topic, other.partition, old}});
+  }
+  auto gets_of_next_leader = [this] {
+    const auto before = bucket.counters().gets;
+    leaders.clear();
+    elect_other();
+    write(10);
+    pass(20'000);
+    return bucket.counters().gets - before;
+  };
+  CAF_CHECK_GREATER_OR_EQUAL(gets_of_next_leader(), old_topics);
+  CAF_CHECK_LESS(gets_of_next_leader(), old_topics / 2);
+  CAF_CHECK(keys() == reachable());
+}
+
 CAF_TEST(a copy holds up removals while its manifest is missing but not for a page of the original) {
   write(1'200);
   pass(20'000);
