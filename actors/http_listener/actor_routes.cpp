@@ -30,10 +30,11 @@ bool lacks_write_on_input(const route_context& context, const route_call& call) 
   const auto configs = context.image->actors().find(call.name());
   if (security.acls() == nullptr || configs == context.image->actors().end())
     return false;
-  const auto actor = metadata::parse_actor(call.name(), configs->second);
-  return actor && !actor->inputs.empty()
+  const auto listed = configs->second.find("inputs"); // parsing the whole definition would copy its script
+  const auto inputs = metadata::split_list(listed == configs->second.end() ? std::string_view{} : listed->second);
+  return !inputs.empty()
          && !security.authorize(context.image->security(), call.client.user, metadata::acl_operation::write,
-                                metadata::acl_resource::topic, actor->inputs.front(), "POST /actors");
+                                metadata::acl_resource::topic, inputs.front(), "POST /actors");
 }
 
 } // namespace
