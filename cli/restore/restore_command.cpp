@@ -1,4 +1,5 @@
 // troupe restore
+#include "actors/operations/restore/topic_planning.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/confirmation.hpp"
 #include "cli/common/progress.hpp"
@@ -50,6 +51,30 @@ bool confirm_restore(const restore_arguments& arguments, const streams& to, admi
   return arguments.is_confirmed || ask_for_yes(to, admin, "Type yes to restore this: ");
 }
 
+/// Names the records that the confirmed plan had and the new one lacks. A live source's retention makes that ordinary.
+std::vector<std::string> notes_on_dropped_records(const restore_plan& confirmed, const restore_plan& plan) {
+  std::map<topic_id, const topic_plan*> current;
+  for (const auto& topic : plan.topics)
+    current.emplace(topic.source_id, &topic);
+  std::vector<std::string> ranges;
+  for (const auto& topic : confirmed.topics) {
+    const auto* now = current[topic.source_id];
+    for (std::size_t i = 0; topic.action == topic_action::create && i < topic.partitions.size(); ++i) {
+      const auto& shown = topic.partitions[i].state;
+      const auto end = now != nullptr && i < now->partitions.size()
+                           ? std::min(shown.end, now->partitions[i].state.start)
+                           : shown.end;
+      if (shown.start < end)
+        ranges.push_back(std::to_string(shown.start.value()) + " to " + std::to_string(end.value() - 1) + " of "
+                         + partition_label(topic.name, i));
+    }
+  }
+  if (ranges.empty())
+    return {};
+  return {"the source has dropped records while the prompt was waiting, so these are not restored: offsets "
+          + some_names(plan.choices, ranges)};
+}
+
 int restore_from_store(const restore_arguments& arguments, const streams& to, opened_store store, admin_client& admin) {
   auto refuse = [&](const error& why) {
     return why == errc::invalid_argument ? report_usage(to, why) : report(to, why);
@@ -68,12 +93,14 @@ int restore_from_store(const restore_arguments& arguments, const streams& to, op
     return finish_restore(arguments, to, *planned, nullptr);
   if (!confirm_restore(arguments, to, admin, *planned))
     return report(to, "nothing was changed; to go ahead without a terminal, add --yes");
+  std::vector<std::string> dropped;
   if (!arguments.is_confirmed) {
     // A live source may have replaced its manifests while the prompt was waiting.
     store.cluster = planned->plan.snapshot.image->cluster_id();
-    planned = make_plan();
+    const auto confirmed = std::exchange(planned, make_plan());
     if (!planned)
       return refuse(planned.error());
+    dropped = notes_on_dropped_records(confirmed->plan, planned->plan);
     if (!planned->plan.blockers.empty())
       return finish_restore(arguments, to, *planned, nullptr);
   }
@@ -81,6 +108,7 @@ int restore_from_store(const restore_arguments& arguments, const streams& to, op
     progress shown{to.err, arguments.shows_progress};
     return run_restore(admin, planned->plan, arguments.stall_timeout_ms, shown);
   }();
+  outcome.notes.insert(outcome.notes.end(), dropped.begin(), dropped.end());
   return finish_restore(arguments, to, *planned, &outcome);
 }
 

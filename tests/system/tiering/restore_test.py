@@ -3,6 +3,8 @@
 import shutil
 import struct
 
+import manual
+import node
 import process
 import report
 import secure_node
@@ -297,6 +299,23 @@ def an_interrupted_restore_continues_with_a_node_down():
         check_equal([target.records(name) for name in ("events", "prices")], expected, "the records")
         target.restore("--topic", "events", "--as", "again")
         check_equal(target.records("again"), expected[0], "a topic that is created with a node down")
+
+
+@cases.case
+def records_that_the_source_drops_during_the_prompt_are_named():
+    with StoreCluster(new_store()) as source:
+        source.add_topic("events", TIERED)
+        source.produce_numbers("events", range(10))
+        source.await_backup("events")
+        oldest = min(source.folder_of("events").glob("*.data"))
+
+        def drop_all():
+            source.run("topic", "delete-records", "events", "--before", 10)
+            process.wait_until(lambda: not oldest.exists(), 30, "the source's removals", step_s=0.1)
+
+        line = f"{node.BINARY} restore --config {source.file} --cluster={source.cluster_id()} --topic events --as copy"
+        text = manual.Terminal(source.folder).confirm(manual.Command(line), drop_all)
+        check_contains(text, "while the prompt was waiting", "offsets 0 to 9 of copy/0")
 
 
 @cases.case
