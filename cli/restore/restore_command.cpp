@@ -61,9 +61,8 @@ std::vector<std::string> notes_on_dropped_records(const restore_plan& confirmed,
     const auto* now = current[topic.source_id];
     for (std::size_t i = 0; topic.action == topic_action::create && i < topic.partitions.size(); ++i) {
       const auto& shown = topic.partitions[i].state;
-      const auto end = now != nullptr && i < now->partitions.size()
-                           ? std::min(shown.end, now->partitions[i].state.start)
-                           : shown.end;
+      const auto is_left = now != nullptr && i < now->partitions.size() && now->partitions[i].state.has_records();
+      const auto end = is_left ? std::min(shown.end, now->partitions[i].state.start) : shown.end;
       if (shown.start < end)
         ranges.push_back(std::to_string(shown.start.value()) + " to " + std::to_string(end.value() - 1) + " of "
                          + partition_label(topic.name, i));

@@ -303,19 +303,21 @@ def an_interrupted_restore_continues_with_a_node_down():
 
 @cases.case
 def records_that_the_source_drops_during_the_prompt_are_named():
+    turn_off = ("-o", "remote.storage.enable=false", "-o", "remote.log.delete.on.disable=true")
     with StoreCluster(new_store()) as source:
-        source.add_topic("events", TIERED)
-        source.produce_numbers("events", range(10))
-        source.await_backup("events")
-        oldest = min(source.folder_of("events").glob("*.data"))
+        for topic, *command in (("cut", "delete-records", "--before", 10), ("off", "alter", *turn_off)):
+            source.add_topic(topic, TIERED)
+            source.produce_numbers(topic, range(10))
+            source.await_backup(topic)
+            oldest = min(source.folder_of(topic).glob("*.data"))
 
-        def drop_all():
-            source.run("topic", "delete-records", "events", "--before", 10)
-            process.wait_until(lambda: not oldest.exists(), 30, "the source's removals", step_s=0.1)
+            def drop_all(topic=topic, command=command, oldest=oldest):
+                source.run("topic", command[0], topic, *command[1:])
+                process.wait_until(lambda: not oldest.exists(), 30, "the source's removals", step_s=0.1)
 
-        line = f"{node.BINARY} restore --config {source.file} --cluster={source.cluster_id()} --topic events --as copy"
-        text = manual.Terminal(source.folder).confirm(manual.Command(line), drop_all)
-        check_contains(text, "while the prompt was waiting", "offsets 0 to 9 of copy/0")
+            line = f"{node.BINARY} restore --config {source.file} --cluster={source.cluster_id()} --topic {topic}"
+            text = manual.Terminal(source.folder).confirm(manual.Command(f"{line} --as {topic}-copy"), drop_all)
+            check_contains(text, "while the prompt was waiting", f"offsets 0 to 9 of {topic}-copy/0")
 
 
 @cases.case
