@@ -17,7 +17,8 @@ constexpr std::int16_t release_0_5 = 8;  ///< messages that 0.4.0 cannot read
 constexpr std::int16_t release_0_6 = 9;  ///< messages that 0.5.0 cannot read
 constexpr std::int16_t release_0_7 = 10; ///< messages that 0.6.0 cannot read
 constexpr std::int16_t release_0_8 = 11; ///< messages that 0.7.0 cannot read
-constexpr std::int16_t latest = release_0_8;
+constexpr std::int16_t release_0_9 = 12; ///< messages that 0.8.0 cannot read
+constexpr std::int16_t latest = release_0_9;
 } // namespace peer_protocol
 
 /// The default is the first release, which announces nothing.

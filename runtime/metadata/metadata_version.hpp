@@ -20,7 +20,8 @@ enum class metadata_level : std::int16_t {
   release_0_6 = 12,  ///< records and stored values that 0.5.0 cannot read
   release_0_7 = 13,  ///< records and stored values that 0.6.0 cannot read
   release_0_8 = 14,  ///< records and stored values that 0.7.0 cannot read
-  latest = release_0_8,
+  release_0_9 = 15,  ///< records and stored values that 0.8.0 cannot read
+  latest = release_0_9,
 };
 
 /// Ends the error message for anything that needs a higher level than the cluster's.
