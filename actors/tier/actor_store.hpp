@@ -31,6 +31,9 @@ public:
   void put(std::string key, std::vector<bytes> content, objects::completion<void> done) override {
     store_.put(std::move(key), std::move(content), in_actor(std::move(done)));
   }
+  void copy_object(std::string source, std::string key, objects::completion<void> done) override {
+    store_.copy_object(std::move(source), std::move(key), in_actor(std::move(done)));
+  }
   void get(std::string key, std::optional<objects::byte_range> range, objects::completion<bytes> done) override {
     store_.get(std::move(key), range, in_actor(std::move(done)));
   }

@@ -40,7 +40,8 @@ using tier_reader_actor = caf::typed_actor<caf::reacts_to<remote_read_order>, ca
 
 /// Forwards commits to the controller, many in one request. A partition's newer one replaces its older one.
 using tier_commit_sink =
-    caf::typed_actor<caf::reacts_to<metadata::tier_commit>, caf::reacts_to<metadata::commit_local_starts::item>>;
+    caf::typed_actor<caf::reacts_to<metadata::tier_commit>, caf::reacts_to<metadata::commit_local_starts::item>,
+                     caf::reacts_to<metadata::commit_borrowings::item>>;
 
 /// Survives a restart of all the node's actors.
 struct tier_resources {
@@ -80,3 +81,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote_search_order)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::remote_max_timestamp_order)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::metadata::tier_commit)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::metadata::commit_local_starts::item)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::metadata::commit_borrowings::item)

@@ -505,6 +505,31 @@ struct commit_local_starts {
   std::vector<item> starts = {};
 };
 
+/// Changes metadata_image::borrowings(). Items that do not apply are dropped, so the sender repeats the command until
+/// its metadata show the result. Answered with a fencing_reply. Since metadata.version 15.
+struct commit_borrowings {
+  struct item {
+    topic_id topic;
+    partition_id partition;
+    std::vector<std::string> folders = {};
+    bool is_known = true;
+    /// Of the leader that sends the item, and of the state that it describes. A survey sets neither, and never replaces
+    /// what is recorded for a partition that exists.
+    troupe::leader_epoch leader_epoch = no_leader_epoch;
+    std::uint64_t sequence = 0;
+  };
+  node_id node;
+  broker_epoch epoch;
+  std::vector<item> items = {};
+  std::optional<std::uint64_t> surveyed_era = {}; ///< these items complete the survey of that era
+};
+
+/// Has a topic copy the objects that it borrows from other clusters. Answered with a fencing_reply. Since
+/// metadata.version 15.
+struct copy_borrowed_objects {
+  topic_id topic;
+};
+
 /// A leader has found a head that its partition's state, with this sequence, does not account for.
 struct foreign_head {
   topic_id topic;
@@ -558,7 +583,7 @@ struct command
           report_sickness, report_replicas, report_connections, move_replicas, alter_placement, report_load,
           describe_moves, register_unsynced_broker, commit_tiers, restore_topic, alter_link, sync_link, commit_mirrors,
           report_logs, report_directory_load, report_sick_directories, report_cordon, report_store, attach_store,
-          abandon_histories, commit_local_starts>> {
+          abandon_histories, commit_local_starts, commit_borrowings, copy_borrowed_objects>> {
   using compiled_variant::compiled_variant;
 };
 struct reply

@@ -1,5 +1,6 @@
 #include "runtime/metadata/image.hpp"
 
+#include "runtime/metadata/borrowing_table.hpp"
 #include "runtime/metadata/features.hpp"
 #include "runtime/metadata/records.hpp"
 #include "runtime/metadata/security_image.hpp"
@@ -84,13 +85,19 @@ const security_image& metadata_image::security() const {
   return security_ ? *security_ : none;
 }
 
+const borrowing_table& metadata_image::borrowings() const {
+  static const borrowing_table none;
+  return borrowings_ ? *borrowings_ : none;
+}
+
 bool operator==(const metadata_image& a, const metadata_image& b) {
   if (a.version_ != b.version_ || a.lineage_ != b.lineage_ || a.next_producer_id_ != b.next_producer_id_
       || a.last_broker_epoch_ != b.last_broker_epoch_ || a.features_ != b.features_
       || a.broker_configs_ != b.broker_configs_ || a.topics_.size() != b.topics_.size()
       || a.brokers_.size() != b.brokers_.size() || a.partition_count_ != b.partition_count_
       || a.move_settings_ != b.move_settings_ || a.retired_topics_.size() != b.retired_topics_.size()
-      || a.store_writer_ != b.store_writer_ || a.store_ownership_ != b.store_ownership_)
+      || a.store_writer_ != b.store_writer_ || a.store_ownership_ != b.store_ownership_
+      || a.borrowings() != b.borrowings())
     return false;
   auto same =
       a.actors() == b.actors() && a.security().snapshot() == b.security().snapshot()

@@ -27,6 +27,7 @@ struct cluster_link;    // link_state.hpp
 struct topic_mirror;    // link_state.hpp
 struct mirror_progress; // link_state.hpp
 class security_image;   // security_image.hpp
+class borrowing_table;  // borrowing_table.hpp
 
 struct broker {
   node_id node;
@@ -165,6 +166,8 @@ public:
   const metadata::move_settings& move_settings() const { return move_settings_; }
   /// Deleted topics that may still have objects in the object store, with their remote.log.delete.restored.
   const persistent_map<topic_id, bool>& retired_topics() const { return retired_topics_; }
+  /// Which partitions still need objects in the folders of others. Empty below metadata.version 15.
+  const borrowing_table& borrowings() const;
 
   writer_token store_writer() const { return store_writer_; }
   const metadata::store_ownership& store_ownership() const { return store_ownership_; }
@@ -226,6 +229,7 @@ private:
   std::size_t partition_count_ = 0;
   metadata::move_settings move_settings_;
   persistent_map<topic_id, bool> retired_topics_;
+  std::shared_ptr<const borrowing_table> borrowings_; // null until the first such record
   writer_token store_writer_{0};
   metadata::store_ownership store_ownership_;
   link_table links_;

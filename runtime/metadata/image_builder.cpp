@@ -1,6 +1,7 @@
 // Applies records to an image.
 #include "runtime/base/check.hpp"
 #include "runtime/base/cluster_lineage.hpp"
+#include "runtime/metadata/borrowing_table.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/deleted_names.hpp"
 #include "runtime/metadata/image.hpp"
@@ -249,6 +250,16 @@ public:
     return {};
   }
 
+  result<void> on(const borrowing_record& r) {
+    edit_borrowings().set({r.topic, r.partition}, r.borrowing);
+    return {};
+  }
+
+  result<void> on(const borrowing_survey_record& r) {
+    edit_borrowings().set_surveyed_era(r.era);
+    return {};
+  }
+
   result<void> on(const store_writer_record& r) {
     image_->store_writer_ = r.token;
     delta_.cluster = true;
@@ -392,6 +403,14 @@ private:
     return *draft;
   }
 
+  borrowing_table& edit_borrowings() {
+    if (!borrowings_) {
+      borrowings_ = std::make_shared<borrowing_table>(image_->borrowings());
+      image_->borrowings_ = borrowings_;
+    }
+    return *borrowings_;
+  }
+
   void note_deleted(const std::string& kind, const std::string& name) {
     if (image_->level() < metadata_level::release_0_5)
       return;
@@ -463,6 +482,7 @@ private:
   persistent_map<std::string, topic_id>::editor lookalikes_;
   std::map<std::string, std::shared_ptr<std::vector<std::string>>> deleted_drafts_;
   std::shared_ptr<actor_table> actors_;
+  std::shared_ptr<borrowing_table> borrowings_;
   metadata_delta delta_;
   std::map<topic_id, std::shared_ptr<topic>> drafts_;
   std::map<topic_id, change> changes_;

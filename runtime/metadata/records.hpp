@@ -347,6 +347,21 @@ struct local_start_record {
   friend bool operator==(const local_start_record&, const local_start_record&) = default;
 };
 
+/// Replaces an entry of metadata_image::borrowings(), or removes it if it has ended. The partition need not exist.
+/// Since metadata.version 15.
+struct borrowing_record {
+  topic_id topic;
+  partition_id partition;
+  metadata::borrowing borrowing;
+  friend bool operator==(const borrowing_record&, const borrowing_record&) = default;
+};
+
+/// Sets borrowing_table::surveyed_era(). Since metadata.version 15.
+struct borrowing_survey_record {
+  std::uint64_t era = 0;
+  friend bool operator==(const borrowing_survey_record&, const borrowing_survey_record&) = default;
+};
+
 /// The position in this list is the tag on disk: new ones go to the end, none is ever taken out.
 struct record
     : compiled_variant<std::variant<
@@ -359,7 +374,7 @@ struct record
           unsynced_replicas_record, tier_record, retired_topic_record, link_record, topic_mirror_record,
           mirror_progress_record, store_writer_record, directory_sickness_record, sick_replicas_record,
           broker_cordon_record, move_size_record, store_ownership_record, unclean_election_record, deleted_name_record,
-          local_start_record>> {
+          local_start_record, borrowing_record, borrowing_survey_record>> {
   using compiled_variant::compiled_variant;
 };
 

@@ -1,5 +1,6 @@
 // An image as the records that make it, and back.
 #include "runtime/metadata/archive/framing.hpp"
+#include "runtime/metadata/borrowing_table.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/security_image.hpp"
 
@@ -88,6 +89,11 @@ std::vector<record> records_of(const metadata_image& image) {
   image.retired_topics().for_each([&](const topic_id& id, bool deletes_restored) {
     records.push_back(retired_topic_record{id, deletes_restored});
   });
+  image.borrowings().for_each([&](const topic_partition& name, const borrowing& entry) {
+    records.push_back(borrowing_record{name.topic, name.partition, entry});
+  });
+  if (const auto era = image.borrowings().surveyed_era())
+    records.push_back(borrowing_survey_record{*era});
   if (image.store_writer() != writer_token{0})
     records.push_back(store_writer_record{image.store_writer()});
   if (image.store_ownership() != store_ownership{})

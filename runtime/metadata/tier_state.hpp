@@ -75,6 +75,18 @@ struct tier_state {
 
 using shared_tier_state = shared_state<tier_state>;
 
+/// The folders of other partitions in which a restored partition still has objects. Since metadata.version 15.
+struct borrowing {
+  std::vector<std::string> folders{}; ///< sorted
+  /// False until its manifest has been read. It may then need any folder.
+  bool is_known = true;
+  /// It leaves the objects of other clusters where they are, until an operator asks for a copy.
+  bool keeps_foreign = false;
+
+  bool is_ended() const { return is_known && folders.empty(); }
+  friend bool operator==(const borrowing&, const borrowing&) = default;
+};
+
 /// An object in the store by which a cluster claims it.
 struct store_claim {
   std::uint64_t generation = 0;

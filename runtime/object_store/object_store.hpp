@@ -51,6 +51,11 @@ public:
   virtual void list_folders(std::string folder, completion<std::vector<std::string>> done) = 0;
   /// Missing objects are no error. After an error, any of the objects may remain.
   virtual void remove(std::vector<std::string> keys, completion<void> done) = 0;
+  /// Like a put() of the object `source`, but its bytes do not leave the store. errc::not_found if that is missing.
+  /// errc::invalid_request if the store cannot or may not copy; this default reports that from inside the call.
+  virtual void copy_object(std::string source, std::string /*key*/, completion<void> done) {
+    done(fail(errc::invalid_request, "copy " + source + ": the store does not copy objects"));
+  }
   /// The part of list() that `matches`. The S3 and directory stores drop the other keys as they read them.
   virtual void list_matching(std::string folder, key_filter matches, completion<std::vector<listed_object>> done) {
     list(std::move(folder),

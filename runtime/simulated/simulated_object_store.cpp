@@ -102,26 +102,48 @@ void simulated_object_store::schedule(timing when, result<void> admitted, std::f
   });
 }
 
-void simulated_object_store::put(std::string key, std::vector<bytes> content, completion<void> done) {
-  ++bucket_.counters_.puts;
-  auto when = draw_timing();
-  auto admitted = admit(check_key(key), "put " + key);
+void simulated_object_store::write(result<void> admitted, const std::string& request,
+                                   std::function<result<void>()> store, timing when, completion<void> done) {
   if (admitted && refuses_puts)
-    admitted = fail(errc::io_error, "put " + key + ": simulated failure");
-  auto store = [&bucket = bucket_, key, object = concatenated(content)] { bucket.store(key, object); };
+    admitted = fail(errc::io_error, request + ": simulated failure");
   result<void> outcome;
   if (admitted && bucket_.draw_fault(bucket_.faults.late_put_one_in)) {
-    bucket_.defer_(when.response_ms + bucket_.draw_ms(1, bucket_.faults.late_put_max_ms), store);
-    admitted = fail(errc::io_error, "put " + key + ": simulated connection reset");
+    bucket_.defer_(when.response_ms + bucket_.draw_ms(1, bucket_.faults.late_put_max_ms),
+                   [store] { static_cast<void>(store()); });
+    admitted = fail(errc::io_error, request + ": simulated connection reset");
   } else if (admitted && bucket_.draw_fault(bucket_.faults.unanswered_put_one_in)) {
     when.response_ms = std::max(when.response_ms, bucket_.faults.timeout_ms);
-    outcome = fail(errc::timed_out, "put " + key + ": simulated timeout");
+    outcome = fail(errc::timed_out, request + ": simulated timeout");
   }
-  auto effect = [store, outcome] {
-    store();
-    return outcome;
-  };
+  auto effect = [store = std::move(store), outcome] { return store().and_then([&] { return outcome; }); };
   schedule<void>(when, std::move(admitted), effect, std::move(done));
+}
+
+void simulated_object_store::put(std::string key, std::vector<bytes> content, completion<void> done) {
+  ++bucket_.counters_.puts;
+  const auto when = draw_timing();
+  auto store = [&bucket = bucket_, key, object = concatenated(content)] {
+    bucket.store(key, object);
+    return result<void>{};
+  };
+  write(admit(check_key(key), "put " + key), "put " + key, store, when, std::move(done));
+}
+
+void simulated_object_store::copy_object(std::string source, std::string key, completion<void> done) {
+  ++bucket_.counters_.copies;
+  const auto when = draw_timing();
+  const auto request = "copy " + source;
+  auto admitted = admit(check_keys({source, key}), request);
+  if (admitted && bucket_.faults.refuses_copies)
+    admitted = fail(errc::invalid_request, request + ": simulated refusal");
+  auto store = [&bucket = bucket_, source, key]() -> result<void> {
+    const auto found = bucket.objects_.find(source);
+    if (found == bucket.objects_.end())
+      return fail(errc::not_found, source);
+    bucket.store(key, found->second);
+    return {};
+  };
+  write(std::move(admitted), request, store, when, std::move(done));
 }
 
 void simulated_object_store::get(std::string key, std::optional<byte_range> range, completion<bytes> done) {

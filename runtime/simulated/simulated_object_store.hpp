@@ -20,6 +20,7 @@ struct store_faults {
   std::int64_t late_put_max_ms = 60'000;
   std::uint64_t unanswered_put_one_in = 0; ///< the put takes effect, and fails with errc::timed_out at timeout_ms
   std::uint64_t partial_remove_one_in = 0; ///< each key is removed or not, and the request fails
+  bool refuses_copies = false;
 };
 
 /// Requests count when they start, and bytes when they take effect.
@@ -31,6 +32,7 @@ struct store_counters {
   std::uint64_t injected_faults = 0;
   std::uint64_t put_bytes = 0;
   std::uint64_t get_bytes = 0;
+  std::uint64_t copies = 0;
 };
 
 /// What the nodes of a simulation share. It must exist whenever a handle is called or a deferred function runs.
@@ -86,6 +88,8 @@ public:
   bool refuses_puts = false;
 
   void put(std::string key, std::vector<bytes> content, completion<void> done) override;
+  /// Has the faults of a put.
+  void copy_object(std::string source, std::string key, completion<void> done) override;
   void get(std::string key, std::optional<byte_range> range, completion<bytes> done) override;
   void list(std::string folder, completion<std::vector<listed_object>> done) override;
   void list_folders(std::string folder, completion<std::vector<std::string>> done) override;
@@ -100,6 +104,9 @@ private:
   timing draw_timing();
   /// The error of a request that is invalid or hits a fault.
   result<void> admit(result<void> valid, const std::string& request);
+  /// Runs `store` with the faults of a put.
+  void write(result<void> admitted, const std::string& request, std::function<result<void>()> store, timing when,
+             completion<void> done);
   template <class T>
   void schedule(timing when, result<void> admitted, std::function<result<T>()> effect, completion<T> done);
 

@@ -33,6 +33,9 @@ struct partition_report {
   bool has_other_history = false; ///< after the choice
   /// The begin and end of each range of lost offsets. Nothing unless it is tiered and its manifest is known.
   std::optional<std::vector<std::pair<offset, offset>>> gaps{};
+  std::uint64_t uncopied_bytes = 0; ///< at most; of the borrowed objects that it is copying
+  /// The begin and end of each range of borrowed offsets that the last attempt to copy found missing or damaged.
+  std::vector<std::pair<offset, offset>> lost_at_source{};
 
   std::int64_t lag_ms(std::int64_t now_ms) const {
     return now_ms - std::min(pending_since_ms.value_or(now_ms), now_ms);
@@ -46,6 +49,7 @@ public:
   metrics::counter downloaded_bytes;
   metrics::counter downloads;
   metrics::counter removed_objects;
+  metrics::counter copied_bytes; ///< from the folders of restored topics' sources
   metrics::counter write_failures;
   metrics::counter read_failures;
   metrics::counter damaged_reads; ///< of those: the object was missing or corrupt
@@ -120,6 +124,16 @@ public:
     return image_;
   }
 
+  /// What this node has found out itself, below the metadata.version that records it. Null until then.
+  void set_surveyed_borrowings(std::shared_ptr<const metadata::borrowing_table> table) {
+    const std::lock_guard lock{mutex_};
+    surveyed_borrowings_.swap(table);
+  }
+  std::shared_ptr<const metadata::borrowing_table> surveyed_borrowings() const {
+    const std::lock_guard lock{mutex_};
+    return surveyed_borrowings_;
+  }
+
   /// The partitions, live or deleted, that are known to list no objects of other topics.
   void add_original(const topic_partition& name) {
     const std::lock_guard lock{mutex_};
@@ -140,6 +154,12 @@ public:
     return search_permit_.use_count() > permits_max ? nullptr : search_permit_;
   }
 
+  /// Likewise, for copying borrowed objects.
+  std::shared_ptr<const void> take_copy_permit(long permits_max) {
+    const std::lock_guard lock{mutex_};
+    return copy_permit_.use_count() > permits_max ? nullptr : copy_permit_;
+  }
+
 private:
   mutable std::mutex mutex_;
   std::map<topic_partition, partition_report> partitions_;
@@ -150,6 +170,8 @@ private:
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   std::shared_ptr<const std::vector<std::string>> abandoned_writers_;
   std::shared_ptr<const void> search_permit_ = std::make_shared<char>();
+  std::shared_ptr<const void> copy_permit_ = std::make_shared<char>();
+  std::shared_ptr<const metadata::borrowing_table> surveyed_borrowings_;
 };
 
 } // namespace troupe::tier

@@ -45,6 +45,11 @@ struct describe_tiers_response {
     bool is_unwritten = false; ///< then: it has taken no write since the cluster started
     bool knows_gaps = false;
     std::vector<std::int64_t> gaps{}; ///< the begin and end of each range of lost offsets
+    // These two need no report. Below metadata.version 15, each broker knows them only after it has surveyed the store.
+    bool is_borrowing = false; ///< it still needs objects in the folder of the partition that it was restored from
+    bool is_copying = false;   ///< then: it copies all of them without being asked
+    std::int64_t uncopied_bytes = 0;            ///< at most
+    std::vector<std::int64_t> lost_at_source{}; ///< like `gaps`: the borrowed offsets that are missing or damaged
 
     bool operator==(const partition&) const = default;
   };
@@ -118,6 +123,10 @@ void describe(F& f, describe_tiers_response::partition& m) {
   f("is_unwritten", m.is_unwritten, since(0).tagged(2));
   f("knows_gaps", m.knows_gaps, since(0).tagged(3));
   f("gaps", m.gaps, since(0).tagged(4));
+  f("is_borrowing", m.is_borrowing, since(0).tagged(5));
+  f("is_copying", m.is_copying, since(0).tagged(6));
+  f("uncopied_bytes", m.uncopied_bytes, since(0).tagged(7));
+  f("lost_at_source", m.lost_at_source, since(0).tagged(8));
 }
 
 } // namespace troupe::wire

@@ -76,6 +76,8 @@ struct restore_topic_request {
   std::vector<std::string> object_keys{};
   bytes object_content{};      ///< of the only key
   std::string object_source{}; ///< the object that is copied to the only key
+  /// No topic is created: the existing one copies the objects that it borrows from other clusters.
+  bool copies_borrowed = false;
 
   bool operator==(const restore_topic_request&) const = default;
 };
@@ -97,6 +99,7 @@ void describe(F& f, restore_topic_request& m) {
   f("object_keys", m.object_keys, since(0).tagged(4));
   f("object_content", m.object_content, since(0).tagged(5));
   f("object_source", m.object_source, since(0).tagged(6));
+  f("copies_borrowed", m.copies_borrowed, since(0).tagged(7));
 }
 
 template <class F>

@@ -258,6 +258,17 @@ void serialize(Archive& archive, local_start_record& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, borrowing_record& r, unsigned version) {
+  fields<borrowing_record>(archive, version, r.topic, r.partition, r.borrowing.folders, r.borrowing.is_known,
+                           r.borrowing.keeps_foreign);
+}
+
+template <class Archive>
+void serialize(Archive& archive, borrowing_survey_record& r, unsigned version) {
+  fields<borrowing_survey_record>(archive, version, r.era);
+}
+
+template <class Archive>
 void serialize(Archive& archive, unclean_election_record& r, unsigned version) {
   fields<unclean_election_record>(archive, version, r.topic, r.partition, r.epoch);
 }
@@ -319,5 +330,7 @@ TROUPE_ARCHIVED_CLASS(store_ownership_record, 1)
 TROUPE_ARCHIVED_CLASS(unclean_election_record, 1)
 TROUPE_ARCHIVED_CLASS(deleted_name_record, 1)
 TROUPE_ARCHIVED_CLASS(local_start_record, 1)
+TROUPE_ARCHIVED_CLASS(borrowing_record, 1)
+TROUPE_ARCHIVED_CLASS(borrowing_survey_record, 1)
 TROUPE_ARCHIVED_CLASS(tier_record, 1)
 TROUPE_ARCHIVED_CLASS(retired_topic_record, 1)

@@ -28,6 +28,22 @@ void serialize(Archive& archive, commit_local_starts& r, unsigned version) {
 }
 
 template <class Archive>
+void serialize(Archive& archive, commit_borrowings::item& r, unsigned version) {
+  fields<commit_borrowings::item>(archive, version, r.topic, r.partition, r.folders, r.is_known, r.leader_epoch,
+                                  r.sequence);
+}
+
+template <class Archive>
+void serialize(Archive& archive, commit_borrowings& r, unsigned version) {
+  fields<commit_borrowings>(archive, version, r.node, r.epoch, r.items, r.surveyed_era);
+}
+
+template <class Archive>
+void serialize(Archive& archive, copy_borrowed_objects& r, unsigned version) {
+  fields<copy_borrowed_objects>(archive, version, r.topic);
+}
+
+template <class Archive>
 void serialize(Archive& archive, restore_topic::item& r, unsigned version) {
   fields<restore_topic::item>(archive, version, r.partition, r.leader_epoch, r.state);
 }
@@ -75,3 +91,6 @@ TROUPE_ARCHIVED_CLASS(attach_store, 1)
 TROUPE_ARCHIVED_CLASS(abandon_histories, 1)
 TROUPE_ARCHIVED_CLASS(commit_local_starts::item, 1)
 TROUPE_ARCHIVED_CLASS(commit_local_starts, 1)
+TROUPE_ARCHIVED_CLASS(commit_borrowings::item, 1)
+TROUPE_ARCHIVED_CLASS(commit_borrowings, 1)
+TROUPE_ARCHIVED_CLASS(copy_borrowed_objects, 1)

@@ -12,6 +12,8 @@ public:
 
   fencing_reply decide(const commit_tiers& what);
   fencing_reply decide(const commit_local_starts& what);
+  fencing_reply decide(const commit_borrowings& what);
+  fencing_reply decide(const copy_borrowed_objects& what);
   fencing_reply decide(const report_store& what);
   fencing_reply decide(const attach_store& what);
   fencing_reply decide(const abandon_histories& what);

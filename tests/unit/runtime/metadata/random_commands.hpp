@@ -129,6 +129,10 @@ public:
       return abandon_histories{{static_cast<std::uint64_t>(number())}, {writer_token{8}}};
     case 39:
       return commit_local_starts{node(), epoch(), {{id(), partition(), leader_epoch{1}, offset{number()}}}};
+    case 40:
+      return commit_borrowings{node(), epoch(), {{id(), partition(), {text()}, flip(), leader_epoch{1}, 2}}, 3};
+    case 41:
+      return copy_borrowed_objects{id()};
     }
     CHECK(false, "a kind that there is not");
   }

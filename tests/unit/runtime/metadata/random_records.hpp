@@ -139,6 +139,10 @@ public:
       return deleted_name_record{text(), text()};
     case 43:
       return local_start_record{id(), partition_id{number()}, offset{number()}};
+    case 44:
+      return borrowing_record{id(), partition_id{number()}, {{text(), text()}, flip(), flip()}};
+    case 45:
+      return borrowing_survey_record{static_cast<std::uint64_t>(number())};
     }
     CHECK(false, "a kind that there is not");
   }
