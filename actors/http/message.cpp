@@ -53,10 +53,7 @@ bool decode_percent(std::string_view text, std::string& out) {
   return true;
 }
 
-/// As in a form, and unlike in a path, "+" stands for a space.
-bool parse_query(std::string query, std::map<std::string, std::string>& out) {
-  std::ranges::replace(query, '+', ' ');
-  std::string_view rest = query;
+bool parse_query(std::string_view rest, std::map<std::string, std::string>& out) {
   while (!rest.empty()) {
     auto end = std::min(rest.find('&'), rest.size());
     auto pair = rest.substr(0, end);
@@ -111,8 +108,11 @@ std::string_view http_request::text(const std::string& name) const {
 
 bool parse_target(std::string_view target, http_request& out) {
   auto path = target.substr(0, target.find('?'));
-  auto query = target.substr(std::min(path.size() + 1, target.size()));
-  if (!path.starts_with('/') || !parse_query(std::string{query}, out.query))
+  std::string query{target.substr(std::min(path.size() + 1, target.size()))};
+  if (query.find('+') != std::string::npos && !parse_query(query, out.literal_query))
+    return false;
+  std::ranges::replace(query, '+', ' '); // as in a form, and unlike in a path
+  if (!path.starts_with('/') || !parse_query(query, out.query))
     return false;
   while (!path.empty()) {
     auto end = std::min(path.find('/', 1), path.size());

@@ -34,6 +34,9 @@ struct http_request {
   bool has_body = false;   ///< known before the body is read
   std::string body{};
   http_client client{};
+  /// In `query`, each "+" of the target is a space. This is the other reading, in which it stays a plus, for clients
+  /// that do not encode it. Empty if the query has no "+".
+  std::map<std::string, std::string> literal_query{};
 
   /// The first field with that name, which is given in lower case. Empty if there is none.
   std::string_view header(std::string_view name) const;
