@@ -1,6 +1,8 @@
 // The JSON that commands print: one object per line, with its keys in the order given.
 #pragma once
 
+#include "runtime/base/text.hpp"
+
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -31,5 +33,7 @@ json rounded(double value);
 
 /// Sets NAME to the text or to null, or NAME_base64 if the bytes are not UTF-8.
 void set_bytes(json& object, const std::string& name, std::optional<std::string_view> value);
+
+using troupe::is_utf8; // programs written for 0.7.0 and earlier find it here
 
 } // namespace troupe::command
