@@ -45,6 +45,8 @@ public:
 private:
   static constexpr int failures_before_probing = 5;
 
+  /// The destination has answered the attempt, with a result or with a refusal.
+  void answered(const ticket& attempt);
   void adapt_to_latency(const ticket& attempt, double latency_ms);
 
   double size_max_;
