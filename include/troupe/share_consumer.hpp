@@ -30,6 +30,11 @@ struct acquire_records {
   /// `max_records` is the total of all later records. The brokers are asked in turn, for every partition of the
   /// assigned topics, so that no record waits for a busy member.
   std::optional<std::uint64_t> total_after{};
+  /// This and the next apply only with `total_after`. Apache Kafka, and Troupe before 0.9.0, ignore them.
+  retry_order order = retry_order::by_partition;
+  /// A postponed record is spent once it has had as many deliveries as the delivery limit. Those whose last failure was
+  /// at or after this time, by the brokers' clocks, are not acquired.
+  std::optional<timestamp_ms> skips_spent_since{};
 };
 
 /// Sent at once, or after the fetch that is in flight to the same broker.

@@ -26,6 +26,19 @@ struct share_options {
   std::int64_t retry_backoff_ms = 100; ///< retries start after 10 ms and slow down to this
   /// Asks the brokers for acquired_record::postponed. A record that a member has released is then fetched singly.
   bool postpones = false;
+  /// A partition for which the group has no start offset begins at its first record, whatever share.auto.offset.reset
+  /// says. Apache Kafka, and Troupe before 0.9.0, ignore this and the next option.
+  bool starts_at_earliest = false;
+  /// With `postpones`: the worker handles several records at a time, so its death may be the fault of any of them. A
+  /// record whose `delivery_count` is 1 is then delivered once more, even if it has reached the delivery limit.
+  bool runs_in_parallel = false;
+};
+
+/// Whether postponed records or the others are acquired first.
+enum class retry_order : std::int8_t {
+  by_partition,  ///< each partition gives postponed records a tenth of its members' time
+  retries_first, ///< each partition offers its postponed records before its others
+  new_first,     ///< postponed records are acquired only once no broker has had any other
 };
 
 /// Error invalid_argument: the detail names the option.

@@ -14,6 +14,13 @@ struct topic_lag {
   std::int64_t max_lag = 0; ///< of one partition
   std::int64_t committed = 0;
 
+  // Only share groups have these. The last three count since the group's offsets were last reset.
+  std::int64_t fresh = 0;     ///< the part of the lag that has had no failed delivery
+  std::int64_t waiting = 0;   ///< the part that waits for a retry
+  std::int64_t failed = 0;    ///< rejected, or delivered too often
+  std::int64_t discarded = 0; ///< of those, without a dead letter
+  std::int64_t lost = 0;      ///< deleted from the log before they were finished
+
   void add(const topic_lag& other) noexcept;
 };
 

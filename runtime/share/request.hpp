@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <memory>
+#include <optional>
 #include <vector>
 
 namespace troupe::share {
@@ -21,6 +22,9 @@ struct acknowledgement {
   acknowledge_type type = acknowledge_type::accept;
 };
 
+/// Whether a fetch gets postponed records or the others. The numbers are those of ShareFetch.
+enum class retry_order : std::int8_t { by_partition, retries_first, new_first, new_only };
+
 /// The limits of one ShareFetch. Its partitions draw on them concurrently, so nothing is acquired that cannot be sent.
 struct fetch_budget {
   std::atomic<std::int64_t> records{0};    ///< a partition takes all, and puts back what it has not used
@@ -29,6 +33,10 @@ struct fetch_budget {
   std::int64_t wait_ms = 0;
   bool is_exact = false;  ///< do not round `records` up to the end of a batch
   bool postpones = false; ///< see client::share_options
+  retry_order order = retry_order::by_partition;
+  std::optional<timestamp_ms> skips_spent_since = {}; ///< see client::acquire_records
+  bool starts_at_earliest = false;                    ///< this and the next are as in client::share_options
+  bool runs_in_parallel = false;
 };
 
 struct request {

@@ -4,6 +4,7 @@
 //     acknowledge_types     one for the range, or one per offset: 0 gap, 1 accept, 2 release, 3 reject, 4 renew;
 //                           Troupe's own are 100 postpone and 101 abandon
 //     share_acquire_mode    0 rounds max_records up to whole batches, 1 does not
+//     retry_order           0 each partition decides, 1 postponed records first, 2 the others first, 3 only the others
 #pragma once
 
 #include "runtime/wire/message.hpp"
@@ -80,7 +81,12 @@ struct share_fetch_request {
   bool is_renew_ack = false;
   std::vector<share_request_topic> topics;
   std::vector<forgotten_share_topic> forgotten_topics_data;
-  bool postpones = false; ///< Troupe's; see client::share_options
+  // Troupe's; see client::share_options and client::acquire_records.
+  bool postpones = false;
+  std::int8_t retry_order = 0;
+  std::int64_t skips_spent_since_ms = -1;
+  bool starts_at_earliest = false;
+  bool runs_in_parallel = false;
 
   bool operator==(const share_fetch_request&) const = default;
 };
@@ -100,6 +106,10 @@ void describe(F& f, share_fetch_request& m) {
   f("topics", m.topics);
   f("forgotten_topics_data", m.forgotten_topics_data);
   f("postpones", m.postpones, since(1).tagged(10'000));
+  f("retry_order", m.retry_order, since(1).tagged(10'001));
+  f("skips_spent_since_ms", m.skips_spent_since_ms, since(1).tagged(10'002), -1);
+  f("starts_at_earliest", m.starts_at_earliest, since(1).tagged(10'003));
+  f("runs_in_parallel", m.runs_in_parallel, since(1).tagged(10'004));
 }
 
 struct acquired_range {

@@ -61,6 +61,10 @@ struct share_partition_offset {
   std::int64_t discarded_at_ms = -1;
   std::int64_t waiting = 0;
   std::int64_t waiting_since_ms = -1;
+  std::int64_t lost = 0;
+  std::int64_t lost_at_ms = -1;
+  std::int64_t spent_below = -1; ///< this and the next are as in share::spent_records
+  std::int64_t spent_failed_at_ms = -1;
 
   bool operator==(const share_partition_offset&) const = default;
 };
@@ -78,6 +82,10 @@ void describe(F& f, share_partition_offset& m) {
   f("discarded_at_ms", m.discarded_at_ms, since(0).tagged(10'002), -1);
   f("waiting", m.waiting, since(0).tagged(10'003));
   f("waiting_since_ms", m.waiting_since_ms, since(0).tagged(10'004), -1);
+  f("lost", m.lost, since(0).tagged(10'005));
+  f("lost_at_ms", m.lost_at_ms, since(0).tagged(10'006), -1);
+  f("spent_below", m.spent_below, since(0).tagged(10'007), -1);
+  f("spent_failed_at_ms", m.spent_failed_at_ms, since(0).tagged(10'008), -1);
 }
 
 struct share_topic_offsets {
@@ -100,6 +108,7 @@ struct share_group_offsets {
   std::vector<share_topic_offsets> topics;
   std::int16_t error_code = 0;
   std::optional<std::string> error_message;
+  std::int64_t time_ms = -1; ///< Troupe's, with include_failures: the broker's clock, if it reports spent records
 
   bool operator==(const share_group_offsets&) const = default;
 };
@@ -110,6 +119,7 @@ void describe(F& f, share_group_offsets& m) {
   f("topics", m.topics);
   f("error_code", m.error_code);
   f("error_message", m.error_message);
+  f("time_ms", m.time_ms, since(0).tagged(10'000), -1);
 }
 
 struct describe_share_group_offsets_response {

@@ -33,11 +33,14 @@ struct share_config {
   bool counts_failures = true;        ///< false while metadata.version does not allow storing the counts
   bool stores_retries = true;         ///< likewise for the history of a record, and for snapshots
   bool has_own_limit = false;         ///< the group sets delivery_limit, which then also counts postponed deliveries
+  bool stores_spent_and_lost = true;  ///< false while metadata.version does not allow storing these totals
 
   /// The group's delay after that many failed deliveries.
   std::int64_t backoff_after(std::int64_t failures) const;
   /// Likewise for a postponed record, which waits even if the group has no back-off. `seed` decides the jitter.
   std::int64_t pause_after(std::int64_t failures, std::int64_t seed) const;
+  /// The sum of the pauses after that many failures, each without the part that jitter can take off.
+  std::int64_t shortest_pauses_after(std::int64_t failures) const;
 };
 
 /// `group` is a valid group id.

@@ -2,6 +2,7 @@
 //
 // A free slot goes to the key with the fewest running attempts, and keys with equally many take turns. Keys whose last
 // attempt has failed leave a quarter of the slots to the others, which therefore need not wait for a timeout.
+// In turn, repeats have the first claim to a quarter of the slots, so that they need not wait behind a backlog.
 #pragma once
 
 #include <cstdint>
@@ -19,6 +20,8 @@ public:
 
   /// A new call comes from `ended`. An attempt has failed if its call goes from `running` to `idle`.
   void change(const std::string& row_key, std::int64_t made_ms, use from, use to);
+  /// Beside change(), for a call that has failed before and gets the first claim. It has been due since `due_ms`.
+  void change_repeat(const std::string& row_key, std::int64_t due_ms, use from, use to);
   /// Before any call is queued: the key counts as failing until one of its attempts succeeds.
   void presume_failing(const std::string& row_key);
   /// The row key of the queued call to start now, if one may.
@@ -41,11 +44,16 @@ private:
   };
 
   lane_group& group_of(const lane& one) { return one.is_failing ? failing_ : healthy_; }
+  bool has_room_for_failing(int concurrency) const;
+  std::optional<std::string> claiming_repeat(int concurrency) const;
 
   std::map<std::string, lane> lanes_; ///< by key
   lane_group healthy_;
   lane_group failing_;
   std::uint64_t turns_ = 0;
+  std::set<std::pair<std::int64_t, std::string>> queued_repeats_; ///< the one that has been due longest comes first
+  int running_repeats_ = 0;
+  std::uint64_t repeat_turn_ = 0; ///< the latest in which a repeat started
 };
 
 } // namespace troupe::worker
