@@ -15,8 +15,8 @@ from report import check_equal
 from schema_registry import Registry
 
 DATA = node.ROOT / "tests/system/release/data"
-RELEASES = ("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0")
-FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH = RELEASES
+RELEASES = ("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0")
+FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH = RELEASES
 DATA_FIXTURES = ("single-stopped", "single-killed", "cluster-stopped", "cluster-killed")
 # Nothing in a fixture may expire, however old it gets, and no leader may move during a check.
 SETTINGS = {
@@ -35,7 +35,7 @@ COUNTERS = {
     SECOND: Counter("count_orders", "count_orders", "", "order-counts", "{}"),
     THIRD: Counter("event_sourcing", "item", 'store = "disk"\nstandbys = 1', "stock-events", "#{} received 1"),
 }
-COUNTERS[SEVENTH] = COUNTERS[SIXTH] = COUNTERS[FIFTH] = COUNTERS[FOURTH] = COUNTERS[THIRD]
+COUNTERS |= {release: COUNTERS[THIRD] for release in RELEASES if release > THIRD}
 
 
 def unpack(name, release=FIRST):

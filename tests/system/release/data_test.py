@@ -7,9 +7,11 @@ import released
 import stored_features
 import stored_groups
 import stored_pipeline
+import stored_restores
 import stored_scripts
 import stored_services
 import stored_state
+import stored_web
 import stored_work
 from report import Cases, check_equal, main
 
@@ -82,6 +84,9 @@ for version in released.RELEASES:
         cases.add(f"{version}/{stored_pipeline.FIXTURE}", functools.partial(stored_pipeline.check_restored, version))
     if version >= released.SEVENTH:
         cases.add(f"{version}/{stored_scripts.FIXTURE}", functools.partial(stored_scripts.check_restored, version))
+    if version >= released.EIGHTH:
+        cases.add(f"{version}/{stored_web.FIXTURE}", functools.partial(stored_web.check_restored, version))
+        cases.add(f"{version}/{stored_restores.FIXTURE}", functools.partial(stored_restores.check_restored, version))
 
 if __name__ == "__main__":
     main(cases)

@@ -20,9 +20,11 @@ import released
 import stored_features
 import stored_groups
 import stored_pipeline
+import stored_restores
 import stored_scripts
 import stored_services
 import stored_state
+import stored_web
 import stored_work
 import surface
 from report import Cases, check, check_equal
@@ -114,6 +116,9 @@ if RELEASE >= released.SIXTH:
     fixtures.add(stored_pipeline.FIXTURE, lambda: pack(stored_pipeline.FIXTURE, *stored_pipeline.populate()))
 if RELEASE >= released.SEVENTH:
     fixtures.add(stored_scripts.FIXTURE, lambda: pack(stored_scripts.FIXTURE, *stored_scripts.populate()))
+if RELEASE >= released.EIGHTH:
+    fixtures.add(stored_web.FIXTURE, lambda: pack(stored_web.FIXTURE, *stored_web.populate()))
+    fixtures.add(stored_restores.FIXTURE, lambda: pack(stored_restores.FIXTURE, *stored_restores.populate()))
 fixtures.add(
     "sources", lambda: pack("sources", SOURCE, [*sorted(SOURCE.glob("examples/*.*")), SOURCE / "config/topologies"])
 )

@@ -10,6 +10,7 @@ import cluster
 import node
 import process
 import released
+import web_client
 from commands import listed_commands, troupe
 from report import check
 from schema_registry import avro_record
@@ -250,6 +251,27 @@ FIFTH_ONLINE = (
 SIXTH_ONLINE = ("quota traffic", "cluster reassign --dry-run", "actor reset copier --dry-run")
 # Since 0.7.0.
 SEVENTH_ONLINE = ("actor wait copier", "actor close-windows copier --dry-run", "cluster refill orders --dry-run")
+# Since 0.8.0. web.toml declares WEB_APPLICATION, and each request to http_listener is (method, target, body).
+EIGHTH_ROUTES = ("/v2/entries?name=totals&key=ada", "/v2/letters?name=totals")
+WEB_APPLICATION = """topic = [{name = "payments"}, {name = "refused"}]
+[[actor]]
+name = "totals"
+type = "aggregate"
+inputs = ["payments"]
+dead_letter_topic = "refused"
+options.sum = "cents"
+"""
+WEB_REQUESTS = (
+    ("GET", "/health/ready", None),
+    ("POST", "/topics/payments?key=ada", '{"cents": 1}'),
+    ("POST", "/actors/totals/ada?timeout=60s", '{"cents": 2}'),
+    ("POST", "/actors/totals/ada?timeout=60s", "no JSON"),
+    ("GET", "/actors/totals/ada", None),
+    ("GET", "/actors/totals/missing", None),
+    ("POST", "/topics/missing", "1"),
+    ("GET", "/topics/payments?from=nowhere", None),
+    ("DELETE", "/topics/payments", None),
+)
 FIFTH_ON_FILES = ("log set-aside data-2 --json", "log set-aside data-2 --free --dry-run --json")
 REGISTRY_ROUTES = (
     "/subjects",
@@ -374,8 +396,10 @@ def services(brokers, commands):
         yield from commands([line])
         if line.startswith("produce"):
             process.wait_until(
-                lambda: any(brokers.folder.glob("store/*/cluster/*"))
-                and released.tier_status(first, "archive")["tiered_end"] > 0,
+                lambda: (
+                    any(brokers.folder.glob("store/*/cluster/*"))
+                    and released.tier_status(first, "archive")["tiered_end"] > 0
+                ),
                 60,
                 "the upload",
                 step_s=0.2,
@@ -388,6 +412,22 @@ def services(brokers, commands):
         status, answer = first.registry.call("GET", route)
         yield from (f"registry GET {route}: {status}", *json_keys(answer, f"registry GET {route}: $"))
     yield from commands(("link promote old", "link delete old"))
+
+
+def web_routes(member, web):
+    """What 0.8.0 has added."""
+    (member.folder / "web.toml").write_text(WEB_APPLICATION)
+    member.run("apply", member.folder / "web.toml", deadline_s=90)
+    member.run("actor", "wait", "totals", deadline_s=90)
+    for method, target, body in WEB_REQUESTS:
+        label, response = f"http_listener {method} {target} {body or ''}".strip(), web.send(method, target, body)
+        yield f"{label}: {response.status} {response.headers.get_content_type()}"
+        if response.headers.get_content_type() == "application/json":
+            yield from json_keys(response.json, f"{label}: $")
+    with web.follow("/topics/payments?from=beginning") as stream:
+        yield from json_keys(stream.records(1)[0], "http_listener event: $")
+    member.run("actor", "wait", "totals", deadline_s=90)
+    yield from routes(member, EIGHTH_ROUTES)
 
 
 def late_metrics(brokers):
@@ -412,6 +452,10 @@ def running_cluster(release):
     source = released.link_source(brokers)
     if release >= released.THIRD:
         released.add_third_options(brokers)
+    web = web_client.Web(brokers.fresh_port())
+    if release >= released.EIGHTH:
+        first.lines.append(f'http_listener = "127.0.0.1:{web.port}"')
+        brokers.write()
 
     def commands(lines, state="", flag=" --json"):
         for line in lines:
@@ -468,6 +512,8 @@ def running_cluster(release):
             process.wait_until(lambda: listed in set(routes(first, ["/health"])), 90, "the problem", step_s=0.5)
         for member in (first, second):
             yield from routes(member)
+        if release >= released.EIGHTH:  # last, because its dead letter is a warning in every later status
+            yield from web_routes(first, web)
     yield from commands(["topic list"], " (stopped)")
     yield from json_keys(
         json.loads(next(row for row in first.log_text().splitlines() if row.startswith("{"))), "log line: $"

@@ -30,8 +30,9 @@ RELEASED_LEVEL, WORKLOAD = {
     released.FIFTH: (11, ServiceWorkload),
     released.SIXTH: (12, ServiceWorkload),
     released.SEVENTH: (13, ServiceWorkload),
+    released.EIGHTH: (14, ServiceWorkload),
 }[RELEASE]
-NEWEST_LEVEL = 14  # of this version. Finalizing does not lock out a release that has it too.
+NEWEST_LEVEL = 15  # of this version. Finalizing does not lock out a release that has it too.
 LARGE_VALUE = random.Random(1).randbytes(10_000_000)  # 0.1.0 stores batches of up to 8 MiB
 
 

@@ -7,7 +7,7 @@
 set -euo pipefail
 [ -z "${TROUPE_RELEASED_BIN:-}" ] || TROUPE_RELEASED_BIN=$(realpath -e "$TROUPE_RELEASED_BIN")
 cd "$(dirname "$0")/../../.."
-[ $# -gt 0 ] || set -- 0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 0.7.0
+[ $# -gt 0 ] || set -- 0.1.0 0.2.0 0.3.0 0.4.0 0.5.0 0.6.0 0.7.0 0.8.0
 [ -z "${TROUPE_RELEASED_BIN:-}" ] || [ $# = 1 ] || { echo "upgrade: name the release that TROUPE_RELEASED_BIN is" >&2; exit 2; }
 build=$(realpath -m "${TROUPE_BUILD:-build/release}")
 export TROUPE_BIN="${TROUPE_BIN:-$build/examples/count_orders}" TROUPE_FAULTS_PROGRAMS="$build/tests/system/faults"
