@@ -1,10 +1,12 @@
-"""Fails if a public class, member or function of a header that a release installed is no longer declared, or if an
-internal header that no release had becomes installed.
+"""Fails if a header that a release installed no longer provides one of its public declarations, or if an internal header
+that no release had becomes installed.
 
-It compares names, and the number of a function's parameters, as ctags finds them. Needs the git history. The
-argument is a configured build folder, by default build/release.
+A declaration must keep its qualified name, take at least as many parameters, and be in the same header or one that
+this includes. Declarations are those that ctags finds. Needs the git history. The argument is a configured build
+folder, by default build/release.
 """
 
+import collections
 import json
 import re
 import subprocess
@@ -13,22 +15,32 @@ import tempfile
 from pathlib import Path
 from typing import NamedTuple
 
-RELEASES = {"0.3.0": "e3acb34", "0.4.0": "10ef482", "0.5.0": "f9fb7d1", "0.6.0": "b6afb64", "0.7.0": "a0b36b7c"}
-FOLDERS = ["actors", "config", "include", "runtime"]
-CTAGS = ["ctags", "--output-format=json", "--language-force=C++", "--kinds-C++=+p-d-n", "--fields=+aiS", "-f-", "-L-"]
+RELEASES = {
+    "0.1.0": "b089012",
+    "0.2.0": "ae242ff",
+    "0.3.0": "e3acb34",
+    "0.4.0": "10ef482",
+    "0.5.0": "f9fb7d1",
+    "0.6.0": "b6afb64",
+    "0.7.0": "a0b36b7c",
+    "0.8.0": "4a592923",
+}
+# This release and the one before it removed members of internal headers, which later programs cannot rely on.
+LAST_WITH_REMOVALS = "0.3.0"
+CTAGS = ["ctags", "--output-format=json", "--language-force=C++", "--kinds-C++=+pxN-n", "--fields=+aiS", "-f-", "-L-"]
 
 
 class Declaration(NamedTuple):
     scope: str
     name: str
-    parameters: int
+    parameters: int | None  # None for a using-declaration, which brings in all overloads
     is_public: bool
-    borrows: list[str]  # the bases of a class, or the target of an alias
-    path: str
+    borrows: tuple[str, ...]  # the bases of a class, or the target of an alias or a using-declaration
+    header: str
 
-
-def last_name(qualified: str) -> str:
-    return qualified.split("<")[0].split(":")[-1].strip()
+    @property
+    def qualified(self) -> str:
+        return f"{self.scope}::{self.name}"
 
 
 def parameter_count(signature: str) -> int:
@@ -39,89 +51,118 @@ def parameter_count(signature: str) -> int:
     return 0 if signature.startswith("()") or not signature else commas + 1
 
 
-def declarations(root: Path, headers: list[str]) -> list[Declaration]:
-    listed = subprocess.run(CTAGS, cwd=root, input="\n".join(headers), text=True, check=True, stdout=subprocess.PIPE)
-    found = []
-    for tag in map(json.loads, listed.stdout.splitlines()):
-        borrowed = tag.get("typeref", "") if tag["kind"] == "typedef" else tag.get("inherits") or ""
-        found.append(
-            Declaration(
-                tag.get("scope", ""),
-                tag["name"],
-                parameter_count(tag.get("signature", "")),
-                tag.get("access") != "private",
-                [last_name(one) for one in borrowed.split(",") if one],
-                tag["path"],
-            )
-        )
-    return found
+def declaration_of(tag: dict[str, str]) -> Declaration:
+    scope, is_public = tag.get("scope", ""), tag.get("access") != "private"
+    if tag["kind"] == "name":
+        return Declaration(scope, tag["name"].split("::")[-1], None, is_public, (tag["name"],), tag["path"])
+    borrowed = tag.get("typeref", "").partition(":")[2] if tag["kind"] == "typedef" else tag.get("inherits") or ""
+    borrows = tuple(one.split("<")[0].strip() for one in borrowed.split(",") if one)
+    return Declaration(scope, tag["name"], parameter_count(tag.get("signature", "")), is_public, borrows, tag["path"])
 
 
-def missing(released: list[Declaration], current: list[Declaration]) -> list[Declaration]:
-    hidden = tuple(f"{one.scope}::{one.name}::" for one in released if not one.is_public)
-    parameters: dict[tuple[str, str], int] = {}
-    borrows: dict[str, set[str]] = {}
-    for one in current:
-        if one.is_public:
-            key = (last_name(one.scope), one.name)
-            parameters[key] = max(parameters.get(key, 0), one.parameters)
-            borrows.setdefault(one.name, set()).update(one.borrows)
+class Package:
+    """The headers that are installed below include/troupe."""
 
-    def is_kept(one: Declaration) -> bool:
-        owner = last_name(one.scope)
-        if one.name.startswith("~") or (one.name == owner and one.parameters == 0):  # they may be implicit
+    def __init__(self, folder: Path, headers: set[str]) -> None:
+        self.headers = headers
+        self.includes = {
+            header: set(re.findall(r'^#include ["<](?:troupe/)?(.+\.hpp)', (folder / header).read_text(), re.M))
+            for header in headers
+        }
+        tags = subprocess.check_output(CTAGS, cwd=folder, input="\n".join(sorted(headers)), text=True)
+        self.declarations = [declaration_of(json.loads(line)) for line in tags.splitlines()]
+        self.public: dict[str, list[Declaration]] = collections.defaultdict(list)
+        for one in self.declarations:
+            if one.is_public:
+                self.public[one.qualified].append(one)
+
+    def promised(self) -> list[Declaration]:
+        hidden = tuple(f"{one.qualified}::" for one in self.declarations if not one.is_public)
+        return [
+            one
+            for one in self.declarations
+            if one.is_public and "__anon" not in one.qualified and not f"{one.scope}::".startswith(hidden)
+        ]
+
+    def reaches(self, header: str, other: str) -> bool:
+        seen, waiting = {header}, [header]
+        while waiting and other not in seen:
+            found = self.includes.get(waiting.pop(), set()) - seen
+            seen |= found
+            waiting += found
+        return other in seen
+
+    def look_up(self, name: str, user: Declaration) -> list[str]:
+        """The qualified name that `user` refers to: the innermost one, if there is any."""
+        parts = user.scope.split("::")
+        candidates = ("::".join([*parts[:depth], name]) for depth in range(len(parts), -1, -1))
+        return [one for one in candidates if one in self.public and one != user.qualified][:1]
+
+    def homes(self, scope: str) -> set[str]:
+        """The scopes that may declare the members of `scope`: itself, its bases, and what it is an alias of."""
+        outer, _, name = scope.rpartition("::")
+        found = {f"{home}::{name}" for home in self.homes(outer)} if outer else {scope}
+        waiting = list(found)
+        while waiting:
+            for one in self.public.get(waiting.pop(), []):
+                targets = {target for borrowed in one.borrows for target in self.look_up(borrowed, one)} - found
+                found |= targets
+                waiting += targets
+        return found
+
+    def provides(self, released: Declaration) -> bool:
+        is_constructor = released.scope.endswith(f"::{released.name}")
+        if released.name.startswith("~") or (is_constructor and released.parameters == 0):  # they may be implicit
             return True
         return any(
-            parameters.get((scope, scope if one.name == owner else one.name), -1) >= one.parameters
-            for scope in {owner, *borrows.get(owner, ())}
+            (one.parameters is None or one.parameters >= (released.parameters or 0))
+            and self.reaches(released.header, one.header)
+            for home in self.homes(released.scope)
+            for one in self.public.get(f"{home}::{home.split('::')[-1] if is_constructor else released.name}", [])
         )
 
-    return [
-        one
-        for one in released
-        if one.is_public
-        and "__anon" not in one.scope + one.name
-        and not f"{one.scope}::".startswith(hidden)
-        and not is_kept(one)
-    ]
 
-
-def recorded_headers(root: Path, release: str) -> set[str]:
-    """What the release installs below include/troupe."""
+def released_package(root: Path, release: str) -> Package:
+    """Has every header of the release's recorded listing, or fails."""
     listing = (root / "tests/system/release/data" / release / "package.txt").read_text()
-    return set(re.findall(r"^file include/troupe/(.+)$", listing, re.M))
-
-
-def released_declarations(root: Path, release: str) -> list[Declaration]:
-    with tempfile.TemporaryDirectory() as folder:
-        archive = subprocess.check_output(["git", "archive", RELEASES[release], *FOLDERS], cwd=root)
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        archive = subprocess.check_output(["git", "archive", RELEASES[release], "*.hpp", "cmake"], cwd=root)
         subprocess.run(["tar", "-x", "-C", folder], input=archive, check=True)
-        paths = [top + header for header in sorted(recorded_headers(root, release)) for top in ("", "include/troupe/")]
-        return declarations(Path(folder), [path for path in paths if Path(folder, path).is_file()])
+        for public in folder.glob("include/troupe/*.hpp"):
+            public.rename(folder / public.name)
+        for moves in folder.glob("cmake/moved_headers.txt"):
+            for old, *replacements in map(str.split, re.findall(r"^[^#\n].*", moves.read_text(), re.M)):
+                (folder / old).parent.mkdir(parents=True, exist_ok=True)
+                (folder / old).write_text("".join(f'#include "{one}"\n' for one in replacements))
+        return Package(folder, set(re.findall(r"^file include/troupe/(.+)$", listing, re.M)))
 
 
-def newly_installed(root: Path, build: str) -> list[str]:
-    """Internal headers, except those that replace a moved one."""
+def current_package(root: Path, build: str) -> Package:
     with tempfile.TemporaryDirectory() as folder:
         places = [f"-Dsource={root}", f"-Dforwarding={root / build}/forwarding", f"-Ddestination={folder}"]
         subprocess.check_output(["cmake", *places, "-P", "cmake/install_headers.cmake"], cwd=root)
-        installed = {str(path.relative_to(folder)) for path in Path(folder).glob("*/**/*.hpp")}
-    moved = set((root / "cmake/moved_headers.txt").read_text().split())
-    return sorted(installed - recorded_headers(root, max(RELEASES)) - moved)
+        return Package(Path(folder), {str(path.relative_to(folder)) for path in Path(folder).rglob("*.hpp")})
 
 
 def main() -> int:
     root = Path(__file__).resolve().parents[1]
-    headers = [str(path.relative_to(root)) for top in FOLDERS for path in (root / top).rglob("*.hpp")]
-    current = declarations(root, headers)
-    releases = [released_declarations(root, release) for release in RELEASES]
-    gone = [one for released in releases for one in missing(released, current)]
+    current = current_package(root, sys.argv[1] if sys.argv[1:] else "build/release")
+    releases = {release: released_package(root, release) for release in RELEASES}
+    promised = {
+        one: release
+        for release, package in releases.items()
+        for one in package.promised()
+        if release >= LAST_WITH_REMOVALS or releases[LAST_WITH_REMOVALS].provides(one)
+    }
+    gone = [one for one in promised if not current.provides(one)]
     for one in gone:
-        print(f"{one.path}: {one.scope}::{one.name} was released, and is gone or has fewer parameters")
-    added = newly_installed(root, sys.argv[1] if sys.argv[1:] else "build/release")
+        print(f"{one.header}: {one.qualified} of {promised[one]} is gone from this header, or has fewer parameters")
+    moved = set((root / "cmake/moved_headers.txt").read_text().split())
+    added = sorted(header for header in current.headers - releases[max(RELEASES)].headers - moved if "/" in header)
     for header in added:
         print(f"{header}: this internal header would be installed; include it only from files that are not")
-    return 1 if gone or added or not all(releases) else 0
+    return 1 if gone or added or not all(package.declarations for package in releases.values()) else 0
 
 
 if __name__ == "__main__":
