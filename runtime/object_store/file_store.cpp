@@ -29,6 +29,11 @@ public:
          [key, content = std::move(content)](auto& directory, const auto&) { return directory.put(key, content); });
   }
 
+  void copy_object(std::string source, std::string key, completion<void> done) override {
+    call(writers_, 0, std::move(done),
+         [source, key](auto& directory, const auto&) { return directory.copy(source, key); });
+  }
+
   void get(std::string key, std::optional<byte_range> range, completion<bytes> done) override {
     call(readers_, range ? std::min<std::uint64_t>(range->size_bytes, UINT32_MAX) : 0, std::move(done),
          [key, range](auto& directory, const auto&) { return directory.get(key, range); });

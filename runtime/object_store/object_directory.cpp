@@ -108,15 +108,16 @@ result<void> object_directory::prepare_uploads() {
   return {};
 }
 
-result<void> object_directory::publish(const std::string& upload, const std::string& key) const {
+result<void> object_directory::publish(const std::string& key,
+                                       const std::function<void(std::error_code&)>& create) const {
   std::error_code code;
-  fs::rename(upload, path_of(key), code);
+  create(code);
   for (int attempt = 0; code == std::errc::no_such_file_or_directory && attempt < publish_attempts_max; ++attempt) {
     if (auto usable = check_parent(); !usable)
       return usable;
     code = create_folders(root_, folder_above(key));
     if (!code || code == std::errc::file_exists)
-      fs::rename(upload, path_of(key), code);
+      create(code);
   }
   if (code)
     return file_failure(code, "create", path_of(key));
@@ -131,13 +132,29 @@ result<void> object_directory::publish(const std::string& upload, const std::str
 
 result<void> object_directory::put(const std::string& key, const std::vector<bytes>& content) {
   auto upload = path_of(uploads_folder) + '/' + security::random_text(24);
+  auto rename = [&](std::error_code& code) { fs::rename(upload, path_of(key), code); };
   auto stored = check_key(key)
                     .and_then([&] { return prepare_uploads(); })
                     .and_then([&] { return write_upload(upload, content); })
-                    .and_then([&] { return publish(upload, key); });
+                    .and_then([&] { return publish(key, rename); });
   if (!stored)
     static_cast<void>(posix_file_system().remove(upload));
   return stored;
+}
+
+// The link needs no name in the uploads folder: it appears whole, and there its old time would make it look stale.
+result<void> object_directory::copy(const std::string& source, const std::string& key) {
+  if (auto usable = check_keys({source, key}).and_then([&] { return prepare_uploads(); }); !usable)
+    return usable;
+  auto link = [&](std::error_code& code) { fs::create_hard_link(path_of(source), path_of(key), code); };
+  std::error_code code;
+  if (!fs::is_regular_file(path_of(source), code) && (!code || is_absent(code)))
+    return fail(errc::not_found, path_of(source) + ": the object does not exist");
+  auto linked = publish(key, link);
+  // File systems without hard links, and those that protect the files of other users, refuse in many ways.
+  if (!linked && linked.error() != errc::no_space && linked.error() != errc::invalid_config)
+    linked.error().code = errc::invalid_request;
+  return linked;
 }
 
 result<bytes> object_directory::get(const std::string& key, std::optional<byte_range> range) const {

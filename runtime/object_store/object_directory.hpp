@@ -4,6 +4,7 @@
 #include "runtime/object_store/object_store.hpp"
 
 #include <atomic>
+#include <system_error>
 
 namespace troupe::objects {
 
@@ -17,6 +18,8 @@ public:
   object_directory(std::string root, bool was_used) : root_(std::move(root)), was_used_(was_used) {}
 
   result<void> put(const std::string& key, const std::vector<bytes>& content);
+  /// With a hard link, since objects never change.
+  result<void> copy(const std::string& source, const std::string& key);
   result<bytes> get(const std::string& key, std::optional<byte_range> range) const;
   result<std::vector<listed_object>> list(const std::string& folder, const progress& step,
                                           const key_filter& matches = {}) const;
@@ -32,7 +35,8 @@ private:
   std::string path_of(const std::string& key) const { return root_ + '/' + key; }
   result<void> check_parent() const;
   result<void> prepare_uploads();
-  result<void> publish(const std::string& upload, const std::string& key) const;
+  /// Calls `create` until the folder of `key` exists, and makes the new name durable.
+  result<void> publish(const std::string& key, const std::function<void(std::error_code&)>& create) const;
   result<folder_content> read_folder(const std::string& folder, const progress& step,
                                      const key_filter& matches = {}) const;
   /// Stops early once `found` has `enough` objects.

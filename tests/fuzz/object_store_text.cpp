@@ -30,6 +30,7 @@ void read_urls(std::string_view text) {
 void read_responses(std::string_view text) {
   check_printable(parse_listing(text));
   check_printable(parse_delete_failures(text));
+  check_printable(check_copy_result(text));
   check_printable(check_empty(text));
   std::string header{text.substr(0, text.find('\n'))};
   http_outcome response{

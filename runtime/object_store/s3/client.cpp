@@ -91,7 +91,7 @@ void s3_client::send(s3_request request, completion<void> done) {
     return finish_later(pending, std::move(*denial));
   auto& head = pending->request.head;
   head.headers["host"] = location_.host;
-  if (head.method == "PUT" || head.method == "POST") {
+  if ((head.method == "PUT" || head.method == "POST") && pending->request.checksum != body_checksum::none) {
     hashers_.post([this, pending] { hash_body(pending); });
     return;
   }

@@ -9,6 +9,7 @@
 namespace troupe::objects {
 
 enum class body_checksum : std::uint8_t {
+  none, ///< the request has no body
   md5,
   crc32c,
   /// The right MD5 and a wrong CRC. The request fails with errc::corrupt if the server notices.

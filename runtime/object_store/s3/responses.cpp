@@ -89,6 +89,17 @@ result<void> check_empty(std::string_view body) {
   return not_s3();
 }
 
+result<void> check_copy_result(std::string_view xml) {
+  if (xml.empty()) // as for a put
+    return fail(errc::invalid_request, "the server ignores the header x-amz-copy-source");
+  // While it copies, a server may send spaces to keep the connection open.
+  xml.remove_prefix(std::min(xml.find_first_not_of(" \t\r\n"), xml.size()));
+  if (xml.empty())
+    return fail(errc::malformed, "the response ends before the result of the copy");
+  pugi::xml_document document;
+  return load_root(document, xml, "CopyObjectResult").map([](const auto&) {});
+}
+
 tl::unexpected<error> range_ignored() {
   return fail(errc::invalid_config, "the server ignores the Range header: check object_store_endpoint");
 }

@@ -21,6 +21,9 @@ result<std::vector<std::string>> parse_delete_failures(std::string_view xml);
 /// The response to PutObject or DeleteObject, which has no content.
 result<void> check_empty(std::string_view body);
 
+/// The response to CopyObject. A server sends its status before it copies, so only the body shows a success.
+result<void> check_copy_result(std::string_view xml);
+
 tl::unexpected<error> range_ignored();
 
 /// The response to GetObject. errc::corrupt if the object ends before the range does.

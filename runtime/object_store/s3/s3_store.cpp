@@ -49,6 +49,25 @@ public:
       probe_crc32c(std::move(send));
   }
 
+  void copy_object(std::string source, std::string key, completion<void> done) override {
+    if (refuse(check_keys({source, key}), done))
+      return;
+    const auto& location = client_.location();
+    auto headers = put_headers_;
+    headers["x-amz-copy-source"] = encode_path('/' + location.url.bucket + '/' + location.url.prefix + source);
+    // The permission has its own name, so that a refused copy does not hold back uploads to the same folder.
+    client_.send({.label = "copy " + location.name_of(source),
+                  .permission = "s3:GetObject and s3:PutObject",
+                  .head = {"PUT", location.path_of(key), {}, std::move(headers)},
+                  .checksum = body_checksum::none,
+                  .read = std::bind_front(&s3_store::check_copied, this)},
+                 [done = std::move(done)](result<void> copied) {
+                   if (!copied && (copied.error() == errc::permission_denied || copied.error() == errc::invalid_config))
+                     copied.error().code = errc::invalid_request;
+                   done(std::move(copied));
+                 });
+  }
+
   void get(std::string key, std::optional<byte_range> range, completion<bytes> done) override {
     if (refuse(check_key(key), done))
       return;
@@ -99,14 +118,21 @@ private:
                  std::move(done));
   }
 
-  /// Some servers ignore the headers that they do not know.
   result<void> check_stored(const http_outcome& response) const {
-    auto stored = check_empty(response.body.view());
+    return check_empty(response.body.view()).and_then([&] { return check_encryption(response); });
+  }
+
+  result<void> check_copied(const http_outcome& response) const {
+    return check_copy_result(response.body.view()).and_then([&] { return check_encryption(response); });
+  }
+
+  /// Some servers ignore the headers that they do not know.
+  result<void> check_encryption(const http_outcome& response) const {
     auto wanted = put_headers_.find(encryption_header);
-    if (stored && wanted != put_headers_.end() && response.header(encryption_header) != wanted->second)
+    if (wanted != put_headers_.end() && response.header(encryption_header) != wanted->second)
       return fail(errc::invalid_config, "the server did not confirm encryption with " + wanted->second
                                             + ": set it up there, or remove object_store_encryption");
-    return stored;
+    return {};
   }
 
   /// MD5 would be most of the CPU time of an upload, but some servers ignore or refuse a CRC. So the CRC

@@ -89,6 +89,17 @@ void check_filter(objects::object_store& store, blocking_store& calls) {
   CHECK_OK(calls.remove(keys));
 }
 
+void check_copies(objects::object_store& store, blocking_store& calls) {
+  CHECK_OK(calls.put("from/a-b_c.data", {bytes::copy_of("content")}));
+  CHECK_OK(copy_in(store, "from/a-b_c.data", "to/deep/copy.data"));
+  CHECK_OK(calls.remove({"from/a-b_c.data"}));
+  CAF_CHECK_EQUAL(std::string{calls.get("to/deep/copy.data").value_or(bytes{}).view()}, "content");
+  CAF_CHECK(!copy_in(store, "from/a-b_c.data", "to/deep/missing.data")); // SeaweedFS calls that an invalid request
+  CAF_CHECK(!copy_in(store, "../outside", "to/deep/missing.data"));
+  CAF_CHECK_EQUAL(keys_below(calls, "to/"), name_list{"to/deep/copy.data"});
+  CHECK_OK(calls.remove({"to/deep/copy.data"}));
+}
+
 void check_implied_folders(blocking_store& store) {
   for (const auto* key : {"f/a/1", "f/b/c/1"})
     CHECK_OK(store.put(key, {}));
@@ -142,6 +153,13 @@ bytes patterned(std::size_t size) {
   return content;
 }
 
+result<void> copy_in(objects::object_store& store, const std::string& source, const std::string& key) {
+  auto copied = std::make_shared<std::promise<result<void>>>();
+  auto outcome = copied->get_future();
+  store.copy_object(source, key, [copied](result<void> done) { copied->set_value(std::move(done)); });
+  return outcome.get();
+}
+
 void check_contract(objects::object_store& store, folders kind) {
   blocking_store calls{store};
   CAF_CHECK_EQUAL(keys_below(calls, ""), name_list{});
@@ -151,6 +169,7 @@ void check_contract(objects::object_store& store, folders kind) {
   check_filter(store, calls);
   check_invalid_keys(calls);
   check_many(store, calls);
+  check_copies(store, calls);
   CAF_CHECK_EQUAL(keys_below(calls, ""), name_list{});
   if (kind == folders::implied)
     check_implied_folders(calls);

@@ -9,6 +9,9 @@ namespace troupe::test {
 enum class folders : bool { implied, real };
 
 /// The store must be empty, and is left empty.
+/// Waits for object_store::copy_object().
+result<void> copy_in(objects::object_store& store, const std::string& source, const std::string& key);
+
 void check_contract(objects::object_store& store, folders kind = folders::implied);
 
 /// Pseudo-random and therefore incompressible.

@@ -153,6 +153,13 @@ mock_response mock_s3::respond(const mock_request& request) {
     objects_.erase(key);
     return {204};
   }
+  if (const auto source = value_in(request.headers, "x-amz-copy-source"); !source.empty()) {
+    const auto found = objects_.find(source.substr(std::string_view{"/bucket/"}.size()));
+    if (found == objects_.end())
+      return s3_error(404, "NoSuchKey");
+    objects_[key] = found->second;
+    return {200, "<?xml version=\"1.0\"?><CopyObjectResult><ETag>1</ETag></CopyObjectResult>"};
+  }
   if (value_in(request.headers, "content-md5") != objects::content_md5({bytes::copy_of(request.body)}))
     return s3_error(400, "BadDigest");
   if (request.method == "POST")

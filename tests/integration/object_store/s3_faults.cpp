@@ -1,6 +1,7 @@
 #define CAF_SUITE s3_faults
 #include "caf/test/unit_test.hpp"
 
+#include "tests/integration/object_store/contract.hpp"
 #include "tests/integration/object_store/s3_fixture.hpp"
 
 #include <future>
@@ -48,6 +49,30 @@ struct fixture : s3_fixture {
 } // namespace
 
 CAF_TEST_FIXTURE_SCOPE(s3_faults_scope, fixture)
+
+CAF_TEST(a_copy_counts_only_with_its_result_in_the_body) {
+  CHECK_OK(calls().put("source", {content}));
+  auto late_error = s3_error(500, "InternalError");
+  late_error.status = 200;
+  late_error.body.insert(0, "  \n");
+  for (const auto& failure : {late_error, mock_response{200, "   "}, mock_response{200, "<CopyObjectRes"}}) {
+    const auto before = server.requests().size();
+    server.script({failure});
+    CHECK_OK(copy_in(*store, "source", "copy"));
+    CAF_CHECK_EQUAL(server.requests().size(), before + 2);
+  }
+  CAF_CHECK_EQUAL(server.requests().back().headers.at("x-amz-copy-source"), "/bucket/pre/fix/source");
+}
+
+CAF_TEST(a_refused_copy_says_so_and_holds_back_no_put) {
+  for (const auto& refusal : {s3_error(501, "NotImplemented"), s3_error(403, "AccessDenied"), mock_response{200}}) {
+    store = open();
+    server.script({refusal});
+    const auto copied = copy_in(*store, "source", "copy");
+    CAF_CHECK(!copied && copied.error() == errc::invalid_request);
+    CHECK_OK(calls().put("copy", {content}));
+  }
+}
 
 CAF_TEST(transient_failures_of_a_put_are_retried) {
   for (const auto& failure : {mock_response{429},

@@ -22,6 +22,10 @@ public:
     store_.put(key, content, done);
     world_.run();
   }
+  void copy_object(std::string source, std::string key, completion<void> done) override {
+    store_.copy_object(source, key, done);
+    world_.run();
+  }
   void get(std::string key, std::optional<byte_range> range, completion<bytes> done) override {
     store_.get(key, range, done);
     world_.run();
