@@ -39,6 +39,11 @@ public:
           local_starts_.insert_or_assign({m.topic, m.partition}, m);
           ask_controller();
         },
+        [this](metadata::commit_borrowings::item& m) {
+          const topic_partition name{m.topic, m.partition};
+          borrowings_.insert_or_assign(name, std::move(m));
+          ask_controller();
+        },
         [this](const metadata_update& m) { on_metadata(m); },
         [this](const controller_reply&) {
           --unanswered_;
@@ -104,6 +109,7 @@ private:
       starts.starts.push_back(local_starts_.begin()->second);
     if (!starts.starts.empty())
       ask(std::move(starts));
+    ask_to_record_borrowings();
     if (commits_.empty() && purged_.empty())
       return;
     metadata::commit_tiers request{settings_.self, *epoch_, {}, std::exchange(purged_, {})};
@@ -115,6 +121,19 @@ private:
       request.commits.push_back(std::move(next->second));
     }
     ask(std::move(request));
+  }
+
+  void ask_to_record_borrowings() {
+    if (auto surveyed = keeper_->take_borrowings()) {
+      surveyed->node = settings_.self;
+      surveyed->epoch = *epoch_;
+      ask(std::move(*surveyed));
+    }
+    metadata::commit_borrowings request{settings_.self, *epoch_};
+    while (!borrowings_.empty() && request.items.size() < commits_per_request)
+      request.items.push_back(std::move(borrowings_.extract(borrowings_.begin()).mapped()));
+    if (!request.items.empty())
+      ask(std::move(request));
   }
 
   std::optional<metadata::report_store> store_report() {
@@ -137,6 +156,7 @@ private:
   std::optional<metadata::broker_epoch> epoch_;
   std::map<topic_partition, metadata::tier_commit> commits_;
   std::map<topic_partition, metadata::commit_local_starts::item> local_starts_;
+  std::map<topic_partition, metadata::commit_borrowings::item> borrowings_;
   topic_partition last_sent_;
   std::vector<topic_id> purged_;
   int unanswered_ = 0;

@@ -30,13 +30,13 @@ void borrowing_table::set(const topic_partition& name, borrowing entry) {
     entries.set(name, std::move(entry));
 }
 
-bool borrowing_table::is_lent(const std::string& prefix, const std::optional<topic_partition>& except) const {
+bool borrowing_table::is_lent(const std::string& prefix, const std::optional<topic_id>& except) const {
   auto is_found = false;
   loans_.for_each_from(loan{prefix, lowest_partition}, [&](const loan& one, bool) {
     const auto& [folder, borrower] = one;
     if (!folder.starts_with(prefix))
       return false;
-    is_found = borrower != except;
+    is_found = borrower.topic != except;
     return !is_found;
   });
   return is_found;

@@ -17,8 +17,8 @@ public:
   /// Removes the entry if the borrowing has ended.
   void set(const topic_partition& name, borrowing entry);
 
-  /// Whether a partition other than `except` borrows from a folder that begins with `prefix`.
-  bool is_lent(const std::string& prefix, const std::optional<topic_partition>& except = {}) const;
+  /// Whether a topic other than `except` borrows from a folder that begins with `prefix`.
+  bool is_lent(const std::string& prefix, const std::optional<topic_id>& except = {}) const;
   /// A partition whose folders are not known, if there is one.
   std::optional<topic_partition> first_unknown() const;
 

@@ -22,15 +22,19 @@ archiver::archiver(const tier_ports& ports, archiver_ports partition, const stor
                    archiver_start start)
     : ports_(ports), partition_(std::move(partition)), log_(log), start_(std::move(start)), random_(start_.seed),
       schedule_(ports.options.upload_interval_ms, ports.now_ms()), succession_(ports, state_, others_, start_.epoch),
-      sweeper_(ports, others_, start_.name, start_.folder, start_.epoch) {}
+      sweeper_(ports, others_, start_.name, start_.folder, start_.epoch),
+      borrower_(ports, partition_.commit_borrowing, partition_.reserve, sweeper_, start_.name, start_.folder,
+                start_.epoch, ~start_.seed) {}
 
 void archiver::advance(const metadata::shared_tier_state& committed, const archiver_goal& goal) {
   requested_start_ = std::max(requested_start_, goal.start);
   note_start(committed->start);
   if (committed->kind == state_->kind && committed->end < state_->end)
     repaired_end_ = std::min(state_->end, log_.log_end());
-  if (committed->manifest != state_->manifest && (!proposal_ || proposal_->state.manifest != committed->manifest))
+  if (committed->manifest != state_->manifest && (!proposal_ || proposal_->state.manifest != committed->manifest)) {
     sweeper_.start_over();
+    borrower_.start_over();
+  }
   state_ = committed;
   goal_ = goal;
   goal_.is_eager |= state_->end < repaired_end_;
@@ -43,6 +47,8 @@ void archiver::advance(const metadata::shared_tier_state& committed, const archi
   const store_standing cluster{goal.writer, goal.owns_store, goal.is_detached, goal.was_never_attached};
   if (auto next = proposal_ ? std::nullopt : succession_.advance(cluster, goal.is_leading))
     propose(std::move(*next));
+  borrower_.advance(state_,
+                    {.listed = known_manifest(), .may_write = is_ready_to_write(), .has_head = is_restorable()});
   if (!proposal_ && pacer_.may_begin())
     take_step();
   auto may_expire = goal.is_leading && !goal.is_detached;
@@ -61,6 +67,7 @@ bool archiver::may_sweep() const {
 
 std::int64_t archiver::due_ms() const {
   auto due_ms = std::min(sent_ ? resend_at_ms_ : INT64_MAX, may_sweep() ? sweeper_.due_ms() : INT64_MAX);
+  due_ms = std::min(due_ms, borrower_.due_ms());
   if (proposal_ || !state_)
     return due_ms;
   auto now_ms = ports_.now_ms();
@@ -97,6 +104,7 @@ partition_report archiver::report() const {
   report.problem = succession_.problem();
   if (report.problem.empty())
     report.problem = pacer_.problem().empty() ? sweeper_.problem() : pacer_.problem();
+  borrower_.add_to(report);
   report.has_other_history = succession_.is_settled() && others_.has_records(goal_.writer);
   if (succession_.is_undecided())
     report.undecided = {start_.epoch, state_->sequence};
@@ -175,7 +183,7 @@ void archiver::take_step() {
     skip_sequences();
   else if (!others_.empty() && ports_.now_ms() >= watch_at_ms_)
     watch_other_heads();
-  else if (auto is_due = is_upload_due(); is_due || needs_trimming())
+  else if (auto is_due = is_upload_due(); is_due || needs_trimming() || borrower_.finished_batch(*state_) != nullptr)
     begin_upload(is_due);
   else if (head_.start != state_->start && !defers_trimming())
     write_head();

@@ -11,6 +11,7 @@
 #include "runtime/base/random.hpp"
 #include "runtime/metadata/commands.hpp"
 #include "runtime/storage/log/partition_log.hpp"
+#include "runtime/tier/borrower.hpp"
 #include "runtime/tier/manifest_draft.hpp"
 #include "runtime/tier/succession.hpp"
 #include "runtime/tier/sweeper.hpp"
@@ -22,9 +23,9 @@ namespace troupe::tier {
 struct archiver_ports {
   /// Whole batches from the one that contains `from`, at least one, that end at or below `limit`.
   std::function<void(offset from, offset limit, std::size_t max_bytes, objects::completion<std::vector<bytes>>)> read;
-  /// Waits for memory for an object.
-  std::function<void(std::size_t size_bytes, objects::completion<std::shared_ptr<void>>)> reserve;
+  memory_port reserve; ///< an upload and a copy may wait at the same time
   std::function<void(metadata::tier_commit)> commit;
+  borrower::commit_port commit_borrowing;
 };
 
 struct archiver_start {
@@ -161,6 +162,7 @@ private:
   other_heads others_{ports_.store, start_.folder, state_};
   succession succession_;
   sweeper sweeper_;
+  borrower borrower_;
 };
 
 } // namespace troupe::tier

@@ -42,6 +42,11 @@ archiver::upload_ptr archiver::new_upload(bool with_data) {
   note_upload();
   auto work = std::make_shared<upload>(upload{
       {*manifest_, *state_, start_.folder}, state_->sequence, next_sequence(), state_->history.writer(), with_data});
+  if (const auto* copies = borrower_.finished_batch(*state_)) {
+    work->sequence = std::max(work->sequence, copies->sequence);
+    for (const auto& [original, copy] : copies->replacements)
+      work->draft.replace(original, copy);
+  }
   // Compaction, here or on the replica that this one copied, may have removed a key in favour of any later record.
   if (state_->kind == tier_kind::backup)
     work->commit_end = goal_.stable_end;

@@ -15,6 +15,11 @@ using listing = std::vector<objects::listed_object>;
 /// Whether an object is missing or corrupt, as opposed to the store being unavailable.
 inline bool is_damage(const error& why) { return why == errc::not_found || why == errc::corrupt; }
 
+/// With its '/'.
+inline std::string folder_of_key(const std::string& key) { return key.substr(0, key.rfind('/') + 1); }
+/// The cluster_folder() in which a key or a folder lies.
+inline std::string cluster_folder_of_key(const std::string& key) { return key.substr(0, key.find('/') + 1); }
+
 void load_state(objects::object_store& store, const std::string& head_key,
                 objects::completion<metadata::tier_state> done);
 void load_manifest(objects::object_store& store, const std::string& key, objects::completion<manifest> done);

@@ -16,6 +16,7 @@ void cluster_keeper::update(metadata::image_ptr image, const metadata::metadata_
   if (delta.everything || !delta.brokers.empty())
     markers_at_ms_ = ports_.now_ms();
   snapshots_.update(image, delta);
+  survey_.update(image, delta);
   purge_.update(image, delta);
   image_ = std::move(image);
 }
@@ -34,6 +35,12 @@ std::string cluster_keeper::marker_of(const metadata::broker& broker) const {
          + std::to_string(broker.epoch.value());
 }
 
+std::string cluster_keeper::removal_problem() const {
+  if (auto problem = survey_.problem(); !problem.empty())
+    return problem;
+  return is_in_charge() ? purge_.problem() : "";
+}
+
 std::string cluster_keeper::problem() const {
   auto if_in_charge = [this](const std::string& problem) { return !problem.empty() && is_in_charge() ? problem : ""; };
   for (const auto& one : {pacer_.problem(), ownership_.problem(), uses_markers() ? writers_.problem() : "",
@@ -45,7 +52,7 @@ std::string cluster_keeper::problem() const {
            + ", so other objects may be missing too: check object_store and the bucket's lifecycle rules, then put the "
              "objects back or run `troupe tier repair`";
   if (strangers_.empty() || ports_.now_ms() < strangers_since_ms_ + stranger_patience_ms)
-    return may_remove() ? if_in_charge(purge_.problem()) : "";
+    return may_remove() ? removal_problem() : "";
   return "broker " + std::to_string(strangers_.front().value())
          + " has written nothing to this object store, so local segments are kept"
          + (may_upload_ ? "" : " and nothing is uploaded")
@@ -63,7 +70,8 @@ std::int64_t cluster_keeper::due_ms() const {
   if (!image_->find_broker(self_))
     return INT64_MAX;
   return std::min({pacer_.earliest_ms(markers_at_ms_), uses_markers() ? writers_.due_ms() : INT64_MAX,
-                   uses_claims() ? ownership_.due_ms() : INT64_MAX, snapshots_.due_ms(), purge_.due_ms()});
+                   uses_claims() ? ownership_.due_ms() : INT64_MAX, snapshots_.due_ms(), survey_.due_ms(),
+                   purge_.due_ms()});
 }
 
 void cluster_keeper::advance(bool is_current) {
@@ -90,6 +98,7 @@ void cluster_keeper::advance(bool is_current) {
   snapshots_.advance(is_due_here && image_->owns_store(), may_remove());
   if (uses_claims())
     ownership_.advance(image_, is_due_here && may_upload_, snapshots_.awaits_generation());
+  survey_.advance(is_due_here && may_upload_ && image_->owns_store());
   purge_.advance(is_due_here && is_store_shared() && may_remove());
 }
 

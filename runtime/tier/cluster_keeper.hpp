@@ -1,10 +1,11 @@
 // A broker's work in the object store that belongs to no partition.
 //
 // Every broker leaves a marker there and looks for those of the others, which shows that they all use the same store.
-// The unfenced broker with the lowest id also claims the store, stores copies of the metadata and purges deleted
-// topics.
+// The unfenced broker with the lowest id also claims the store, stores copies of the metadata, records what restored
+// topics borrow, and purges deleted topics.
 #pragma once
 
+#include "runtime/tier/borrowing_survey.hpp"
 #include "runtime/tier/ownership_watch.hpp"
 #include "runtime/tier/snapshot_writer.hpp"
 #include "runtime/tier/topic_purge.hpp"
@@ -30,6 +31,7 @@ public:
   /// On the monotonic clock.
   std::int64_t may_remove_until_ms() const;
   std::optional<metadata::report_store> take_report() { return ownership_.take_report(); }
+  std::optional<metadata::commit_borrowings> take_borrowings() { return survey_.take_commit(); }
   bool has_rival() const { return uses_markers() && writers_.has_rival(); }
   std::string warning() const { return uses_markers() ? writers_.warning() : ""; }
   std::string problem() const;
@@ -40,6 +42,7 @@ private:
   /// An upgrade does not make it forget a rival that it knows.
   bool uses_markers() const { return !uses_claims() || writers_.has_rival(); }
   bool may_remove() const { return ports_.now_ms() < may_remove_until_ms(); }
+  std::string removal_problem() const;
   std::string marker_of(const metadata::broker& broker) const;
   void write_marker(const std::string& key);
   void check_markers(const listing& markers);
@@ -61,6 +64,7 @@ private:
   writer_watch writers_{ports_, self_};
   ownership_watch ownership_{ports_};
   snapshot_writer snapshots_{ports_};
+  borrowing_survey survey_{ports_};
   topic_purge purge_;
 };
 

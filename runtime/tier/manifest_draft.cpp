@@ -47,6 +47,14 @@ void manifest_draft::rebase(const manifest& committed, std::string key) {
     dropped_.push_back(committed.key_of(one));
 }
 
+void manifest_draft::replace(const part& original, const part& copy) {
+  const auto found = std::ranges::lower_bound(content_.parts, original.base, {}, &part::base);
+  if (found == content_.parts.end() || *found != original)
+    return;
+  dropped_.push_back(content_.key_of(original));
+  *found = copy;
+}
+
 void manifest_draft::follow_transactions(const bytes& slice) {
   auto& unfinished = content_.unfinished;
   for (record::batch_cursor batches{slice.view()}; auto batch = batches.next();) {

@@ -15,6 +15,8 @@ public:
   void restart(offset start, offset compacted_end);
   /// After restart(): the draft now replaces `committed`, a longer copy of the old backup, which is stored as `key`.
   void rebase(const manifest& committed, std::string key);
+  /// Puts `copy` in the place of the same objects in another folder. Does nothing if `original` is no longer a part.
+  void replace(const part& original, const part& copy);
   /// Notes the transactions that begin and end in these batches of the next object.
   void follow_transactions(const bytes& slice);
   /// At the end of that object, which is at or below the last stable offset of the log that `aborted` is from.

@@ -28,7 +28,8 @@ std::vector<topic_id> topics_of(const metadata::metadata_image& image) {
 bytes encode_backup_image(const metadata::metadata_image& image, const tier_options& options) {
   auto records = metadata::records_of(image);
   std::erase_if(records, [&](const metadata::record& one) {
-    return std::holds_alternative<metadata::tier_record>(one)
+    return std::holds_alternative<metadata::tier_record>(one) || std::holds_alternative<metadata::borrowing_record>(one)
+           || std::holds_alternative<metadata::borrowing_survey_record>(one)
            || (!options.backs_up_users && std::holds_alternative<metadata::credential_record>(one));
   });
   if (image.level() >= metadata::metadata_level::release_0_7)

@@ -95,7 +95,7 @@ leader_epoch succession::first_unchecked_epoch() const {
   if (state_->kind != metadata::tier_kind::none && !state_->history.writers.empty())
     return epoch_;
   const auto& key = state_->manifest;
-  auto id = id_of(key.substr(0, key.rfind('/') + 1), key);
+  auto id = id_of(folder_of_key(key), key);
   return id && id->epoch < epoch_ ? id->epoch + 1 : leader_epoch{0};
 }
 

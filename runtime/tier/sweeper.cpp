@@ -1,6 +1,7 @@
 #include "runtime/tier/sweeper.hpp"
 
 #include "runtime/tier/history.hpp"
+#include "runtime/tier/lending.hpp"
 
 #include <set>
 
@@ -15,6 +16,15 @@ constexpr std::size_t gathered_keys_max = 64;
 constexpr long concurrent_searches_max = 4;
 
 std::size_t hash_of_key(const std::string& key) { return std::hash<std::string>{}(key); }
+
+/// Heads lie in a folder below that.
+std::string partition_folder_of_key(const std::string& key) {
+  auto folder = folder_of_key(key);
+  const auto heads = heads_folder("");
+  if (folder.ends_with('/' + heads))
+    folder.resize(folder.size() - heads.size());
+  return folder;
+}
 
 /// Each removal needs a listing, which costs as much as a write. An interval of seconds puts promptness before cost.
 std::int64_t removal_pause_ms(const tier_options& options) {
@@ -52,7 +62,7 @@ objects::completion<T> sweeper::search_step(Next next) {
 
 // Another topic of this cluster removes its own objects, and after its deletion the topic_purge does.
 bool sweeper::may_remove_from(const std::string& key) const {
-  return key.starts_with(folder_) || (removes_restored_ && !key.starts_with(folder_.substr(0, folder_.find('/') + 1)));
+  return key.starts_with(folder_) || (removes_restored_ && !key.starts_with(cluster_folder_of_key(folder_)));
 }
 
 void sweeper::discard(std::string key) {
@@ -112,13 +122,14 @@ std::int64_t sweeper::due_ms() const {
 void sweeper::advance(const metadata::tier_state& state, const std::string& head, const manifest_ptr& listed) {
   if (state.sequence >= awaited_sequence_ && std::exchange(awaited_sequence_, 0) > 0)
     search_soon();
+  watch_lent_folders();
   auto now_ms = ports_.now_ms();
   if (now_ms < due_ms())
     return;
   if (may_remove_ && !garbage_.empty() && garbage_.front().due_ms <= now_ms) {
-    others_.refresh(pacer_.then<void>([this] {
-      copies_.load_keys(pacer_.then<restored_copies::key_set>(std::bind_front(&sweeper::remove_due, this)));
-    }));
+    spare_lent_folders(); // which may save the listing
+    if (!garbage_.empty())
+      others_.refresh(pacer_.then<void>([this] { remove_due(); }));
     return;
   }
   search_permit_ = ports_.board.take_search_permit(concurrent_searches_max);
@@ -157,10 +168,31 @@ void sweeper::load_references(const std::shared_ptr<search>& current, std::size_
   list_folder(current, 0);
 }
 
-void sweeper::remove_due(const restored_copies::key_set& copied) {
+// What this topic borrows itself is in its manifest, and so is no garbage.
+void sweeper::spare_lent_folders() {
+  const lending current{ports_.board};
+  std::erase_if(garbage_, [&](const garbage& one) {
+    auto folder = partition_folder_of_key(one.key);
+    if (current.may_remove_from(folder, name_.topic))
+      return false;
+    lent_folders_.insert(std::move(folder));
+    return true;
+  });
+}
+
+// The search starts the grace period again, for the readers of the copy that has just stopped borrowing.
+void sweeper::watch_lent_folders() {
+  if (lent_folders_.empty())
+    return;
+  const lending current{ports_.board};
+  auto is_free = [&](const std::string& folder) { return current.may_remove_from(folder, name_.topic); };
+  if (std::erase_if(lent_folders_, is_free) > 0)
+    search_at_ms_ = 0;
+}
+
+void sweeper::remove_due() {
   std::erase_if(garbage_, [this](const garbage& one) { return others_.need(one.key); });
-  if (std::erase_if(garbage_, [&](const garbage& one) { return copied.contains(one.key); }) > 0)
-    search_soon(); // which finds them again, so that they go soon after the copy drops them
+  spare_lent_folders();
   std::vector<std::string> keys;
   for (const auto& one : garbage_) {
     if (one.due_ms > ports_.now_ms() || keys.size() == keys_per_removal)

@@ -1,12 +1,11 @@
-// Removes the objects that a partition's own history has abandoned, unless another head or a restored copy in the
-// cluster needs them. Its listings also show which objects the store has lost.
+// Removes the objects that a partition's own history has abandoned, unless another head needs them or a restored
+// copy borrows from their folder. Its listings also show which objects the store has lost.
 //
 // Whether an object can still be committed follows from its key and from one committed state. So even a leader that has
 // been deposed and does not know it removes nothing that its successor needs.
 #pragma once
 
 #include "runtime/tier/other_heads.hpp"
-#include "runtime/tier/restored_copies.hpp"
 #include "runtime/tier/tier_ports.hpp"
 
 #include <deque>
@@ -16,7 +15,7 @@ namespace troupe::tier {
 class sweeper {
 public:
   sweeper(const tier_ports& ports, other_heads& others, topic_partition name, std::string folder, leader_epoch epoch)
-      : ports_(ports), others_(others), folder_(std::move(folder)), copies_(ports, name, folder_), epoch_(epoch),
+      : ports_(ports), others_(others), name_(name), folder_(std::move(folder)), epoch_(epoch),
         search_at_ms_(ports.now_ms() + ports.options.grace_ms()) {}
 
   /// A commit has dropped its reference to `key`.
@@ -34,7 +33,10 @@ public:
   /// Only with a state that has a `head`, so that a restore never follows one to a removed object.
   void advance(const metadata::tier_state& state, const std::string& head, const manifest_ptr& listed);
   std::int64_t due_ms() const;
-  /// Objects of older leader epochs become orphans once a commit reaches this sequence without them. 0: there are none.
+  /// Objects that were written for this sequence will never be committed.
+  void await_sequence(std::uint64_t sequence) { awaited_sequence_ = std::max(awaited_sequence_, sequence); }
+  /// Those, and objects of older leader epochs, become orphans once a commit reaches this sequence without them. 0:
+  /// there are none.
   std::uint64_t awaited_sequence() const { return awaited_sequence_; }
   std::string problem() const;
 
@@ -47,7 +49,9 @@ private:
 
   bool may_remove_from(const std::string& key) const;
   std::int64_t removal_ms() const;
-  void remove_due(const restored_copies::key_set& copied);
+  void remove_due();
+  void spare_lent_folders();
+  void watch_lent_folders();
   void load_references(const std::shared_ptr<search>& current, std::size_t index);
   /// Like step_pacer::then(), but a failure ends the search.
   template <class T, class Next>
@@ -58,8 +62,8 @@ private:
 
   const tier_ports& ports_;
   other_heads& others_;
+  topic_partition name_;
   std::string folder_;
-  restored_copies copies_;
   leader_epoch epoch_;
   bool removes_restored_ = false;
   std::int64_t search_at_ms_;
@@ -74,6 +78,8 @@ private:
   bool is_search_outdated_ = false;
   std::uint64_t awaited_sequence_ = 0;
   std::deque<garbage> garbage_;
+  std::set<std::string>
+      lent_folders_; ///< their orphans have been spared, and are searched for when they are free again
   step_pacer pacer_{ports_};
 };
 

@@ -58,6 +58,8 @@ void collect_metrics(const tier_board& board, bool is_store_shared, std::int64_t
   };
   counter("troupe_tier_uploaded_bytes_total", "Bytes of record batches that were uploaded.", board.uploaded_bytes);
   counter("troupe_tier_uploaded_objects_total", "Data objects that were uploaded.", board.uploaded_objects);
+  counter("troupe_tier_copied_bytes_total",
+          "Bytes of record batches that restored topics have copied from their sources.", board.copied_bytes);
   counter("troupe_tier_downloaded_bytes_total", "Bytes downloaded for reads.", board.downloaded_bytes);
   counter("troupe_tier_downloads_total", "Objects and ranges of objects requested for reads.", board.downloads);
   counter("troupe_tier_removed_objects_total", "Objects that were removed from the store.", board.removed_objects);

@@ -1,13 +1,11 @@
 #include "runtime/tier/topic_purge.hpp"
 
-#include "runtime/tier/restored_copies.hpp"
+#include "runtime/tier/lending.hpp"
 
 #include <algorithm>
 
 namespace troupe::tier {
 namespace {
-
-std::string folder_of(const std::string& key) { return key.substr(0, key.rfind('/') + 1); }
 
 /// The newest one of each partition.
 std::vector<std::string> manifests_in(const listing& objects) {
@@ -15,7 +13,7 @@ std::vector<std::string> manifests_in(const listing& objects) {
   for (const auto& one : objects) {
     if (!one.key.ends_with(manifest_suffix))
       continue;
-    if (!keys.empty() && folder_of(keys.back()) == folder_of(one.key))
+    if (!keys.empty() && folder_of_key(keys.back()) == folder_of_key(one.key))
       keys.pop_back();
     keys.push_back(one.key);
   }
@@ -25,42 +23,29 @@ std::vector<std::string> manifests_in(const listing& objects) {
 } // namespace
 
 struct topic_purge::job {
-  struct user {
-    std::string manifest;
-    std::string live_folder{}; ///< empty unless the cluster has the partition
+  struct source {
+    std::string folder;
+    listing objects;
   };
 
   topic_id topic;
   std::string folder;
-  std::uint64_t restores = 0;
   listing objects{};
-  std::vector<std::string> unlisted_folders{}; ///< of other topics that the cluster does not have
-  std::vector<user> users{};
-  std::set<std::string> used{};
   std::vector<std::string> manifests{}; ///< its own, whose sources it owns
   std::vector<std::string> sources{};
-  listing source_objects{};
+  std::vector<source> listed_sources{};
 };
 
 void topic_purge::update(metadata::image_ptr image, const metadata::metadata_delta& delta) {
   image_ = std::move(image);
-  auto is_restored = [this](const metadata::topic_change& one) {
-    const auto* topic = one.created ? image_->find_topic(one.id) : nullptr;
-    return topic && std::ranges::any_of(topic->partitions, [](const auto& p) { return bool{p.tier}; });
-  };
-  restores_ += delta.everything || std::ranges::any_of(delta.topics, is_restored) ? 1 : 0;
   std::erase_if(topics_, [this](const auto& one) { return !image_->retired_topics().find(one.first); });
   if (topics_.empty())
     pacer_.clear();
   auto soon_ms = ports_.now_ms() + ports_.options.grace_ms();
-  auto known = topics_.size();
   image_->retired_topics().for_each([&](const topic_id& id, bool) { topics_.try_emplace(id, deleted_topic{soon_ms}); });
   for (const auto& gone : delta.removed_topics)
     if (auto topic = topics_.find(gone->id); topic != topics_.end())
       topic->second.deleted_at = ports_.clock.latest_wall();
-  if (topics_.size() > known) // the new one may have used the objects of others
-    for (auto& [id, one] : topics_)
-      one.due_ms = one.has_expired ? std::min(one.due_ms, soon_ms) : one.due_ms;
 }
 
 std::int64_t topic_purge::due_ms() const {
@@ -77,7 +62,11 @@ void topic_purge::advance(bool may_remove) {
     return;
   auto& [id, topic] = *std::ranges::min_element(topics_, {}, [](const auto& one) { return one.second.due_ms; });
   topic.due_ms = now_ms; // one that keeps failing does not hold up the others
-  auto work = std::make_shared<job>(job{id, topic_folder(image_->cluster_id(), id), restores_});
+  auto work = std::make_shared<job>(job{id, topic_folder(image_->cluster_id(), id)});
+  if (!may_remove_from(work->folder) && topic.has_stored_time) { // the listing would change nothing
+    topic.due_ms = now_ms + ports_.options.grace_ms();
+    return;
+  }
   ports_.store.list(work->folder, pacer_.then<listing>([this, work](listing found) {
     work->objects = std::move(found);
     judge(work);
@@ -102,9 +91,15 @@ void topic_purge::judge(const job_ptr& work) {
   topic.empty_since_ms.reset();
   if (ports_.options.deletion_delay_ms > 0 && await_expiry(work, topic))
     return;
-  topic.has_expired = true;
-  ports_.store.list_folders(cluster_folder(image_->cluster_id()), pacer_.then<std::vector<std::string>>(std::bind_front(
-                                                                      &topic_purge::find_users, this, work)));
+  topic.has_stored_time = true;
+  const auto* owns_sources = image_->retired_topics().find(work->topic);
+  if (owns_sources != nullptr && *owns_sources)
+    work->manifests = manifests_in(work->objects);
+  add_sources(work);
+}
+
+bool topic_purge::may_remove_from(const std::string& folder) const {
+  return may_remove_ && lending{ports_.board}.may_remove_from(folder);
 }
 
 /// The time of the deletion is kept in the store, so that it outlasts this broker. The heads go first: no restore
@@ -114,7 +109,7 @@ bool topic_purge::await_expiry(const job_ptr& work, deleted_topic& topic) {
   std::vector<std::string> heads;
   for (const auto& one : work->objects) {
     stored_at = deletion_time_of(work->folder, one.key).value_or(stored_at);
-    if (folder_of(one.key).ends_with(heads_folder("/")))
+    if (folder_of_key(one.key).ends_with(heads_folder("/")))
       heads.push_back(one.key);
   }
   if (heads.empty())
@@ -125,88 +120,16 @@ bool topic_purge::await_expiry(const job_ptr& work, deleted_topic& topic) {
                      {bytes::copy_of("troupe\n")}, pacer_.then<void>([this] { pacer_.clear(); }));
     return true;
   }
+  topic.has_stored_time = true;
   auto left_ms = stored_at + ports_.options.deletion_delay_ms - ports_.clock.expiry_wall();
   topic.due_ms = ports_.now_ms() + std::clamp<std::int64_t>(left_ms, 0, ports_.options.sweep_interval_ms());
   pacer_.clear();
-  if (left_ms <= 0 && may_remove_)
+  if (left_ms <= 0 && may_remove_from(work->folder))
     remove(std::move(heads), [this, id = work->topic] {
       if (auto found = topics_.find(id); found != topics_.end())
         found->second.due_ms = ports_.now_ms() + ports_.options.grace_ms();
     });
   return true;
-}
-
-/// Other deleted topics can still be restored, and so can those that the metadata have lost.
-void topic_purge::find_users(const job_ptr& work, const std::vector<std::string>& folders) {
-  const auto& cluster = image_->cluster_id();
-  image_->for_each_topic([&](const metadata::topic& topic) {
-    for (partition_id id{0}; const auto* one = topic.find_partition(id); ++id)
-      if (auto folder = one->tier ? partition_folder(cluster, {topic.id, id}) : "";
-          may_be_restored(*one->tier, folder) && !self_contained_.contains(folder))
-        work->users.push_back({one->tier->manifest, std::move(folder)});
-  });
-  for (const auto& name : folders) {
-    auto id = topic_id::parse(name);
-    auto deleted = id ? topics_.find(*id) : topics_.end();
-    auto has_expired =
-        deleted != topics_.end() && (deleted->second.has_expired || ports_.options.deletion_delay_ms == 0);
-    if (id && !image_->find_topic(*id) && !has_expired && !self_contained_.contains(topic_folder(cluster, *id)))
-      work->unlisted_folders.push_back(topic_folder(cluster, *id));
-  }
-  read_users(work);
-}
-
-void topic_purge::read_users(const job_ptr& work) {
-  if (!work->unlisted_folders.empty()) {
-    auto folder = std::move(work->unlisted_folders.back());
-    work->unlisted_folders.pop_back();
-    ports_.store.list(folder, pacer_.then<listing>([this, work, folder](const listing& found) {
-      auto count = work->users.size();
-      for (auto& key : manifests_in(found))
-        if (!self_contained_.contains(folder_of(key)))
-          work->users.push_back({std::move(key)});
-      if (work->users.size() == count && !found.empty())
-        self_contained_.insert(folder);
-      read_users(work);
-    }));
-    return;
-  }
-  if (work->users.empty()) {
-    const auto* owns_sources = image_->retired_topics().find(work->topic);
-    work->manifests = owns_sources && *owns_sources ? manifests_in(work->objects) : std::vector<std::string>{};
-    return add_sources(work);
-  }
-  auto user = std::move(work->users.back());
-  work->users.pop_back();
-  auto next = pacer_.then<void>([this, work] { read_users(work); });
-  // What a live partition's manifest lists must be known. The pacer reports it if not.
-  auto give_up = [next, is_live = !user.live_folder.empty()](const error& why) {
-    next(is_damage(why) && !is_live ? result<void>{} : tl::unexpected<error>{why});
-  };
-  load_manifest(ports_.store, user.manifest, [=, this](result<manifest> loaded) {
-    if (!loaded)
-      return give_up(loaded.error());
-    auto folder = user.live_folder.empty() ? folder_of(user.manifest) : user.live_folder;
-    if (loaded->folders == std::vector{folder}) {
-      self_contained_.insert(folder);
-      return next({});
-    }
-    // Otherwise its pages do not matter, and one that its original has removed must not hold up this purge.
-    auto may_be_purged = [&](const std::string& key) {
-      return key.starts_with(work->folder) || !key.starts_with(cluster_folder(image_->cluster_id()));
-    };
-    if (!may_be_purged(user.manifest) && std::ranges::none_of(loaded->folders, may_be_purged))
-      return next({});
-    auto listed = std::make_shared<const manifest>(std::move(*loaded));
-    load_all_parts(ports_.store, listed, [=](const result<part_list>& parts) {
-      if (!parts)
-        return give_up(parts.error());
-      work->used.insert(user.manifest);
-      for (const auto& one : *parts)
-        work->used.insert(listed->key_of(one));
-      next({});
-    });
-  });
 }
 
 /// Another topic of this cluster is never an owned source: it is in use, or has a purge of its own.
@@ -226,31 +149,31 @@ void topic_purge::add_sources(const job_ptr& work) {
   } else if (!work->sources.empty()) {
     auto folder = std::move(work->sources.back());
     work->sources.pop_back();
-    ports_.store.list(folder, pacer_.then<listing>([this, work](const listing& found) {
-      work->source_objects.insert(work->source_objects.end(), found.begin(), found.end());
+    ports_.store.list(folder, pacer_.then<listing>([this, work, folder](listing found) {
+      work->listed_sources.push_back({folder, std::move(found)});
       add_sources(work);
     }));
   } else {
-    remove_unused(work);
+    remove_all(work);
   }
 }
 
-// The sources go first, because only the topic's own manifests name them.
-void topic_purge::remove_unused(const job_ptr& work) {
-  if (work->restores != restores_ || !may_remove_)
+// The sources go first, because only the topic's own manifests name them. A source that another topic borrows from
+// stays.
+void topic_purge::remove_all(const job_ptr& work) {
+  if (!may_remove_from(work->folder))
     return;
-  auto unused = [&](const listing& objects) {
-    std::vector<std::string> keys;
-    for (const auto& one : objects)
-      if (!work->used.contains(one.key))
-        keys.push_back(one.key);
-    return keys;
-  };
-  remove(unused(work->source_objects), [this, work, own = unused(work->objects)] {
-    remove(own, [this, work, is_in_use = own.size() < work->objects.size()] {
-      if (auto found = topics_.find(work->topic); found != topics_.end() && is_in_use)
-        found->second.due_ms = ports_.now_ms() + ports_.options.sweep_interval_ms();
-    });
+  const lending current{ports_.board};
+  std::vector<std::string> of_sources;
+  for (const auto& one : work->listed_sources)
+    if (current.may_remove_from(one.folder, work->topic))
+      std::ranges::transform(one.objects, std::back_inserter(of_sources), &objects::listed_object::key);
+  remove(std::move(of_sources), [this, work] {
+    if (!may_remove_from(work->folder))
+      return;
+    std::vector<std::string> own;
+    std::ranges::transform(work->objects, std::back_inserter(own), &objects::listed_object::key);
+    remove(std::move(own), [] {});
   });
 }
 

@@ -1,5 +1,4 @@
-// Removes the objects of deleted topics: after remote_deletion_delay_ms, and except for those that a restored copy
-// uses.
+// Removes the objects of deleted topics: after remote_deletion_delay_ms, and once no restored copy borrows from them.
 #pragma once
 
 #include "runtime/metadata/image.hpp"
@@ -24,7 +23,7 @@ private:
   struct deleted_topic {
     std::int64_t due_ms = 0;
     timestamp_ms deleted_at = no_timestamp;       ///< if this broker has seen it happen
-    bool has_expired = false;                     ///< it can no longer be restored
+    bool has_stored_time = false;                 ///< the store needs no further note of when it was deleted
     std::optional<std::int64_t> empty_since_ms{}; ///< in every listing
   };
   /// The purge of one topic. It ends with the step that fails.
@@ -33,10 +32,9 @@ private:
 
   void judge(const job_ptr& work);
   bool await_expiry(const job_ptr& work, deleted_topic& topic);
-  void find_users(const job_ptr& work, const std::vector<std::string>& folders);
-  void read_users(const job_ptr& work);
   void add_sources(const job_ptr& work);
-  void remove_unused(const job_ptr& work);
+  void remove_all(const job_ptr& work);
+  bool may_remove_from(const std::string& folder) const;
   void remove(std::vector<std::string> keys, std::function<void()> done);
 
   const tier_ports& ports_;
@@ -44,8 +42,6 @@ private:
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   bool may_remove_ = false;
   std::map<topic_id, deleted_topic> topics_;
-  std::uint64_t restores_ = 0;           ///< counts the changes that may have added a user
-  std::set<std::string> self_contained_; ///< partition folders whose manifests name no other
   step_pacer pacer_{ports_};
 };
 

@@ -4,7 +4,9 @@
 #include "actors/kafka/server/handlers.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/object_store/object_store.hpp"
+#include "runtime/tier/catalog.hpp"
 #include "runtime/tier/failed_read.hpp"
+#include "runtime/tier/lending.hpp"
 #include "runtime/tier/manifest.hpp"
 #include "runtime/tier/object_requests.hpp"
 #include "runtime/tier/tier_board.hpp"
@@ -25,7 +27,7 @@ Response without_store(const operation_context& context) {
 }
 
 bool is_manifest_key(const std::string& key) {
-  auto folder = key.substr(0, key.rfind('/') + 1);
+  auto folder = tier::folder_of_key(key);
   return tier::is_partition_folder(folder) && key.ends_with(tier::manifest_suffix) && tier::id_of(folder, key);
 }
 
@@ -121,6 +123,27 @@ result<metadata::command> attach_command(const metadata::metadata_image& image,
   return abandon;
 }
 
+result<metadata::command> copy_command(const metadata::metadata_image& image,
+                                       const wire::restore_topic_request& request) {
+  if (!tier::records_borrowings(image)) // the controller may not know the command
+    return fail(errc::unsupported_version,
+                "copying restored objects needs metadata.version 15: " + std::string{metadata::finalize_upgrade_hint});
+  if (request.validate_only)
+    return fail(errc::invalid_request, "a copy of restored objects cannot only be validated");
+  const auto* topic = image.find_topic(request.name);
+  if (topic == nullptr)
+    return fail(errc::unknown_topic_or_partition, "there is no such topic");
+  return metadata::copy_borrowed_objects{topic->id};
+}
+
+/// For the requests that change the store's use without creating a topic.
+result<metadata::command> upkeep_command_of(const metadata::metadata_image& image,
+                                            const wire::restore_topic_request& request) {
+  if (!request.repairs.empty())
+    return repair_command(image, request);
+  return request.attaches ? attach_command(image, request) : copy_command(image, request);
+}
+
 class repair_operation final : public controller_operation<wire::restore_topic_response> {
 public:
   void start(const operation_context& context, metadata::command what, std::int32_t timeout_ms) {
@@ -133,7 +156,7 @@ private:
 };
 
 result<operation_ptr> handle_repair(const operation_context& context, const wire::restore_topic_request& request) {
-  auto what = (request.repairs.empty() ? attach_command : repair_command)(*context.view.image, request);
+  auto what = upkeep_command_of(*context.view.image, request);
   if (!what)
     return answer(wire::restore_topic_response{0, controller_error_number(what.error().code), what.error().detail});
   auto work = std::make_unique<repair_operation>();
@@ -216,7 +239,8 @@ private:
 class tier_description {
 public:
   tier_description(const operation_context& context, bool with_details)
-      : reports_(context.environment.tiers->partitions()), self_(context.environment.options->self),
+      : image_(*context.view.image), lending_(*context.environment.tiers),
+        reports_(context.environment.tiers->partitions()), self_(context.environment.options->self),
         now_ms_(context.environment.clock->monotonic_ns() / ns_per_ms), with_details_(with_details) {}
 
   wire::describe_tiers_response::topic of(const metadata::topic& topic) const {
@@ -226,6 +250,7 @@ public:
       described.partitions.push_back({id.value(), one.leader.value(), tier::state_to_wire(*one.tier)});
       if (with_details_ && one.tier)
         described.partitions.back().head = tier::encode_head(*one.tier);
+      add_borrowing({topic.id, id}, described.partitions.back());
       if (auto report = reports_.find({topic.id, id}); report != reports_.end() && one.leader == self_)
         add_report(report->second, described.partitions.back());
     }
@@ -237,6 +262,19 @@ public:
   }
 
 private:
+  void add_borrowing(const topic_partition& name, wire::describe_tiers_response::partition& to) const {
+    const auto is_recorded = tier::records_borrowings(image_);
+    const auto* entry = (is_recorded ? image_.borrowings() : lending_.table()).find(name);
+    if (entry == nullptr)
+      return;
+    auto is_in_this_cluster = [own = tier::cluster_folder(image_.cluster_id())](const std::string& folder) {
+      return folder.starts_with(own);
+    };
+    const auto has_only_own = entry->is_known && std::ranges::all_of(entry->folders, is_in_this_cluster);
+    to.is_borrowing = true;
+    to.is_copying = is_recorded && (!entry->keeps_foreign || has_only_own);
+  }
+
   void add_report(const tier::partition_report& report, wire::describe_tiers_response::partition& to) const {
     to.has_report = true;
     to.local_start_offset = report.local_start.value();
@@ -250,11 +288,16 @@ private:
     if (report.gaps)
       for (auto [begin, end] : *report.gaps)
         to.gaps.insert(to.gaps.end(), {begin.value(), end.value()});
+    to.uncopied_bytes = static_cast<std::int64_t>(report.uncopied_bytes);
+    for (auto [begin, end] : report.lost_at_source)
+      to.lost_at_source.insert(to.lost_at_source.end(), {begin.value(), end.value()});
     to.problem = with_details_ || report.problem.empty()
                      ? report.problem
                      : "a request to the object store failed; the details need Describe on the cluster";
   }
 
+  const metadata::metadata_image& image_;
+  tier::lending lending_;
   std::map<topic_partition, tier::partition_report> reports_;
   node_id self_;
   std::int64_t now_ms_;
@@ -281,7 +324,7 @@ result<operation_ptr> handle_restore_topic(const operation_context& context, con
                            "a restore needs metadata.version 9: " + std::string{metadata::finalize_upgrade_hint}});
   if (!request->object_keys.empty())
     return std::make_unique<object_operation>(context, std::move(*request));
-  if (!request->repairs.empty() || request->attaches)
+  if (!request->repairs.empty() || request->attaches || request->copies_borrowed)
     return handle_repair(context, *request);
   if (auto problem = restore_problem(*request); !problem.empty())
     return answer(response{0, wire::number(wire::error_code::invalid_request), std::move(problem)});

@@ -64,13 +64,15 @@ error check_restored(const restore_topic& what, const topic& created, const topi
   return {};
 }
 
-std::vector<record> restored_records(const restore_topic& what, const topic& created) {
+std::vector<record> restored_records(const restore_topic& what, const topic& created, metadata_level level) {
   std::vector<record> records;
   for (auto [id, epoch, state] : what.partitions) {
     auto after = *created.find_partition(id);
     after.leader_epoch = std::max({epoch, state.last_epoch, after.leader_epoch}) + 1;
     ++after.partition_epoch;
     records.push_back(to_record(created.id, static_cast<std::size_t>(id.value()), std::move(after)));
+    if (state.has_records() && level >= metadata_level::release_0_9) // its leader reads the manifest
+      records.emplace_back(borrowing_record{created.id, id, {.is_known = false}});
     state.sequence = 1;
     if (state != tier_state{.sequence = 1}) // otherwise it has never used the store
       records.push_back(tier_record{created.id, id, std::move(state)});
@@ -168,7 +170,7 @@ error tier_control::restore(const restore_topic& what, created_topic& answer) {
   auto options = config().defaults.resolve(created->configs, image().overrides_of(config().self), created->name);
   if (auto wrong = check_restored(what, *created, options); wrong != errc::none)
     return wrong;
-  auto records = restored_records(what, *created);
+  auto records = restored_records(what, *created, image().level());
   if (what.next_producer_id > image().next_producer_id())
     records.emplace_back(producer_ids_record{what.next_producer_id});
   add(std::move(records));

@@ -26,10 +26,12 @@ leader_uploads::leader_uploads(const partition_context& context, local_replica& 
     : context_(context), replica_(replica), whole_(whole), service_(*context.environment.tier),
       store_(*service_.resources->store, context.self->address(), [this] { advance(); }),
       ports_{store_, *context.environment.clock, service_.resources->options, *service_.resources->board},
-      archiver_(ports_,
-                {std::bind_front(&leader_uploads::read, this), std::bind_front(&leader_uploads::reserve, this),
-                 [this](metadata::tier_commit commit) { context_.self->send(service_.commits, std::move(commit)); }},
-                replica.log(), archiver_start_of(context)),
+      archiver_(
+          ports_,
+          {std::bind_front(&leader_uploads::read, this), std::bind_front(&leader_uploads::reserve, this),
+           [this](metadata::tier_commit commit) { context_.self->send(service_.commits, std::move(commit)); },
+           [this](metadata::commit_borrowings::item item) { context_.self->send(service_.commits, std::move(item)); }},
+          replica.log(), archiver_start_of(context)),
       read_round_(static_cast<std::uint64_t>(context.now_ns())) {}
 
 leader_uploads::~leader_uploads() {
@@ -152,10 +154,16 @@ void leader_uploads::on_read(fetch_reply& reply) {
 }
 
 void leader_uploads::reserve(std::size_t size_bytes, const objects::completion<std::shared_ptr<void>>& done) {
-  auto granted = store_.in_actor<void>([this, done](const result<void>&) { done(std::exchange(queued_, nullptr)); });
-  queued_ = std::make_shared<reservation>(reservation{service_.resources->uploads, {}});
-  queued_->permit = queued_->owner->acquire(size_bytes, [granted] { granted({}); });
-  if (!queued_->permit.was_queued())
+  const auto waiting =
+      queued_.insert(queued_.end(), std::make_shared<reservation>(reservation{service_.resources->uploads, {}}));
+  auto granted = store_.in_actor<void>([this, waiting, done](const result<void>&) {
+    auto held = std::move(*waiting);
+    queued_.erase(waiting);
+    done(std::move(held));
+  });
+  auto& added = **waiting;
+  added.permit = added.owner->acquire(size_bytes, [granted] { granted({}); });
+  if (!added.permit.was_queued())
     granted({});
 }
 

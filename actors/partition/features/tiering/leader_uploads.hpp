@@ -6,6 +6,8 @@
 #include "actors/tier/actor_store.hpp"
 #include "runtime/tier/archiver.hpp"
 
+#include <list>
+
 namespace troupe {
 
 class leader_uploads {
@@ -44,7 +46,7 @@ private:
   actor_store store_;
   tier::tier_ports ports_;
   tier::archiver archiver_;
-  std::shared_ptr<reservation> queued_; ///< for upload memory
+  std::list<std::shared_ptr<reservation>> queued_; ///< for upload memory
   objects::completion<std::vector<bytes>> reading_;
   std::uint64_t read_round_;
   std::vector<delete_records_request> deletions_;

@@ -181,7 +181,10 @@ CAF_TEST(the objects of a deleted topic stay while a restored copy lists them) {
   goal.start = offset{700};
   settle();
   CAF_CHECK(store_equals_log());
-  CAF_CHECK_LESS(keys(".data", source).size(), before);
+  CAF_CHECK_EQUAL(keys(".data", source).size(), before); // the whole folder is spared
+  goal.start = state().end;
+  settle();
+  CAF_CHECK(keys({}, source).empty());
   leaders.clear();
   delete_topic("copy");
   settle();
@@ -261,6 +264,7 @@ CAF_TEST(a node reads the manifest of an unrelated old topic only once) {
   auto gets_of_next_leader = [this] {
     const auto before = bucket.counters().gets;
     leaders.clear();
+    restart_brokers();
     elect_other();
     write(10);
     pass(20'000);
@@ -271,7 +275,7 @@ CAF_TEST(a node reads the manifest of an unrelated old topic only once) {
   CAF_CHECK(keys() == reachable());
 }
 
-CAF_TEST(a copy holds up removals while its manifest is missing but not for a page of the original) {
+CAF_TEST(a copy holds up all removals while its manifest is missing and then only those of its source) {
   write(1'200);
   pass(20'000);
   const auto head = state();
@@ -282,12 +286,15 @@ CAF_TEST(a copy holds up removals while its manifest is missing but not for a pa
   turn_tiering_off();
   settle();
   CAF_CHECK(keys(".data") == data);
-  CAF_CHECK(current().report().problem.find("restored copy") != std::string::npos);
+  const lending while_missing{board};
+  CAF_CHECK(!while_missing.may_remove_from("one/another/0/"));
+  CAF_CHECK(brokers.front().keeper.problem().find("copy/0 may be a restored copy") != std::string::npos);
   bucket.drop(*keys(".page").begin());
   reader_store->put(head.manifest, {content}, [](const auto&) {});
   settle();
-  CAF_CHECK_EQUAL(keys(".data").size(), data.size() - options.page_objects);
-  CAF_CHECK_EQUAL(current().report().problem, "");
+  CAF_CHECK(keys(".data") == data);
+  CAF_CHECK(lending{board}.may_remove_from("one/another/0/"));
+  CAF_CHECK_EQUAL(brokers.front().keeper.problem(), "");
 }
 
 CAF_TEST(a copy that owns its source removes nothing of a live topic) {

@@ -33,7 +33,10 @@ struct tier_rig : metadata::controller_fixture {
                   soon(rig, [done, found = rig.batches_in(from, limit, max_bytes)] { done(found); });
                 },
                 [this, &rig](std::size_t, const auto& done) { soon(rig, [done] { done(nullptr); }); },
-                [&rig, id](const metadata::tier_commit& commit) { rig.send_commit(id, commit); }},
+                [&rig, id](const metadata::tier_commit& commit) { rig.send_commit(id, commit); },
+                [&rig, id](const metadata::commit_borrowings::item& item) {
+                  rig.send_borrowings(id, {.node = id, .epoch = {}, .items = {item}});
+                }},
                rig.log, {rig.name, rig.folder(), in, rig.random.next()}) {}
 
     void soon(tier_rig& rig, const std::function<void()>& job) const {
@@ -60,6 +63,9 @@ struct tier_rig : metadata::controller_fixture {
       auto known = bucket.objects().find(key);
       CHECK(known == bucket.objects().end() || known->second == content, "no object is overwritten");
     };
+    metadata::borrowing_table nothing_borrowed; // until a test's own survey replaces it
+    nothing_borrowed.set_surveyed_era(0);
+    board.set_surveyed_borrowings(std::make_shared<const metadata::borrowing_table>(nothing_borrowed));
     leaders.emplace_back(*this, node_id{1}, leader_epoch{0});
   }
 
@@ -78,6 +84,13 @@ struct tier_rig : metadata::controller_fixture {
       defer(commit_delay_ms, [=, this] {
         run<metadata::fencing_reply>(metadata::commit_tiers{from, epoch_of(from.value()), {one}});
       });
+  }
+
+  void send_borrowings(node_id from, metadata::commit_borrowings what) {
+    what.node = from;
+    what.epoch = epoch_of(from.value());
+    if (!is_controller_down)
+      defer(commit_delay_ms, [=, this] { run<metadata::fencing_reply>(what); });
   }
 
   /// Returns the next deadline.
@@ -116,7 +129,7 @@ struct tier_rig : metadata::controller_fixture {
     auto old = partition().leader.value();
     fence(old);
     unfence(old);
-    alter("t", {1, 2});
+    alter(image().find_topic(name.topic)->name, {1, 2});
     leaders.emplace_back(*this, partition().leader, partition().leader_epoch);
   }
 
