@@ -7,6 +7,7 @@
 #include "actors/operations/cluster_view.hpp"
 #include "actors/operations/moment.hpp"
 #include "actors/operations/number_text.hpp"
+#include "actors/operations/tier/borrowed_objects.hpp"
 #include "actors/operations/tier_problems.hpp"
 #include "actors/operations/waiting_partitions.hpp"
 #include "runtime/base/text.hpp"
@@ -127,6 +128,8 @@ void check_tiers(admin_client& client, cluster_status& status) {
   if (auto tiers = describe_tiers(client, std::nullopt); has_report(tiers, "the object store", status)) {
     status.tier_problems = tier_problems_of(*tiers);
     status.warnings.insert(status.warnings.end(), tiers->warnings.begin(), tiers->warnings.end());
+    for (const auto& topic : borrowing_topics(*tiers))
+      status.warnings.push_back(borrowing_text(topic));
   } else if (tiers.error().detail.ends_with(wire::store_is_needed_text)) {
     status.tier_problems = {tiers.error().detail};
   }

@@ -1,8 +1,10 @@
 // troupe cluster upgrade: finalizes a rolling upgrade by raising every feature to the newest level.
+#include "actors/operations/tier/borrowed_objects.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/text_table.hpp"
+#include "runtime/metadata/metadata_version.hpp"
 #include "runtime/wire/api_versions.hpp"
 #include "runtime/wire/update_features.hpp"
 
@@ -53,27 +55,49 @@ result<upgrade_plan> plan_upgrade(admin_client& client) {
   return changes;
 }
 
-std::string upgrade_as_json(const upgrade_plan& changes, bool is_dry_run) {
+/// The data that the cluster starts to copy once the upgrade is final.
+std::vector<std::string> upgrade_notes(admin_client& client, const upgrade_plan& changes) {
+  constexpr auto copying_level = static_cast<std::int16_t>(metadata::metadata_level::release_0_9);
+  const auto level = changes.find(std::string{metadata::metadata_version_feature});
+  if (level == changes.end() || level->second.from >= copying_level || level->second.to < copying_level)
+    return {};
+  std::vector<std::string> notes;
+  for (const auto& topic : borrowing_topics(describe_tiers(client, std::nullopt).value_or(tier_overview{})))
+    notes.push_back("restored topic '" + topic.name + "' borrows up to "
+                    + bytes_for_people(static_cast<double>(topic.remote_bytes))
+                    + " in the object store. After the upgrade it copies what it borrows within this cluster; objects "
+                      "of other clusters wait for `troupe tier copy`");
+  return notes;
+}
+
+std::string upgrade_as_json(const upgrade_plan& changes, const std::vector<std::string>& notes, bool is_dry_run) {
   auto features = json::array();
   for (const auto& [feature, change] : changes)
     features.push_back({{"name", feature}, {"from", change.from}, {"to", change.to}});
-  return to_line({{"dry_run", is_dry_run}, {"features", features}});
+  json line{{"dry_run", is_dry_run}, {"features", features}};
+  if (!notes.empty())
+    line["notes"] = notes;
+  return to_line(line);
 }
 
-std::string upgrade_as_text(const upgrade_plan& changes, bool is_dry_run) {
+std::string upgrade_as_text(const upgrade_plan& changes, const std::vector<std::string>& notes, bool is_dry_run) {
   const std::string verb = is_dry_run ? "can be upgraded from " : "upgraded from ";
   text_table table;
   for (const auto& [feature, change] : changes) {
     auto lead = change.from == change.to ? "already at " : verb + std::to_string(change.from) + " to ";
     table.row({feature, lead + std::to_string(change.to)});
   }
-  return table.str();
+  auto text = table.str();
+  for (const auto& note : notes)
+    text += "Note: " + note + ".\n";
+  return text;
 }
 
 int upgrade_cluster(const upgrade_arguments& arguments, const streams& to, admin_client& client) {
   auto changes = plan_upgrade(client);
   if (!changes)
     return report(to, changes.error());
+  const auto notes = upgrade_notes(client, *changes);
   wire::update_features_request request{client.options().wire_timeout_ms(), {}, arguments.is_dry_run};
   for (const auto& [feature, change] : *changes)
     request.feature_updates.push_back({feature, change.to});
@@ -82,7 +106,7 @@ int upgrade_cluster(const upgrade_arguments& arguments, const streams& to, admin
     return report(to, response.error());
   if (response->error_code != 0)
     return report(to, kafka_error_text(response->error_code, response->error_message));
-  to.out << (arguments.is_json ? upgrade_as_json : upgrade_as_text)(*changes, arguments.is_dry_run);
+  to.out << (arguments.is_json ? upgrade_as_json : upgrade_as_text)(*changes, notes, arguments.is_dry_run);
   return exit_done;
 }
 

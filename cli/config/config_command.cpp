@@ -1,6 +1,7 @@
 // troupe config list|check
 #include "cli/commands.hpp"
 #include "cli/common/json.hpp"
+#include "cli/config/backup_notes.hpp"
 #include "cli/config/cluster_file.hpp"
 #include "cli/config/host_check.hpp"
 #include "cli/config/option_listing.hpp"
@@ -51,6 +52,7 @@ int check_file(const config_arguments& arguments, const streams& to) {
   if (options) {
     auto local = check_on_this_host(*options);
     config::append(options->warnings, std::move(local.warnings));
+    config::append(options->warnings, notes_on_missing_backups(*options));
     if (!local.errors.empty())
       options = tl::unexpected(std::move(local.errors));
   }

@@ -99,13 +99,15 @@ int restore_from_store(const restore_arguments& arguments, const streams& to, op
     const auto confirmed = std::exchange(planned, make_plan());
     if (!planned)
       return refuse(planned.error());
+    if (auto same = check_same_sources(confirmed->plan, planned->plan); !same)
+      return report(to, same.error());
     dropped = notes_on_dropped_records(confirmed->plan, planned->plan);
     if (!planned->plan.blockers.empty())
       return finish_restore(arguments, to, *planned, nullptr);
   }
   auto outcome = [&] {
     progress shown{to.err, arguments.shows_progress};
-    return run_restore(admin, planned->plan, arguments.stall_timeout_ms, shown);
+    return run_restore(admin, *store.objects, planned->plan, arguments.stall_timeout_ms, shown);
   }();
   outcome.notes.insert(outcome.notes.end(), dropped.begin(), dropped.end());
   return finish_restore(arguments, to, *planned, &outcome);
@@ -128,7 +130,8 @@ void add_restore_command(CLI::App& app, invocation& chosen) {
       add_command(app, "restore",
                   "Restore topics, or a whole cluster, from the object store into a running cluster that has the\n"
                   "same object_store: records at their offsets, configs, group offsets, ACLs, quotas, users and\n"
-                  "actors. Overwrites nothing; after an interruption, the same command continues.",
+                  "actors. Waits until the topics have copied their objects. Replaces only topics that have never\n"
+                  "had a record; after an interruption, the same command continues.",
                   "  troupe restore --config cluster.toml --dry-run\n"
                   "  troupe restore --from s3://backups/troupe --server new-cluster:9092 --yes\n"
                   "  troupe restore --config cluster.toml --topic orders\n"

@@ -8,10 +8,10 @@ namespace troupe::command {
 
 namespace {
 
-std::string action_name(topic_action action) {
-  switch (action) {
+std::string action_name(const topic_plan& topic) {
+  switch (topic.action) {
   case topic_action::create:
-    return "create";
+    return topic.replaces_unused ? "replace" : "create";
   case topic_action::resume:
     return "keep";
   case topic_action::conflict:
@@ -63,7 +63,7 @@ std::string planned_topics_text(const restore_plan& plan) {
                std::to_string(topic.partitions.size()), std::to_string(topic.replicas),
                is_kept ? "already restored" : kind_name(topic.kind),
                is_kept ? "-" : bytes_for_people(static_cast<double>(extent.size_bytes)),
-               moment_text(is_kept ? no_timestamp : extent.last_upload), action_name(topic.action)});
+               moment_text(is_kept ? no_timestamp : extent.last_upload), action_name(topic)});
   }
   return plan.topics.empty() ? "" : table.str() + '\n';
 }
@@ -82,9 +82,8 @@ json planned_topic_json(const topic_plan& topic) {
                    return json{{"writer", other.first.value()}, {"end", other.second.value()}};
                  })}};
   });
-  return {
-      {"topic", topic.name},           {"source_topic", topic.source_name},    {"action", action_name(topic.action)},
-      {"kind", kind_name(topic.kind)}, {"replication_factor", topic.replicas}, {"partitions", partitions}};
+  return {{"topic", topic.name},           {"source_topic", topic.source_name},    {"action", action_name(topic)},
+          {"kind", kind_name(topic.kind)}, {"replication_factor", topic.replicas}, {"partitions", partitions}};
 }
 
 } // namespace

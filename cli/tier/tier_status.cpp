@@ -1,12 +1,15 @@
 // troupe tier status
 #include "actors/operations/tier/backup.hpp"
+#include "actors/operations/tier/borrowed_objects.hpp"
 #include "actors/operations/tier_problems.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/progress.hpp"
 #include "cli/common/text_table.hpp"
+#include "cli/tier/copy_command.hpp"
 #include "cli/tier/upkeep_commands.hpp"
+#include "runtime/base/strings.hpp"
 
 #include <ostream>
 
@@ -68,7 +71,8 @@ json tier_partition_json(const tier_partition& one, const admin_client::partitio
   json line{{"partition", one.partition_index},     {"leader", one.leader_id},
             {"kind", kind_name(kind_of(one))},      {"state", tier_state_word(one)},
             {"start", one.state.start_offset},      {"tiered_end", one.state.end_offset},
-            {"remote_bytes", one.state.size_bytes}, {"uploaded_at_ms", one.state.uploaded_at_ms}};
+            {"remote_bytes", one.state.size_bytes}, {"uploaded_at_ms", one.state.uploaded_at_ms},
+            {"borrowing", one.is_borrowing}};
   if (one.has_report)
     line.update(
         {{"local_start", one.local_start_offset}, {"pending_bytes", one.pending_bytes}, {"lag_ms", one.lag_ms}});
@@ -87,7 +91,8 @@ json tier_topic_json(const tier_topic& topic) {
           {"partition_count", topic.partitions.size()},
           {"remote_bytes", all.remote_bytes},
           {"pending_bytes", all.pending_bytes},
-          {"lag_ms", all.lag_ms}};
+          {"lag_ms", all.lag_ms},
+          {"borrowing", std::ranges::any_of(topic.partitions, &tier_partition::is_borrowing)}};
 }
 
 std::string tier_size_text(std::int64_t size_bytes) { return bytes_for_people(static_cast<double>(size_bytes)); }
@@ -134,6 +139,32 @@ std::vector<std::string> tier_status_problems(const tier_overview& overview) {
   return problems;
 }
 
+/// The topics of which the store has no records, and which would come back empty. `only`: the one to consider, if any.
+result<std::vector<std::string>> topics_without_backup(admin_client& admin, const tier_overview& overview,
+                                                       const std::string& only) {
+  return admin.list_topics().map([&](const std::vector<admin_client::topic_info>& topics) {
+    std::vector<std::string> names;
+    for (const auto& topic : topics) {
+      const auto described = overview.topics.find(topic.name);
+      const auto is_stored =
+          described != overview.topics.end() && totals_of(described->second).kind != metadata::tier_kind::none;
+      if (!is_stored && !topic.is_internal && (only.empty() || topic.name == only))
+        names.push_back(topic.name);
+    }
+    return names;
+  });
+}
+
+std::string tier_notes_text(const tier_overview& overview, const std::vector<std::string>& without_backup) {
+  std::string text;
+  for (const auto& topic : borrowing_topics(overview))
+    text += "Note: " + borrowing_text(topic) + ".\n";
+  if (!without_backup.empty())
+    text += "Note: these topics have no backup, so a restore brings them back empty: "
+            + strings::join(without_backup, ", ") + ". Set remote.storage.enable=true on those whose records matter.\n";
+  return text.empty() ? text : '\n' + text;
+}
+
 int show_tier_status(const tier_status_arguments& arguments, const streams& to, admin_client& admin) {
   auto is_one = !arguments.topic.empty();
   if (auto known = is_one ? admin.describe_topic(arguments.topic) : topic_info{}; !known)
@@ -146,6 +177,9 @@ int show_tier_status(const tier_status_arguments& arguments, const streams& to, 
   if (!ends)
     problems.push_back("the log ends are unknown: " + sentence_of(ends.error()));
   auto known_ends = ends.value_or(admin_client::partition_offsets{});
+  auto without_backup = topics_without_backup(admin, *overview, arguments.topic);
+  if (!without_backup)
+    return report(to, without_backup.error());
   auto store = overview->stores.empty() ? json{} : json(overview->stores.begin()->second);
   if (arguments.is_json) {
     auto topics = json_array(overview->topics, [&](const auto& named) {
@@ -160,12 +194,14 @@ int show_tier_status(const tier_status_arguments& arguments, const streams& to, 
                        {"topics", topics},
                        {"problems", problems},
                        {"writer", overview->writer.value()},
-                       {"detached", overview->is_detached}});
+                       {"detached", overview->is_detached},
+                       {"without_backup", *without_backup}});
   } else {
     if (store.is_string())
       to.out << "object store  " << store.get<std::string>() << "  (writer " << overview->writer.value() << ")\n\n";
     to.out << (is_one ? tier_partitions_text(overview->topics[arguments.topic], known_ends)
                       : tier_topics_text(*overview));
+    to.out << tier_notes_text(*overview, *without_backup);
     for (const auto& problem : problems)
       report(to, problem);
   }
@@ -178,13 +214,15 @@ void add_tier_commands(CLI::App& app, invocation& chosen) {
   auto* tier = add_command(app, "tier", "Inspect and manage tiered topics and backups in the object store.",
                            "  troupe tier status\n  troupe tier verify --from s3://backups/troupe\n");
   tier->require_subcommand(1);
-  auto status = add_client_command(*tier, chosen, "status",
-                                   "Show what each topic has in the object store and what waits for its upload, or\n"
-                                   "the partitions of one topic. Fails if there is a problem.",
-                                   "  troupe tier status\n  troupe tier status orders\n", show_tier_status);
+  auto status = add_client_command(
+      *tier, chosen, "status",
+      "Show what each topic has in the object store and what waits for its upload, or\n"
+      "the partitions of one topic. Lists the topics that have no backup. Fails if there is a problem.",
+      "  troupe tier status\n  troupe tier status orders\n", show_tier_status);
   status->add_option("TOPIC", status.arguments->topic, "Show this topic's partitions");
   add_json_flag(*status.app, status.arguments->is_json, "Print one JSON object");
   add_verify_command(*tier, chosen);
+  add_tier_copy_command(*tier, chosen);
   add_upkeep_commands(*tier, chosen);
 }
 

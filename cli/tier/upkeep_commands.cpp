@@ -256,7 +256,7 @@ void add_upkeep_commands(CLI::App& tier, invocation& chosen) {
   auto owner = std::make_shared<upkeep_arguments>();
   add_upkeep_command(tier, chosen, "own",
                      "Let restored topics delete their source's objects when they no longer need them. Only for\n"
-                     "a source that is gone for good. Refuses topics that share objects.",
+                     "a source that is gone for good. Refuses a source from which another topic still borrows.",
                      run_ownership, "--topic orders", owner)
       ->add_flag("--force", owner->is_forced,
                  "Accept a source whose newest snapshot is less than " + std::to_string(source_silence_minutes)

@@ -32,7 +32,19 @@ result<std::map<std::size_t, offset>> restored_ends(admin_client& admin, const t
   return admin_routing{admin}.to_leaders(restored, send).map([&] { return std::move(ends); });
 }
 
-result<bool> lacks_offsets(admin_client& admin, const std::string& name, const group_plan& group) {
+/// Such offsets go with the topic that is replaced.
+bool has_offsets_of_replaced_topic(const restore_plan& plan, const group_plan& group) {
+  return std::ranges::any_of(plan.topics, [&](const topic_plan& topic) {
+    auto is_of_topic = [&](const auto& one) { return one.first.topic == topic.name; };
+    return topic.replaces_unused
+           && (std::ranges::any_of(group.offsets, is_of_topic) || std::ranges::any_of(group.share_starts, is_of_topic));
+  });
+}
+
+result<bool> lacks_offsets(admin_client& admin, const restore_plan& plan, const std::string& name) {
+  const auto& group = plan.groups.at(name);
+  if (has_offsets_of_replaced_topic(plan, group))
+    return true;
   if (group.offsets.empty())
     return admin.share_offsets(name).map([&](admin_client::share_positions&& existing) {
       return std::ranges::any_of(group.share_starts, [&](const auto& one) {
@@ -50,9 +62,10 @@ result<void> check_groups_are_empty(admin_client& admin, restore_plan& plan) {
   if (!listed)
     return fail(std::move(listed));
   for (const auto& [name, state, protocol, type] : *listed) {
-    auto lacks = state != "Empty" && state != "Dead" && plan.groups.contains(name)
-                     ? lacks_offsets(admin, name, plan.groups.at(name))
-                     : false;
+    const auto will_be_paused = std::ranges::count(plan.pauses, name, &actor_pause::name) > 0;
+    if (state == "Empty" || state == "Dead" || will_be_paused || !plan.groups.contains(name))
+      continue;
+    auto lacks = lacks_offsets(admin, plan, name);
     if (!lacks)
       return fail(std::move(lacks));
     auto text = "the offsets of group '" + name + "' are not restored while it has members; stop them first";

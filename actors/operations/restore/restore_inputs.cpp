@@ -72,6 +72,7 @@ result<void> fall_back_to_originals(const backup_reader& reader, backup& source)
           auto& own = source.topics.at(name).partitions[i];
           own.state = found.state;
           own.manifest = found.manifest;
+          own.needed_folders = found.needed_folders;
           own.damage = (own.damage.empty() ? "it has uploaded nothing" : own.damage)
                        + "; the store still has the partition that it was restored from, in " + found.folder;
         }
@@ -128,6 +129,19 @@ result<void> find_existing_topics(admin_client& admin, const backup& source, con
     target.topics[topic.name] = std::move(*origin);
   }
   return {};
+}
+
+// Retention and deletions raise only the start, so an end at 0 means that nothing was ever committed.
+result<bool> is_unused_topic(admin_client& admin, const std::string& topic) {
+  return admin.list_offsets(topic, admin_client::latest).map([](const admin_client::partition_offsets& ends) {
+    return std::ranges::all_of(ends, [](const auto& one) { return one.second == offset{0}; });
+  });
+}
+
+void find_unused_topics(admin_client& admin, restore_target& target) {
+  for (const auto& [name, origin] : target.topics)
+    if (origin.empty() && is_unused_topic(admin, name).value_or(false))
+      target.unused_topics.insert(name);
 }
 
 result<void> find_owners(admin_client& admin, const opened_store& store, const backup& source, restore_target& target) {

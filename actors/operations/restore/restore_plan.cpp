@@ -137,6 +137,20 @@ bool plan_group_offsets(const restore_source& source, restore_plan& plan) {
   return is_complete;
 }
 
+std::set<std::string> topics_of_actor(const metadata::actor_definition& actor) {
+  std::set<std::string> topics{metadata::changelog_topic(actor.name), metadata::repartition_topic(actor.name),
+                               actor.dead_letter_topic};
+  for (const auto* names : {&actor.inputs, &actor.tables, &actor.outputs})
+    topics.insert(names->begin(), names->end());
+  return topics;
+}
+
+std::string unaligned_actor_text(const std::string& name) {
+  return "actor '" + name + "' comes back paused, because the backup has no offsets that match its state: "
+         + "`troupe actor resume " + name + "` accepts that some inputs are missed or count twice, and "
+         + "`troupe actor reset " + name + "` starts again with empty stores";
+}
+
 void plan_actor_definitions(const restore_source& source, const std::optional<restore_target>& target,
                             bool has_all_offsets, restore_plan& plan) {
   if (!has_all_offsets && !plan.choices.skips_damaged)
@@ -152,32 +166,52 @@ void plan_actor_definitions(const restore_source& source, const std::optional<re
       plan.problems.push_back("actor '" + name + "' is not restored: " + actor.error().detail);
       continue;
     }
-    actor_plan one{name, configs, {metadata::changelog_topic(name), metadata::repartition_topic(name)}};
-    one.topics.insert(actor->dead_letter_topic);
-    for (const auto* names : {&actor->inputs, &actor->tables, &actor->outputs})
-      one.topics.insert(names->begin(), names->end());
+    actor_plan one{name, configs, topics_of_actor(*actor)};
     one.is_paused_by_restore = !has_all_offsets || source.unaligned.contains(name);
     if (one.is_paused_by_restore) {
       one.configs[std::string{metadata::actor_paused_key}] = "true";
-      plan.notes.push_back("actor '" + name + "' comes back paused, because the backup has no offsets that match its "
-                           + "state: `troupe actor resume " + name + "` accepts that some inputs are missed or count "
-                           + "twice, and `troupe actor reset " + name + "` starts again with empty stores");
+      plan.notes.push_back(unaligned_actor_text(name));
     }
     plan.actors.push_back(std::move(one));
   }
 }
 
-/// Such an actor would start as soon as its inputs exist, before their offsets do.
-void check_waiting_actors(const restore_target& target, restore_plan& plan) {
+/// It would write to a topic that is about to be replaced, or read a restored input before its offsets are there.
+bool would_disturb_restore(const metadata::actor_definition& actor, const restore_plan& plan) {
+  const auto used = topics_of_actor(actor);
+  return std::ranges::any_of(plan.topics, [&](const topic_plan& topic) {
+    if (topic.action != topic_action::create || !used.contains(topic.name))
+      return false;
+    return topic.replaces_unused || plan.groups.contains(actor.name);
+  });
+}
+
+void plan_actor_pauses(const restore_source& source, const restore_target& target, bool has_all_offsets,
+                       restore_plan& plan) {
+  const auto& stored = source.stored.snapshot.image->actors();
+  const auto is_repeated = std::ranges::count(plan.topics, topic_action::resume, &topic_plan::action) > 0;
+  std::vector<std::string> resumed;
   for (const auto& [name, actor] : target.actors) {
-    auto is_new_input = [&inputs = actor.inputs](const topic_plan& topic) {
-      return topic.action == topic_action::create && std::ranges::count(inputs, topic.name) > 0;
-    };
-    if (!actor.paused && plan.groups.contains(name) && std::ranges::any_of(plan.topics, is_new_input))
-      plan.blockers.push_back("actor '" + name
-                              + "' already exists and would start before its offsets are restored: run "
-                              + "`troupe actor pause " + name + "` first, and resume it after the restore");
+    const auto in_backup = stored.find(name);
+    const auto was_paused =
+        in_backup != stored.end() && metadata::is_set(in_backup->second, metadata::actor_paused_key);
+    if (actor.paused && is_repeated && !was_paused)
+      plan.notes.push_back("actor '" + name + "' is paused, and stays so: if an interrupted restore has paused it, run "
+                           + "`troupe actor resume " + name + "` afterwards");
+    if (actor.paused || !would_disturb_restore(actor, plan))
+      continue;
+    const auto is_unaligned = in_backup != stored.end() && (!has_all_offsets || source.unaligned.contains(name));
+    if (is_unaligned)
+      plan.notes.push_back(unaligned_actor_text(name));
+    else if (was_paused)
+      plan.notes.push_back("actor '" + name + "' comes back paused, as it was in the source");
+    else
+      resumed.push_back(name);
+    plan.pauses.push_back({.name = name, .topics = topics_of_actor(actor), .resumes = !is_unaligned && !was_paused});
   }
+  if (!resumed.empty())
+    plan.notes.push_back("these actors are paused until their topics and offsets are restored: "
+                         + some_names(plan.choices, resumed));
 }
 
 void plan_restored_acls(const std::optional<restore_target>& target, restore_plan& plan) {
@@ -238,7 +272,7 @@ restore_plan plan_restore(const restore_source& source, const std::optional<rest
   if (!choices.is_whole_cluster() || !choices.live) // a cluster that goes on loses none of that
     note_restore_losses(source.stored, plan);
   if (target) {
-    check_waiting_actors(*target, plan);
+    plan_actor_pauses(source, *target, has_all_offsets, plan);
     leave_out_revoked(*target, plan);
   }
   if (std::ranges::count(plan.topics, topic_action::resume, &topic_plan::action) > 0)
@@ -246,9 +280,10 @@ restore_plan plan_restore(const restore_source& source, const std::optional<rest
                             "except for users and ACLs");
   auto is_own = target && target->cluster_id == plan.snapshot.image->cluster_id();
   if (!is_own && std::ranges::count(plan.topics, metadata::tier_kind::tiered, &topic_plan::kind) > 0)
-    plan.notes.emplace_back("tiered records stay in the source's folder: while the source runs, its retention or the "
-                            "deletion of a topic there can still delete them; once it is gone for good, "
-                            "`troupe tier own` lets this cluster delete them");
+    plan.notes.emplace_back(
+        "tiered records are copied into this cluster's folder: while the source runs, it can delete "
+        "them until then; once it is gone for good, `troupe tier own` lets this cluster delete "
+        "its objects");
   return plan;
 }
 

@@ -62,7 +62,8 @@ struct restore_target {
   std::uint64_t retention_ms = UINT64_MAX;
   std::uint64_t retention_bytes = UINT64_MAX;
   std::set<std::string> deleted_users{};
-  std::set<std::string> deleted_acls{}; ///< by metadata::deletion_name()
+  std::set<std::string> deleted_acls{};  ///< by metadata::deletion_name()
+  std::set<std::string> unused_topics{}; ///< those of `topics` that have never had a record
 };
 
 enum class topic_action : std::uint8_t {
@@ -91,6 +92,7 @@ struct topic_plan {
   std::int16_t replicas = 1;
   metadata::config_overrides configs{};
   std::vector<partition_plan> partitions{};
+  bool replaces_unused = false; ///< to create it, a topic of that name is deleted that has never had a record
 
   bool is_restored() const { return action == topic_action::create || action == topic_action::resume; }
 };
@@ -105,6 +107,13 @@ struct actor_plan {
   metadata::actor_configs configs;
   std::set<std::string> topics{}; ///< it must not start without them
   bool is_paused_by_restore = false;
+};
+
+/// A running actor of the target, which must not see its topics and offsets while they are being restored.
+struct actor_pause {
+  std::string name;
+  std::set<std::string> topics{}; ///< it is not resumed without them
+  bool resumes = true;
 };
 
 struct restore_plan {
@@ -122,6 +131,7 @@ struct restore_plan {
   std::vector<std::string> blockers{};   ///< nothing may be changed
   bool has_damage = false;               ///< of the kind that skips_damaged accepts
   std::set<std::string> deleted_users{}; ///< they are left out
+  std::vector<actor_pause> pauses{};
 };
 
 /// Without a target, plans for an empty cluster that is large enough.

@@ -90,6 +90,7 @@ result<planned_restore> make_restore_plan(const restore_choices& given, bool is_
     });
     if (!found)
       return fail(std::move(found));
+    find_unused_topics(admin, *target);
     find_target_schemas(admin, *source, *target);
   }
   auto plan = plan_restore(*source, target, choices, wall_time(admin));
@@ -100,6 +101,18 @@ result<planned_restore> make_restore_plan(const restore_choices& given, bool is_
   if (!target)
     plan.notes.push_back("this plan assumes an empty cluster, because none responds: " + sentence_of(reached.error()));
   return planned_restore{std::move(plan), std::move(target), std::move(foreseen)};
+}
+
+result<void> check_same_sources(const restore_plan& confirmed, const restore_plan& plan) {
+  std::map<std::string, topic_id> shown;
+  for (const auto& topic : confirmed.topics)
+    shown.emplace(topic.name, topic.source_id);
+  for (const auto& topic : plan.topics)
+    if (const auto before = shown.find(topic.name); before != shown.end() && before->second != topic.source_id)
+      return fail(errc::busy, "nothing was changed, because the source's topic '" + topic.source_name
+                                  + "' was deleted and created again while the prompt was waiting; run the command "
+                                    "again, with --deleted for the topic that the plan has shown");
+  return {};
 }
 
 std::vector<std::string> restore_problems(const restore_plan& plan, const restore_outcome* outcome) {

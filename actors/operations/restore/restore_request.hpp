@@ -23,6 +23,8 @@ result<void> check_restore_choices(const restore_choices& choices);
 /// A dry run needs no cluster. For `intact`, see read_restore_source().
 result<planned_restore> make_restore_plan(const restore_choices& given, bool is_dry_run, const opened_store& store,
                                           admin_client& admin, std::set<std::string>& intact, progress_sink&& shown);
+/// Fails if a topic of the `confirmed` plan now has another source, because that was deleted and created again.
+result<void> check_same_sources(const restore_plan& confirmed, const restore_plan& plan);
 /// Those of the plan and of the outcome.
 std::vector<std::string> restore_problems(const restore_plan& plan, const restore_outcome* outcome);
 

@@ -1,14 +1,30 @@
 #include "actors/operations/restore/restore_steps.hpp"
 
-#include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/restore/restore_inputs.hpp"
+#include "actors/operations/topic_changes.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/tier/wire_state.hpp"
 
 namespace troupe::command {
 
 namespace {
+
+constexpr int replacement_attempts_max = 3;
+
+result<void> remove_unused_topic(admin_client& admin, const std::string& name, bool validate_only) {
+  if (validate_only)
+    return expected_topic_deletions(admin, {name}).and_then([](const admin_client::outcomes& expected) {
+      return expected.front().to_result();
+    });
+  const auto is_unused = is_unused_topic(admin, name);
+  if (!is_unused)
+    return tl::unexpected<error>{is_unused.error()};
+  if (!*is_unused)
+    return fail(errc::in_use, "it has got records since the plan was made: stop its producers, and then delete it or "
+                              "restore it under another name");
+  return admin.delete_topic(name);
+}
 
 result<void> create_restored_topic(admin_client& admin, const restore_plan& plan, const topic_plan& topic,
                                    bool validate_only) {
@@ -23,33 +39,19 @@ result<void> create_restored_topic(admin_client& admin, const restore_plan& plan
   for (std::int32_t index = 0; const auto& one : topic.partitions)
     request.partitions.push_back({index++, one.epoch.value(), tier::state_to_wire(one.state)});
   request.next_producer_id = plan.next_producer_id.value();
-  auto created = restore_topic(admin, std::move(request));
-  auto is_ours = !created && created.error() == errc::topic_already_exists
-                 && restored_from(admin, topic.name) == topic.configs.at(std::string{restored_from_key});
-  return is_ours ? result<void>{} : created;
-}
-
-result<void> check_actor_may_start(const restore_plan& plan, const actor_plan& actor, const serving_topics& topics,
-                                   const std::set<std::string>& failed_groups) {
-  for (const auto& topic : plan.topics)
-    if (actor.topics.contains(topic.name) && !topics.contains(topic.name))
-      return fail(errc::not_found, "it needs topic '" + topic.name + "'");
-  if (failed_groups.contains(actor.name))
-    return fail(errc::not_found, "it needs its offsets");
-  return {};
-}
-
-void restore_actors(admin_client& admin, const restore_plan& plan, const serving_topics& topics,
-                    const std::set<std::string>& failed_groups, restore_outcome& outcome) {
-  for (const auto& actor : plan.actors) {
-    auto created = check_actor_may_start(plan, actor, topics, failed_groups).and_then([&] {
-      return alter_actor(admin, actor.name, {actor.configs.begin(), actor.configs.end()});
-    });
-    if (created)
-      ++outcome.actors;
-    else
-      outcome.problems.push_back("actor '" + actor.name + "' is not restored: " + sentence_of(created.error()));
+  auto created = restore_topic(admin, request);
+  // A client may create the topic again before the restore does.
+  for (int attempt = 1; !created && created.error() == errc::topic_already_exists; ++attempt) {
+    const auto origin = restored_from(admin, topic.name);
+    if (origin == topic.configs.at(std::string{restored_from_key})) // the response was lost
+      return {};
+    if (!topic.replaces_unused || origin != "" || attempt > replacement_attempts_max)
+      break;
+    created = remove_unused_topic(admin, topic.name, validate_only);
+    if (created && !validate_only)
+      created = restore_topic(admin, request);
   }
+  return created;
 }
 
 } // namespace
@@ -78,19 +80,27 @@ std::optional<std::set<std::string>> create_restored_topics(admin_client& admin,
   return names;
 }
 
-restore_outcome run_restore(admin_client& admin, const restore_plan& plan, std::int64_t stall_timeout_ms,
-                            progress_sink& shown) {
+restore_outcome run_restore(admin_client& admin, objects::object_store& store, const restore_plan& plan,
+                            std::int64_t stall_timeout_ms, progress_sink& shown) {
   restore_outcome outcome;
   restore_settings(admin, plan, false, outcome);
   if (!outcome.problems.empty()) // the topics would have the wrong retention, or lack their ACLs
     return outcome;
-  auto names = create_restored_topics(admin, plan, false, shown, outcome);
-  if (!names)
+  if (auto paused = pause_target_actors(admin, plan, stall_timeout_ms, shown); !paused) {
+    outcome.problems.push_back("no topic is restored: " + sentence_of(paused.error()));
     return outcome;
+  }
+  auto names = create_restored_topics(admin, plan, false, shown, outcome);
+  if (!names) {
+    for (const auto& actor : plan.pauses)
+      outcome.notes.push_back("actor '" + actor.name + "' stays paused; resume it once the restore is complete");
+    return outcome;
+  }
   auto topics = await_restored_topics(admin, *names, stall_timeout_ms, shown, outcome);
   check_restored_records(admin, plan, topics, outcome);
   auto failed_groups = restore_offsets(admin, plan, topics, shown, outcome);
-  restore_actors(admin, plan, topics, failed_groups, outcome);
+  start_restored_actors(admin, plan, topics, failed_groups, outcome);
+  await_own_backups(admin, store, plan, topics, stall_timeout_ms, shown, outcome);
   return outcome;
 }
 

@@ -4,6 +4,7 @@
 #include "actors/operations/moment.hpp"
 #include "actors/operations/number_text.hpp"
 #include "actors/operations/restore/restore_plan.hpp"
+#include "runtime/object_store/object_store.hpp"
 #include <troupe/admin.hpp>
 
 namespace troupe::command {
@@ -26,9 +27,9 @@ struct restore_outcome {
 /// that the run will have besides the plan's.
 std::vector<std::string> rehearse_restore(admin_client& admin, restore_plan& plan, progress_sink& shown);
 
-/// Waits for the topics as long as they make progress within `stall_timeout_ms`.
-restore_outcome run_restore(admin_client& admin, const restore_plan& plan, std::int64_t stall_timeout_ms,
-                            progress_sink& shown);
+/// Waits for the topics and their copies as long as they make progress within `stall_timeout_ms`.
+restore_outcome run_restore(admin_client& admin, objects::object_store& store, const restore_plan& plan,
+                            std::int64_t stall_timeout_ms, progress_sink& shown);
 
 // The parts of it.
 
@@ -52,5 +53,18 @@ void check_restored_records(admin_client& admin, const restore_plan& plan, const
 /// Returns the groups that failed.
 std::set<std::string> restore_offsets(admin_client& admin, const restore_plan& plan, const serving_topics& topics,
                                       progress_sink& shown, restore_outcome& outcome);
+
+/// Returns when the actors of restore_plan::pauses have stopped. If that fails, they are resumed.
+result<void> pause_target_actors(admin_client& admin, const restore_plan& plan, std::int64_t timeout_ms,
+                                 progress_sink& shown);
+/// Creates the plan's actors and resumes the paused ones, where their topics and offsets are there.
+void start_restored_actors(admin_client& admin, const restore_plan& plan, const serving_topics& topics,
+                           const std::set<std::string>& failed_groups, restore_outcome& outcome);
+
+/// Waits until the topics no longer depend on their source: they have copied its objects, and a snapshot describes
+/// them.
+void await_own_backups(admin_client& admin, objects::object_store& store, const restore_plan& plan,
+                       const serving_topics& topics, std::int64_t stall_timeout_ms, progress_sink& shown,
+                       restore_outcome& outcome);
 
 } // namespace troupe::command

@@ -31,6 +31,14 @@ result<void> check_single_writer(const backup_reader& reader, const std::string&
                                           + text);
 }
 
+/// False only if the head of every partition ends at offset 0.
+bool may_have_had_records(const backup_reader& reader, const std::string& cluster, const metadata::topic& topic) {
+  for (partition_id id{0}; topic.find_partition(id) != nullptr; ++id)
+    if (const auto head = reader.head(tier::partition_folder(cluster, {topic.id, id})); !head || head->end > offset{0})
+      return true;
+  return false;
+}
+
 std::string clusters_text(std::vector<stored_cluster> clusters) {
   std::ranges::sort(clusters, std::greater{}, &stored_cluster::snapshot_at);
   return strings::join(clusters, ", ",
@@ -79,9 +87,19 @@ result<cluster_snapshot> choose_snapshot(objects::object_store& store, const std
     const auto* topic = image.find_topic(name);
     return is_live(topic) ? !choices.is_deleted : topic && std::ranges::binary_search(*folders, topic->id.to_string());
   };
-  auto found = reader.snapshot(cluster, [&](const metadata::metadata_image& image) {
+  auto has_all = [&](const metadata::metadata_image& image) {
     return std::ranges::all_of(choices.topics, [&](const std::string& name) { return has(image, name); });
-  });
+  };
+  // An unused topic that took the name for a while, and that a restore may have replaced, does not hide the one before.
+  auto has_all_with_records = [&](const metadata::metadata_image& image) {
+    return has_all(image) && std::ranges::all_of(choices.topics, [&](const std::string& name) {
+             const auto* topic = image.find_topic(name);
+             return is_live(topic) || may_have_had_records(reader, cluster, *topic);
+           });
+  };
+  auto found = reader.snapshot(cluster, has_all_with_records);
+  if (!found && found.error() == errc::not_found)
+    found = reader.snapshot(cluster, has_all);
   if (found)
     found->has_deleted = true;
   if (found || found.error() != errc::not_found)

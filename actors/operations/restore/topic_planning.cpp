@@ -81,7 +81,10 @@ topic_plan plan_one_topic(const restore_source& source, const stored_topic& stor
 
 void judge_topic(const restore_source& source, const stored_topic& stored, const std::optional<restore_target>& target,
                  topic_plan& topic, restore_plan& plan) {
-  if (target && target->topics.contains(topic.name)) {
+  // The schema registry reads its topic all the time, so that one is compared instead.
+  topic.replaces_unused =
+      target && target->unused_topics.contains(topic.name) && !metadata::traits_of(topic.name).gives_out_ids;
+  if (target && target->topics.contains(topic.name) && !topic.replaces_unused) {
     auto is_ours = target->topics.at(topic.name) == topic.configs.at(std::string{restored_from_key});
     topic.action = is_ours ? topic_action::resume : topic_action::conflict;
     if (!is_ours
@@ -126,6 +129,7 @@ struct topic_remarks {
   std::vector<std::string> not_uploaded;
   std::vector<std::string> default_retention;
   std::vector<std::string> kept_retention;
+  std::vector<std::string> replaced;
 
   /// Sets the source's default on the topic if the target's would delete records earlier.
   void keep_retention(const metadata::metadata_image& source, const restore_target& target, topic_plan& topic) {
@@ -152,6 +156,8 @@ struct topic_remarks {
   }
 
   void add(const topic_plan& topic) {
+    if (topic.replaces_unused)
+      replaced.push_back(topic.name);
     auto was_uploaded = [](const partition_plan& one) { return one.stored_end > offset{0}; };
     if (topic.kind == tier_kind::none)
       (is_meant_to_be_stored(topic.configs) ? not_uploaded : never_stored).push_back(topic.name);
@@ -164,6 +170,8 @@ struct topic_remarks {
       if (!names.empty())
         plan.notes.push_back(text + ": " + some_names(plan.choices, names));
     };
+    note("these topics exist but have never had a record, so they are replaced; keep their producers stopped",
+         replaced);
     note("these topics get fewer replicas than they had, because the cluster has fewer brokers", reduced);
     note("these topics were neither tiered nor compacted, so their records are lost and they come back empty",
          never_stored);
@@ -179,9 +187,8 @@ struct topic_remarks {
 std::set<std::string> folders_of(const backup& source, const stored_topic& stored) {
   std::set<std::string> folders{tier::topic_folder(source.snapshot.image->cluster_id(), stored.topic->id)};
   for (const auto& one : stored.partitions)
-    if (one.manifest)
-      for (const auto& folder : one.manifest->folders)
-        folders.insert(topic_folder_of(folder));
+    for (const auto& folder : one.needed_folders)
+      folders.insert(topic_folder_of(folder));
   return folders;
 }
 

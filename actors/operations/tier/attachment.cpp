@@ -96,7 +96,7 @@ result<std::size_t> carry_out_attachment(const upkeep& run, const attachment_pla
   if (!rewound)
     return fail(std::move(rewound));
   if (plan.newer.restore && outcome.problems.empty())
-    outcome = run_restore(run.admin, *plan.newer.restore, attach_stall_ms, shown);
+    outcome = run_restore(run.admin, *run.store.objects, *plan.newer.restore, attach_stall_ms, shown);
   return outcome.problems.empty() ? rewound : fail(errc::busy, outcome.problems.front());
 }
 

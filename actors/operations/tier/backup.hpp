@@ -5,6 +5,8 @@
 #include "runtime/metadata/image.hpp"
 #include "runtime/tier/manifest.hpp"
 
+#include <set>
+
 namespace troupe::command {
 
 struct stored_cluster {
@@ -29,6 +31,7 @@ struct stored_partition {
   std::string damage{};           ///< why the newest head is not whole; `state` is then the best that there is, if any
   history_ends other_histories{}; ///< of the heads that are neither this one nor a predecessor
   bool needs_repair = false;      ///< `state` lists objects that are missing
+  std::set<std::string> needed_folders{}; ///< of partitions: where the objects of `state` lie
 };
 
 struct stored_topic {

@@ -5,6 +5,7 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/object_store/blocking_store.hpp"
+#include "runtime/tier/borrowed_folders.hpp"
 #include "runtime/tier/framing.hpp"
 #include "runtime/tier/history.hpp"
 #include "runtime/tier/ownership_watch.hpp"
@@ -249,6 +250,8 @@ result<void> backup_reader::load_state(stored_partition& into) const {
     into.damage = into.needs_repair ? into.damage + ", and the restored topic needs `troupe tier repair`" : "";
   into.state = best.state;
   into.manifest = best.listed;
+  for (const auto& one : best.parts)
+    into.needed_folders.insert(best.listed->folders[one.folder]);
   auto is_single = !is_readable || std::ranges::all_of(*keys, [&](const std::string& key) {
     return tier::is_own(newest->state, *tier::head_name_of(into.folder, key));
   });
@@ -312,6 +315,12 @@ result<std::set<std::string>> backup_reader::listed_keys(const std::string& mani
         found.parts = std::move(parts);
         return found.keys();
       });
+}
+
+result<std::set<std::string>> backup_reader::borrowed_folders(const metadata::tier_state& state,
+                                                              const std::string& own_folder) const {
+  return wait_for_load<tier::folder_set>(
+      [&](auto done) { tier::load_borrowed_folders(*store_, state, own_folder, done); });
 }
 
 result<tier::manifest> backup_reader::manifest(const std::string& key) const {

@@ -47,6 +47,9 @@ public:
                                                      const metadata::tier_state& state) const;
   /// Of the manifest and of all that it lists.
   result<std::set<std::string>> listed_keys(const std::string& manifest_key) const;
+  /// See tier::load_borrowed_folders().
+  result<std::set<std::string>> borrowed_folders(const metadata::tier_state& state,
+                                                 const std::string& own_folder) const;
   result<tier::manifest> manifest(const std::string& key) const;
   result<tier::part_list> page(const tier::manifest& of, const tier::part& entry) const;
   result<tier::footer> footer(const std::string& key, const tier::part& object) const;

@@ -3,6 +3,7 @@
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/operations/number_text.hpp"
 #include "runtime/base/io_threads.hpp"
+#include "runtime/tier/wire_state.hpp"
 
 namespace troupe::command {
 
@@ -12,30 +13,56 @@ constexpr std::size_t manifest_requests_max = 64;
 /// The cluster replaces manifests, and removes the old ones.
 constexpr int manifest_attempts = 3;
 
+/// These are folders of partitions.
+struct partition_sources {
+  std::vector<std::string> listed{};
+  std::set<std::string> borrowed{};
+};
+
+result<partition_sources> read_sources(const backup_reader& reader, const metadata::tier_state& state,
+                                       const std::string& own_folder) {
+  auto listed = reader.manifest(state.manifest);
+  if (!listed)
+    return fail(std::move(listed));
+  if (!state.has_records() || listed->folders == std::vector{own_folder})
+    return partition_sources{std::move(listed->folders)};
+  return reader.borrowed_folders(state, own_folder).map([&](std::set<std::string>&& borrowed) {
+    return partition_sources{std::move(listed->folders), std::move(borrowed)};
+  });
+}
+
 /// Adds what the topics' manifests list, and returns the topics with one that is missing or damaged.
 result<std::vector<std::string>> add_listed_folders(const tier_overview& overview, const backup_reader& reader,
                                                     std::map<std::string, folder_use>& uses) {
-  std::vector<std::pair<std::string, std::string>> manifests; // topic and key
+  std::vector<std::pair<std::string, const tier_partition*>> stored; // with the name of the topic
   for (const auto& [name, topic] : overview.topics) {
     uses.at(name).damage.clear();
     for (const auto& one : topic.partitions)
       if (!one.state.manifest.empty())
-        manifests.emplace_back(name, one.state.manifest);
+        stored.emplace_back(name, &one);
   }
-  std::vector<result<std::vector<std::string>>> listed(manifests.size());
-  for_each_parallel(manifests.size(), manifest_requests_max, [&](std::size_t index) {
-    listed[index] = reader.manifest(manifests[index].second).map([](const auto& one) { return one.folders; });
+  std::vector<result<partition_sources>> sources(stored.size());
+  for_each_parallel(stored.size(), manifest_requests_max, [&](std::size_t index) {
+    const auto& [name, one] = stored[index];
+    const auto own_folder = uses.at(name).own + std::to_string(one->partition_index) + '/';
+    sources[index] = read_sources(reader, tier::state_from_wire(one->state), own_folder);
   });
   std::vector<std::string> damaged;
-  for (std::size_t i = 0; i < manifests.size(); ++i) {
-    if (!listed[i] && !is_damage(listed[i].error()))
-      return fail(std::move(listed[i]));
-    auto& use = uses.at(manifests[i].first);
-    if (!listed[i] && std::exchange(use.damage, sentence_of(listed[i].error())).empty())
-      damaged.push_back(manifests[i].first);
-    for (const auto& folder : listed[i].value_or(std::vector<std::string>{}))
+  for (std::size_t i = 0; i < stored.size(); ++i) {
+    if (!sources[i] && !is_damage(sources[i].error()))
+      return fail(std::move(sources[i]));
+    auto& use = uses.at(stored[i].first);
+    if (!sources[i]) {
+      if (use.damage.empty())
+        damaged.push_back(stored[i].first);
+      use.damage = sentence_of(sources[i].error());
+      continue;
+    }
+    for (const auto& folder : sources[i]->listed)
       if (!folder.starts_with(use.own))
         use.foreign.insert(topic_folder_of(folder));
+    for (const auto& folder : sources[i]->borrowed)
+      use.borrowed.insert(topic_folder_of(folder));
   }
   return damaged;
 }

@@ -11,8 +11,9 @@ namespace troupe::command {
 /// These are folders of topics, not of partitions.
 struct folder_use {
   std::string own;
-  std::set<std::string> foreign{}; ///< those of the topics that it was restored from
-  std::string damage{};            ///< why `foreign` may be incomplete
+  std::set<std::string> foreign{};  ///< those of the topics that it was restored from
+  std::set<std::string> borrowed{}; ///< those of `foreign` in which it still needs objects
+  std::string damage{};             ///< why these may be incomplete
 };
 
 /// Of all topics, by name, from their current manifests.

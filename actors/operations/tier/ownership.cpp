@@ -7,11 +7,23 @@ namespace troupe::command {
 
 namespace {
 
+/// A topic of the same cluster removes its objects itself, so a copy that no longer needs them has nothing to own
+/// there.
+std::map<std::string, folder_use> without_finished_copies(std::map<std::string, folder_use> uses) {
+  for (auto& [name, use] : uses) {
+    const auto own_cluster = tier::cluster_folder_of_key(use.own);
+    std::erase_if(use.foreign, [&, &borrowed = use.borrowed](const std::string& folder) {
+      return folder.starts_with(own_cluster) && !borrowed.contains(folder);
+    });
+  }
+  return uses;
+}
+
 /// Empty if no other topic needs the folders.
 std::string sharing_refusal(const std::string& topic, const std::map<std::string, folder_use>& uses) {
   for (const auto& folder : uses.at(topic).foreign)
     for (const auto& [other, use] : uses)
-      if (other != topic && (use.own == folder || use.foreign.contains(folder)))
+      if (other != topic && (use.own == folder || use.borrowed.contains(folder)))
         return "topic '" + other + "' also uses the objects in " + folder + "; delete one of the two first";
   return {};
 }
@@ -70,6 +82,7 @@ result<ownership_plan> plan_ownership(const upkeep& run, bool is_forced) {
   std::erase_if(*sources, [&](const stored_cluster& one) { return is_forced || one.id == cluster->id; });
   return check_cluster_store(admin, cluster->id, store)
       .and_then([&] { return find_folder_use(admin, cluster->id, backup_reader{*store.objects}); })
+      .map(without_finished_copies)
       .and_then([&](const auto& uses) { return judge_ownership(run.arguments, uses, *sources); });
 }
 

@@ -10,17 +10,6 @@
 
 namespace troupe::simulation::cluster {
 
-namespace {
-
-bool is_in_a_snapshot(driver& runs, const topic_id& topic) {
-  return std::ranges::any_of(runs.world.store.bucket().objects(), [&](const auto& object) {
-    return object.first.ends_with(".snapshot")
-           && metadata::decode_snapshot(object.second.view()).value()->find_topic(topic);
-  });
-}
-
-} // namespace
-
 void operator_steps::step() {
   const auto& drawn = cluster().drawn;
   auto is_live = [](const topic_facts& one) { return one.state != topic_state::asked_for; };

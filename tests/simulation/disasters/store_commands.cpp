@@ -35,7 +35,7 @@ restore_result run_restore(driver& runs, site& into, const std::string& source_i
     if (!plan.blockers.empty())
       return without_problems(plan.blockers);
     command::progress_sink unseen;
-    const auto outcome = command::run_restore(admin, plan, 10'000, unseen);
+    const auto outcome = command::run_restore(admin, *open_bucket(runs, into, source_id).objects, plan, 10'000, unseen);
     plan.has_damage |= outcome.lacks_records;
     return without_problems(command::restore_problems(plan, &outcome));
   });
@@ -105,6 +105,13 @@ void check_listed_losses(driver& runs, const site& at, const command::attachment
 }
 
 std::string cluster_id_of(const site& one) { return cluster_lineage::parse(one.image().cluster_id()).cluster_id; }
+
+bool is_in_a_snapshot(driver& runs, const topic_id& topic) {
+  return std::ranges::any_of(runs.world.store.bucket().objects(), [&](const auto& object) {
+    return object.first.ends_with(".snapshot")
+           && metadata::decode_snapshot(object.second.view()).value()->find_topic(topic);
+  });
+}
 
 std::string repair_tiers(driver& runs, site& at) {
   return run_upkeep(runs, at, "repair", {}, [](const command::upkeep& run) {
@@ -250,8 +257,10 @@ restore_result restore_cluster(driver& runs, site& into, const std::string& sour
   return restore_skipping_damage(runs, into, source_id, {});
 }
 
-restore_result restore_topic(driver& runs, site& at, const std::string& topic, const std::string& new_name) {
-  return restore_skipping_damage(runs, at, cluster_id_of(at), {{topic}, new_name});
+restore_result restore_topic(driver& runs, site& at, const std::string& topic, const std::string& new_name,
+                             bool is_deleted) {
+  return restore_skipping_damage(runs, at, cluster_id_of(at),
+                                 {.topics = {topic}, .new_name = new_name, .is_deleted = is_deleted});
 }
 
 } // namespace troupe::simulation::cluster

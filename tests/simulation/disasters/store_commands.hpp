@@ -19,8 +19,10 @@ using attach_result = operation_result<command::attachment_plan>;
 /// advises.
 restore_result restore_cluster(driver& runs, site& into, const std::string& source_id);
 /// `troupe restore --topic --as`, from the cluster's own objects.
-restore_result restore_topic(driver& runs, site& at, const std::string& topic, const std::string& new_name);
+restore_result restore_topic(driver& runs, site& at, const std::string& topic, const std::string& new_name,
+                             bool is_deleted = false);
 std::string cluster_id_of(const site& one);
+bool is_in_a_snapshot(driver& runs, const topic_id& topic);
 std::string repair_tiers(driver& runs, site& at);
 /// Follows the advice for each leader whose log starts above the tiered end: a refill, or else `tier repair`.
 void close_tier_gaps(driver& runs, site& at);

@@ -18,7 +18,7 @@ import process
 import released
 import stored_state
 from commands import troupe
-from report import check, check_equal
+from report import check, check_contains, check_equal
 
 FIXTURE = "restored-topics"
 PARTITIONS = 2
@@ -115,14 +115,24 @@ def check_records(broker, expected, when):
         check_equal(records(broker, topic), wanted, f"the records of {topic} {when}")
 
 
+def await_borrowers(broker, topics):
+    def borrowers():
+        return {one["topic"] for one in broker.command("tier", "status", code=None)[0]["topics"] if one["borrowing"]}
+
+    process.wait_until(lambda: borrowers() == set(topics), 60, f"{topics} to be the topics that borrow", step_s=0.1)
+
+
 def check_restored(release):
     folder = released.unpack(FIXTURE, release)
     expected = json.loads((folder / "expected.json").read_text())
     with store_node(folder) as broker:
         broker.await_settled()
         check_records(broker, expected, "before finalizing")
-        broker.command("cluster", "upgrade")
+        await_borrowers(broker, TOPICS[1:])
+        check_equal(len(broker.command("cluster", "upgrade")[0]["notes"]), 4, "the notes on restored topics")
         check_records(broker, expected, "after finalizing")
+        await_borrowers(broker, ["imported"])
+        check_contains(broker.run("status").text, "troupe tier copy --topic imported")
         for topic in TOPICS:
             append(broker, topic, "after the upgrade")
             before, expected[topic] = expected[topic], records(broker, topic)
@@ -134,6 +144,16 @@ def check_restored(release):
         check_equal(broker.stop(), 0, "exit code")
         broker.start().await_settled()  # which empties the cache of downloads
         check_records(broker, expected, "after their sources were deleted")
+        await_borrowers(broker, ["imported"])
+        broker.run("tier", "copy", "--yes")
+        await_borrowers(broker, [])
+        needed = {broker.command("topic", "describe", topic)[0]["id"] for topic in expected}
+        check_equal(broker.stop(), 0, "exit code")
+        for path in list((folder / "store").glob("*/*/*/*.data")):
+            if path.parents[1].name not in needed:
+                path.unlink()
+        broker.start().await_settled()
+        check_records(broker, expected, "without the objects of any source")
         troupe("tier", "verify", "--from", released.store_url(broker), "--full")
         check_equal(broker.stop(), 0, "exit code")
         released.verify_files(broker)

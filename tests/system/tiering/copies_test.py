@@ -329,7 +329,7 @@ def a_deleted_topic_comes_back():
         brokers.run("topic", "delete", "events", "prices", "plain")
         process.wait_until(lambda: any(folder.glob("*.deleted")), 30, "the time of the deletion", step_s=0.1)
         brokers.stop()
-        brokers.start().add_topic("prices")  # as a producer would
+        brokers.start().produce_numbers(brokers.add_topic("prices"), [7])  # as a producer would
         for _ in range(4):
             brokers.await_backup()
         for _ in range(2):

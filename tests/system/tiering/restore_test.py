@@ -184,7 +184,7 @@ def a_lost_cluster_and_then_its_successor():
             "come back empty: order-counts",
             "The restore is complete",
             "group offsets",
-            "while the source runs",
+            "tiered records are copied",
             "troupe tier own",
         )
         for (topic, level), records in expected.items():
@@ -337,7 +337,7 @@ def a_live_source_and_who_deletes_its_objects():
         )
         source.restore(f"--cluster={own}", "--topic", "kept", "--as", "copy")
         check_equal(source.records("copy"), source.records("kept"), "the copy of a live topic")
-        check_contains(source.own("--yes", "--force", code=1), "topic 'kept' also uses")
+        check_contains(source.own("--yes", "--force"), "No topic uses the objects of a source")
         copy = source.folder_of("copy")
         source.run("topic", "delete", "copy")
 
@@ -346,23 +346,11 @@ def a_live_source_and_who_deletes_its_objects():
         source.run("topic", "delete-records", "events", "--before", 10)
         source.await_backup("events")
         target.restore("--topic", "events", "--as", "later")
-        text = target.own("--yes", "--force", code=1)
-        check_contains(
-            text,
-            "'events' is refused: topic 'later' also uses",
-            "'later' is refused: topic 'events' also uses",
-            "Nothing was changed",
-        )
         process.wait_until(
             lambda: not oldest.exists() and not any(copy.glob("*.list")), 30, "the source's removals", step_s=0.1
         )
         check_equal(target.records("later"), records[10:], "a topic that was restored while the source deleted")
-        with target.connect_leader("events") as connection:
-            check_equal(
-                process.wait_until(lambda: connection.fetch("events", 0, 0)[0], 20, "an error"),
-                56,
-                "a fetch of what the source deleted",
-            )
+        check_equal(target.records("events"), records, "a topic that was restored before the source deleted")
         check_equal(len(source.records("kept")), 20, "the original of a deleted copy")
 
         source.stop()
@@ -387,7 +375,7 @@ def a_live_source_and_who_deletes_its_objects():
         target.run("apply", target.folder / "kept.toml")
         target.run("topic", "delete-records", "kept", "--before", 10)
         process.wait_until(
-            lambda: len(list(kept.glob("*.data"))) == 1 and not any(later.glob("*.list")),
+            lambda: not any(kept.glob("*.data")) and not any(later.glob("*.list")),
             30,
             "the removals by the owner",
             step_s=0.1,

@@ -1,6 +1,7 @@
 """`make tiering`: clusters with real S3 servers on loopback. Arguments select cases by name; --sample is MinIO with TLS
 alone."""
 
+import concurrent.futures
 import contextlib
 import functools
 import json
@@ -98,6 +99,29 @@ def a_hung_put_is_given_up_and_leaves_no_orphan(brokers, _):
     process.wait_until(has_only_footers_more, 120, "the removal of the orphans", step_s=0.3)
 
 
+def a_restore_copies_through_an_outage_and_a_kill(shared, server):
+    numbers = range(10 * RECORDS)  # about 500 objects, so there is a page
+    settings = {"object_store_timeout_ms": 2000, "remote_object_bytes": "64KiB"}
+    with tiered.TieredCluster(process.workdir("copy"), settings=settings, server=server, proxy=shared.link) as brokers:
+        source_id = brokers.topic_id(brokers.offload(brokers.create_tiered_topic("source"), numbers))
+        cluster = brokers.command("cluster", "status")[0]["cluster"]
+        restore = ["restore", "--config", brokers.file, f"--cluster={cluster}", "--topic", "source", "--as", "copy"]
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            running = pool.submit(brokers.run, *restore, "--yes", deadline_s=180)
+            process.wait_until(lambda: brokers.metric("troupe_tier_copied_bytes_total"), 60, "the copy", step_s=0.02)
+            with brokers.store_unavailable():
+                check(brokers.command("tier", "status", "copy", code=None)[0]["topics"][0]["borrowing"], "it is over")
+                leader = brokers.member(brokers.leaders("copy")[0])
+                leader.kill()
+                leader.start()
+                brokers.await_settled()
+                brokers.command("topic", "delete", "source")
+                check_contains(brokers.run("status", code=None).text, "topic 'copy' is still copying")
+            check_contains(running.result().out, "The restore is complete")
+        process.wait_until(lambda: not brokers.objects_of(source_id), 120, "the purge of the source", step_s=0.5)
+        check_records(brokers.consume_with_kcat("copy"), numbers)
+
+
 def kafkas_tools_show_the_tiered_offsets(brokers, _):
     if not (shutil.which("java") and shutil.which("mvn")):
         raise Skip("needs Java and Maven")
@@ -141,6 +165,7 @@ def run_with(name, is_sample, only):
         cases.add(scenario.__name__, lambda brokers, _, scenario=scenario: scenario(brokers))
     cases.case(mistakes_are_named_at_startup)
     cases.case(a_hung_put_is_given_up_and_leaves_no_orphan)
+    cases.case(a_restore_copies_through_an_outage_and_a_kill)
     if name == "minio":
         cases.case(a_profile_supplies_the_server_and_a_role_for_encrypted_writes)
     if name == "minio" and not is_sample:

@@ -197,8 +197,8 @@ def verify_and_restore_follow_pages():
     page.unlink()
     check_equal(
         [one["key"] for one in verify(store, code=1)["damage"]],
-        [str(page.relative_to(store))] * 2,
-        "the damage in both clusters",
+        [str(page.relative_to(store))],
+        "the damage, which is in the source alone",
     )
 
 
