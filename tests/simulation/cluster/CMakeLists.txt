@@ -11,7 +11,7 @@ add_library(simulation-links OBJECT
   ../links/link_audit.cpp ../links/link_checker.cpp ../links/link_clients.cpp ../links/link_faults.cpp ../links/link_operator.cpp
   ../links/link_plan.cpp ../links/link_run.cpp ../links/link_workload.cpp ../links/log_copy.cpp)
 add_library(simulation-disasters OBJECT
-  ../disasters/census.cpp ../disasters/disasters.cpp ../disasters/recovery.cpp ../disasters/store_commands.cpp ../disasters/survivors.cpp
+  ../disasters/census.cpp ../disasters/copy_lineage.cpp ../disasters/disasters.cpp ../disasters/recovery.cpp ../disasters/store_commands.cpp ../disasters/survivors.cpp
   healing/changing_nodes.cpp healing/damaged_data.cpp healing/healing_run.cpp healing/lasting_fault.cpp healing/operator_client.cpp
   healing/sick_nodes.cpp)
 # Apart, so that tests can show each of them a bad history.

@@ -1,6 +1,7 @@
 #include "tests/simulation/cluster/world.hpp"
 
 #include "tests/simulation/cluster/healing/healing_run.hpp"
+#include "tests/simulation/disasters/copy_lineage.hpp"
 #include "tests/simulation/disasters/disasters.hpp"
 #include "tests/simulation/disasters/store_commands.hpp"
 
@@ -117,6 +118,9 @@ run_result world::run() {
   if (link_ && !driver_.failed())
     link_->finish();
   audit_conservation();
+  if (auto& last = driver_.first();
+      !driver_.failed() && last.drawn.tiering && last.drawn.is_operated && driver_.draw(2) == 0)
+    live_through_copies(driver_, last);
   auto records = link_ ? link_->records_compared() : 0;
   for (const auto& one : workloads_)
     records += one.records_seen();

@@ -76,6 +76,8 @@ void store_checker::follow_copies(const std::map<std::string, metadata::tier_sta
       return is_first ? original == partitions_.end() || !original->second.of_committed.contains(key)
                       : !listed.contains(key);
     });
+    std::ranges::copy_if(listed, std::inserter(owed->second, owed->second.end()),
+                         [&own = folder](const std::string& key) { return key.starts_with(own); });
   }
 }
 
@@ -189,14 +191,14 @@ void store_checker::before_put(const std::string& key, const bytes& content) {
 }
 
 void store_checker::before_remove(const std::string& key) {
+  for (const auto& [folder, owed] : copies_)
+    if (owed.contains(key))
+      wrong(key + " is removed, but the copy in " + folder + " needs it");
   auto found = partitions_.find(partition_folder_of(key));
   if (found == partitions_.end() || is_deleted(key))
     return;
   if (found->second.of_committed.contains(key))
     wrong(key + " is removed, but commit " + std::to_string(found->second.committed.sequence) + " needs it");
-  for (const auto& [folder, owed] : copies_)
-    if (owed.contains(key))
-      wrong(key + " is removed, but the copy in " + folder + " needs it");
   if (found->second.of_head.contains(key))
     wrong(key + " is removed, but a restore from " + found->second.head + " needs it");
 }

@@ -61,7 +61,8 @@ private:
     std::vector<stored_range> ranges;
   };
 
-  /// A copy is owed what its original still listed when it was restored, for as long as it lists that itself.
+  /// A copy is owed its own objects, and what its original still listed when it was restored, for as long as it lists
+  /// that itself.
   void follow_copies(const std::map<std::string, metadata::tier_state>& states);
   /// Those from before inherit() that equal the last commit, so that no leader needs to write another.
   void follow_inherited_heads(const std::string& folder);

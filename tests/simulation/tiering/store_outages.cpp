@@ -22,6 +22,7 @@ void store_outages::tick() {
   faults.partial_remove_one_in = rate(plan_.fails);
   faults.late_put_one_in = rate(plan_.is_late);
   faults.unanswered_put_one_in = rate(plan_.is_late);
+  faults.refuses_copies = plan_.fails && random_.one_in(3);
   faults.timeout_ms = store_timeout_ms;
   faults.late_put_max_ms = late_put_max_ms;
   std::string line = faults.is_down ? "store: down" : "store: up to " + std::to_string(faults.latency_max_ms) + " ms";
