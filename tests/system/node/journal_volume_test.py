@@ -4,6 +4,7 @@ import os
 import pathlib
 import re
 import shutil
+import signal
 
 import admin_http
 import cluster
@@ -137,6 +138,50 @@ def a_replica_fetches_what_an_older_data_volume_and_a_newer_journal_both_lack():
         check_contains(restored.log_text(), "the journal has lost the records before them")
         other.stop()
         check(restored.consume("events").out.split() == lines, "the records of the restored replica")
+
+
+@cases.case
+def a_cluster_returns_from_snapshots_that_were_taken_in_turn():
+    settings = {"journal_file_bytes": 2 << 20, "journal_files": 3, "offsets_topic_num_partitions": 1}
+    nodes = cluster.Cluster(process.workdir("in-turn"), 3, settings)
+    volumes = {member: nodes.folder / f"volume-{member.name}" for member in nodes.members}
+    for member, volume in volumes.items():
+        member.lines.append(f'journal_directory = "{volume}"')
+    nodes.write()
+    lines = [f"{number:01000}" for number in range(4_010)]
+
+    def take_snapshot(member, volume):
+        os.kill(member.pid, signal.SIGSTOP)
+        shutil.copytree(volume, volume.with_suffix(".snapshot"))
+        os.kill(member.pid, signal.SIGCONT)
+
+    with nodes:
+        nodes.produce(nodes.create_topic("events"), lines[:10])
+        nodes.run("group", "reset-offsets", "readers", "--topic", "events", "--to", 1)
+        for member, volume in volumes.items():
+            take_snapshot(member, volume)
+        for first in range(10, len(lines), 100):  # small enough for the journal
+            nodes.produce("events", lines[first : first + 100])
+        for member in nodes.members:
+            take_snapshot(member, member.data)
+        for member in nodes.members:
+            member.kill()
+        for volume in (*volumes.values(), *(member.data for member in nodes.members)):
+            shutil.rmtree(volume)
+            volume.with_suffix(".snapshot").rename(volume)
+
+        first, *others = nodes.members
+        troupe("recover", nodes.file, "--name", first.name, "--yes")
+        first.start()
+        for member in others:
+            troupe(*member.argv()[1:], code=1)  # it learns of the recovery
+            troupe("recover", nodes.file, "--name", member.name, "--rejoin", "--yes")
+            member.start()
+        nodes.await_membership()
+        topics = nodes.run("topic", "list", "--internal").out.split()
+        nodes.run("cluster", "elect-leaders", "--unclean", *topics)
+        nodes.await_settled()
+        check(nodes.consume("events").out.split()[:10] == lines[:10], "the records from before the first snapshot")
 
 
 @cases.case
