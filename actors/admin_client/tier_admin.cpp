@@ -18,9 +18,14 @@ error explain_missing_api(error problem) {
 void merge_tier_topic(wire::describe_tiers_response::topic& known, wire::describe_tiers_response::topic more) {
   if (known.partitions.size() < more.partitions.size() || known.name.empty())
     std::swap(known, more);
-  for (std::size_t i = 0; i < more.partitions.size(); ++i)
-    if (more.partitions[i].has_report)
-      known.partitions[i] = std::move(more.partitions[i]);
+  for (std::size_t i = 0; i < more.partitions.size(); ++i) {
+    auto& merged = known.partitions[i];
+    auto other = std::move(more.partitions[i]);
+    if (other.has_report)
+      std::swap(merged, other);
+    // A leader of an older release does not report what its partition borrows.
+    merged.is_borrowing = merged.is_borrowing || (other.is_borrowing && !other.is_copying);
+  }
 }
 
 } // namespace

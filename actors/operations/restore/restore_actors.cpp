@@ -1,5 +1,6 @@
 // Keeps the target's actors away from a restore, and starts them and the restored ones afterwards.
 #include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/poll_timer.hpp"
 #include "actors/operations/restore/restore_steps.hpp"
 
@@ -41,6 +42,23 @@ result<void> await_paused_actors(admin_client& admin, const restore_plan& plan, 
   }
 }
 
+/// This comes before the topics are created, so a repeated restore finds either the reason for it or its result.
+result<void> forget_rewound_offsets(admin_client& admin, const restore_plan& plan) {
+  for (const auto& name : plan.rewound_actors) {
+    const auto& offsets = plan.groups.at(name).offsets;
+    auto existing = offsets.empty() ? offsets : fetch_group_commits(admin, name, false);
+    if (!existing)
+      return fail(std::move(existing));
+    admin_client::partitions_by_topic stale;
+    for (const auto& [input, position] : *existing)
+      if (offsets.contains(input))
+        stale[input.topic].push_back(input.partition);
+    if (auto deleted = stale.empty() ? result<void>{} : admin.delete_offsets(name, stale); !deleted)
+      return deleted;
+  }
+  return {};
+}
+
 result<void> check_actor_may_start(const restore_plan& plan, const std::string& actor,
                                    const std::set<std::string>& needed, const serving_topics& topics,
                                    const std::set<std::string>& failed_groups) {
@@ -56,14 +74,13 @@ result<void> check_actor_may_start(const restore_plan& plan, const std::string& 
 
 result<void> pause_target_actors(admin_client& admin, const restore_plan& plan, std::int64_t timeout_ms,
                                  progress_sink& shown) {
-  if (plan.pauses.empty())
-    return {};
   result<void> paused;
   for (const auto& actor : plan.pauses)
     paused = paused.and_then([&] { return control_actor(admin, actor.name, actor_control::pause); });
-  paused = paused.and_then([&] { return await_paused_actors(admin, plan, timeout_ms, shown); });
-  if (paused)
-    return {};
+  if (paused && !plan.pauses.empty())
+    paused = await_paused_actors(admin, plan, timeout_ms, shown);
+  if (paused) // an actor that has lost some offsets must not be resumed
+    return forget_rewound_offsets(admin, plan);
   for (const auto& actor : plan.pauses)
     if (!control_actor(admin, actor.name, actor_control::resume))
       paused.error().detail += "; actor '" + actor.name + "' may still be paused";

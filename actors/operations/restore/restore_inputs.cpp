@@ -2,6 +2,8 @@
 
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/admin_client/tier_admin.hpp"
+#include "actors/operations/number_text.hpp"
+#include "actors/operations/replica_logs.hpp"
 #include "actors/operations/restore/actor_state.hpp"
 #include "actors/operations/restore/backup_check.hpp"
 #include "actors/operations/restore/schema_inputs.hpp"
@@ -133,15 +135,30 @@ result<void> find_existing_topics(admin_client& admin, const backup& source, con
 
 // Retention and deletions raise only the start, so an end at 0 means that nothing was ever committed.
 result<bool> is_unused_topic(admin_client& admin, const std::string& topic) {
-  return admin.list_offsets(topic, admin_client::latest).map([](const admin_client::partition_offsets& ends) {
-    return std::ranges::all_of(ends, [](const auto& one) { return one.second == offset{0}; });
-  });
+  const auto ends = admin.list_offsets(topic, admin_client::latest);
+  if (!ends)
+    return tl::unexpected<error>{ends.error()};
+  admin_client::partitions_by_topic partitions;
+  for (const auto& [partition, end] : *ends) {
+    if (end != offset{0})
+      return false;
+    partitions[topic].push_back(partition);
+  }
+  // With acks=1, a record is acknowledged before the high watermark passes it.
+  return std::ranges::all_of(describe_replica_logs(admin, partitions),
+                             [](const auto& one) { return one.second.end <= offset{0}; });
 }
 
 void find_unused_topics(admin_client& admin, restore_target& target) {
-  for (const auto& [name, origin] : target.topics)
-    if (origin.empty() && is_unused_topic(admin, name).value_or(false))
+  for (const auto& [name, origin] : target.topics) {
+    if (!origin.empty())
+      continue;
+    const auto is_unused = is_unused_topic(admin, name);
+    if (!is_unused)
+      target.unchecked_topics[name] = sentence_of(is_unused.error());
+    else if (*is_unused)
       target.unused_topics.insert(name);
+  }
 }
 
 result<void> find_owners(admin_client& admin, const opened_store& store, const backup& source, restore_target& target) {

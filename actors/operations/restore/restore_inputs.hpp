@@ -16,7 +16,7 @@ result<void> find_existing_topics(admin_client& admin, const backup& source, con
 result<void> find_owners(admin_client& admin, const opened_store& store, const backup& source, restore_target& target);
 /// Whether no partition has ever had a record. Fails if the topic does not exist, or a partition has no leader.
 result<bool> is_unused_topic(admin_client& admin, const std::string& topic);
-/// After find_existing_topics(). A topic that cannot be checked counts as used.
+/// After find_existing_topics().
 void find_unused_topics(admin_client& admin, restore_target& target);
 
 /// The value of restored_from_key; empty if the topic has none.

@@ -145,6 +145,12 @@ std::set<std::string> topics_of_actor(const metadata::actor_definition& actor) {
   return topics;
 }
 
+bool has_same_definition(metadata::actor_definition one, const metadata::actor_definition& other) {
+  one.paused = other.paused;
+  one.restart_epoch = other.restart_epoch;
+  return one == other;
+}
+
 std::string unaligned_actor_text(const std::string& name) {
   return "actor '" + name + "' comes back paused, because the backup has no offsets that match its state: "
          + "`troupe actor resume " + name + "` accepts that some inputs are missed or count twice, and "
@@ -158,7 +164,7 @@ void plan_actor_definitions(const restore_source& source, const std::optional<re
   for (const auto& [name, configs] : source.stored.snapshot.image->actors()) {
     auto actor = metadata::parse_actor(name, configs);
     if (target && target->actors.contains(name)) {
-      if (actor != target->actors.at(name))
+      if (!actor || !has_same_definition(*actor, target->actors.at(name)))
         plan.notes.push_back("actor '" + name + "' already exists, and keeps its own definition");
       continue;
     }
@@ -176,7 +182,26 @@ void plan_actor_definitions(const restore_source& source, const std::optional<re
   }
 }
 
-/// It would write to a topic that is about to be replaced, or read a restored input before its offsets are there.
+const topic_plan* find_planned_topic(const restore_plan& plan, const std::string& name) {
+  const auto found = std::ranges::find(plan.topics, name, &topic_plan::name);
+  return found == plan.topics.end() ? nullptr : &*found;
+}
+
+bool is_created(const restore_plan& plan, const std::string& topic) {
+  const auto* planned = find_planned_topic(plan, topic);
+  return planned != nullptr && planned->action == topic_action::create;
+}
+
+/// What the actor has done in the target is recorded in its changelog, or else in its outputs alone.
+bool goes_back_to_backup(const metadata::actor_definition& actor, const restore_plan& plan) {
+  if (!plan.groups.contains(actor.name))
+    return false;
+  if (const auto changelog = metadata::changelog_topic(actor.name); find_planned_topic(plan, changelog) != nullptr)
+    return is_created(plan, changelog);
+  return !actor.outputs.empty() && std::ranges::all_of(actor.outputs, std::bind_front(is_created, std::cref(plan)));
+}
+
+/// It would write to a topic that is about to be replaced, or use a restored one before its offsets are there.
 bool would_disturb_restore(const metadata::actor_definition& actor, const restore_plan& plan) {
   const auto used = topics_of_actor(actor);
   return std::ranges::any_of(plan.topics, [&](const topic_plan& topic) {
@@ -186,32 +211,48 @@ bool would_disturb_restore(const metadata::actor_definition& actor, const restor
   });
 }
 
-void plan_actor_pauses(const restore_source& source, const restore_target& target, bool has_all_offsets,
-                       restore_plan& plan) {
+bool uses_restored_topic(const metadata::actor_definition& actor, const restore_plan& plan) {
+  const auto used = topics_of_actor(actor);
+  return std::ranges::any_of(plan.topics,
+                             [&](const auto& one) { return one.is_restored() && used.contains(one.name); });
+}
+
+void plan_target_actors(const restore_source& source, const restore_target& target, bool has_all_offsets,
+                        restore_plan& plan) {
   const auto& stored = source.stored.snapshot.image->actors();
-  const auto is_repeated = std::ranges::count(plan.topics, topic_action::resume, &topic_plan::action) > 0;
   std::vector<std::string> resumed;
   for (const auto& [name, actor] : target.actors) {
-    const auto in_backup = stored.find(name);
-    const auto was_paused =
-        in_backup != stored.end() && metadata::is_set(in_backup->second, metadata::actor_paused_key);
-    if (actor.paused && is_repeated && !was_paused)
-      plan.notes.push_back("actor '" + name + "' is paused, and stays so: if an interrupted restore has paused it, run "
-                           + "`troupe actor resume " + name + "` afterwards");
-    if (actor.paused || !would_disturb_restore(actor, plan))
+    if (!uses_restored_topic(actor, plan))
       continue;
-    const auto is_unaligned = in_backup != stored.end() && (!has_all_offsets || source.unaligned.contains(name));
+    if (goes_back_to_backup(actor, plan))
+      plan.rewound_actors.insert(name);
+    // The restore of single topics says nothing about an actor, unless it brings the actor's state.
+    const auto in_backup = stored.find(name);
+    const auto* changelog = find_planned_topic(plan, metadata::changelog_topic(name));
+    const auto is_whole = in_backup != stored.end() && plan.choices.is_whole_cluster();
+    const auto has_state = changelog != nullptr && changelog->is_restored();
+    const auto is_unaligned = (is_whole || has_state) && (!has_all_offsets || source.unaligned.contains(name));
+    const auto was_paused = is_whole && metadata::is_set(in_backup->second, metadata::actor_paused_key);
+    if (!actor.paused && !would_disturb_restore(actor, plan))
+      continue;
     if (is_unaligned)
       plan.notes.push_back(unaligned_actor_text(name));
     else if (was_paused)
-      plan.notes.push_back("actor '" + name + "' comes back paused, as it was in the source");
+      plan.notes.push_back("actor '" + name + "' is paused afterwards, as it was in the source");
+    else if (actor.paused)
+      plan.notes.push_back("actor '" + name + "' is paused, and stays so: if an interrupted restore has paused it, run "
+                           + "`troupe actor resume " + name + "` afterwards");
     else
       resumed.push_back(name);
-    plan.pauses.push_back({.name = name, .topics = topics_of_actor(actor), .resumes = !is_unaligned && !was_paused});
+    if (!actor.paused)
+      plan.pauses.push_back({.name = name, .topics = topics_of_actor(actor), .resumes = !is_unaligned && !was_paused});
   }
   if (!resumed.empty())
     plan.notes.push_back("these actors are paused until their topics and offsets are restored: "
                          + some_names(plan.choices, resumed));
+  if (!plan.rewound_actors.empty())
+    plan.notes.push_back("these actors continue at the offsets of the backup, which match their restored topics: "
+                         + some_names(plan.choices, {plan.rewound_actors.begin(), plan.rewound_actors.end()}));
 }
 
 void plan_restored_acls(const std::optional<restore_target>& target, restore_plan& plan) {
@@ -272,7 +313,7 @@ restore_plan plan_restore(const restore_source& source, const std::optional<rest
   if (!choices.is_whole_cluster() || !choices.live) // a cluster that goes on loses none of that
     note_restore_losses(source.stored, plan);
   if (target) {
-    plan_actor_pauses(source, *target, has_all_offsets, plan);
+    plan_target_actors(source, *target, has_all_offsets, plan);
     leave_out_revoked(*target, plan);
   }
   if (std::ranges::count(plan.topics, topic_action::resume, &topic_plan::action) > 0)

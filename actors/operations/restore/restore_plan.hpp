@@ -62,8 +62,9 @@ struct restore_target {
   std::uint64_t retention_ms = UINT64_MAX;
   std::uint64_t retention_bytes = UINT64_MAX;
   std::set<std::string> deleted_users{};
-  std::set<std::string> deleted_acls{};  ///< by metadata::deletion_name()
-  std::set<std::string> unused_topics{}; ///< those of `topics` that have never had a record
+  std::set<std::string> deleted_acls{};                  ///< by metadata::deletion_name()
+  std::set<std::string> unused_topics{};                 ///< those of `topics` that have never had a record
+  std::map<std::string, std::string> unchecked_topics{}; ///< those of which that is not known, with the reason
 };
 
 enum class topic_action : std::uint8_t {
@@ -132,6 +133,8 @@ struct restore_plan {
   bool has_damage = false;               ///< of the kind that skips_damaged accepts
   std::set<std::string> deleted_users{}; ///< they are left out
   std::vector<actor_pause> pauses{};
+  /// The target's actors whose state or outputs go back to the backup, and so must their offsets.
+  std::set<std::string> rewound_actors{};
 };
 
 /// Without a target, plans for an empty cluster that is large enough.

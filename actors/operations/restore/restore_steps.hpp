@@ -54,7 +54,8 @@ void check_restored_records(admin_client& admin, const restore_plan& plan, const
 std::set<std::string> restore_offsets(admin_client& admin, const restore_plan& plan, const serving_topics& topics,
                                       progress_sink& shown, restore_outcome& outcome);
 
-/// Returns when the actors of restore_plan::pauses have stopped. If that fails, they are resumed.
+/// Returns when the actors of restore_plan::pauses have stopped, and the rewound ones have no offsets. If one does not
+/// stop, all are resumed.
 result<void> pause_target_actors(admin_client& admin, const restore_plan& plan, std::int64_t timeout_ms,
                                  progress_sink& shown);
 /// Creates the plan's actors and resumes the paused ones, where their topics and offsets are there.

@@ -82,7 +82,8 @@ std::string compare_registries(const source_schemas& schemas, const result<regis
            + "; to replace this cluster's schemas, restart the nodes without schema_registry_listener, run `troupe "
              "topic delete _schemas`, repeat this command"
            + (plan.choices.is_whole_cluster() ? "" : " after one for `--topic _schemas`")
-           + ", and set the option again";
+           + ", and set the option again; next time, start the empty cluster with --without-topics, so that it "
+             "registers none of its file's schemas";
   if (!ids.absent.empty())
     plan.notes.push_back("this cluster keeps its own _schemas, which lacks these schema ids of the source: "
                          + some_ids(plan.choices, ids.absent));

@@ -87,8 +87,11 @@ void judge_topic(const restore_source& source, const stored_topic& stored, const
   if (target && target->topics.contains(topic.name) && !topic.replaces_unused) {
     auto is_ours = target->topics.at(topic.name) == topic.configs.at(std::string{restored_from_key});
     topic.action = is_ours ? topic_action::resume : topic_action::conflict;
-    if (!is_ours
-        && !(target->schemas && metadata::traits_of(topic.source_name).gives_out_ids)) // it is compared instead
+    if (const auto unchecked = target->unchecked_topics.find(topic.name); unchecked != target->unchecked_topics.end())
+      plan.problems.push_back("topic '" + topic.name + "' already exists and is left as it is, because it cannot be "
+                              + "checked for records: " + unchecked->second);
+    else if (!is_ours
+             && !(target->schemas && metadata::traits_of(topic.source_name).gives_out_ids)) // it is compared instead
       plan.problems.push_back("topic '" + topic.name
                               + (target->topics.at(topic.name).empty()
                                      ? "' already exists and is left as it is"

@@ -98,11 +98,13 @@ std::vector<borrowing_topic> borrowing_topics(const tier_overview& overview) {
 }
 
 std::string borrowing_text(const borrowing_topic& topic) {
-  if (topic.is_copying)
-    return "topic '" + topic.name + "' is still copying the objects of the topic that it was restored from; up to "
-           + bytes_for_people(static_cast<double>(topic.uncopied_bytes)) + " are left";
-  return "topic '" + topic.name + "' borrows objects from the topic that it was restored from, and loses whatever "
-         + "another cluster deletes there; `troupe tier copy --topic " + topic.name + "` copies them";
+  if (!topic.is_copying)
+    return "topic '" + topic.name + "' borrows objects from the topic that it was restored from; once the upgrade to "
+           + "0.9.0 is finalized, `troupe tier copy --topic " + topic.name + "` makes it independent of that";
+  auto text = "topic '" + topic.name + "' is still copying the objects of the topic that it was restored from";
+  if (topic.uncopied_bytes > 0) // a leader that has not begun cannot tell
+    text += "; up to " + bytes_for_people(static_cast<double>(topic.uncopied_bytes)) + " are left";
+  return text;
 }
 
 result<void> request_copy(admin_client& admin, const std::string& topic) {

@@ -24,7 +24,7 @@ std::string sharing_refusal(const std::string& topic, const std::map<std::string
   for (const auto& folder : uses.at(topic).foreign)
     for (const auto& [other, use] : uses)
       if (other != topic && (use.own == folder || use.borrowed.contains(folder)))
-        return "topic '" + other + "' also uses the objects in " + folder + "; delete one of the two first";
+        return "topic '" + other + "' also uses the objects in " + folder + "; run `troupe tier copy` first";
   return {};
 }
 

@@ -87,6 +87,40 @@ def the_topics_and_actors_of_the_file_are_no_obstacle():
 
 
 @cases.case
+def an_actor_that_has_run_ahead_goes_back_with_its_state():
+    store = new_store()
+    with StoreCluster(store, 1, PROGRAM) as source:
+        start_with_file(source)
+        source.produce_numbers("orders", range(20))
+        check_equal(total_of(source), 20, "the total in the source")
+        source.run("actor", "pause", "counter")
+        source.produce_numbers("orders", range(10))
+        source.await_backup("orders", "order-counts", "counter-changelog", OFFSETS)
+    with StoreCluster(store, 1, PROGRAM) as target:
+        start_with_file(target)
+        target.restore("--topic", "orders")
+        check_equal(total_of(target), 30, "the total from the input alone")
+        target.run("actor", "pause", "counter")
+        target.run("topic", "delete", "order-counts", "counter-changelog", "--yes")
+        check_contains(" ".join(target.restore()["notes"]), "continue at the offsets of the backup", "is paused")
+        target.run("actor", "resume", "counter")
+        check_equal(total_of(target), 30, "the total from the restored state and the rest of the input")
+
+
+@cases.case
+def a_record_above_the_high_watermark_counts_as_a_use():
+    store = new_store()
+    with StoreCluster(store) as source:
+        add_objects(source, "orders", 1)
+    with StoreCluster(store, 3, broker_session_timeout_ms=2000, broker_heartbeat_interval_ms=200) as target:
+        target.add_topic("orders", {"min.insync.replicas": 3})
+        target.members[2].stop()
+        process.wait_until(lambda: len(target.partitions("orders")[0][2]) == 2, 30, "the ISR", step_s=0.1)
+        target.produce_numbers("orders", [7], "--acks", 1)
+        check_contains(target.restore(code=1)["problems"][0], "'orders' already exists")
+
+
+@cases.case
 def a_topic_that_gets_a_record_during_the_prompt_is_kept():
     store = new_store()
     with StoreCluster(store) as source:

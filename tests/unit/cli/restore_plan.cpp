@@ -139,9 +139,7 @@ CAF_TEST(an existing topic is recognized or left alone) {
 }
 
 CAF_TEST(a topic is refused if another owns objects that it needs) {
-  auto listed = *stored("orders").manifest;
-  listed.folders = {"older/topic/0/"};
-  stored("orders").manifest = std::make_shared<tier::manifest>(listed);
+  stored("orders").needed_folders = {"older/topic/0/"};
   for (const auto& folder : {tier::topic_folder("old", id_of("orders")), std::string{"older/topic/"}}) {
     target.owners = {{folder, "owner"}};
     auto made = plan();
@@ -265,13 +263,45 @@ CAF_TEST(an actor without a matching commit comes back paused) {
   CAF_CHECK(!plan().actors.at(0).is_paused_by_restore && stored("counter-changelog").state.end == offset{21});
 }
 
-CAF_TEST(an actor that waits for its inputs blocks the restore) {
+CAF_TEST(an actor that waits for its inputs is paused for the restore) {
   add_actor();
   commit_actor(50, 20);
-  target.actors["counter"].inputs = {"orders"};
-  CAF_CHECK(mentions(plan().blockers, "troupe actor pause counter"));
+  target.actors["counter"] = {.name = "counter", .type = "count", .inputs = {"orders"}};
+  auto made = plan();
+  CAF_REQUIRE_EQUAL(made.pauses.size(), 1u);
+  CAF_CHECK(made.pauses.front().resumes && made.blockers.empty() && made.actors.empty());
   target.actors["counter"].paused = true;
-  CAF_CHECK(plan().blockers.empty() && plan().actors.empty());
+  made = plan();
+  CAF_CHECK(made.pauses.empty() && mentions(made.notes, "troupe actor resume counter"));
+  CAF_CHECK(!mentions(made.notes, "keeps its own definition"));
+}
+
+CAF_TEST(an actor whose state matches no offsets is not resumed) {
+  add_actor();
+  commit_actor(90, 60);
+  target.actors["counter"] = {.name = "counter", .type = "count", .inputs = {"orders"}};
+  CAF_CHECK(!plan().pauses.at(0).resumes && mentions(plan().notes, "no offsets that match"));
+}
+
+CAF_TEST(the offsets of an actor go back only together with its state) {
+  add_actor();
+  commit_actor(50, 20);
+  target.actors["counter"] = {.name = "counter", .type = "count", .inputs = {"orders"}};
+  CAF_CHECK(plan().rewound_actors.contains("counter"));
+  target.topics["counter-changelog"] = "old/" + id_of("counter-changelog").to_string();
+  CAF_CHECK(plan().rewound_actors.empty());
+}
+
+CAF_TEST(only a topic that is known never to have had a record is replaced) {
+  target.topics["orders"] = "";
+  CAF_CHECK(topic_in(plan(), "orders").action == topic_action::conflict);
+  target.unchecked_topics["orders"] = "it has no leader";
+  CAF_CHECK(mentions(plan().problems, "cannot be checked for records: it has no leader"));
+  target.unchecked_topics.clear();
+  target.unused_topics = {"orders"};
+  const auto made = plan();
+  CAF_CHECK(topic_in(made, "orders").replaces_unused && topic_in(made, "orders").action == topic_action::create);
+  CAF_CHECK(made.problems.empty());
 }
 
 CAF_TEST(producer ids start above those that the source can have reached) {
