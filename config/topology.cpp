@@ -9,6 +9,7 @@
 #include "config/node/store_checks.hpp"
 #include "config/text/overlay.hpp"
 #include "config/text/text.hpp"
+#include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metadata/security_image.hpp"
 
 #include <algorithm>
@@ -79,6 +80,21 @@ std::vector<std::string_view> known_in_node(const node_reading& node) {
   return known;
 }
 
+/// In TOML, a key belongs to the last [[table]] above it, which is easy to miss when one adds an option to a file.
+/// Corrects the hint of each error that is about such a key.
+void point_to_top(mistakes& found) {
+  constexpr std::string_view prefix = "unknown key '";
+  for (auto& wrong : found) {
+    if (!wrong.what.starts_with(prefix))
+      continue;
+    const auto key = wrong.what.substr(prefix.size(), wrong.what.size() - prefix.size() - 1);
+    if (find_option(cluster_option_table(), key))
+      wrong.hint = "it is an option of the cluster: move it up, above the first [[table]]";
+    else if (find_option(node_option_table(), key) && !wrong.hint.starts_with("did you mean"))
+      wrong.hint = "it is an option of a node: move it up, above the first [[table]], or below a [[node]]";
+  }
+}
+
 /// Kafka's node.id and broker.id are other names for the id of a [[node]].
 void take_node_id(member_reading& member) {
   auto& node = member.node;
@@ -137,6 +153,7 @@ void take_member(topology_reading& state, const toml::table& table) {
       found.push_back(unknown_key(state.source(), key, *value, known));
     }
   }
+  point_to_top(found);
   take_node_id(member);
   if (reject_port(found, member.where("host"), "host", member.own.host, "listen = " + quoted_value(member.own.host)))
     member.own.host = member_options{}.host;
@@ -164,6 +181,12 @@ std::string_view near_topic_key(std::string_view name) {
   return near.find("partition") != near.npos ? "partitions" : near;
 }
 
+/// Whether a key of a [[topic]] is no topic config, but an option of a node or of the cluster.
+bool is_misplaced_option(const std::string& name) {
+  return !metadata::find_topic_option(name)
+         && (find_option(node_option_table(), name) || find_option(cluster_option_table(), name));
+}
+
 void take_topic_option(topology_reading& state, topic_entry& topic, const toml::key& key, const toml::node& node,
                        const topic_option_reader& read) {
   auto name = with_dots(key.str());
@@ -179,6 +202,8 @@ void take_topic_option(topology_reading& state, topic_entry& topic, const toml::
     topic.options.emplace_back(name, std::move(*value));
   else if (auto near = near_topic_key(key.str()); !near.empty())
     state.found.push_back({at, "unknown key " + subject, "did you mean '" + std::string{near} + "'?"});
+  else if (is_misplaced_option(name))
+    state.found.push_back({at, "unknown key " + subject, {}}); // point_to_top() adds the hint
   else
     state.found.push_back({at, value.error().what, value.error().hint});
 }
@@ -242,6 +267,8 @@ void take_top(topology_reading& state, const toml::table& table, const topology_
         state.found.push_back(unknown_key(state.source(), key, value, known));
     }
   }
+  point_to_top(state.found);
+  point_to_top(state.top.found);
   // Last: nodes begin with what stands at the top.
   auto* nodes = table.get("node");
   if (!state.is_cluster)

@@ -1,6 +1,7 @@
 #include "runtime/metadata/configs/config_option.hpp"
 
 #include "runtime/base/strings.hpp"
+#include "runtime/metadata/configs/unit_hint.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
 #include <algorithm>
@@ -130,7 +131,8 @@ result<void> validate_value(const config_option& option, std::string_view value)
   auto reason =
       option.effect == option_effect::none && option.least > 0 ? ". " + std::string{option.documentation} : "";
   return fail(errc::invalid_config, std::string{option.name} + " = " + std::string{value.substr(0, quoted_max_bytes)}
-                                        + ": must be " + allowed_values(option) + reason);
+                                        + ": must be " + allowed_values(option) + unit_hint(option.name, value)
+                                        + reason);
 }
 
 std::string near_option(std::string_view wanted, const std::vector<std::string_view>& names) {

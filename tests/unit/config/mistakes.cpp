@@ -172,3 +172,29 @@ CAF_TEST(files as editors and templates write them) {
   CAF_CHECK(only_mistake("rack\u00A0= 'a'").ends_with("replace the non-breaking space with a space"));
   CAF_CHECK(only_mistake("rack = \u201Ca\u201D").ends_with("replace the typographic quotation mark with \""));
 }
+
+CAF_TEST(an option below a table is told to move up) {
+  for (const std::string table : {"[[topic]]\nname = 't'", "[[actor]]\nname = 'a'\ntype = 'copy'",
+                                  "[[user]]\nname = 'u'\npassword_env = 'P'", "[[listeners]]\nport = 9092"}) {
+    const auto parsed = parse_topology(table + "\nallow_scripts = true\n", "app.toml", with_topic_checks({}));
+    CAF_REQUIRE(!parsed);
+    CAF_CHECK_EQUAL(parsed.error().front().what, "unknown key 'allow_scripts'");
+    CAF_CHECK(parsed.error().front().hint.starts_with("it is an option of a node: move it up"));
+  }
+  const auto parsed = parse_topology("[[node]]\nkafka_port = 9000\n", "app.toml");
+  CAF_CHECK(!parsed && parsed.error().front().hint.starts_with("it is an option of the cluster: move it up"));
+}
+
+CAF_TEST(a unit that does not exist is answered with those that do) {
+  auto read = [](const std::string& line) {
+    return parse_topology("[[topic]]\nname = 't'\n" + line, "app.toml", with_topic_checks({}));
+  };
+  auto check_units = [&](const std::string& key, const std::vector<std::string>& units) {
+    const auto refused = read(key + " = '1y'");
+    CAF_REQUIRE(!refused);
+    for (const auto& unit : units)
+      CAF_CHECK(refused.error().front().what.find(' ' + unit) != std::string::npos && read(key + " = '1" + unit + "'"));
+  };
+  check_units("retention.ms", {"ms", "s", "m", "h", "d", "w"});
+  check_units("retention.bytes", {"B", "KB", "MB", "GB", "TB", "KiB", "MiB", "GiB", "TiB"});
+}
