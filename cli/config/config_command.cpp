@@ -4,6 +4,7 @@
 #include "cli/config/cluster_file.hpp"
 #include "cli/config/host_check.hpp"
 #include "cli/config/option_listing.hpp"
+#include "cli/security/actor_permissions.hpp"
 #include "cli/topology/file_arguments.hpp"
 #include "config/kafka/kafka_names.hpp"
 
@@ -51,6 +52,7 @@ int check_file(const config_arguments& arguments, const streams& to) {
   if (options) {
     auto local = check_on_this_host(*options);
     config::append(options->warnings, std::move(local.warnings));
+    config::append(options->warnings, note_missing_acls(*options));
     if (!local.errors.empty())
       options = tl::unexpected(std::move(local.errors));
   }

@@ -66,6 +66,8 @@ std::vector<config::listed_option> list_actor_options() {
   for (auto& option : metadata::actor_options())
     if (!metadata::is_actor_state(option.name))
       all.emplace_back(in_words(option)).name = config::with_underscores(option.name);
+  all.push_back({"grant_acls", "false", "true or false", "",
+                 "Grant the actor's principal the ACLs that its definition needs. It is not part of the definition."});
   return all;
 }
 

@@ -2,6 +2,7 @@
 
 #include "actors/operations/acl_checks.hpp"
 #include "actors/operations/security_changes.hpp"
+#include "cli/security/actor_permissions.hpp"
 #include "runtime/metadata/deleted_names.hpp"
 
 namespace troupe::command {
@@ -48,6 +49,13 @@ step quota_step(security_admin cluster, const security::quota_entity& entity,
 }
 
 bool is_on_cluster(const security::acl_binding& acl) { return acl.resource == security::acl_resource::cluster; }
+
+topology::change acl_creation(const security::acl_binding& acl, const actor_grants& grants) {
+  topology::change shown{.kind = "acl", .name = security::to_text(acl), .deletion_name = metadata::deletion_name(acl)};
+  if (const auto grant = grants.find(acl); grant != grants.end())
+    shown.details.push_back("granted to actor " + grant->second);
+  return shown;
+}
 
 /// Runs or checks the steps of one plan, in their order.
 class acl_changer {
@@ -120,25 +128,29 @@ result<std::vector<step>> plan_users(admin_client& admin, const config::topology
 }
 
 // New DENYs come first and old ones go last, so that no intermediate state lifts a restriction.
-result<std::vector<step>> plan_acls(admin_client& admin, const config::topology& file, bool) {
+result<std::vector<step>> plan_acls(admin_client& admin, const config::topology& file, bool prune) {
   std::vector<step> steps;
-  if (file.acls.empty())
+  if (file.acls.empty() && file.granted_actors.empty())
     return steps;
   auto listed = security_admin{admin}.list_acls();
   if (!listed)
     return fail(std::move(listed));
+  auto grants = granted_acls(admin, file, prune);
+  if (!grants)
+    return fail(std::move(grants));
+  auto wanted = file.acls;
+  for (const auto& [acl, actor] : *grants)
+    wanted.insert(acl);
   const std::set existing(listed->begin(), listed->end());
   const auto changer = std::make_shared<acl_changer>(admin, file, existing);
   for (const auto on_cluster : {false, true}) // last, because they may end the caller's permission to add more
     for (auto permission : {security::acl_permission::deny, security::acl_permission::allow})
-      for (const auto& acl : file.acls)
+      for (const auto& acl : wanted)
         if (acl.permission == permission && is_on_cluster(acl) == on_cluster && !existing.contains(acl))
-          steps.push_back(
-              make_step({.kind = "acl", .name = security::to_text(acl), .deletion_name = metadata::deletion_name(acl)},
-                        std::bind_front(&acl_changer::add, changer, acl)));
+          steps.push_back(make_step(acl_creation(acl, *grants), std::bind_front(&acl_changer::add, changer, acl)));
   for (auto permission : {security::acl_permission::allow, security::acl_permission::deny})
     for (const auto& acl : existing)
-      if (acl.permission == permission && !file.acls.contains(acl))
+      if (acl.permission == permission && !wanted.contains(acl) && owns_acl(file, acl))
         steps.push_back(make_step({change_action::remove, "acl", security::to_text(acl)},
                                   std::bind_front(&acl_changer::remove, changer, acl)));
   return steps;

@@ -8,6 +8,7 @@
 #include "cli/group/group_plan.hpp"
 #include "cli/link/link_plan.hpp"
 #include "cli/schema/schema_plan.hpp"
+#include "cli/security/actor_permissions.hpp"
 #include "cli/security/security_plan.hpp"
 #include "cli/topology/own_types.hpp"
 #include "cli/topology/states.hpp"
@@ -238,6 +239,8 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
   // While a cluster starts, the program with the type may not be up yet.
   if (auto found = resolve_own_types(file, *actual, desired); options.scope == topology::plan_scope::everything)
     made.problems = std::move(found);
+  if (options.scope == topology::plan_scope::everything)
+    made.warnings = note_missing_acls(admin, file, options.prune);
   if (options.scope != topology::plan_scope::placement)
     for (auto planner : further_planners) {
       auto steps = planner(admin, file, options.prune);

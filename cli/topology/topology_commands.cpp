@@ -149,7 +149,7 @@ private:
     if (!planned)
       return report(to_, planned.error());
     for (auto& warning : planned->warnings)
-      report(to_, "warning: " + warning.message());
+      report(to_, (warning.is_note ? "note: " : "warning: ") + warning.message());
     report(to_, planned->problems);
     steps_ = std::move(planned->steps);
     return planned->problems.empty() ? exit_done : exit_usage;

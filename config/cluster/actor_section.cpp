@@ -2,6 +2,8 @@
 #include "config/cluster/topology_section.hpp"
 #include "config/node/node_reading.hpp"
 #include "config/text/quantity.hpp"
+#include "config/text/text.hpp"
+#include "runtime/metadata/configs/unit_hint.hpp"
 
 #include <cctype>
 
@@ -10,7 +12,7 @@ namespace troupe::config {
 namespace {
 
 std::vector<std::string> actor_keys() {
-  std::vector<std::string> keys{"name", "options", "renamed_from"};
+  std::vector<std::string> keys{"name", "options", "renamed_from", "grant_acls"};
   for (auto& option : metadata::actor_options())
     if (!metadata::is_actor_state(option.name))
       keys.push_back(with_underscores(option.name));
@@ -31,7 +33,7 @@ tl::expected<std::string, refusal> read_actor_value(const metadata::config_optio
                 "the whole definition of an actor may have " + std::to_string(metadata::actor_definition_max_bytes)});
   return tl::unexpected(
       refusal{"'" + std::string{key} + "' is \"" + text.substr(0, metadata::actor_name_max_bytes) + '"',
-              "it must be " + metadata::allowed_values(option)});
+              "it must be " + metadata::allowed_values(option) + metadata::unit_hint(option.name, value)});
 }
 
 /// An option of the actor's type may also list whole numbers.
@@ -81,6 +83,25 @@ std::string former_actor_name(section_context& context, const toml::table& table
   return former;
 }
 
+bool has_acl_grant(section_context& context, const toml::table& table) {
+  auto is_granted = false;
+  for (auto& [key, node] : flatten(table, {}))
+    if (with_underscores(key.str()) == "grant_acls") {
+      const auto text = lower_case(to_config_text(*node).value_or(""));
+      is_granted = text == "true";
+      if (!is_granted && text != "false")
+        context.found.push_back(
+            {place_of(node->source(), context.source), "'grant_acls' is not a boolean", "write true or false"});
+    }
+  return is_granted;
+}
+
+/// Such a key says how to apply the actor, and is no part of its definition.
+bool is_instruction(std::string_view key) {
+  const auto name = with_underscores(key);
+  return name == "renamed_from" || name == "grant_acls";
+}
+
 option_lists option_lists_of(const toml::table& table) {
   option_lists lists;
   for (auto& [key, node] : flatten(table, {}))
@@ -111,7 +132,7 @@ void take_actor(section_context& context, const toml::table& table) {
   place_script(table, places);
   metadata::actor_configs configs;
   for (auto& [key, node] : flatten(table, {}))
-    if (key.str() != "name" && with_underscores(key.str()) != "renamed_from")
+    if (key.str() != "name" && !is_instruction(key.str()))
       take_actor_key(context, key, *node, configs);
   auto name = table["name"].value_or(std::string{});
   if (name.empty())
@@ -121,6 +142,8 @@ void take_actor(section_context& context, const toml::table& table) {
       found.push_back({places.entry, "actor '" + name + "' is defined twice",
                        "line " + std::to_string(other.places.entry.line) + " already defines it; remove one of them"});
   auto renamed_from = former_actor_name(context, table, name);
+  if (has_acl_grant(context, table))
+    context.into.granted_actors.insert(name);
   if (found.size() > errors_before)
     return;
   context.into.actor_lists[name] = option_lists_of(table);

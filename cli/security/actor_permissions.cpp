@@ -1,0 +1,238 @@
+#include "cli/security/actor_permissions.hpp"
+
+#include "actors/admin_client/actor_admin.hpp"
+#include "actors/builtin/builtin_actors.hpp"
+#include "actors/worker/placement/actor_topics.hpp"
+#include "cli/program.hpp"
+#include "runtime/metadata/own_type.hpp"
+#include "runtime/metadata/records.hpp"
+#include "runtime/security/authorizer.hpp"
+#include "runtime/topology/actor_acls.hpp"
+
+#include <troupe/security_admin.hpp>
+
+namespace troupe::command {
+
+namespace {
+
+using acl_set = std::set<security::acl_binding>;
+
+/// `builtin` has the types that every program has. `is_builtin` says that the actor is meant for one of them.
+topology::actor_usage usage_of(const metadata::actor_definition& actor, const application& builtin, bool is_builtin) {
+  const auto& types = is_builtin ? builtin.types() : program_types().types();
+  const auto type = types.find(actor.type);
+  if (type == types.end())
+    return {.has_changelog = !actor.is_queue(), .has_repartition_topic = !actor.is_queue() && !actor.inputs.empty()};
+  const worker::placed_settings placed{actor, type->second.for_options(actor.options), {}, {}};
+  const auto may_forward = placed.is_keyed() && !placed.is_singleton() && !worker::names_repartition_topic(actor);
+  // The timers of the built-in types follow the clock, so only their windows use event time.
+  const auto has_windows = actor.type == "aggregate" && actor.options.contains("window");
+  return {.is_known = true,
+          .has_changelog = placed.has_changelog(),
+          .has_repartition_topic = placed.repartitions() || may_forward,
+          .is_keyed = placed.is_keyed(),
+          .uses_event_time = is_builtin ? has_windows : placed.type.traits().keeps_time};
+}
+
+std::int32_t declared_instances(const config::topology& file, const metadata::actor_definition& actor) {
+  std::int32_t count = 1;
+  for (const auto& topic : file.topics)
+    if (actor.placement != metadata::actor_placement::singleton && std::ranges::count(actor.inputs, topic.name) > 0)
+      count = std::max(count, topic.partitions);
+  return count;
+}
+
+topology::profiled_actors profile_actors(const config::topology& file, actors_by_name stored) {
+  application builtin;
+  config::node_options with_scripts;
+  with_scripts.allow_scripts = true;
+  add_builtin_actors(builtin, with_scripts);
+  topology::profiled_actors all;
+  for (const auto& entry : file.actors) {
+    const auto& actor = entry.definition;
+    const auto known = stored.find(actor.name);
+    const auto is_replaced = known != stored.end() && known->second.type == actor.type && has_own_type(known->second);
+    const auto is_builtin = file.builtin_actors.contains(actor.name) && !is_replaced;
+    all[actor.name] = {actor, usage_of(actor, builtin, is_builtin), declared_instances(file, actor)};
+  }
+  for (const auto& entry : file.actors)
+    stored.erase(entry.renamed_from);
+  for (const auto& [name, actor] : stored)
+    if (!all.contains(name))
+      all[name] = {actor, usage_of(actor, builtin, builtin.types().contains(actor.type) && !has_own_type(actor))};
+  return all;
+}
+
+/// An actor without a principal of its own has that of the node that runs it.
+std::set<std::string> principals_of(const config::topology& file, const metadata::actor_definition& actor) {
+  if (!actor.principal.empty())
+    return {actor.principal};
+  std::set<std::string> of_hosts;
+  for (const auto& node : file.nodes)
+    if (may_run_on(actor, node.name))
+      of_hosts.insert(node.native_principal);
+  return of_hosts.empty() ? std::set{file.nodes.front().native_principal} : of_hosts;
+}
+
+/// What the actors of a file need, with their principals.
+class file_needs {
+public:
+  file_needs(const config::topology& file, const actors_by_name& stored)
+      : file_(file), actors_(profile_actors(file, stored)) {
+    for (const auto& topic : file.topics)
+      declared_topics_.insert(topic.name);
+  }
+
+  std::vector<topology::needed_acl> of(const config::actor_entry& entry) const {
+    std::vector<topology::needed_acl> all;
+    for (const auto& principal : principals_of(file_, entry.definition))
+      for (auto& need : topology::needed_acls(entry.definition.name, actors_, declared_topics_)) {
+        need.acl.principal = principal;
+        all.push_back(std::move(need));
+      }
+    return all;
+  }
+
+  actor_grants grants() const {
+    actor_grants granted;
+    for (const auto& entry : file_.actors)
+      if (file_.granted_actors.contains(entry.definition.name))
+        for (const auto& need : of(entry))
+          granted.emplace(need.acl, entry.definition.name);
+    return granted;
+  }
+
+private:
+  const config::topology& file_;
+  topology::profiled_actors actors_;
+  std::set<std::string> declared_topics_;
+};
+
+/// Whether the file is that of the nodes, and so has their super users. A cluster does not reveal those.
+bool has_authorizer_settings(const config::topology& file) {
+  return std::ranges::any_of(file.nodes, &config::node_options::authorizer_enable);
+}
+
+/// Judges as a node of the file would with these ACLs, and with those of the file.
+class expected_permissions {
+public:
+  expected_permissions(const config::topology& file, const actor_grants& grants, acl_set acls)
+      : authorizer_(authorizer_of(file)) {
+    acls.insert(file.acls.begin(), file.acls.end());
+    for (const auto& [acl, actor] : grants)
+      acls.insert(acl);
+    for (const auto& acl : acls) {
+      image_.replay(metadata::acl_record{acl, true});
+      principals_.insert(acl.principal);
+    }
+  }
+
+  bool has_any_acl(const std::string& principal) const { return principals_.contains(principal); }
+
+  bool meet(const topology::needed_acl& need) const {
+    const security::principal user{need.acl.principal};
+    const auto operation = need.acl.operation;
+    if (operation == security::acl_operation::create
+        && authorizer_.allows(image_, user, operation, security::acl_resource::cluster, {}))
+      return true;
+    return std::ranges::all_of(need.resources, [&](const auto& name) {
+      return authorizer_.allows(image_, user, operation, need.acl.resource, name);
+    });
+  }
+
+private:
+  static security::authorizer authorizer_of(const config::topology& file) {
+    const auto enforcing = std::ranges::find_if(file.nodes, &config::node_options::authorizer_enable);
+    const auto& node = enforcing == file.nodes.end() ? file.nodes.front() : *enforcing;
+    return {security::parse_super_users(node.super_users).value_or(std::set<std::string>{}),
+            node.allow_everyone_if_no_acl_found};
+  }
+
+  security::authorizer authorizer_;
+  metadata::security_image image_;
+  std::set<std::string> principals_;
+};
+
+config::mistake missing_acl_note(const config::topology& file, const config::actor_entry& entry,
+                                 const topology::needed_acl& need) {
+  const auto& name = entry.definition.name;
+  auto hint = "it needs that " + need.purpose;
+  if (!has_authorizer_settings(file))
+    hint += ", unless it is a super user";
+  hint += file.granted_actors.contains(name) ? "; a DENY overrides its grant" : "; grant_acls = true adds it";
+  return {entry.places.entry, "actor '" + name + "' lacks the ACL `" + security::to_text(need.acl) + "`", hint, true};
+}
+
+/// Those of the cluster's actors that applying the file leaves.
+result<actors_by_name> remaining_actors(admin_client& admin, const config::topology& file, bool prune) {
+  auto is_pruned = [&](const auto& stored) {
+    return prune
+           && std::ranges::none_of(file.actors, [&](const auto& one) { return one.definition.name == stored.first; });
+  };
+  return list_actors(admin).map([&](actors_by_name all) {
+    std::erase_if(all, is_pruned);
+    return all;
+  });
+}
+
+/// `running` has the actors that are known to run.
+config::mistakes notes_for(const config::topology& file, const actors_by_name& stored, acl_set acls,
+                           const std::set<std::string>& running) {
+  const file_needs needs{file, stored};
+  const expected_permissions permissions{file, needs.grants(), std::move(acls)};
+  config::mistakes notes;
+  for (const auto& entry : file.actors)
+    for (const auto& need : needs.of(entry)) {
+      const auto must_be_exempt = !has_authorizer_settings(file) && running.contains(entry.definition.name)
+                                  && !permissions.has_any_acl(need.acl.principal);
+      if (need.is_certain && !must_be_exempt && !permissions.meet(need))
+        notes.push_back(missing_acl_note(file, entry, need));
+    }
+  return notes;
+}
+
+} // namespace
+
+result<actor_grants> granted_acls(admin_client& admin, const config::topology& file, bool prune) {
+  if (file.granted_actors.empty())
+    return actor_grants{};
+  return remaining_actors(admin, file, prune).map([&](const auto& stored) {
+    return file_needs{file, stored}.grants();
+  });
+}
+
+bool owns_acl(const config::topology& file, const security::acl_binding& acl) {
+  if (!file.acls.empty())
+    return true;
+  if (acl.permission != security::acl_permission::allow || acl.resource == security::acl_resource::cluster)
+    return false;
+  return std::ranges::any_of(file.actors, [&](const config::actor_entry& entry) {
+    return file.granted_actors.contains(entry.definition.name)
+           && principals_of(file, entry.definition).contains(acl.principal);
+  });
+}
+
+config::mistakes note_missing_acls(const config::topology& file) {
+  const auto has_acls = !file.acls.empty() || !file.granted_actors.empty();
+  const auto is_enforced = has_authorizer_settings(file) || (has_acls && !file.declares_nodes);
+  return is_enforced && !file.actors.empty() ? notes_for(file, {}, {}, {}) : config::mistakes{};
+}
+
+config::mistakes note_missing_acls(admin_client& admin, const config::topology& file, bool prune) {
+  if (file.actors.empty())
+    return {};
+  const auto listed = security_admin{admin}.list_acls();
+  const auto stored = listed.and_then([&](const auto&) { return remaining_actors(admin, file, prune); });
+  if (!stored)
+    return {};
+  acl_set kept{listed->begin(), listed->end()};
+  std::erase_if(kept, [&](const auto& acl) { return prune && owns_acl(file, acl); });
+  std::set<std::string> running;
+  for (const auto& node : list_workers(admin).value_or(std::vector<worker::node_report>{}))
+    for (const auto& one : node.instances)
+      if (one.state == worker::instance_state::running)
+        running.insert(one.actor);
+  return notes_for(file, *stored, std::move(kept), running);
+}
+
+} // namespace troupe::command

@@ -1,0 +1,147 @@
+"""`grant_acls` in a topology: what it stands for, who may apply it, and a whole secured application in one file."""
+
+import re
+import ssl
+
+import console_api
+import mock_service
+import node
+import process
+from commands import ROOT, troupe
+from report import Cases, check_contains, check_equal, expect, main
+from secure_cluster import SecureCluster
+from web_client import Web
+
+cases = Cases("grants")
+TOPICS = 'topic = [{name = "orders"}, {name = "copies"}, {name = "others"}]\n'
+
+
+def copier(name="copier", output="copies", more='principal = "User:app"\ngrant_acls = true'):
+    return f'[[actor]]\nname = "{name}"\ntype = "copy"\ninputs = ["orders"]\noutputs = ["{output}"]\n{more}\n'
+
+
+def secured(**settings):
+    own = {"admin_listener": "off", "authorizer_enable": "true", "super_users": "User:ANONYMOUS"}
+    return node.Node(process.workdir("grants"), settings=console_api.SMALL_INTERNAL_TOPICS | own | settings)
+
+
+def write(broker, *actors):
+    (broker.folder / "app.toml").write_text(TOPICS + "".join(actors))
+    return broker.folder / "app.toml"
+
+
+def acl_steps(broker, file):
+    return sorted((one["action"], one["name"]) for one in broker.command("plan", file) if one["kind"] == "acl")
+
+
+@cases.case
+def a_grant_follows_the_definition_and_spares_other_acls():
+    with secured() as broker:
+        broker.run("acl", "add", "--user", "billing", "--operation", "read", "--topic", "orders")
+        broker.run("acl", "add", "--user", "app", "--deny", "--operation", "read", "--topic", "secrets")
+        granted = ["read on group copier", "read on topic orders", "write on topic copies"]
+        file = write(broker, copier())
+        check_equal(acl_steps(broker, file), [("create", f"allow User:app {one}") for one in granted], "the plan")
+        check_contains(broker.run("apply", file).out, "granted to actor copier")
+        broker.produce("orders", ["one"])
+        expect(lambda: broker.values("copies"), ["one"], "the copy")
+        check_equal(broker.run("plan", file, "--check").err, "", "the notes")
+        file = write(broker, copier(output="others"))
+        changes = [
+            ("create", "allow User:app write on topic others"),
+            ("delete", "allow User:app write on topic copies"),
+        ]
+        check_equal(acl_steps(broker, file), changes, "the plan for another output")
+        broker.run("apply", file, "--prune", "--yes")
+        check_equal(len(broker.command("acl", "list")), 5, "the ACLs")
+        broker.run("acl", "add", "--user", "app", "--deny", "--operation", "write", "--topic", "others")
+        check_contains(broker.run("plan", file).err, "write on topic others", "a DENY overrides its grant")
+
+
+@cases.case
+def a_file_without_the_line_grants_nothing():
+    with secured() as broker:
+        for more in ("", "grant_acls = false"):
+            file = write(broker, copier(more=more))
+            check_equal(acl_steps(broker, file), [], "the plan")
+            check_equal(broker.run("plan", file).err.count("lacks the ACL `allow User:native"), 3, "the notes")
+        check_contains(
+            broker.refused("plan", write(broker, copier(more='grant_acls = "all"')), code=2), "true or false"
+        )
+    with secured(super_users="User:ANONYMOUS;User:native") as broker:
+        file = write(broker, copier(more=""))
+        check_contains(broker.run("apply", file).err, "unless it is a super user")
+        expect(lambda: broker.run("plan", file).err, "", "the notes once the actor runs")
+    with secured(authorizer_enable="false") as broker:
+        file = write(broker, copier(more=""))
+        check_equal("note" in broker.run("plan", file).err + troupe("config", "check", file).err, False, "any note")
+
+
+@cases.case
+def a_grant_needs_the_rights_that_its_acls_need():
+    with secured(super_users="User:root", allow_everyone_if_no_acl_found="true") as broker:
+        broker.run("acl", "add", "--user", "ANONYMOUS", "--cluster", "--operation", "describe,describe-configs,create")
+        file = write(broker, copier())
+        for flags in ((), ("--dry-run", "--check-permissions")):
+            check_contains(broker.refused("apply", file, *flags), "cannot create acl", "Alter on the cluster")
+        check_equal(len(broker.command("acl", "list")), 3, "the ACLs")
+
+
+@cases.case
+def a_grant_does_not_reach_the_transactions_of_another_actor():
+    exact = 'grant_acls = true\nguarantee = "exactly-once"'
+    with secured() as broker:
+        file = write(broker, copier("pay", more=exact), copier("pay-eu", "others", exact + '\nprincipal = "User:eu"'))
+        prefixes = [
+            re.search(r"pay-\w*", name)[0] for _, name in acl_steps(broker, file) if "native write on trans" in name
+        ]
+        check_equal(prefixes, [f"pay-{digit}" for digit in range(10)], "the prefixes of the first actor")
+        broker.run("apply", file)
+        broker.produce("orders", ["one"])
+        expect(lambda: broker.values("copies", "--isolation", "read_committed"), ["one"], "the copy")
+
+
+@cases.case
+def the_web_shop_runs_with_tls_logins_and_acls_from_one_file():
+    cluster, port = SecureCluster(), process.free_ports(3)
+    with mock_service.Service(lambda request: (200, {}, '{"cents": 700}')) as pricing:
+        shop = (
+            (ROOT / "examples/use-cases/microservices.toml").read_text().replace("http://127.0.0.1:8000", pricing.url)
+        )
+        shop = re.sub(r'\[\[actor\]\]\nname = "(\w+)"\n', r'\g<0>principal = "User:\1"\ngrant_acls = true\n', shop)
+        (cluster.folder / "web.password").write_text("password of web")
+        cluster.file.write_text(
+            f'allow_scripts = true\nallowed_urls = ["{pricing.url}"]\nhttp_listener = "127.0.0.1:{port},tls"\n'
+            + cluster.file.read_text()
+            + shop[shop.index("[[topic]]") :]
+            + """
+            [[user]]
+            name = "web"
+            password_file = "web.password"
+            [[acl]]
+            principal = "web"
+            topic = "new-orders"
+            operations = "write"
+            [[acl]]
+            principal = "web"
+            topic = ["progress", "orders-changelog"]
+            operations = "read"
+            """
+        )
+        check_equal("lacks" in troupe("config", "check", cluster.file).err, False, "a note on an ACL")
+        with cluster:
+            expect(lambda: cluster.admin("plan", cluster.file, "--check", code=None).returncode, 0, "the plan")
+            tls = ssl.create_default_context(cafile=cluster.folder / "certs/ca.pem")
+            web = Web(port, ("web", "password of web"), tls).await_ready()
+            with web.follow("/topics/progress?key=first") as stream:
+                web.ok("/actors/orders/first?timeout=60s", '{"item": "tea", "count": 2}')
+                check_equal([one["status"] for one in stream.values(3)], ["placed", "priced", "shipped"], "the steps")
+            check_equal(web.ok("/actors/orders/first").json["cents"], 700, "the price")
+            web.refuses(422, "at least one", "/actors/orders/second", '{"item": "tea", "count": 0}')
+            web.refuses(403, "Read", "/topics/refused-orders")
+            check_equal(Web(port, tls=tls).get("/actors/orders/first").status, 401, "a request without a login")
+            check_equal(cluster.admin("actor", "wait").returncode, 0, "the wait")
+
+
+if __name__ == "__main__":
+    main(cases)

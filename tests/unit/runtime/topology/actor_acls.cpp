@@ -1,0 +1,54 @@
+#define CAF_SUITE actor_acls
+
+#include "runtime/topology/actor_acls.hpp"
+
+#include "runtime/metadata/permission_text.hpp"
+
+#include "caf/test/unit_test.hpp"
+
+using namespace troupe;
+using namespace troupe::topology;
+
+namespace {
+
+constexpr actor_usage stateless{
+    .is_known = true, .has_changelog = false, .has_repartition_topic = false, .uses_event_time = false};
+
+/// A line for each, with a question mark if it is not certain.
+std::string needs_of(const std::string& name, const profiled_actors& actors, const std::set<std::string>& topics = {}) {
+  std::string text;
+  for (const auto& need : needed_acls(name, actors, topics))
+    text +=
+        permission_text(need.acl.operation, need.acl.resource) + ' ' + need.acl.name + (need.is_certain ? "\n" : "?\n");
+  return text;
+}
+
+} // namespace
+
+CAF_TEST(an actor without state needs only its topics and its group) {
+  const profiled_actors actors{{"a", {{.name = "a", .inputs = {"in"}, .outputs = {"out"}}, stateless}}};
+  CAF_CHECK_EQUAL(needs_of("a", actors), "Read on the topic in\nWrite on the topic out\nRead on the group a\n");
+}
+
+CAF_TEST(a type that is not known may need its own topics) {
+  const profiled_actors actors{{"a", {{.name = "a", .inputs = {"in"}}}}};
+  const auto needs = needs_of("a", actors, {"a-repartition"});
+  CAF_CHECK(needs.starts_with("Read on the topic in\nRead on the group a\nWrite on the transactional id a-?\n"));
+  CAF_CHECK(needs.find("Create on the topic a-changelog?") != needs.npos);
+  CAF_CHECK(needs.find("Write on the topic a-repartition?") != needs.npos);
+  CAF_CHECK(needs.find("Create on the topic a-repartition") == needs.npos); // the file declares it
+}
+
+CAF_TEST(only an actor that waits for others may describe them) {
+  profiled_actors actors{
+      {"source", {{.name = "source", .outputs = {"lines"}}, stateless}},
+      {"parser", {{.name = "parser", .inputs = {"lines"}, .outputs = {"prices"}}, stateless}},
+      {"queue", {{.name = "queue", .inputs = {"jobs"}, .outputs = {"in"}, .mode = metadata::actor_mode::queue}}},
+      {"a", {{.name = "a", .inputs = {"in"}, .tables = {"prices"}}, stateless}}};
+  const std::string own = "Read on the topic in\nRead on the topic prices\nRead on the group a\n";
+  CAF_CHECK_EQUAL(needs_of("a", actors), own);
+  actors["a"].definition.wait_for_upstream = true;
+  CAF_CHECK_EQUAL(needs_of("a", actors), own
+                                             + "Describe on the group source\nDescribe on the topic source-changelog\n"
+                                               "Describe on the group parser\nDescribe on the topic lines\n");
+}
