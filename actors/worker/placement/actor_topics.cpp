@@ -1,6 +1,7 @@
 #include "actors/worker/placement/actor_topics.hpp"
 
 #include "actors/worker/instance/actor_request.hpp"
+#include "runtime/client/broker_errors.hpp"
 #include "runtime/wire/create_partitions.hpp"
 #include "runtime/wire/create_topics.hpp"
 #include "runtime/wire/error_code.hpp"
@@ -18,7 +19,7 @@ template <class Results>
 std::string refusal_in(const Results& results, wire::error_code raced) {
   for (const auto& one : results)
     if (auto code = wire::error_code{one.error_code}; code != wire::error_code::none && code != raced)
-      return std::string{wire::name(code)} + ": " + one.error_message.value_or("");
+      return client::broker_error(one.error_code, one.error_message).detail;
   return {};
 }
 

@@ -141,9 +141,23 @@ private:
     member_ = *member;
     auto leave = [](const caf::actor& to) { caf::anon_send(to, client::close_member{{}, leave_timeout_ms, true}); };
     children_.adopt(supervision::tree::actor_membership, member_, {.stop = leave});
+    if (actor_->node)
+      supervision::run_after(self_, std::chrono::milliseconds{progress_patience_ms}, [this] { report_slow_join(); });
+  }
+
+  /// The member retries for as long as there is no coordinator, and no instance exists that could say so.
+  void report_slow_join() {
+    if (!has_assignment_)
+      slow_join_ = actor_->statuses->add({.actor = actor_->definition.name,
+                                          .last_error = "it has tried for over a minute to join the group '"
+                                                        + ownership_group(actor_->definition)
+                                                        + "', whose coordinator needs topic __consumer_offsets",
+                                          .needs_operator = true});
   }
 
   void on_assigned(const client::partitions_assigned& notice) {
+    has_assignment_ = true;
+    slow_join_ = nullptr;
     owned_ = notice.owned;
     standby_for_ = parse_standby_list(notice.user_data).cold;
     set_identity(notice.identity);
@@ -403,6 +417,8 @@ private:
   stall_watch stalls_{self_, *actor_, {[this] { return shared_image_->get(); }, [this] { return watched_inputs(); }}};
   survey_batcher surveys_{self_, *actor_};
   caf::error exit_reason_;
+  status_entry slow_join_;
+  bool has_assignment_ = false; ///< even an empty one
   bool is_announcing_ = false;
   bool is_outdated_ = false;
   bool is_finishing_ = false;

@@ -16,6 +16,10 @@ constexpr std::chrono::milliseconds configs_retry_time{50};
 constexpr int forwarding_attempts_max = 20;
 /// An obstacle that lasts this long is logged; it ends a client's job that has not started yet.
 constexpr std::chrono::seconds obstacle_patience{10};
+/// Obstacles that last this long are a problem, whatever they are. A failover or a start of the cluster is shorter.
+constexpr std::chrono::seconds lasting_obstacle_time{30};
+/// Creating both topics takes fewer attempts, unless the ACLs hide one of them or this node's metadata is stale.
+constexpr int unseen_creations_max = forwarding_attempts_max + 10;
 
 } // namespace
 
@@ -34,6 +38,8 @@ void topic_setup::check() {
     deleted_changelog_ = *configured_for_;
   has_topics_ = missing && !*missing && configured_for_ == changelog_id();
   has_shared_settings_ |= has_topics_;
+  if (has_topics_)
+    unseen_creations_ = 0;
   if (has_topics_ && !owner_.is_finishing())
     tables_.follow(*image_);
   if (!missing || has_topics_)
@@ -66,6 +72,10 @@ void topic_setup::create_topic(changelog_shape shape) {
   create_changelog(self_, actor_, shape, [this, is_optional](const std::string& why) {
     if (is_optional && why.find(wire::name(wire::error_code::topic_authorization_failed)) != std::string::npos)
       forwarding_attempts_ = forwarding_attempts_max;
+    else if (why.empty() && !has_topics_ && ++unseen_creations_ > unseen_creations_max)
+      show_obstacle(
+          {errc::unknown_topic_or_partition,
+           "it has created its changelog or repartition topic, but cannot see it: it needs Read on that topic"});
     else if (!has_topics_ && !is_configuring_)
       show_obstacle({errc::invalid_config, why});
     forwarding_attempts_ += is_optional && why.empty() ? 1 : 0;
@@ -106,12 +116,15 @@ void topic_setup::show_obstacle(const error& what) {
   if (what.detail == (obstacle_ ? obstacle_->get().last_error : ""))
     return;
   obstacle_ = nullptr;
+  const auto is_loading_table = has_topics_ && what == errc::busy; // a large one takes its time
+  time_obstacles(!what.detail.empty() && !is_loading_table);
   if (what.detail.empty())
     return;
+  const auto is_known_to_last =
+      what == errc::unknown_topic_or_partition || what == errc::invalid_partitions || what == errc::no_space;
   obstacle_ = actor_.statuses->add({.actor = actor_.definition.name,
                                     .last_error = what.detail,
-                                    .needs_operator = what == errc::unknown_topic_or_partition
-                                                      || what == errc::invalid_partitions || what == errc::no_space});
+                                    .needs_operator = is_known_to_last || (is_lasting_ && *is_lasting_)});
   supervision::run_after(self_, obstacle_patience, [this, what, shown = std::weak_ptr{obstacle_}] {
     if (shown.expired() || (has_topics_ && what == errc::busy)) // a large table takes its time
       return;
@@ -119,6 +132,20 @@ void topic_setup::show_obstacle(const error& what) {
       spdlog::warn("actor {}: waiting to start: {}", actor_.definition.name, what.detail);
     else
       owner_.fail(what);
+  });
+}
+
+void topic_setup::time_obstacles(bool is_obstructed) {
+  if (!is_obstructed)
+    is_lasting_ = nullptr;
+  if (!is_obstructed || is_lasting_)
+    return;
+  is_lasting_ = std::make_shared<bool>(false);
+  supervision::run_after(self_, lasting_obstacle_time, [this, same_obstacles = std::weak_ptr{is_lasting_}] {
+    if (same_obstacles.expired())
+      return;
+    *is_lasting_ = true;
+    obstacle_->update([](instance_status& status) { status.needs_operator = true; });
   });
 }
 

@@ -41,6 +41,7 @@ private:
   void create_topic(changelog_shape shape);
   void check_configs();
   void show_obstacle(const error& what);
+  void time_obstacles(bool is_obstructed);
 
   caf::event_based_actor* self_;
   placed_settings& actor_;
@@ -48,9 +49,12 @@ private:
   owner owner_;
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   status_entry obstacle_;
+  /// Exists while one obstacle follows another, and says whether they have lasted long enough to be a problem.
+  std::shared_ptr<bool> is_lasting_;
   std::optional<topic_id> configured_for_; ///< the changelog with which require_configs() has succeeded
   topic_id deleted_changelog_;
   int forwarding_attempts_ = 0;
+  int unseen_creations_ = 0; ///< that have succeeded since the topics were last complete
   bool has_topics_ = false;
   bool has_shared_settings_ = false; ///< other threads may read `actor_`
   bool must_rescale_ = false;

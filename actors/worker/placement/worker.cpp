@@ -9,6 +9,7 @@
 #include "actors/worker/placement/ownership.hpp"
 #include "actors/worker/placement/placed_actor.hpp"
 #include "actors/worker/placement/type_resolver.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/worker/time/actor_graph.hpp"
@@ -23,6 +24,10 @@ namespace {
 
 constexpr std::chrono::milliseconds report_interval{250};
 constexpr std::chrono::minutes state_sweep_interval{5};
+/// An actor that has run this long since its last restart has recovered. Its failures until then are in a row.
+constexpr std::chrono::seconds recovery_time{15};
+/// After this many, its status keeps the error while it tries again, so that a report does not miss it.
+constexpr std::uint64_t repeated_failures = 3;
 
 class node_worker {
 public:
@@ -78,7 +83,8 @@ private:
     bool may_commit_lanes = false;
     supervision::child_id id = 0;
     caf::actor running{};
-    status_entry status{}; ///< while it is paused or waits for its restart
+    status_entry status{};      ///< while it is paused or waits for its restart
+    std::uint64_t failures = 0; ///< in a row
   };
 
   // --- actors ---
@@ -179,9 +185,11 @@ private:
       one.status = statuses_->add({.actor = actor, .last_error = std::move(mismatch), .needs_operator = true});
       return;
     }
-    auto spawn = [this, &one]() -> result<caf::actor> {
+    const auto cause = std::make_shared<std::string>(); // the placed actor writes it before it terminates
+    auto spawn = [this, &one, cause]() -> result<caf::actor> {
       const auto& definition = one.definition;
-      one.status = nullptr;
+      if (one.failures < repeated_failures)
+        one.status = nullptr;
       if (!registry_links_.contains(definition.principal))
         registry_links_[definition.principal] = settings_.schemas(definition.principal);
       one.running = spawn_placed_actor({definition,
@@ -202,16 +210,33 @@ private:
                                         registry_links_[definition.principal],
                                         image_->level() >= metadata::metadata_level::release_0_4,
                                         false,
-                                        one.may_commit_lanes});
+                                        one.may_commit_lanes},
+                                       [cause](const error& why) { *cause = why.detail; });
+      if (one.failures > 0)
+        await_recovery(one);
       return one.running;
     };
-    auto on_end = [this, &one](const std::string& why) {
+    auto on_end = [this, &one, cause](const std::string& why) {
       one.running = nullptr;
-      one.status =
-          statuses_->add({.actor = one.definition.name, .state = instance_state::restarting, .last_error = why});
+      ++one.failures;
+      one.status = statuses_->add({.actor = one.definition.name,
+                                   .state = instance_state::restarting,
+                                   .restarts = one.failures,
+                                   .last_error = cause->empty() ? why : printable(std::exchange(*cause, {}))});
       reconcile();
     };
     one.id = children_.add(supervision::tree::placed_actor, {actor, spawn, on_end, ask_to_finish});
+  }
+
+  void await_recovery(const hosted_actor& restarted) {
+    supervision::run_after(self_, recovery_time,
+                           [this, actor = restarted.definition.name, run = restarted.running.id()] {
+                             if (auto found = hosted_.find(actor);
+                                 found != hosted_.end() && found->second.running && found->second.running.id() == run) {
+                               found->second.failures = 0;
+                               found->second.status = nullptr;
+                             }
+                           });
   }
 
   /// Removes the local state that was unused at two sweeps in a row, unless its instance is paused or has failed.

@@ -270,7 +270,13 @@ void progress_tracker::add(const input_survey& survey) {
     const auto text = "its windows do not wait for actor '" + hidden_actor_
                       + "': it needs the ACL Describe on that group and its topics, which must exist";
     warn(text);
-    instance_.history->status->update([&](instance_status& status) { status.last_error = text; });
+    instance_.history->status->update([&](instance_status& status) {
+      status.last_error = text;
+      status.problem = text;
+    });
+  } else if (survey.hidden_actor.empty() && survey.upstream && !hidden_actor_.empty()) {
+    hidden_actor_.clear();
+    instance_.history->status->update([](instance_status& status) { status.problem.clear(); });
   }
   owner_.wake();
 }
