@@ -54,6 +54,34 @@ struct partition_total {
   std::int64_t last_offset = -1;
 };
 
+bool is_led(const admin_client::partition_info& partition) { return partition.leader >= 0; }
+bool has_all_leaders(const topic_info& topic) { return std::ranges::all_of(topic.partitions, is_led); }
+
+/// Whether no record can have a key or a partition, so that any partition will do.
+bool is_keyless(const produce_arguments& arguments) {
+  return !arguments.partition && !arguments.key && arguments.format.key_separator.empty()
+         && arguments.format.kind != input_kind::json_lines;
+}
+
+/// Waits for the leaders that the records need.
+result<topic_info> await_target(const produce_arguments& arguments, const streams& to, admin_client& admin) {
+  const auto& name = arguments.producing.topic;
+  if (is_keyless(arguments)) {
+    // A new topic gets its leaders within this time, and so does a partition in an ordinary failover.
+    admin_client impatient{admin.access(), {.timeout_ms = hint_timeout_ms}};
+    auto topic = admin.describe_topic(name);
+    if (topic && !has_all_leaders(*topic) && std::ranges::any_of(topic->partitions, is_led)) {
+      if (auto complete = impatient.await_topic(name))
+        return complete;
+      report(to, "warning: topic '" + name + "' has partitions without a leader; the records go to the others");
+      return topic;
+    }
+    if (!topic && (topic.error() == errc::io_error || topic.error() == errc::timed_out)) // retried already
+      return topic;
+  }
+  return await_or_create_topic(to, admin, name, arguments.partition);
+}
+
 /// A record's id is its line number, counted across all files.
 class produce_run {
 public:
@@ -62,7 +90,7 @@ public:
       : arguments_(arguments), encoder_(std::move(encoder)), to_(to), session_(connected),
         progress_(to.err, arguments.shows_progress),
         writer_(connected.admin().access(), arguments.producing, [this](auto& done, auto) { take_delivery(done); }),
-        keyless_(static_cast<std::int32_t>(topic.partitions.size())) {
+        keyless_(static_cast<std::int32_t>(topic.partitions.size())), has_all_leaders_(has_all_leaders(topic)) {
     for (std::string_view header : arguments.headers) {
       auto equals = header.find('=');
       headers_.push_back({std::string{header.substr(0, equals)}, bytes::copy_of(header.substr(equals + 1))});
@@ -90,6 +118,7 @@ private:
   progress progress_;
   record_writer writer_;
   record::partitioner keyless_;
+  bool has_all_leaders_; ///< otherwise the library places the records without a key, and avoids the offline partitions
   std::int64_t keyless_bytes_ = 0;
   std::int64_t keyless_since_ms_ = 0;
   std::vector<client::new_header> headers_;
@@ -192,7 +221,7 @@ void produce_run::add_line(std::string_view line) {
   if (arguments_.partition)
     record->partition = partition_id{*arguments_.partition};
   record->headers.insert(record->headers.end(), headers_.begin(), headers_.end());
-  if (!record->key && record->partition == client::any_partition)
+  if (!record->key && record->partition == client::any_partition && has_all_leaders_)
     record->partition = place_keyless(*record);
   warn_of_plain_text(*record);
   writer_.add(lines_, std::move(*record));
@@ -336,7 +365,7 @@ int run_produce(const produce_arguments& arguments, const streams& to, session& 
   auto encoder = record_encoder::open(arguments.encoding, connected);
   if (!encoder)
     return report(to, encoder.error());
-  auto topic = await_or_create_topic(to, connected.admin(), arguments.producing.topic, arguments.partition);
+  auto topic = await_target(arguments, to, connected.admin());
   return topic ? produce_run{arguments, to, connected, *topic, *encoder}.run() : report(to, topic.error());
 }
 
