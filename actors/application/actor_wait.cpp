@@ -25,8 +25,9 @@ bool lacks_permission(const error& why) {
 
 class catch_up_wait {
 public:
-  catch_up_wait(admin_client& admin, const metadata::actor_definition& actor, const poll_timer& timer)
-      : admin_(admin), actor_(actor), timer_(timer) {}
+  catch_up_wait(admin_client& admin, const metadata::actor_definition& actor, const poll_timer& timer,
+                const wait_observer& observe)
+      : admin_(admin), actor_(actor), timer_(timer), observe_(observe) {}
 
   /// Adds the ends that the actor's partitions had at first.
   result<void> run(worker::partition_offsets& passed) {
@@ -59,6 +60,8 @@ private:
       const auto cause = lacks_permission(done.error()) ? done.error().detail : find_blockage();
       if (cause.empty())
         blocked.restart();
+      if (cause.empty() && observe_)
+        observe_(actor_);
       if (blocked.has_expired() || !timer_.pause(catch_up_poll_ms))
         return fail(errc::busy,
                     "actor '" + actor_.name + "' has not caught up: " + (cause.empty() ? done.error().detail : cause));
@@ -165,6 +168,7 @@ private:
   admin_client& admin_;
   const metadata::actor_definition& actor_;
   const poll_timer& timer_;
+  const wait_observer& observe_;
   error unanswered_; ///< why the instances have not reported their work
 };
 
@@ -190,7 +194,7 @@ std::vector<std::string> with_upstream(const actors_by_name& actors, const std::
 }
 
 result<std::vector<std::string>> await_actors(admin_client& admin, std::vector<std::string> names,
-                                              std::int64_t timeout_ms) {
+                                              std::int64_t timeout_ms, const wait_observer& observe) {
   const poll_timer timer{&admin, timeout_ms};
   auto actors = list_actors(admin);
   if (!actors)
@@ -207,7 +211,7 @@ result<std::vector<std::string>> await_actors(admin_client& admin, std::vector<s
     std::vector<worker::partition_offsets> passed;
     auto has_cycle = false;
     for (const auto& name : stages) {
-      if (auto done = catch_up_wait{admin, actors->at(name), timer}.run(passed.emplace_back()); !done)
+      if (auto done = catch_up_wait{admin, actors->at(name), timer, observe}.run(passed.emplace_back()); !done)
         return fail(std::move(done));
       for (const auto& output : actors->at(name).outputs)
         has_cycle |= std::ranges::any_of(passed, [&](const auto& ends) {

@@ -8,9 +8,12 @@ namespace troupe::command {
 /// These actors and those whose records can reach them, from the first stage to the last.
 std::vector<std::string> with_upstream(const actors_by_name& actors, const std::vector<std::string>& names);
 
+/// Called often while the wait is for that actor.
+using wait_observer = std::function<void(const metadata::actor_definition&)>;
+
 /// Returns once these actors, or all, have handled what had entered them and the actors before them. The result names
 /// all of those, from the first stage to the last. Fails early if one cannot continue, and with busy after the timeout.
 result<std::vector<std::string>> await_actors(admin_client& admin, std::vector<std::string> names,
-                                              std::int64_t timeout_ms);
+                                              std::int64_t timeout_ms, const wait_observer& observe = {});
 
 } // namespace troupe::command

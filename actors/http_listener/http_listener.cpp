@@ -1,5 +1,6 @@
 #include "actors/http_listener/http_listener.hpp"
 
+#include "actors/admin/full_disks.hpp"
 #include "actors/admin/health.hpp"
 #include "actors/admin/login_checker.hpp"
 #include "actors/http/router.hpp"
@@ -244,6 +245,7 @@ private:
     auto& [request, respond, login] = received;
     if (!*login)
       return respond(admin::refusal(login->error().status, login->error().why), login->error().delay);
+    respond = admin::naming_full_disks(std::move(respond), *context_.image);
     auto& client = **login;
     const auto& target = *route_of(request).target;
     if (auto refused = check_quotas(client.user, target))

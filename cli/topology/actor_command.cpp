@@ -3,6 +3,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor_obstacles.hpp"
 #include "actors/operations/moment.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
@@ -160,6 +161,8 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   const auto letters = waiting.value_or(0);
   const auto is_unknown = !waiting && !actor->dead_letter_topic.empty() && is_unavailable(waiting.error());
   status["letters_to_replay"] = is_unknown ? json() : json(letters);
+  const auto problems = actor_obstacles(*actor, *workers, describe_full_disks(admin));
+  status["problems"] = problems;
   text_table configs;
   for (auto& [key, value] : to_configs(*actor))
     if (!topology::is_script_text(key) || actor->type != "lua")
@@ -175,6 +178,8 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
            << status_table(status["instances"]) << time_table(status["instances"])
            << open_call_table(status["instances"], wall_ms_of(admin)) << instance_notes(status["instances"])
            << (status["standbys"].empty() ? "" : "\n") << status_table(status["standbys"]);
+  if (!problems.empty() && !arguments.is_json)
+    to.out << "\nproblem: " << strings::join(problems, "\nproblem: ") << '\n';
   if (is_unknown && !arguments.is_json)
     to.out << "\nthe number of its dead letters is unknown: " << waiting.error().detail << '\n';
   if (letters > 0 && !arguments.is_json)

@@ -1,6 +1,8 @@
 #include "cli/topology/actor_wait_command.hpp"
 
 #include "actors/application/actor_wait.hpp"
+#include "actors/operations/actor_obstacles.hpp"
+#include "actors/operations/moment.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
 
@@ -15,8 +17,39 @@ struct actor_wait_arguments {
   std::int64_t give_up_ms = 600'000;
 };
 
+/// Names the problems that the wait goes on through, because they may end without an operator.
+class obstacle_reporter {
+public:
+  obstacle_reporter(const streams& to, const admin_client& admin)
+      : to_(to), impatient_(admin.access(), {.timeout_ms = interval_ms}) {}
+
+  void check(const metadata::actor_definition& actor) {
+    if (monotonic_ms() < due_ms_)
+      return;
+    if (const auto workers = list_workers(impatient_)) {
+      const auto found = actor_obstacles(actor, *workers, describe_full_disks(impatient_));
+      for (const auto& one : found)
+        if (std::ranges::count(reported_, one) == 0)
+          report(to_, "still waiting: " + one);
+      if (!found.empty())
+        reported_ = found;
+    }
+    due_ms_ = monotonic_ms() + interval_ms;
+  }
+
+private:
+  static constexpr std::int64_t interval_ms = 2'000;
+
+  const streams& to_;
+  admin_client impatient_;
+  std::int64_t due_ms_ = monotonic_ms() + interval_ms;
+  std::vector<std::string> reported_;
+};
+
 int wait_for_actors(const actor_wait_arguments& arguments, const streams& to, admin_client& admin) {
-  const auto stages = await_actors(admin, arguments.names, arguments.give_up_ms);
+  obstacle_reporter obstacles{to, admin};
+  const auto stages =
+      await_actors(admin, arguments.names, arguments.give_up_ms, [&](const auto& actor) { obstacles.check(actor); });
   if (!stages)
     return report(to, stages.error());
   if (stages->empty())

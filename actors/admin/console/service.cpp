@@ -3,6 +3,7 @@
 #include "actors/admin/console/api.hpp"
 #include "actors/admin/console/fetch_cache.hpp"
 #include "actors/admin/console/user_connection.hpp"
+#include "actors/admin/full_disks.hpp"
 #include "actors/operations/number_text.hpp"
 #include "actors/security/node_security.hpp"
 #include "runtime/client/broker_errors.hpp"
@@ -124,7 +125,8 @@ http_response console_service::serve(const console_request& request) {
   if (body)
     return json_response(*body);
   const auto& problem = body.error();
-  return refusal(http_status_of(problem.code), command::sentence_of(problem));
+  return naming_full_disks(refusal(http_status_of(problem.code), command::sentence_of(problem)),
+                           full_disks_in(*request.view->image));
 }
 
 std::shared_ptr<const cluster_stats> console_service::current_stats(const caf::actor& relay) {

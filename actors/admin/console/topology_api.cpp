@@ -1,6 +1,9 @@
 // Placed actors, and the graph of actors, groups and topics.
 #include "actors/admin/console/api.hpp"
+#include "actors/admin/full_disks.hpp"
 #include "actors/admin_client/actor_recovery.hpp"
+#include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor_obstacles.hpp"
 #include "runtime/topology/actor_status.hpp"
 
 #include <set>
@@ -52,10 +55,25 @@ json actor_json(api_call& call, const metadata::actor_definition& actor,
   return out;
 }
 
+/// The counters of the instances begin at each start, so this reads the dead-letter topic. Null if that is not
+/// possible.
+json letters_to_replay(api_call& call, const metadata::actor_definition& actor) {
+  constexpr std::int64_t count_timeout_ms = 2'000;
+  if (actor.is_queue() || actor.dead_letter_topic.empty())
+    return {};
+  const auto connection = client_connection(call);
+  admin_client admin{connection.access(), {.timeout_ms = count_timeout_ms}};
+  const auto count = command::count_waiting_letters(admin, actor);
+  return count ? json(*count) : json();
+}
+
 result<json> get_actor(api_call& call) {
   return command::find_actor(call.admin, call.arguments.text("name")).and_then([&](const auto& actor) {
     return command::list_workers(call.admin).map([&](const auto& workers) {
-      return actor_json(call, actor, workers, topology::actor_problems(workers, {{actor.name, actor}}));
+      auto out =
+          actor_json(call, actor, workers, command::actor_obstacles(actor, workers, full_disks_in(call.image())));
+      out["letters_to_replay"] = out["lag"].is_null() ? json() : letters_to_replay(call, actor);
+      return out;
     });
   });
 }

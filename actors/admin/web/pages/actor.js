@@ -118,7 +118,7 @@ export function ActorPage(props) {
     actor.warnings.map(warning),
     tiles({
       "State": badge(...actorHealth(actor)), "Handled": rate(handledRate(actor)), "Lag": count(actor.lag), "Restarts": count(actor.restarts),
-      "Dead letters": failureCount(sum(actor.instances.map(instance => instance.dead_letters)), actor.name, actor.is_queue),
+      "Dead letters": failureCount(actor.letters_to_replay ?? sum(actor.instances.map(instance => instance.dead_letters)), actor.name, actor.is_queue),
     }),
     errorCard(actor),
     windowsCard(actor),
@@ -129,7 +129,7 @@ export function ActorPage(props) {
       { title: "Node", sort: "node", cell: one => name(one.node || "–") },
       { title: "State", width: 8, sort: "state", cell: one => badge(...instanceHealth(one)) },
       numberColumn("Lag", "lag"), numberColumn("Handled", "handled", count, 9),
-      numberColumn("Dead letters", "dead_letters", number => failureCount(number, actor.name, actor.is_queue), 8),
+      numberColumn("Given up", "dead_letters", number => failureCount(number, actor.name, actor.is_queue), 8),
       numberColumn("Store", "store_bytes", bytes), numberColumn("Version", "version"), numberColumn("Restarts", "restarts"),
     ])),
     actor.standbys.length > 0 && card("Standbys", table("Standbys", actor.standbys, [

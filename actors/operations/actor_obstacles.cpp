@@ -1,0 +1,38 @@
+#include "actors/operations/actor_obstacles.hpp"
+
+#include "runtime/base/strings.hpp"
+#include "runtime/topology/actor_status.hpp"
+
+namespace troupe::command {
+
+std::string full_disks_text(const std::vector<std::int32_t>& nodes) {
+  std::vector<std::string> ids;
+  ids.reserve(nodes.size());
+  for (const auto node : nodes)
+    ids.push_back(std::to_string(node));
+  if (ids.empty())
+    return {};
+  return ids.size() == 1 ? "the disk of node " + ids.front() + " is full"
+                         : "the disks of nodes " + strings::join(ids, ", ") + " are full";
+}
+
+std::string describe_full_disks(admin_client& admin) {
+  std::vector<std::int32_t> nodes;
+  for (const auto& broker : admin.describe_cluster().value_or(admin_client::cluster_info{}).brokers)
+    if (broker.sickness_cause == "full_disk")
+      nodes.push_back(broker.id);
+  return full_disks_text(nodes);
+}
+
+std::vector<std::string> actor_obstacles(const metadata::actor_definition& actor,
+                                         const std::vector<worker::node_report>& workers,
+                                         const std::string& full_disks) {
+  const auto subject = "actor " + actor.name + ": ";
+  auto found = topology::actor_problems(workers, {{actor.name, actor}});
+  std::erase_if(found, [&](const auto& one) { return !one.starts_with(subject); });
+  if (!full_disks.empty() && !actor.paused)
+    found.push_back(subject + full_disks + ", so its writes and commits there wait; see `troupe status`");
+  return found;
+}
+
+} // namespace troupe::command
