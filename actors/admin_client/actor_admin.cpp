@@ -207,6 +207,10 @@ result<void> delete_actor(admin_client& admin, const std::string& name) {
       return deleted;
   if (auto deleted = delete_group_once_empty(admin, name); !deleted)
     return deleted;
+  return delete_actor_definition(admin, name);
+}
+
+result<void> delete_actor_definition(admin_client& admin, const std::string& name) {
   auto response =
       admin.call_any<wire::alter_configs_response>(wire::alter_configs_request{{{actor_resource, name, {}}}, false});
   if (!response)

@@ -37,5 +37,7 @@ result<void> alter_actor(admin_client& admin, const std::string& name, const adm
                          bool validate_only = false);
 /// Deletes its consumer group, then its definition, so that an interrupted deletion can be repeated.
 result<void> delete_actor(admin_client& admin, const std::string& name);
+/// Its instances commit and stop. Its offsets and topics stay.
+result<void> delete_actor_definition(admin_client& admin, const std::string& name);
 
 } // namespace troupe::command

@@ -48,6 +48,7 @@ ACTOR_CHANGES = [
     "actor reset sums --yes",
     "actor rescale sums --partitions 2",
     "actor rename sums totals",
+    "actor delete calls --delete-state --yes",
     "group replay queue",
 ]
 ACTORS = """topic = [{{name = "in", partitions = 1}}, {{name = "jobs", partitions = 1}}, {{name = "dead"}}]

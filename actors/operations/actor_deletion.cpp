@@ -1,0 +1,86 @@
+#include "actors/operations/actor_deletion.hpp"
+
+#include "actors/admin_client/actor_recovery.hpp"
+#include "actors/application/committed_state.hpp"
+#include "actors/operations/permission_check.hpp"
+#include "runtime/topology/plan.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+bool names_topic(const metadata::actor_definition& actor, const std::string& topic) {
+  return std::ranges::any_of(topology::topics_of(actor), [&](const auto& use) { return use.second == topic; });
+}
+
+result<void> check_no_other_user(admin_client& admin, const actor_deletion& plan) {
+  const auto actors = list_actors(admin);
+  if (!actors)
+    return fail(actors.error().code, actors.error().detail);
+  for (const auto& [name, other] : *actors)
+    for (const auto& topic : plan.topics)
+      if (names_topic(other, topic))
+        return fail(errc::in_use, "actor '" + name + "' uses topic '" + topic
+                                      + "': change or delete that actor first, or keep the state");
+  return {};
+}
+
+} // namespace
+
+result<actor_deletion> plan_actor_deletion(admin_client& admin, const std::string& name, bool deletes_state) {
+  auto actor = find_actor(admin, name);
+  if (!actor)
+    return fail(std::move(actor));
+  actor_deletion plan{std::move(*actor), deletes_state, {name}};
+  if (plan.actor.is_queue())
+    plan.groups.push_back(worker::instances_group(name));
+  for (const auto& topic : {metadata::changelog_topic(name), metadata::repartition_topic(name)}) {
+    if (plan.actor.is_queue() || names_topic(plan.actor, topic)) // a topic of that name is then the user's
+      continue;
+    auto found = topic_if_any(admin, topic);
+    if (!found && deletes_state)
+      return fail(std::move(found));
+    if (found && found->has_value())
+      plan.topics.push_back(topic);
+  }
+  auto is_remembered = has_metadata_level(admin, metadata::metadata_level::release_0_5);
+  if (!is_remembered)
+    return fail(std::move(is_remembered));
+  plan.is_remembered = *is_remembered;
+  return (deletes_state ? check_no_other_user(admin, plan) : result<void>{}).map([&] { return std::move(plan); });
+}
+
+result<void> check_may_delete_actor(admin_client& admin, const actor_deletion& plan) {
+  std::vector<needed_permission> needed;
+  if (plan.deletes_state) {
+    for (const auto& group : plan.groups)
+      needed.push_back({acl_operation::remove, acl_resource::group, group});
+    for (const auto& topic : plan.topics)
+      needed.push_back({acl_operation::remove, acl_resource::topic, topic});
+  }
+  return check_may_alter_cluster(admin).and_then([&] { return check_permissions(admin, needed); });
+}
+
+result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan) {
+  const auto& name = plan.actor.name;
+  if (!plan.deletes_state)
+    return delete_actor_definition(admin, name);
+  // A denial halfway would leave offsets without their state.
+  if (auto allowed = check_may_delete_actor(admin, plan); !allowed)
+    return allowed;
+  auto delete_topics = [&]() -> result<void> {
+    for (const auto& topic : plan.topics)
+      if (auto deleted = admin.delete_topic(topic); !deleted && deleted.error() != errc::unknown_topic_or_partition)
+        return deleted;
+    return {};
+  };
+  if (auto paused = control_actor(admin, name, actor_control::pause); !paused)
+    return paused;
+  return while_stopped(admin, name, delete_topics)
+      .and_then([&] { return delete_actor(admin, name); })
+      .map_error([](const error& why) {
+        return error{why.code, why.detail + "; the actor stays paused, so run the command again"};
+      });
+}
+
+} // namespace troupe::command

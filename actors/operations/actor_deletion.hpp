@@ -1,0 +1,25 @@
+// Deletes one actor, with or without its state.
+#pragma once
+
+#include "actors/admin_client/actor_admin.hpp"
+
+namespace troupe::command {
+
+struct actor_deletion {
+  metadata::actor_definition actor;
+  bool deletes_state = false;
+  // Its state. The two belong together: with only one of them, a new actor would miss inputs or apply them twice.
+  std::vector<std::string> groups{};
+  std::vector<std::string> topics{};
+  /// Whether the cluster remembers the deletion, so that a node does not create the actor from its file again.
+  bool is_remembered = true;
+};
+
+/// Changes nothing. Refuses to delete a topic that another actor uses.
+result<actor_deletion> plan_actor_deletion(admin_client& admin, const std::string& name, bool deletes_state);
+/// The dry run.
+result<void> check_may_delete_actor(admin_client& admin, const actor_deletion& plan);
+/// The definition goes last, so an interrupted deletion leaves a paused actor, and can be repeated.
+result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan);
+
+} // namespace troupe::command

@@ -1,0 +1,84 @@
+#include "cli/topology/actor_delete_command.hpp"
+
+#include "actors/operations/actor_deletion.hpp"
+#include "cli/common/client_command.hpp"
+#include "cli/common/confirmation.hpp"
+#include "cli/common/json.hpp"
+
+namespace troupe::command {
+
+namespace {
+
+struct actor_delete_arguments {
+  connection_arguments connection;
+  bool is_json = false;
+  bool is_dry_run = false;
+  bool is_confirmed = false;
+  bool deletes_state = false;
+  std::string name;
+};
+
+std::vector<std::string> deletion_notes(const actor_deletion& plan) {
+  std::vector<std::string> notes{"if a topology file or the Helm chart's `topology` declares it, remove it there, or "
+                                 "the next `troupe apply` or `helm upgrade` creates it again"};
+  if (!plan.is_remembered)
+    notes.emplace_back("a node whose file declares it creates it again at its next start, because a cluster remembers "
+                       "deletions only from metadata.version 11 on");
+  if (!plan.deletes_state)
+    notes.emplace_back("a new actor of this name continues with what is kept, until the offsets expire after "
+                       "offsets_retention_minutes; --delete-state deletes it all");
+  return notes;
+}
+
+void show_deletion_plan(const streams& to, const actor_deletion& plan) {
+  const std::string verb = plan.deletes_state ? "delete" : "keep";
+  const std::string mark = plan.deletes_state ? "  [DISCARDS DATA]" : "";
+  to.out << "delete actor " << plan.actor.name << '\n';
+  for (const auto& group : plan.groups)
+    to.out << verb << " group " << group << mark << '\n';
+  for (const auto& topic : plan.topics)
+    to.out << verb << " topic " << topic << mark << '\n';
+  to.out << "Its inputs, outputs, dead letters and ACLs stay." << std::endl;
+  for (const auto& note : deletion_notes(plan))
+    to.err << "note: " << note << '\n';
+}
+
+int delete_one_actor(const actor_delete_arguments& arguments, const streams& to, admin_client& admin) {
+  const auto plan = plan_actor_deletion(admin, arguments.name, arguments.deletes_state);
+  if (!plan)
+    return report(to, plan.error());
+  if (!arguments.is_json)
+    show_deletion_plan(to, *plan);
+  if (!arguments.is_dry_run && !arguments.is_confirmed
+      && !ask_for_yes(to, admin, "Type yes to delete actor '" + arguments.name + "': "))
+    return report(to, "nothing was changed: confirm the deletion on a terminal or with --yes");
+  if (auto done = arguments.is_dry_run ? check_may_delete_actor(admin, *plan) : run_actor_deletion(admin, *plan); !done)
+    return report(to, done.error());
+  if (arguments.is_json)
+    to.out << to_line(json{{"name", arguments.name},
+                           {"groups", plan->groups},
+                           {"topics", plan->topics},
+                           {"deletes_state", plan->deletes_state},
+                           {"notes", deletion_notes(*plan)},
+                           {"changed", !arguments.is_dry_run}});
+  else if (!arguments.is_dry_run)
+    to.out << "actor " << arguments.name << ": deleted\n";
+  return exit_done;
+}
+
+} // namespace
+
+void add_actor_delete_command(CLI::App& actor, invocation& chosen) {
+  auto added = add_listing_command(
+      actor, chosen, "delete",
+      "Delete an actor, and keep its state and offsets unless told otherwise.\n"
+      "It shows its plan and asks first.",
+      "  troupe actor delete counter\n  troupe actor delete counter --delete-state --yes\n", delete_one_actor);
+  added->add_option("ACTOR", added.arguments->name, "The name of the actor")->required();
+  added->add_flag("--delete-state", added.arguments->deletes_state,
+                  "Also delete its offsets, its changelog and its repartition topic");
+  added->add_flag("-y,--yes", added.arguments->is_confirmed, "Delete it without asking");
+  add_dry_run_flag(*added.app, added.arguments->is_dry_run);
+}
+
+} // namespace troupe::command

@@ -1,0 +1,70 @@
+"""troupe actor delete"""
+
+import console_api
+import node
+import process
+from commands import on_terminal
+from report import Cases, check_contains, check_equal, expect, main
+
+cases = Cases("actor-delete")
+TOPOLOGY = """
+topic = [{name = "orders", partitions = 2}, {name = "copies"}]
+actor = [
+  {name = "totals", type = "aggregate", inputs = ["orders"], options = {sum = "cents"}},
+  {name = "jobs", type = "copy", mode = "queue", inputs = ["orders"], outputs = ["copies"]},
+]
+"""
+OWN_TOPICS = ["totals-changelog", "totals-repartition"]
+
+
+def started():
+    settings = {"admin_listener": "off", "group_initial_rebalance_delay_ms": 0, **console_api.SMALL_INTERNAL_TOPICS}
+    return node.Node(process.workdir("actor-delete"), settings=settings)
+
+
+def apply_and_order(broker, more=""):
+    """Returns the number of orders that `totals` has counted."""
+    (broker.folder / "app.toml").write_text(TOPOLOGY.replace("actor = [", "actor = [" + more))
+    broker.run("apply", broker.folder / "app.toml", "--yes")
+    broker.produce("orders", ['ada:{"cents":5}'], "-k", ":")
+    broker.run("actor", "wait", deadline_s=90)
+    return broker.run("actor", "get", "totals", "ada").json["count"]
+
+
+def names(broker, kind, key):
+    return sorted(row[key] for row in broker.command(kind, "list") if not row[key].startswith("__"))
+
+
+@cases.case
+def it_shows_its_plan_asks_and_keeps_the_state():
+    with started() as broker:
+        check_equal(apply_and_order(broker), 1, "the count")
+        shown = broker.run("actor", "delete", "totals", "--dry-run").text
+        check_contains(shown, "delete actor totals", "keep group totals", "keep topic totals-changelog", "helm upgrade")
+        check_contains(broker.refused("actor", "delete", "totals"), "nothing was changed", "--yes")
+        check_equal(on_terminal(broker, "no", "actor", "delete", "totals")[0], 1, "the exit code after a no")
+        check_equal(names(broker, "actor", "name"), ["jobs", "totals"], "the actors")
+        check_equal(on_terminal(broker, "yes", "actor", "delete", "totals")[0], 0, "the exit code after a yes")
+        check_equal(names(broker, "actor", "name"), ["jobs"], "the actors")
+        check_contains(broker.refused("actor", "delete", "totals", "--yes"), "totals")
+        check_equal(apply_and_order(broker), 2, "the count of the new actor, which neither loses nor repeats an order")
+
+
+@cases.case
+def it_deletes_the_state_only_if_told_and_unused():
+    with started() as broker:
+        apply_and_order(broker, '{name = "audit", type = "copy", inputs = ["orders"], outputs = ["copies"]},')
+        apply_and_order(broker, '{name = "audit", type = "copy", inputs = ["totals-changelog"], outputs = ["copies"]},')
+        refused = broker.refused("actor", "delete", "totals", "--delete-state", "--yes")
+        check_contains(refused, "actor 'audit' uses topic 'totals-changelog'")
+        deleted = [
+            broker.command("actor", "delete", one, "--delete-state", "--yes")[0] for one in ("audit", "jobs", "totals")
+        ]
+        check_equal([one["topics"] for one in deleted], [[], [], OWN_TOPICS], "the deleted topics")
+        expect(lambda: names(broker, "topic", "topic"), ["copies", "orders"], "the topics")
+        check_equal(names(broker, "group", "group") + names(broker, "actor", "name"), [], "the groups and actors")
+        check_equal(apply_and_order(broker), 3, "the count of the new actor, which reads all orders")
+
+
+if __name__ == "__main__":
+    main(cases)
