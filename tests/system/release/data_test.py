@@ -13,7 +13,7 @@ import stored_services
 import stored_state
 import stored_web
 import stored_work
-from report import Cases, check_equal, main
+from report import Cases, check_equal, expect, main
 
 cases = Cases("release-data")
 
@@ -22,6 +22,18 @@ def check_state(one, expected):
     found = stored_state.observe(one)
     for name in sorted({*found, *expected}):
         check_equal(found.get(name), expected.get(name), name)
+
+
+def await_skipped_schema_ids(one, state):
+    """Since 0.8.0, a cluster notices that it starts from copied files, as those of a fixture are. Its registry then
+    appends one record that skips ids. Checks the records before that one, and returns the state with it."""
+    recorded = state["topic _schemas"]
+    count = recorded["records"]
+    expect(lambda: one.command("topic", "offsets", "_schemas")[0]["end_offset"], count + 1, "the end of _schemas")
+    (topic,) = one.command("topic", "describe", "_schemas")
+    with_skip = {**recorded, "partitions": [[*recorded["partitions"][0][:-1], count + 1]]}
+    check_equal(stored_state.observe_topic(one, topic, count), with_skip, "the release's records of _schemas")
+    return {**state, "topic _schemas": stored_state.observe_topic(one, topic)}
 
 
 def check_producer_state(broker, producer, written):
@@ -51,6 +63,8 @@ def opens_whole(name, release):
         first, *others = released.nodes_of(broker)
         if release >= released.FOURTH:
             stored_groups.check_streams_group(broker, expected["streams"])
+        if release >= released.EIGHTH:
+            expected["state"] = await_skipped_schema_ids(first, expected["state"])
         check_state(first, expected["state"])
         check_producer_state(broker, expected["producer"], expected["state"]["topic idempotent"]["records"])
         if release != released.FIRST:

@@ -66,7 +66,8 @@ def populate(broker):
         return c.new_producer()
 
 
-def observe_topic(one, topic):
+def observe_topic(one, topic, count=None):
+    """With `count`, the digest is of that many records from the beginning."""
     # Unlike "beginning", offset 0 needs no ListOffsets, for which librdkafka often waits 500 ms.
     start = "beginning" if any(p["first_offset"] for p in topic["partitions"]) else 0
     records = one.kcat(
@@ -83,7 +84,7 @@ def observe_topic(one, topic):
         "fetch.wait.max.ms=10",
         "-f",
         "%p %o %T %K %k %S %s %h\n",
-    ).stdout.splitlines()
+    ).stdout.splitlines()[:count]
     return {
         "id": topic["id"],
         "records": len(records),
