@@ -3,12 +3,14 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/tier_admin.hpp"
 #include "actors/application/actor_replay.hpp"
+#include "actors/operations/actor_obstacles.hpp"
 #include "actors/operations/moment.hpp"
 #include "cli/commands.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/text_table.hpp"
 #include "cli/topology/actor_call_command.hpp"
+#include "cli/topology/actor_delete_command.hpp"
 #include "cli/topology/actor_move_command.hpp"
 #include "cli/topology/actor_recovery_command.hpp"
 #include "cli/topology/actor_wait_command.hpp"
@@ -160,6 +162,8 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
   const auto letters = waiting.value_or(0);
   const auto is_unknown = !waiting && !actor->dead_letter_topic.empty() && is_unavailable(waiting.error());
   status["letters_to_replay"] = is_unknown ? json() : json(letters);
+  const auto problems = actor_obstacles(*actor, *workers, describe_full_disks(admin));
+  status["problems"] = problems;
   text_table configs;
   for (auto& [key, value] : to_configs(*actor))
     if (!topology::is_script_text(key) || actor->type != "lua")
@@ -175,6 +179,8 @@ int show_actor(const actor_arguments& arguments, const streams& to, admin_client
            << status_table(status["instances"]) << time_table(status["instances"])
            << open_call_table(status["instances"], wall_ms_of(admin)) << instance_notes(status["instances"])
            << (status["standbys"].empty() ? "" : "\n") << status_table(status["standbys"]);
+  if (!problems.empty() && !arguments.is_json)
+    to.out << "\nproblem: " << strings::join(problems, "\nproblem: ") << '\n';
   if (is_unknown && !arguments.is_json)
     to.out << "\nthe number of its dead letters is unknown: " << waiting.error().detail << '\n';
   if (letters > 0 && !arguments.is_json)
@@ -217,6 +223,7 @@ void add_actor_commands(CLI::App& app, invocation& chosen) {
       request_control<actor_control::restart>);
   add_actor_call_commands(*actor, chosen);
   add_actor_recovery_commands(*actor, chosen);
+  add_actor_delete_command(*actor, chosen);
   add_actor_wait_command(*actor, chosen);
   add_close_windows_command(*actor, chosen);
   add_actor_move_commands(*actor, chosen);
