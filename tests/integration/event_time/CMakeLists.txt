@@ -1,0 +1,1 @@
+troupe_test(event_time ROOMS actors/testing)
