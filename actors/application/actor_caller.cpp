@@ -2,9 +2,9 @@
 
 #include "actors/scheduler/deadline_timer.hpp"
 #include "actors/supervision/supervisor.hpp"
-#include "actors/worker/commit/output_writer.hpp"
-#include "actors/worker/instance/actor_request.hpp"
-#include "actors/worker/instance/state_actor.hpp"
+#include "actors/worker/any_thread/actor_request.hpp"
+#include "actors/worker/any_thread/output_writer.hpp"
+#include "actors/worker/any_thread/state_actor.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/wire/error_code.hpp"
 #include "runtime/worker/asks/replies.hpp"

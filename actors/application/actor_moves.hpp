@@ -2,7 +2,7 @@
 // has to fit this process's memory, and moves in one transaction. After an interruption, call the function again.
 #pragma once
 
-#include "runtime/worker/placement/rescale_plan.hpp"
+#include "runtime/worker/rescale/rescale_plan.hpp"
 
 #include <troupe/admin.hpp>
 

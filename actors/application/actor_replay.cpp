@@ -3,7 +3,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/committed_state.hpp"
 #include "actors/application/letter_sender.hpp"
-#include "actors/worker/commit/output_buffer.hpp"
+#include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/worker/asks/replies.hpp"

@@ -4,8 +4,8 @@
 #include "actors/admin_client/poll_timer.hpp"
 #include "actors/application/actor_wait.hpp"
 #include "actors/application/committed_state.hpp"
-#include "actors/worker/commit/output_buffer.hpp"
-#include "actors/worker/placement/actor_topics.hpp"
+#include "actors/worker/any_thread/actor_topics.hpp"
+#include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/worker/commit/crash_mark.hpp"
 #include "runtime/worker/intake/rescale_cuts.hpp"
 

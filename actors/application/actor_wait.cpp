@@ -4,8 +4,8 @@
 #include "actors/admin_client/poll_timer.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/worker/asks/state_read.hpp"
-#include "runtime/worker/time/actor_graph.hpp"
-#include "runtime/worker/time/actor_stages.hpp"
+#include "runtime/worker/progress/actor_graph.hpp"
+#include "runtime/worker/progress/actor_stages.hpp"
 
 #include <troupe/actor_calls.hpp>
 

@@ -2,9 +2,9 @@
 
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/application/guarded.hpp"
+#include "actors/worker/any_thread/restorer.hpp"
+#include "actors/worker/any_thread/state_actor.hpp"
 #include "actors/worker/instance/processor.hpp"
-#include "actors/worker/instance/state_actor.hpp"
-#include "actors/worker/state/restorer.hpp"
 #include "runtime/metadata/image.hpp"
 
 #include <troupe/blocking.hpp>

@@ -3,7 +3,7 @@
 #include "actors/application/guarded.hpp"
 #include "actors/application/registry_discovery.hpp"
 #include "actors/application/subscriber.hpp"
-#include "actors/worker/instance/state_actor.hpp"
+#include "actors/worker/any_thread/state_actor.hpp"
 #include "actors/worker/placement/placed_actor.hpp"
 #include "runtime/base/option_check.hpp"
 #include "runtime/metadata/configs/share_config.hpp"

@@ -3,7 +3,7 @@
 
 #include "actors/application/bulk_records.hpp"
 #include "runtime/metadata/metadata_version.hpp"
-#include "runtime/worker/placement/rescale_plan.hpp"
+#include "runtime/worker/rescale/rescale_plan.hpp"
 
 namespace troupe::command {
 

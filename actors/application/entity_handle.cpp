@@ -1,6 +1,6 @@
 #include "actors/application/entity_handle.hpp"
 
-#include "actors/worker/instance/state_actor.hpp"
+#include "actors/worker/any_thread/state_actor.hpp"
 
 namespace troupe::detail {
 

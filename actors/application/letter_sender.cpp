@@ -2,7 +2,7 @@
 
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/application/bulk_records.hpp"
-#include "actors/worker/commit/output_writer.hpp"
+#include "actors/worker/any_thread/output_writer.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/schema_client/record_filter.hpp"
 #include "runtime/security/crypto.hpp"

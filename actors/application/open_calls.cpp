@@ -2,7 +2,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/committed_state.hpp"
-#include "actors/worker/commit/output_buffer.hpp"
+#include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/worker/commit/changelog_mark.hpp"
 
 namespace troupe::command {

@@ -1,7 +1,7 @@
 // troupe::producer: threads fill a queue, and an actor empties it into a client::producer_actor.
 #include "actors/application/guarded.hpp"
-#include "actors/worker/commit/output_writer.hpp"
-#include "actors/worker/instance/state_actor.hpp"
+#include "actors/worker/any_thread/output_writer.hpp"
+#include "actors/worker/any_thread/state_actor.hpp"
 
 #include <troupe/cluster.hpp>
 

@@ -1,9 +1,9 @@
 #include "actors/application/subscriber.hpp"
 
 #include "actors/supervision/tree.hpp"
+#include "actors/worker/any_thread/state_actor.hpp"
 #include "actors/worker/handler/registry_link.hpp"
 #include "actors/worker/instance/processor.hpp"
-#include "actors/worker/instance/state_actor.hpp"
 #include "runtime/client/group/subscription.hpp"
 #include "runtime/metadata/image.hpp"
 

@@ -3,7 +3,7 @@
 #include "actors/operations/moment.hpp"
 #include "actors/security/node_security.hpp"
 #include "actors/supervision/supervisor.hpp"
-#include "actors/worker/instance/actor_request.hpp"
+#include "actors/worker/any_thread/actor_request.hpp"
 #include "runtime/base/list_offset.hpp"
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/wire/list_offsets.hpp"

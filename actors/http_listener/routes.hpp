@@ -7,7 +7,7 @@
 #include "actors/http/site.hpp"
 #include "actors/http_listener/stream_hub.hpp"
 #include "actors/http_listener/user_clients.hpp"
-#include "actors/worker/commit/output_writer.hpp"
+#include "actors/worker/any_thread/output_writer.hpp"
 
 #include <troupe/consumer.hpp>
 

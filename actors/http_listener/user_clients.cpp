@@ -1,8 +1,8 @@
 #include "actors/http_listener/user_clients.hpp"
 
 #include "actors/application/actor_caller.hpp"
-#include "actors/worker/commit/output_writer.hpp"
-#include "actors/worker/instance/state_actor.hpp"
+#include "actors/worker/any_thread/output_writer.hpp"
+#include "actors/worker/any_thread/state_actor.hpp"
 
 namespace troupe::web {
 

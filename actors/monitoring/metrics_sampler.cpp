@@ -2,8 +2,8 @@
 
 #include "actors/remote/cluster_connection.hpp"
 #include "actors/supervision/supervisor.hpp"
-#include "actors/worker/instance/actor_request.hpp"
-#include "actors/worker/instance/state_actor.hpp"
+#include "actors/worker/any_thread/actor_request.hpp"
+#include "actors/worker/any_thread/state_actor.hpp"
 #include "runtime/monitoring/lag_round.hpp"
 
 #include <spdlog/spdlog.h>

@@ -4,11 +4,11 @@
 #include "actors/node/node_wiring.hpp"
 #include "actors/registry/gateway.hpp"
 #include "actors/remote/cluster_connection.hpp"
-#include "actors/worker/calls/call_budget.hpp"
+#include "actors/worker/any_thread/call_budget.hpp"
+#include "actors/worker/any_thread/rocksdb_backends.hpp"
+#include "actors/worker/any_thread/state_actor.hpp"
 #include "actors/worker/handler/registry_link.hpp"
-#include "actors/worker/instance/state_actor.hpp"
 #include "actors/worker/placement/worker.hpp"
-#include "actors/worker/state/rocksdb_backends.hpp"
 
 namespace troupe {
 

@@ -1,6 +1,6 @@
 #include "cli/try/local_topology.hpp"
 
-#include "actors/worker/commit/output_buffer.hpp"
+#include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/intake/batch_cursor.hpp"

@@ -2,7 +2,7 @@
 
 #include "runtime/metadata/metadata_version.hpp"
 #include "runtime/metadata/own_type.hpp"
-#include "runtime/worker/time/actor_graph.hpp"
+#include "runtime/worker/progress/actor_graph.hpp"
 
 #include <algorithm>
 

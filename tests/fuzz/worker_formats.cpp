@@ -12,7 +12,7 @@
 #include "runtime/worker/placement/homes.hpp"
 #include "runtime/worker/placement/placement.hpp"
 #include "runtime/worker/placement/report.hpp"
-#include "runtime/worker/placement/rescale_plan.hpp"
+#include "runtime/worker/rescale/rescale_plan.hpp"
 #include "runtime/worker/time/stored_time.hpp"
 #include "runtime/worker/time/window_table.hpp"
 

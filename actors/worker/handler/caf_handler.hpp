@@ -1,7 +1,7 @@
 // Makes a CAF actor look like any other handler to its host. Each call is a request, and lasts for a caf_turn.
 #pragma once
 
-#include "actors/worker/failures/crash_guard.hpp"
+#include "actors/worker/any_thread/crash_guard.hpp"
 #include "actors/worker/handler/caf_turn.hpp"
 
 #include <troupe/actor_handler.hpp>

@@ -2,8 +2,8 @@
 // `progress` is shared. After a timeout it is left to the thread that did not return.
 #pragma once
 
-#include "actors/worker/commit/output_buffer.hpp"
-#include "actors/worker/placement/actor_directory.hpp"
+#include "actors/worker/any_thread/actor_directory.hpp"
+#include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/random.hpp"

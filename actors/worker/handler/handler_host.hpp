@@ -1,7 +1,7 @@
 // The only actor that calls the user's code. It runs one step at a time and returns it to the processor.
 #pragma once
 
-#include "actors/worker/failures/crash_guard.hpp"
+#include "actors/worker/any_thread/crash_guard.hpp"
 #include "actors/worker/handler/call_state.hpp"
 #include "actors/worker/handler/prepare_pool.hpp"
 #include "runtime/worker/instance/handler_step.hpp"

@@ -3,7 +3,7 @@
 // It outlives a handler that fails, so one bad record does not repeat the calls of the others. Thread-safe.
 #pragma once
 
-#include "actors/worker/failures/crash_guard.hpp"
+#include "actors/worker/any_thread/crash_guard.hpp"
 #include "runtime/worker/instance/step_effects.hpp"
 
 #include <troupe/handler.hpp>

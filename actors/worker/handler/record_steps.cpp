@@ -1,6 +1,6 @@
 #include "actors/worker/handler/record_steps.hpp"
 
-#include "actors/worker/intake/repartition.hpp"
+#include "actors/worker/handler/repartition.hpp"
 
 namespace troupe::worker {
 

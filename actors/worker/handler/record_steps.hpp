@@ -3,7 +3,7 @@
 //     note -> route (another instance may get it) -> observe its time -> fire what is due -> admit a request -> handle
 #pragma once
 
-#include "actors/worker/time/stored_calls.hpp"
+#include "actors/worker/handler/stored_calls.hpp"
 
 namespace troupe::worker {
 

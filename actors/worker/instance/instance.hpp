@@ -7,9 +7,9 @@
 // group's generation. After any error the instance terminates, and its replacement starts from the last commit.
 #pragma once
 
-#include "actors/worker/handler/handler_slot.hpp"
-#include "actors/worker/placement/placed_settings.hpp"
-#include "actors/worker/state/restorer.hpp"
+#include "actors/worker/any_thread/placed_settings.hpp"
+#include "actors/worker/any_thread/restorer.hpp"
+#include "actors/worker/instance/handler_slot.hpp"
 
 #include <troupe/group_member.hpp>
 

@@ -1,8 +1,8 @@
 #include "actors/worker/instance/instance_setup.hpp"
 
+#include "actors/worker/any_thread/actor_topics.hpp"
+#include "actors/worker/any_thread/surveys.hpp"
 #include "actors/worker/handler/registry_link.hpp"
-#include "actors/worker/placement/actor_topics.hpp"
-#include "actors/worker/time/surveys.hpp"
 
 namespace troupe::worker {
 

@@ -1,8 +1,8 @@
 #include "actors/worker/instance/queue_worker.hpp"
 
 #include "actors/supervision/tree.hpp"
+#include "actors/worker/any_thread/state_actor.hpp"
 #include "actors/worker/instance/processor.hpp"
-#include "actors/worker/instance/state_actor.hpp"
 #include "runtime/worker/instance/queue_machine.hpp"
 
 #include <troupe/share_consumer.hpp>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "actors/scheduler/deadline_timer.hpp"
-#include "actors/worker/commit/output_writer.hpp"
-#include "actors/worker/handler/handler_slot.hpp"
+#include "actors/worker/any_thread/output_writer.hpp"
+#include "actors/worker/instance/handler_slot.hpp"
 #include "runtime/worker/instance/step_machine.hpp"
 
 namespace troupe::worker {

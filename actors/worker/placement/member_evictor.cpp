@@ -1,7 +1,7 @@
 #include "actors/worker/placement/member_evictor.hpp"
 
 #include "actors/supervision/supervisor.hpp"
-#include "actors/worker/instance/actor_request.hpp"
+#include "actors/worker/any_thread/actor_request.hpp"
 #include "actors/worker/placement/ownership.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/wire/describe_groups.hpp"

@@ -1,7 +1,7 @@
 // The consumer group in which the nodes that can run an actor divide its instances.
 #pragma once
 
-#include "actors/worker/placement/placed_settings.hpp"
+#include "actors/worker/any_thread/placed_settings.hpp"
 
 #include <troupe/group_options.hpp>
 

@@ -2,7 +2,7 @@
 // definition never changes. After finish_work it lets its instances commit, leaves the group and terminates.
 #pragma once
 
-#include "actors/worker/placement/placed_settings.hpp"
+#include "actors/worker/any_thread/placed_settings.hpp"
 
 namespace troupe::worker {
 

@@ -1,6 +1,6 @@
 #include "actors/worker/placement/required_configs.hpp"
 
-#include "actors/worker/instance/actor_request.hpp"
+#include "actors/worker/any_thread/actor_request.hpp"
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/metadata/configs/dead_letter_config.hpp"
 #include "runtime/metadata/configs/share_config.hpp"

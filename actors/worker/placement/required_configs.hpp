@@ -1,7 +1,7 @@
 // The configs that an actor needs before its instances can start.
 #pragma once
 
-#include "actors/worker/placement/placed_settings.hpp"
+#include "actors/worker/any_thread/placed_settings.hpp"
 #include "runtime/metadata/image.hpp"
 
 namespace troupe::worker {

@@ -1,7 +1,7 @@
 #include "actors/worker/placement/standbys.hpp"
 
 #include "actors/supervision/tree.hpp"
-#include "actors/worker/instance/state_actor.hpp"
+#include "actors/worker/any_thread/state_actor.hpp"
 #include "runtime/base/text.hpp"
 
 namespace troupe::worker {

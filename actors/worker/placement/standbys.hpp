@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/supervision/supervisor.hpp"
-#include "actors/worker/state/restorer.hpp"
+#include "actors/worker/any_thread/restorer.hpp"
 #include "runtime/worker/placement/placement.hpp"
 
 namespace troupe::worker {

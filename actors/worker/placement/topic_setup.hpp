@@ -2,8 +2,8 @@
 // actor's state.
 #pragma once
 
-#include "actors/worker/intake/table_loaders.hpp"
-#include "actors/worker/placement/actor_topics.hpp"
+#include "actors/worker/any_thread/actor_topics.hpp"
+#include "actors/worker/placement/table_loaders.hpp"
 
 namespace troupe::worker {
 

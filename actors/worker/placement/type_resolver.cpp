@@ -1,7 +1,7 @@
 #include "actors/worker/placement/type_resolver.hpp"
 
 #include "actors/supervision/supervisor.hpp"
-#include "actors/worker/instance/actor_request.hpp"
+#include "actors/worker/any_thread/actor_request.hpp"
 #include "runtime/metadata/commands.hpp"
 #include "runtime/metadata/own_type.hpp"
 #include "runtime/wire/alter_configs.hpp"

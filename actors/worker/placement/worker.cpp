@@ -2,16 +2,16 @@
 
 #include "actors/supervision/supervisor.hpp"
 #include "actors/supervision/tree.hpp"
-#include "actors/worker/asks/read_router.hpp"
+#include "actors/worker/any_thread/state_actor.hpp"
 #include "actors/worker/instance/instance.hpp"
-#include "actors/worker/instance/state_actor.hpp"
 #include "actors/worker/placement/member_evictor.hpp"
 #include "actors/worker/placement/ownership.hpp"
 #include "actors/worker/placement/placed_actor.hpp"
+#include "actors/worker/placement/read_router.hpp"
 #include "actors/worker/placement/type_resolver.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/metadata/topic_name.hpp"
-#include "runtime/worker/time/actor_graph.hpp"
+#include "runtime/worker/progress/actor_graph.hpp"
 
 #include <troupe/blocking.hpp>
 

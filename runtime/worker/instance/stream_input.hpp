@@ -1,9 +1,9 @@
 // Where a stream_machine takes its records from: batches in the order of their arrival, or an intake. Pure.
 #pragma once
 
+#include "runtime/worker/instance/slice_queue.hpp"
 #include "runtime/worker/instance/step_effects.hpp"
 #include "runtime/worker/intake/input_queue.hpp"
-#include "runtime/worker/intake/slice_queue.hpp"
 
 namespace troupe::worker {
 

@@ -22,8 +22,8 @@
 #pragma once
 
 #include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/progress/stream_progress.hpp"
 #include "runtime/worker/time/stored_time.hpp"
-#include "runtime/worker/time/stream_progress.hpp"
 
 namespace troupe::worker {
 

@@ -3,7 +3,7 @@
 
 #include "tests/integration/worker/shop.hpp"
 
-#include "actors/worker/state/rocksdb_backends.hpp"
+#include "actors/worker/any_thread/rocksdb_backends.hpp"
 #include "runtime/base/random.hpp"
 
 #include <filesystem>

@@ -1,7 +1,7 @@
 #define CAF_SUITE actor_stages
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/time/actor_stages.hpp"
+#include "runtime/worker/progress/actor_stages.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;

@@ -1,7 +1,7 @@
 #define CAF_SUITE instance_offsets
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/commit/instance_offsets.hpp"
+#include "runtime/worker/instance/instance_offsets.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;

@@ -3,7 +3,7 @@
 
 #include "runtime/worker/calls/call_ids.hpp"
 #include "runtime/worker/calls/call_rows.hpp"
-#include "runtime/worker/time/pending_work.hpp"
+#include "runtime/worker/progress/pending_work.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;

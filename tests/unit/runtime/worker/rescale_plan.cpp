@@ -1,7 +1,7 @@
 #define CAF_SUITE rescale_plan
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/placement/rescale_plan.hpp"
+#include "runtime/worker/rescale/rescale_plan.hpp"
 
 #include "runtime/worker/placement/homes.hpp"
 #include "runtime/worker/state/sized_text.hpp"

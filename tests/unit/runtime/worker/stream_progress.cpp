@@ -1,7 +1,7 @@
 #define CAF_SUITE stream_progress
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/time/stream_progress.hpp"
+#include "runtime/worker/progress/stream_progress.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;

@@ -1,0 +1,151 @@
+#include "actors/worker/any_thread/actor_topics.hpp"
+
+#include "actors/worker/any_thread/actor_request.hpp"
+#include "runtime/wire/create_partitions.hpp"
+#include "runtime/wire/create_topics.hpp"
+#include "runtime/wire/error_code.hpp"
+
+namespace troupe::worker {
+
+namespace {
+
+constexpr std::int32_t changelog_request_timeout_ms = 10'000;
+/// The active segment is never compacted, and a restore has to read it.
+constexpr std::size_t changelog_segment_bytes = 32 * limits::mib;
+
+/// `raced` means that another node was faster.
+template <class Results>
+std::string refusal_in(const Results& results, wire::error_code raced) {
+  for (const auto& one : results)
+    if (auto code = wire::error_code{one.error_code}; code != wire::error_code::none && code != raced)
+      return std::string{wire::name(code)} + ": " + one.error_message.value_or("");
+  return {};
+}
+
+std::optional<changelog_shape> missing_repartition(const placed_settings& actor, const metadata::metadata_image& image,
+                                                   changelog_shape shape) {
+  const auto* topic = actor.has_repartition_topic() ? image.find_topic(actor.definition.inputs.back()) : nullptr;
+  if (!actor.has_repartition_topic() || (topic && std::ssize(topic->partitions) >= shape.partitions))
+    return std::nullopt;
+  shape.exists = topic != nullptr;
+  shape.is_repartition = true;
+  return shape;
+}
+
+} // namespace
+
+std::map<std::string, std::string> repartition_configs() {
+  return {{"cleanup.policy", "delete"},
+          {"segment.bytes", std::to_string(changelog_segment_bytes)},
+          {"max.message.bytes", std::to_string(changelog_segment_bytes)},
+          {"retention.ms", "-1"},
+          {"retention.bytes", "-1"},
+          {"message.timestamp.type", "CreateTime"}};
+}
+
+topic_scope topics_of(const placed_settings& actor) {
+  const auto& definition = actor.definition;
+  auto all = topic_scope::none();
+  for (const auto* names : {&definition.inputs, &definition.tables, &definition.outputs})
+    all.add(topic_scope::of(*names));
+  if (!definition.dead_letter_topic.empty())
+    all.names->insert(definition.dead_letter_topic);
+  if (actor.node || actor.has_changelog()) // elsewhere, a missing topic causes polling and may be audited
+    all.names->insert(metadata::changelog_topic(definition.name));
+  if (actor.node || actor.is_keyed())
+    all.names->insert(metadata::repartition_topic(definition.name));
+  return all;
+}
+
+std::int32_t partition_count(const metadata::metadata_image& image, const std::string& topic) {
+  const auto* found = image.find_topic(topic);
+  return found != nullptr ? static_cast<std::int32_t>(found->partitions.size()) : 0;
+}
+
+bool names_repartition_topic(const metadata::actor_definition& actor) {
+  const auto topic = metadata::repartition_topic(actor.name);
+  return actor.dead_letter_topic == topic
+         || std::ranges::any_of(std::array{&actor.inputs, &actor.outputs, &actor.tables},
+                                [&](const auto* names) { return std::ranges::count(*names, topic) > 0; });
+}
+
+bool should_start_forwarding(const placed_settings& actor, const changelog_shape& changelog) {
+  return actor.is_keyed() && actor.may_start_forwarding && !names_repartition_topic(actor.definition)
+         && !actor.has_repartition_topic() && !changelog.exists && changelog.partitions > 1;
+}
+
+result<std::optional<changelog_shape>> missing_changelog(const placed_settings& actor,
+                                                         const metadata::metadata_image& image) {
+  const auto& definition = actor.definition;
+  if (image.broker_count() == 0)
+    return fail(errc::timed_out, "no broker of the cluster has responded");
+  changelog_shape shape;
+  std::vector<std::string> dead_letters(!definition.dead_letter_topic.empty(), definition.dead_letter_topic);
+  for (const auto* names : {&definition.inputs, &definition.tables, &definition.outputs, &std::as_const(dead_letters)})
+    for (const auto& name : *names) {
+      if (actor.has_repartition_topic() && &name == &definition.inputs.back())
+        continue;
+      const auto* topic = image.find_topic(name);
+      if (!topic || topic->partitions.empty())
+        return fail(errc::unknown_topic_or_partition,
+                    "topic '" + name + "' does not exist, or is not authorized for "
+                        + (definition.principal.empty() ? "the node's native_principal (by default User:native)"
+                                                        : definition.principal));
+      auto replicas = static_cast<std::int16_t>(topic->partitions.front().replication_factor());
+      shape.replication_factor = std::max(shape.replication_factor, replicas);
+      if (names == &definition.inputs && !actor.is_singleton())
+        shape.partitions = std::max(shape.partitions, static_cast<std::int32_t>(topic->partitions.size()));
+    }
+  const auto* changelog = image.find_topic(metadata::changelog_topic(definition.name));
+  auto partitions = changelog ? static_cast<std::int32_t>(changelog->partitions.size()) : 0;
+  // A rescale gives the repartition topic its partitions last, so an interrupted one shows here too.
+  const auto is_users = !actor.has_repartition_topic() && names_repartition_topic(definition);
+  const auto homes = is_users ? 0 : partition_count(image, metadata::repartition_topic(definition.name));
+  if (actor.is_keyed() && partitions > 0 && (partitions < shape.partitions || (homes > 0 && homes < partitions)))
+    return fail(errc::invalid_partitions, "its keys are not yet divided among "
+                                              + std::to_string(std::max(partitions, shape.partitions))
+                                              + " instances: run `troupe actor rescale " + definition.name + "`");
+  if (!actor.has_changelog() || partitions == shape.partitions)
+    return missing_repartition(actor, image, shape);
+  if (partitions > shape.partitions)
+    return fail(errc::invalid_partitions,
+                "topic '" + changelog->name + "' has the state of " + std::to_string(partitions)
+                    + " instances, but the actor has " + std::to_string(shape.partitions)
+                    + ": restore its inputs and placement, or start without state by `troupe actor reset "
+                    + definition.name + "`");
+  shape.exists = changelog != nullptr;
+  return shape;
+}
+
+void create_changelog(caf::event_based_actor* self, const placed_settings& actor, const changelog_shape& shape,
+                      std::function<void(const std::string&)> done) {
+  const auto& name = actor.definition.name;
+  auto topic = shape.is_repartition ? metadata::repartition_topic(name) : metadata::changelog_topic(name);
+  auto report = [topic, done = std::move(done)](const std::string& why) {
+    done(why.empty() ? why : "cannot create the partitions of topic '" + topic + "': " + why);
+  };
+  auto to = client::destination::any_broker();
+  if (shape.exists) {
+    wire::create_partitions_request request{{{topic, shape.partitions, {}}}, changelog_request_timeout_ms};
+    request_in<wire::create_partitions_response>(self, *actor.cluster, to, request, {}, [report](auto response) {
+      report(response ? refusal_in(response->results, wire::error_code::invalid_partitions)
+                      : response.error().message());
+    });
+    return;
+  }
+  wire::create_topics_request request{{{topic, shape.partitions, shape.replication_factor, {}, {}}},
+                                      changelog_request_timeout_ms};
+  request.topics.front().configs = {{"cleanup.policy", "compact"},
+                                    {"segment.bytes", std::to_string(changelog_segment_bytes)}};
+  if (shape.is_repartition) {
+    request.topics.front().configs.clear();
+    for (const auto& [key, value] : repartition_configs())
+      request.topics.front().configs.push_back({key, value});
+  }
+  request_in<wire::create_topics_response>(self, *actor.cluster, to, request, {}, [report](auto response) {
+    report(response ? refusal_in(response->topics, wire::error_code::topic_already_exists)
+                    : response.error().message());
+  });
+}
+
+} // namespace troupe::worker

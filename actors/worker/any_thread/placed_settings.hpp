@@ -1,0 +1,56 @@
+// What the actors that run one [[actor]] on one node share.
+#pragma once
+
+#include "actors/supervision/supervision_log.hpp"
+#include "actors/worker/any_thread/actor_directory.hpp"
+#include "runtime/metadata/actor_definition.hpp"
+#include "runtime/worker/failures/trial_gate.hpp"
+#include "runtime/worker/placement/status_table.hpp"
+#include "runtime/worker/state/state_backend.hpp"
+
+#include <troupe/cluster_access.hpp>
+#include <troupe/handler.hpp>
+
+namespace troupe::worker {
+
+struct placed_settings {
+  metadata::actor_definition definition;
+  handler_type type;
+  std::shared_ptr<const cluster_access> cluster;
+  std::shared_ptr<status_table> statuses;
+  bool has_own_threads = true;
+  std::optional<node_id> node{}; ///< empty in a client's job, which ends as soon as one of its instances does
+  supervision_log_ptr log{};
+  std::int64_t session_timeout_ms = 10'000;
+  std::int64_t stop_timeout_ms = 5'000; ///< for an instance to commit before it is killed
+  bool is_local = false;                ///< cluster::work(): all instances run here, so no group divides them
+  std::map<std::string, std::string> group_configs{};                  ///< of local workers
+  std::shared_ptr<trial_gate> trials = std::make_shared<trial_gate>(); ///< one for each node or job
+  std::shared_ptr<const actor_directory> actors{};                     ///< null in a job
+  std::shared_ptr<status_table> standby_statuses{};                    ///< likewise
+  std::shared_ptr<state_backends> backends{};                          ///< likewise
+  std::shared_ptr<troupe::detail::registry_link> schemas{};
+  bool may_start_forwarding = true; ///< false while a node of an earlier release may run the actor
+  /// An entity that has a repartition topic sends the records of foreign keys through it. Set before instances start.
+  bool forwards = false;
+  bool may_commit_lanes = false; ///< false while a process of an earlier release may take over an instance
+
+  /// An actor without inputs needs one in any case: its group owns that partition.
+  bool has_changelog() const { return !definition.is_queue() && (!type.is_stateless() || definition.inputs.empty()); }
+  int version() const { return has_changelog() ? type.traits().version : 1; }
+  bool is_exactly_once() const { return definition.guarantee == metadata::actor_guarantee::exactly_once; }
+  bool repartitions() const {
+    return type.traits().repartitions && !definition.is_queue() && !definition.inputs.empty();
+  }
+  /// It is then the last of definition.inputs.
+  bool has_repartition_topic() const { return repartitions() || forwards; }
+  /// Whether each key has one instance as its home, so that their number changes only by a rescale.
+  bool is_keyed() const { return type.traits().is_keyed() && !definition.is_queue() && !definition.inputs.empty(); }
+  /// Whether its partitions are divided into lanes; see runtime/worker/intake/input_lanes.hpp.
+  bool has_lanes() const { return may_commit_lanes && is_keyed() && has_repartition_topic(); }
+  bool blocks_on_disk() const { return has_own_threads && definition.store == metadata::actor_store::disk; }
+  std::int64_t wall_ms() const { return (cluster->clock ? cluster->clock->wall() : system_clock{}.wall()).value(); }
+  bool is_singleton() const { return definition.placement == metadata::actor_placement::singleton; }
+};
+
+} // namespace troupe::worker

@@ -1,0 +1,107 @@
+#include "actors/worker/any_thread/restorer.hpp"
+
+#include "actors/worker/instance/processor.hpp"
+
+#include <spdlog/spdlog.h>
+
+namespace troupe::worker {
+
+namespace {
+
+/// Divided among the partitions of merged inputs.
+constexpr std::size_t merged_fetch_bytes = 4 * limits::mib;
+
+result<void> copy_outcome(const changelog_copy& copy) {
+  auto problem = copy.failure();
+  return problem ? result<void>{tl::unexpected{*problem}} : result<void>{};
+}
+
+} // namespace
+
+result<client::consumer_actor> spawn_reader(caf::event_based_actor* self, const cluster_access& cluster,
+                                            std::vector<client::assignment> assignments, bool is_merged) {
+  auto options = processor_consumer_options({.assignments = std::move(assignments)});
+  if (is_merged)
+    options.max_partition_fetch_bytes =
+        std::clamp<std::size_t>(merged_fetch_bytes / options.assignments.size(), 16 * limits::kib, limits::mib);
+  options.isolation = client::isolation_level::read_committed;
+  options.buffer_memory_bytes = 4 * limits::mib;
+  options.max_unanswered_bytes = 2 * limits::mib;
+  auto me = [self = self->address()](caf::actor_system&) { return caf::actor_cast<client::batch_handler>(self); };
+  return client::spawn_consumer(self->system(), cluster, std::move(options), me);
+}
+
+void link_to_reader(caf::event_based_actor* self, const client::consumer_actor& reader) {
+  self->link_to(reader);
+  self->set_exit_handler([self, address = reader.address()](const caf::exit_msg& exit) {
+    if (!exit.reason)
+      return;
+    self->send_exit(address, exit.reason);
+    self->quit(exit.reason);
+  });
+}
+
+result<client::assignment> restorer::open(restorer* standby) {
+  const std::lock_guard lock{mutex_};
+  const auto& definition = actor_->definition;
+  const auto wall_ms = actor_->wall_ms();
+  if (is_taken_)
+    return fail(errc::shutting_down, "the instance has taken over");
+  copy_ = standby ? standby->take() : nullptr;
+  if (copy_ && !copy_->is_usable(changelog_, wall_ms))
+    copy_ = nullptr;
+  if (!copy_ && definition.store == metadata::actor_store::disk) {
+    auto opened = changelog_copy::open(actor_->backends, {definition.name, instance_}, changelog_, wall_ms);
+    if (!opened)
+      return fail(std::move(opened));
+    copy_ = std::move(*opened);
+    if (const auto& why = copy_->discarded_because(); !why.empty())
+      spdlog::warn("actor {}: instance {}: reading the whole changelog instead of the local state, because {}",
+                   definition.name, instance_, why);
+  }
+  if (!copy_)
+    copy_ = std::make_unique<changelog_copy>(changelog_, wall_ms);
+  client::assignment where{metadata::changelog_topic(definition.name), partition_id{instance_}};
+  if (copy_->next() > offset{0})
+    where = {where.topic, where.partition, client::start_point::at(copy_->next())};
+  return where;
+}
+
+result<void> restorer::on_batch(const client::record_batch& records) {
+  const std::lock_guard lock{mutex_};
+  if (!copy_)
+    return {};
+  return copy_->apply(records).and_then([this] { return copy_outcome(*copy_); });
+}
+
+result<void> restorer::on_notice(const client::partition_notice& notice) {
+  using enum client::partition_notice::kind;
+  const std::lock_guard lock{mutex_};
+  if (!copy_)
+    return {};
+  const auto name = client::named_partition{notice.topic, notice.partition}.to_string();
+  if (notice.what == stopped)
+    return fail(notice.why.code, "cannot read " + name + " at offset " + std::to_string(notice.from.value()) + ": "
+                                     + notice.why.message());
+  if ((notice.what == reset || notice.what == truncated) && copy_->next() > offset{0}) {
+    copy_->discard();
+    return fail(errc::offset_out_of_range, name + " no longer has offset " + std::to_string(notice.from.value())
+                                               + ": reading it again from its start");
+  }
+  if (notice.what == end_of_partition)
+    copy_->reached_end(actor_->wall_ms());
+  return copy_outcome(*copy_);
+}
+
+offset restorer::next() const {
+  const std::lock_guard lock{mutex_};
+  return copy_ ? copy_->next() : offset{0};
+}
+
+std::unique_ptr<changelog_copy> restorer::take() {
+  const std::lock_guard lock{mutex_};
+  is_taken_ = true;
+  return std::move(copy_);
+}
+
+} // namespace troupe::worker

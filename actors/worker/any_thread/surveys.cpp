@@ -1,0 +1,215 @@
+#include "actors/worker/any_thread/surveys.hpp"
+
+#include "actors/supervision/supervisor.hpp"
+#include "actors/worker/any_thread/actor_topics.hpp"
+#include "actors/worker/instance/rescale_gate.hpp"
+#include "runtime/worker/progress/actor_graph.hpp"
+
+namespace troupe::worker {
+
+namespace {
+
+/// Shared surveys pause for a millisecond for each so many partitions, which bounds their share of the CPU.
+constexpr std::size_t surveyed_partitions_per_ms = 8;
+
+using group_commits = result<client::offset_map>;
+
+/// Own commits -> those of the upstream -> ends -> stable ends. Each read thus includes what the earlier ones imply.
+class survey_run : public std::enable_shared_from_this<survey_run> {
+public:
+  survey_run(caf::event_based_actor* self, const placed_settings& actor, metadata::image_ptr image, survey_query query,
+             std::function<void(const survey_ptr&)> done)
+      : self_(self), actor_(actor), image_(std::move(image)), query_(std::move(query)), done_(std::move(done)) {}
+
+  void start() {
+    found_.is_shared = !query_.own;
+    const auto inputs = query_.own ? *query_.own : all_partitions_of(*image_, actor_.definition.inputs);
+    listed_ = all_partitions_of(*image_, actor_.definition.tables);
+    listed_.insert(inputs.begin(), inputs.end());
+    for (const auto& one : listed_)
+      found_.ends.gauges.try_emplace(one);
+    if (query_.own)
+      return read_ends();
+    list_commits(self_, *actor_.cluster, actor_.definition.name, query_.is_retry,
+                 [run = shared_from_this(), inputs](const group_commits& commits) {
+                   run->add_instances(inputs, commits);
+                   run->read_upstream();
+                 });
+  }
+
+private:
+  void add_instances(const client::partition_set& inputs, const group_commits& commits) {
+    found_.lacks_commits = !commits;
+    const auto repartition = metadata::repartition_topic(actor_.definition.name);
+    const auto homes = partition_count(*image_, repartition);
+    std::map<partition_id, std::int64_t> activity; // an input that awaits its turn is not blocked
+    std::pair<std::int64_t, std::int64_t> lone;
+    for (const auto& input : inputs) {
+      auto& cuts = found_.cuts[input];
+      if (!commits || !commits->contains(input) || input.topic == repartition)
+        continue;
+      auto mark = parse_crash_mark(commits->at(input).metadata);
+      const auto lane = forwarding_lane_of(actor_, former_homes_of(mark.cuts).value_or(homes));
+      activity[input.partition] +=
+          found_.ends.gauges[input].done.emplace(std::max(commits->at(input).next.value(), mark.lanes[lane]));
+      found_.times.latest_ms = std::max({found_.times.latest_ms, mark.seen, mark.time});
+      lone = std::max(lone, {mark.lone, mark.leap});
+      cuts = std::move(mark.cuts);
+    }
+    found_.times.leap_ms = lone.first > 0 && lone.first >= found_.times.latest_ms ? lone.second : 0;
+    for (const auto& input : inputs)
+      found_.ends.gauges[input].activity = activity[input.partition];
+  }
+
+  void read_upstream() {
+    wall_ms_ = actor_.wall_ms();
+    if (query_.has_upstream) {
+      upstream_ = query_.graph->upstream_of(actor_.definition.name);
+      std::erase_if(upstream_, [](const auto* one) { return one->is_queue; });
+    }
+    if (upstream_.empty())
+      return read_ends();
+    for (const auto* one : upstream_) {
+      auto& view = views_[one->name] = {
+          .name = one->name, .inputs = all_partitions_of(*image_, one->inputs), .is_paused = one->is_paused};
+      if (const auto topic = metadata::repartition_topic(one->name); image_->find_topic(topic) != nullptr)
+        view.repartition = all_partitions_of(*image_, {&topic, 1});
+      listed_.insert(view.inputs.begin(), view.inputs.end());
+      listed_.insert(view.repartition.begin(), view.repartition.end());
+    }
+    for (auto& [name, view] : views_)
+      list_commits(
+          self_, *actor_.cluster, name, query_.is_retry,
+          [run = shared_from_this(), one = &view](const group_commits& commits) { run->add_upstream(*one, commits); });
+  }
+
+  /// An idle source commits nothing, so it is asked how far it is.
+  void add_upstream(actor_view& view, const group_commits& commits) {
+    if (commits)
+      view.commits = *commits;
+    else if (commits.error() == errc::permission_denied)
+      hidden_.insert(view.name);
+    view.work = committed_work(view, wall_ms_);
+    if (!view.inputs.empty() || view.is_paused || !view.work || view.work->empty()
+        || view.work->begin()->second.source_ms >= wall_ms_)
+      return end_upstream_read();
+    ask_source(self_, *actor_.cluster, view.name,
+               [run = shared_from_this(), &view](const std::optional<pending_work>& live) {
+                 if (auto& work = view.work->begin()->second; live)
+                   std::tie(work.now_ms, work.source_ms) = std::pair{live->now_ms, live->source_ms};
+                 run->end_upstream_read();
+               });
+  }
+
+  void end_upstream_read() {
+    if (++read_actors_ == views_.size())
+      read_ends();
+  }
+
+  void read_ends() {
+    list_ends(self_, *actor_.cluster, *image_, {listed_}, [run = shared_from_this()](const partition_offsets& ends) {
+      run->ends_.ends = ends;
+      list_ends(run->self_, *run->actor_.cluster, *run->image_,
+                {run->query_.finds_transactions ? run->listed_ : client::partition_set{}, true},
+                [run](const partition_offsets& stable_ends) { run->finish(stable_ends); });
+    });
+  }
+
+  void finish(const partition_offsets& stable_ends) {
+    ends_.stable_ends = stable_ends;
+    for (auto& [input, gauge] : found_.ends.gauges)
+      ends_.set_goal(input, gauge);
+    if (query_.has_upstream)
+      found_.upstream = upstream_stages();
+    done_(std::make_shared<const input_survey>(std::move(found_)));
+  }
+
+  /// All sources share the first stage. The windows of an actor in the same cycle wait for this one, so they are not
+  /// awaited.
+  std::vector<progress_stage> upstream_stages() {
+    std::vector<progress_stage> stages(1, {progress_stage::kind::sources});
+    const auto downstream = query_.graph->downstream_of(actor_.definition.name);
+    auto is_hidden = [this](const std::string& topic) { return image_->find_topic(topic) == nullptr; };
+    for (const auto* one : upstream_) {
+      if (hidden_.contains(one->name) || std::ranges::any_of(one->inputs, is_hidden)) {
+        found_.hidden_actor = one->name;
+        continue;
+      }
+      const auto& view = views_.at(one->name);
+      found_.lacks_commits |= !view.commits;
+      for (auto& stage : stages_of(view, ends_)) {
+        stage.is_in_cycle = std::ranges::count(downstream, one) > 0;
+        if (stage.what == progress_stage::kind::sources)
+          stages.front().gauges.merge(stage.gauges);
+        else if (!one->inputs.empty() && (stage.what != progress_stage::kind::windows || !stage.is_in_cycle))
+          stages.push_back(std::move(stage));
+      }
+    }
+    return stages;
+  }
+
+  caf::event_based_actor* self_;
+  const placed_settings& actor_;
+  metadata::image_ptr image_;
+  survey_query query_;
+  std::function<void(const survey_ptr&)> done_;
+  actor_graph::actor_list upstream_;
+  std::map<std::string, actor_view> views_;
+  std::set<std::string> hidden_;
+  std::size_t read_actors_ = 0;
+  client::partition_set listed_;
+  listed_ends ends_;
+  std::int64_t wall_ms_ = 0;
+  input_survey found_;
+};
+
+} // namespace
+
+std::int64_t forwarding_lane_of(const placed_settings& actor, std::int32_t homes) {
+  return actor.repartitions() ? lane_of_all_but_asks(actor.definition.name) : lane_of_foreign_keys(homes);
+}
+
+void take_survey(caf::event_based_actor* self, const placed_settings& actor, metadata::image_ptr image,
+                 survey_query query, std::function<void(const survey_ptr&)> done) {
+  std::make_shared<survey_run>(self, actor, std::move(image), std::move(query), std::move(done))->start();
+}
+
+void survey_batcher::request(const survey_query& query) {
+  next_.has_upstream |= query.has_upstream;
+  next_.finds_transactions |= query.finds_transactions;
+  waiting_.push_back(caf::actor_cast<caf::actor>(self_->current_sender()));
+  if (!is_busy_)
+    start_next();
+}
+
+void survey_batcher::follow(view_ptr view) {
+  view_ = std::move(view);
+  if (!is_busy_)
+    start_next();
+}
+
+void survey_batcher::start_next() {
+  auto topics = topic_scope::none();
+  next_.graph = next_.has_upstream ? actor_.actors->graph() : nullptr;
+  for (const auto* one : next_.graph ? next_.graph->upstream_of(actor_.definition.name) : actor_graph::actor_list{}) {
+    topics.add(topic_scope::of(one->inputs));
+    topics.names->insert(metadata::repartition_topic(one->name));
+  }
+  if (!subscribed_.includes(topics)) {
+    subscribed_.add(topics);
+    self_->send(actor_.cluster->views, view_subscription{caf::actor_cast<view_subscriber>(self_), topics});
+  }
+  if (is_busy_ = !waiting_.empty() && view_->covers(topics); !is_busy_)
+    return;
+  take_survey(self_, actor_, view_->image, std::exchange(next_, {}),
+              [this, served = std::exchange(waiting_, {})](const survey_ptr& survey) {
+                for (const auto& instance : served)
+                  self_->send(instance, survey);
+                next_.is_retry = survey->lacks_commits;
+                supervision::run_after(self_,
+                                       std::chrono::milliseconds{survey->cuts.size() / surveyed_partitions_per_ms},
+                                       [this] { start_next(); });
+              });
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,167 @@
+#include "actors/worker/handler/dead_letters.hpp"
+
+#include "actors/worker/handler/repartition.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/worker/asks/replies.hpp"
+#include "runtime/worker/asks/requests.hpp"
+#include "runtime/worker/failures/replayed_letter.hpp"
+#include "runtime/worker/time/window_table.hpp"
+
+#include <troupe/task.hpp>
+
+#include <spdlog/spdlog.h>
+
+namespace troupe::worker {
+
+namespace {
+
+constexpr std::string_view deletions_header = "troupe.deletions";
+constexpr std::int64_t undecodable_log_interval_ms = 10'000;
+
+struct dead_letter {
+  std::string subject; ///< for the log
+  outgoing_message record;
+  std::vector<std::pair<std::string_view, std::string>> origin;
+  bool is_for_own_key = true;
+};
+
+/// It gets a new timestamp, so that retention counts from the failure.
+bool send_letter(call_state& state, dead_letter letter, const failed_record& failure) {
+  const auto& definition = state.settings.definition;
+  if (definition.dead_letter_topic.empty()) {
+    spdlog::warn("actor {}: dropping {}: {}", definition.name, letter.subject, failure.error);
+    return false;
+  }
+  // These rows leave half of their table to the idempotency keys.
+  if (const auto key = letter.record.key;
+      key && state.settings.is_entity && letter.is_for_own_key
+      && std::cmp_less(state.stores.table(request_table).size_bytes() / (request_bytes_factor / 2),
+                       definition.store_limit_bytes())) {
+    const auto count = deletions_of(state.stores, *key).value_or(0);
+    store_deletions(state.stores, *key, count, state.wall_ms());
+    letter.origin.emplace_back(deletions_header, std::to_string(count));
+  }
+  letter.origin.insert(letter.origin.end(), {{"troupe.group", definition.name},
+                                             {"troupe.attempts", std::to_string(failure.attempts)},
+                                             {"troupe.error", failure.error}});
+  letter.record.timestamp = no_timestamp.value();
+  for (const auto& [name, value] : letter.origin)
+    letter.record.headers.push_back({name, value});
+  state.outputs.add(definition.dead_letter_topic, to_record(letter.record));
+  return true;
+}
+
+const crash_mark& committed_mark_of(const call_settings& settings, const message& input) {
+  static const crash_mark none;
+  if (!settings.marks || settings.marks->empty())
+    return none;
+  const auto found = settings.marks->find({std::string{input.topic()}, partition_id{input.partition()}});
+  return found != settings.marks->end() ? found->second : none;
+}
+
+/// The header has no meaning in another topic, to which a handler may have copied it.
+arrival arrival_of_replay(const call_state& state, const message& input) {
+  const auto& settings = state.settings;
+  const auto words = strings::split(input.header(replay_header).value_or(""), ' ');
+  if (words.size() != 3)
+    return arrival::record;
+  const auto replayed = input.header(replayed_row_header) ? arrival::replayed_row : arrival::replayed_record;
+  if (words[1] != input.topic()) {
+    const auto was_moved =
+        words[1] == as_input(settings, input).topic() || words[1] == metadata::repartition_topic(words[0]);
+    return was_moved && is_repartitioned(settings, input) ? replayed : arrival::record;
+  }
+  const auto is_own =
+      words[0] == settings.definition.name || committed_mark_of(settings, input).was_named(words[0], input.offset());
+  return is_own && strings::to_number<std::int64_t>(words[2]).value_or(0) >= state.reset_at_ms
+             ? replayed
+             : arrival::surplus_replay;
+}
+
+} // namespace
+
+bool give_up(call_state& state, const message& input, const failed_record& failure) {
+  const auto original = as_input(state.settings, input);
+  auto copy = whole_copy(original);
+  if (original.topic() != input.topic())
+    copy.headers.push_back({repartitioned_from_header, original.topic()});
+  return send_letter(state,
+                     {fmt::format("{}-{} offset {}", input.topic(), input.partition(), input.offset()),
+                      std::move(copy),
+                      {{"troupe.origin.topic", std::string{input.topic()}},
+                       {"troupe.origin.partition", std::to_string(input.partition())},
+                       {"troupe.origin.offset", std::to_string(input.offset())},
+                       {"troupe.origin.timestamp", std::to_string(input.timestamp())}},
+                      !input.header(ask_header) && !must_repartition(state.settings, input)
+                          && !is_foreign(state.settings, input.key())},
+                     failure);
+}
+
+bool give_up(call_state& state, const due_row& due, const failed_record& failure) {
+  const auto& settings = state.settings;
+  dead_letter letter{due.to_string(), {.key = due.owner()}, {}, !is_foreign(settings, due.owner())};
+  auto& origin = letter.origin;
+  origin.emplace_back("troupe.origin.instance", std::to_string(settings.instance));
+  if (due.is_result()) {
+    letter.record = result_record(due);
+    origin.emplace_back("troupe.origin.topic",
+                        settings.definition.inputs.empty() ? "" : settings.definition.inputs.front());
+  } else if (due.is_window()) {
+    const auto row = parse_window({due.key, due.value});
+    letter.record.value = row.value;
+    origin.emplace_back("troupe.origin.window", due.table->name().substr(window_table_prefix.size()));
+    origin.emplace_back("troupe.origin.window.start", std::to_string(row.start_ms));
+    origin.emplace_back("troupe.origin.window.end", std::to_string(row.end_ms));
+  } else {
+    origin.emplace_back("troupe.origin.timer", std::to_string(due.due_ms()));
+    if (!due.timer().name.empty())
+      origin.emplace_back("troupe.origin.timer.name", due.timer().name);
+    if (due.domain == time_domain::event)
+      origin.emplace_back("troupe.origin.timer.event", "true");
+  }
+  return send_letter(state, std::move(letter), failure);
+}
+
+void undecodable_log::add(const message& input, const std::string& error) {
+  ++count_;
+  latest_ = fmt::format("{}-{} offset {}: {}", input.topic(), input.partition(), input.offset(), error);
+}
+
+void undecodable_log::report(call_state& state) {
+  if (count_ == 0 || !state.warning.empty() || state.monotonic_ms() < quiet_until_ms_)
+    return;
+  state.warning =
+      fmt::format("{} {} to the dead-letter topic '{}'; the latest: {}", count_,
+                  count_ == 1 ? "record went" : "records went", state.settings.definition.dead_letter_topic, latest_);
+  count_ = 0;
+  quiet_until_ms_ = state.monotonic_ms() + undecodable_log_interval_ms;
+}
+
+outgoing_message result_record(const due_row& due) {
+  const auto [key, id] = split_sized(due.key);
+  const auto [type, value] = split_sized(std::string_view{due.value}.substr(std::min(time_bytes, due.value.size())));
+  outgoing_message record{key, value, {{call_header, id}}};
+  if (!type.empty())
+    record.headers.push_back({type_header, type});
+  return record;
+}
+
+arrival arrival_of(const call_state& state, const message& input) {
+  auto found = arrival::record;
+  for (const auto& header : input.headers())
+    if (header.key == ask_header)
+      return committed_mark_of(state.settings, input).has_failed_ask(input.offset()) ? arrival::failed_ask
+                                                                                     : arrival::ask;
+    else if (header.key == replay_header)
+      found = arrival_of_replay(state, input);
+    else if (header.key == reply_to_header && found == arrival::record)
+      found = arrival::reply_to;
+  return found;
+}
+
+bool is_for_deleted_entity(call_state& state, const message& input) {
+  const auto before = strings::to_number<std::int64_t>(input.header(deletions_header).value_or(""));
+  return before && before < deletions_of(state.stores, input.key());
+}
+
+} // namespace troupe::worker

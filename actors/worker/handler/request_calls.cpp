@@ -1,0 +1,292 @@
+// The address of a caller that waits for a deferred reply is a sequence of sized() fields:
+//
+//     ask = "" | id        reply-to = topic | for each header: name | "" for null, or '=' and the value
+#include "actors/worker/handler/request_calls.hpp"
+
+#include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
+#include "runtime/worker/asks/replies.hpp"
+#include "runtime/worker/asks/requests.hpp"
+
+#include <troupe/handler.hpp>
+
+namespace troupe::worker {
+
+namespace {
+
+constexpr std::size_t reply_address_max_bytes = 8 * limits::kib;
+/// The tells that follow a deferred reply bring commits forward for this long, so that a cycle of them stops doing so.
+constexpr std::int64_t awaited_chain_ms = 30'000;
+
+void answer_ask(call_state& state, std::string_view id, stored_reply reply) {
+  require_stored(state.stores, store_reply(state.stores, id, reply, state.wall_ms()));
+  state.has_new_replies = true;
+}
+
+std::int64_t awaited_until_ms(const message& input) {
+  return strings::to_number<std::int64_t>(input.header(awaited_header).value_or("")).value_or(0);
+}
+
+/// A record that waits here holds up the progress, so the keys that have expired by the clock make room for it.
+void require_request_room(call_state& state) {
+  const auto limit_bytes = static_cast<std::size_t>(state.settings.definition.store_limit_bytes());
+  auto& requests = state.stores.table(request_table);
+  auto is_full = [&] { return requests.size_bytes() / request_bytes_factor >= limit_bytes; };
+  while (is_full() && state.times.request_due_ms().value_or(INT64_MAX) <= state.clock().expiry_wall().value())
+    requests.erase(std::string{requests.earliest().value_or(state_row{}).key});
+  if (is_full())
+    throw_overloaded(state, "the idempotency keys and deferred replies take " + std::to_string(request_bytes_factor)
+                                + " times store_max_bytes: raise it, or shorten idempotency_retention");
+}
+
+std::int64_t digest_of(const message& input) {
+  return request_digest(input.header(type_header).value_or(""), input.value());
+}
+
+/// The sender chooses the topic, so it must not reach one for which only the actor has the permission.
+std::optional<std::string_view> reply_topic(const call_state& state) {
+  const auto topic = state.record->header(reply_to_header);
+  if (topic && std::ranges::count(state.settings.definition.outputs, *topic) == 0)
+    throw std::invalid_argument{"the reply-to topic '" + printable(*topic) + "' is not among the actor's outputs"};
+  return topic;
+}
+
+outgoing_message reply_to(const message& input) {
+  auto answer = input.forwarded();
+  answer.timestamp = no_timestamp.value();
+  std::erase_if(answer.headers, [](const auto& header) { return header.key == reply_to_header; });
+  return answer;
+}
+
+/// Empty if the sender of the current record does not wait.
+std::string reply_address(const call_state& state) {
+  if (const auto id = ask_id(state, *state.record))
+    return sized("", sized(*id));
+  const auto topic = reply_topic(state);
+  if (!topic)
+    return {};
+  auto address = sized(*topic);
+  for (const auto& [name, value] : reply_to(*state.record).headers)
+    address += sized(name, sized(value ? std::string{"="}.append(*value) : ""));
+  if (address.size() > reply_address_max_bytes)
+    throw std::length_error{"a record with reply-to whose reply is deferred may have 8 KiB of headers"};
+  return address;
+}
+
+void answer_at(call_state& state, context& in, std::string_view address, const outgoing_message& reply) {
+  const auto fields = split_all_sized(address);
+  if (fields.size() == 2 && fields[0].empty())
+    return answer_ask(state, fields[1], {reply.value.value_or("")});
+  auto answer = reply;
+  for (std::size_t i = 1; i + 1 < fields.size(); i += 2)
+    answer.headers.push_back(
+        {fields[i], fields[i + 1].empty() ? std::nullopt : std::optional{fields[i + 1].substr(1)}});
+  if (!fields.empty())
+    in.send(fields[0], answer);
+}
+
+/// A row that is too large is the fault of its record.
+void keep_request(call_state& state, std::string_view key, const stored_request& request) {
+  const auto stored = store_request(state.stores, key, request, state.wall_ms() + state.settings.idempotency_ms);
+  if (!stored && stored.error() == errc::too_large)
+    throw std::length_error{"the key and the reply are too large to keep: " + stored.error().detail};
+  require_stored(state.stores, stored);
+}
+
+void defer(call_state& state, std::string key, stored_request request) {
+  if (auto address = reply_address(state); !address.empty()) {
+    request.callers.push_back(std::move(address));
+    state.awaited_until_ms = state.wall_ms() + awaited_chain_ms;
+    state.has_new_replies = true;
+  }
+  keep_request(state, key, request);
+  state.deferred = std::move(key);
+  state.has_replied = true;
+}
+
+bool complete(call_state& state, context& in, std::string_view key, std::string_view reply) {
+  const auto request = find_request(state.stores, key);
+  if (!request || !request->is_pending)
+    return false;
+  for (const auto& address : request->callers)
+    answer_at(state, in, address, {.key = split_sized(key).text, .value = reply});
+  if (is_idempotent(key))
+    keep_request(state, key, {.digest = request->digest, .reply = std::string{reply}});
+  else
+    state.stores.table(request_table).erase(key);
+  return true;
+}
+
+void check_reply_size(std::string_view value) {
+  if (value.size() > reply_max_bytes)
+    throw std::length_error{"a reply of " + std::to_string(value.size()) + " bytes exceeds the limit of "
+                            + std::to_string(reply_max_bytes)};
+}
+
+/// Whatever is not hexadecimal names no request.
+std::string request_key_of(const pending_reply& pending) {
+  std::string key;
+  for (std::size_t i = 0; i + 1 < pending.id.size(); i += 2) {
+    unsigned byte = 0;
+    std::from_chars(&pending.id[i], &pending.id[i] + 2, byte, 16);
+    key += static_cast<char>(byte);
+  }
+  return key;
+}
+
+} // namespace
+
+std::optional<std::string_view> ask_id(const call_state& state, const message& input) {
+  auto header = state.settings.has_stores ? input.header(ask_header) : std::nullopt;
+  return header ? ask_id_of(*header, state.settings.definition.name) : std::nullopt;
+}
+
+bool is_awaited(const call_state& state, const message& input) {
+  return ask_id(state, input) || awaited_until_ms(input) > state.wall_ms();
+}
+
+bool is_or_was_ask(const call_state& state, const message& input) {
+  const auto& settings = state.settings;
+  const auto header = input.header(ask_header).value_or("");
+  return ask_id(state, input)
+         || (header.size() > ask_id_bytes && settings.has_stores && settings.actors
+             && input.topic() == settings.definition.inputs.front()
+             && !settings.actors->input_of(header.substr(ask_id_bytes + 1)));
+}
+
+std::string request_row_of(const call_settings& settings, const message& input) {
+  const auto id = settings.has_stores ? input.header(idempotency_header) : std::nullopt;
+  return id && !id->empty() ? idempotent_request_key(input.key(), *id) : "";
+}
+
+void throw_overloaded(const call_state& state, const std::string& why) {
+  if (state.progress.is_ask)
+    throw request_refused{why};
+  throw retry_later{why};
+}
+
+request_kind admit_request(call_state& state, context& in) {
+  const auto& input = *state.record;
+  if (input.headers().empty())
+    return request_kind::fresh;
+  if (const auto until_ms = awaited_until_ms(input); until_ms > 0 && until_ms > state.wall_ms()) {
+    state.awaited_until_ms = std::min(until_ms, state.wall_ms() + awaited_chain_ms);
+    state.has_new_replies = true;
+  }
+  if (state.settings.actors && !state.settings.has_stores && input.header(idempotency_header))
+    state.warn_once("it has no stores, so it handles a record with a repeated idempotency key again");
+  auto key = request_row_of(state.settings, input);
+  if (key.empty())
+    return request_kind::fresh;
+  auto earlier = find_request(state.stores, key);
+  if (!earlier) {
+    require_request_room(state);
+    state.idempotent_key = std::move(key);
+    return request_kind::fresh;
+  }
+  if (earlier->digest != digest_of(input))
+    return request_kind::conflicting;
+  if (earlier->is_pending)
+    defer(state, std::move(key), std::move(*earlier));
+  else
+    in.reply(earlier->reply);
+  return request_kind::repeated;
+}
+
+std::string conflict_error(const message& input) {
+  const auto key = input.header(idempotency_header).value_or("").substr(0, idempotency_key_max_bytes);
+  return "the idempotency key '" + printable(key) + "' was used with another value";
+}
+
+void finish_request(call_state& state) {
+  if (!state.record || !state.deferred.empty())
+    return;
+  if (state.progress.is_ask.load(std::memory_order_relaxed))
+    answer_ask(state, *ask_id(state, *state.record), {state.reply});
+  if (!state.idempotent_key.empty())
+    keep_request(state, state.idempotent_key, {.digest = digest_of(*state.record), .reply = state.reply});
+}
+
+void fail_request(call_state& state, const message& input, std::string_view error) {
+  if (auto id = ask_id(state, input))
+    answer_ask(state, *id, {error, true});
+}
+
+} // namespace troupe::worker
+
+namespace troupe {
+
+bool detail::awaits_reply(const context& in) {
+  const auto& state = *in.state_;
+  if (state.record == nullptr || state.has_replied)
+    return false;
+  const auto topic = state.record->header(worker::reply_to_header);
+  return state.progress.is_ask
+         || (topic ? std::ranges::count(in.outputs(), *topic) > 0 : !state.idempotent_key.empty());
+}
+
+void detail::reject_reply(const context& in) {
+  if (in.state_->progress.is_ask && !in.state_->has_replied)
+    throw worker::request_refused{"its operator() returns a type without a codec"};
+}
+
+void context::reply_encoded(std::string_view value) {
+  state_->has_replied = true;
+  worker::check_reply_size(value);
+  if (state_->record == nullptr)
+    return;
+  if (!state_->deferred.empty())
+    return void(worker::complete(*state_, *this, state_->deferred, value));
+  state_->reply = value;
+  if (const auto topic = state_->progress.is_ask ? std::nullopt : worker::reply_topic(*state_)) {
+    auto answer = worker::reply_to(*state_->record);
+    answer.value = value;
+    send(*topic, answer);
+  }
+}
+
+pending_reply context::reply_later() {
+  require_stores();
+  const auto& record = input();
+  if (state_->deferred.empty()) {
+    auto key = state_->idempotent_key;
+    if (key.empty() && worker::reply_address(*state_).empty())
+      return {};
+    if (const auto id = worker::ask_id(*state_, record); key.empty())
+      key = worker::single_request_key(record.key(), id ? std::string{*id} : state_->record_name());
+    worker::require_request_room(*state_);
+    worker::defer(*state_, std::move(key), {.digest = worker::digest_of(record), .is_pending = true});
+  }
+  return {strings::hex(state_->deferred)};
+}
+
+bool context::fail_reply(const pending_reply& to, std::string_view error) {
+  worker::check_reply_size(error);
+  if (!to)
+    return false;
+  require_stores();
+  const auto key = worker::request_key_of(to);
+  const auto request = worker::find_request(state_->stores, key);
+  if (!request || !request->is_pending)
+    return false;
+  for (const auto& address : request->callers)
+    if (const auto fields = worker::split_all_sized(address); fields.size() == 2 && fields[0].empty())
+      worker::answer_ask(*state_, fields[1], {error, true});
+  state_->stores.table(worker::request_table).erase(key);
+  return true;
+}
+
+bool context::reply_encoded(const pending_reply& to, std::string_view value) {
+  worker::check_reply_size(value);
+  if (!to)
+    return false;
+  require_stores();
+  const auto key = worker::request_key_of(to);
+  if (worker::complete(*state_, *this, key, value))
+    return true;
+  warn("nobody awaits the reply for key '" + std::string{worker::split_sized(key).text}
+       + "': it was given already, is older than idempotency_retention, or belongs to another instance");
+  return false;
+}
+
+} // namespace troupe

@@ -1,0 +1,255 @@
+#include "actors/worker/instance/handler_slot.hpp"
+
+#include "actors/scheduler/blocking_pool.hpp"
+#include "actors/supervision/tree.hpp"
+#include "actors/worker/instance/progress_tracker.hpp"
+#include "runtime/worker/time/waiting_rows.hpp"
+
+namespace troupe::worker {
+
+namespace {
+
+/// Counting checks instead of time keeps a suspended process from blaming its handlers.
+constexpr int checks_per_handler_timeout = 8;
+constexpr std::int64_t wall_clock_check_ms = 60'000;
+
+failure_policy failure_policy_of(const metadata::actor_definition& actor) {
+  return {actor.restart == metadata::actor_restart::never ? 0 : actor.max_restarts,
+          actor.dead_letter_topic.empty() ? 0 : actor.max_attempts,
+          actor.restart_backoff_ms,
+          actor.restart_backoff_max_ms,
+          actor.is_queue(),
+          actor.max_attempts};
+}
+
+} // namespace
+
+std::shared_ptr<instance_history> make_history(const metadata::actor_definition& definition, status_entry entry) {
+  const crash_policy on_crash{definition.max_attempts, !definition.dead_letter_topic.empty(), definition.restart_epoch};
+  return std::make_shared<instance_history>(failure_policy_of(definition), on_crash, std::move(entry));
+}
+
+handler_slot::handler_slot(caf::event_based_actor* self, supervision::supervisor& children, handler_settings settings,
+                           events tell)
+    : self_(self), children_(children), settings_(std::move(settings)), tell_(std::move(tell)) {
+  create_state();
+}
+
+void handler_slot::create_state() {
+  state_ = std::make_shared<call_state>(settings_.calls);
+  state_->type = std::make_shared<handler_type>(settings_.type);
+  if (auto concurrency = settings_.type.traits().concurrency; concurrency > 0 && settings_.has_own_thread)
+    prepared_ =
+        std::make_shared<prepare_pool>(self_->system(), static_cast<std::size_t>(concurrency), settings_.calls.schemas);
+}
+
+void handler_slot::interrupt() {
+  state_->progress.should_yield = true;
+  if (prepared_)
+    prepared_->wake();
+}
+
+void handler_slot::release_state() {
+  interrupt();
+  if (prepared_)
+    prepared_->close();
+}
+
+void handler_slot::start() {
+  auto spawn = [this]() -> result<caf::actor> {
+    host_ = spawn_handler_host(self_->system(),
+                               {settings_.type, state_, caf::actor{self_}, settings_.has_own_thread, prepared_});
+    supervision::run_after(self_, {}, tell_.wake);
+    return host_;
+  };
+  auto on_failure = [this](const std::string& why) {
+    if (std::exchange(host_, {})) // else drop() has killed it
+      tell_.lost({.error = "the handler was terminated: " + why});
+  };
+  const auto& calls = settings_.calls;
+  id_ = children_.add(supervision::tree::actor_handler,
+                      {.instance = calls.definition.name + "-" + std::to_string(calls.instance),
+                       .start = spawn,
+                       .on_failure = on_failure,
+                       .backoff_ms = [this] { return settings_.history->restart_delay_ms; }});
+}
+
+handler_slot::due_timers handler_slot::check_timers() {
+  const auto has_message = !state_->new_outcomes.empty() || !state_->outcomes.empty() || state_->progress.has_turn;
+  auto& times = state_->times;
+  auto memory_ms = state_->timers.next_due_ms();
+  if (settings_.progress != nullptr)
+    settings_.progress->update(*state_);
+  if (!memory_ms && !times.is_used())
+    return {has_message};
+  const auto now_ms = state_->monotonic_ms();
+  const auto wall_ms = state_->wall_ms();
+  auto on_own_clock = [&](std::optional<std::int64_t> at_ms) { // the wall clock may be set meanwhile
+    return at_ms ? std::optional{now_ms + std::min(*at_ms - wall_ms, wall_clock_check_ms)} : std::nullopt;
+  };
+  const auto doubt_ms = wall_ms - state_->clock().expiry_wall().value();
+  auto wake_ms = times.waiting ? times.waiting->release(now_ms) : std::nullopt;
+  auto is_due = [&](std::optional<std::int64_t> at_ms) {
+    if (at_ms > now_ms)
+      wake_ms = std::min(*at_ms, wake_ms.value_or(INT64_MAX));
+    return at_ms && *at_ms <= now_ms;
+  };
+  auto is_reached = [&](std::optional<std::int64_t> at_ms, bool is_timer) {
+    if (!at_ms || !is_due(on_own_clock(*at_ms + (is_timer ? 0 : doubt_ms))))
+      return false;
+    const auto is_handled = *at_ms <= (is_timer ? state_->timers_cleared_ms : times.handled_ms());
+    if (!is_handled)
+      settings_.progress->request_survey(is_timer);
+    return is_handled;
+  };
+  const auto idle_ms = times.idle_due_ms();
+  const due_timers due{
+      is_reached(times.timer_due_ms(), true) || is_reached(times.request_due_ms(), false) || has_message
+          || times.has_result() || is_due(memory_ms) || is_due(on_own_clock(times.expiry_due_ms(doubt_ms)))
+          || times.has_due_event() || state_->trails_shared_watermark() || waiting_keys() != shown_waiting_keys_,
+      is_reached(idle_ms, false) && idle_ms <= times.settled_ms, times.waiting && times.waiting->holds_records()};
+  if (wake_ms)
+    timer_.set(wake_ms);
+  return due;
+}
+
+std::size_t handler_slot::waiting_keys() const { return state_->times.waiting ? state_->times.waiting->size() : 0; }
+
+std::optional<client::named_partition> handler_slot::current_input() const {
+  return slices_ ? slices_->at(state_->progress.slice).input : input_;
+}
+
+void handler_slot::poll_progress() {
+  if (settings_.progress != nullptr)
+    settings_.progress->poll();
+}
+
+void handler_slot::on_timer() {
+  interrupt();
+  tell_.wake();
+}
+
+void handler_slot::run(handler_step step) {
+  is_busy_ = true;
+  ++steps_;
+  state_->progress.should_yield = false;
+  state_->verdict = step.verdict;
+  std::ranges::move(std::exchange(state_->new_outcomes, {}), std::back_inserter(state_->outcomes));
+  input_.reset();
+  slices_ = step.slices;
+  state_->progress.slice = 0;
+  if (step.cursor) {
+    input_ = step.cursor->input();
+    state_->progress.record_offset = step.cursor->position().next.value();
+  }
+  if (settings_.progress != nullptr && step.what == handler_step::kind::start) // otherwise check_timers() has just run
+    settings_.progress->update(*state_);
+  if (!std::exchange(is_watched_, true))
+    watch(steps_ + state_->progress.calls, 0);
+  self_->send(host_, std::move(step));
+}
+
+bool handler_slot::step_returned(handler_step& step) {
+  if (self_->current_sender() != host_ || !is_busy_ || !note_wait(step))
+    return false;
+  is_busy_ = false;
+  slices_ = nullptr;
+  if (const auto letters = state_->outputs.take_own_letters(); letters > 0)
+    settings_.history->status->update([letters](instance_status& status) { status.dead_letters += letters; });
+  if (const auto problem = std::exchange(state_->problem, {}); problem || step.what == handler_step::kind::start)
+    settings_.history->status->update([&](instance_status& status) { status.problem = problem.value_or(""); });
+  step.verdict = state_->verdict;
+  step.manual_commits = std::exchange(state_->manual_commits, {});
+  step.has_outputs = state_->outputs.size_bytes() > 0;
+  step.has_store_changes = state_->stores.has_changes();
+  step.wants_stop = state_->wants_stop;
+  step.store_bytes = state_->stores.size_bytes();
+  step.needs_commit |= state_->stores.needs_commit();
+  step.has_replies = std::exchange(state_->has_new_replies, false);
+  step.stored_timers = state_->times.pending_count();
+  step.late_records = std::exchange(state_->late_records, 0);
+  step.watermark_ms = state_->times.watermark();
+  step.warning = std::exchange(state_->warning, {});
+  step.waiting_keys = shown_waiting_keys_ = waiting_keys();
+  if (step.waiting_keys > 0)
+    std::tie(step.waiting_since_ms, step.waiting_timer) = state_->times.waiting->oldest();
+  step.last_timer_ms = state_->timers.last_due_ms();
+  return true;
+}
+
+bool handler_slot::note_wait(const handler_step& step) {
+  if (step.cursor ? step.handled > 0 || !step.awaits_prepare : step.what == handler_step::kind::assignment)
+    awaits_prepare_since_ms_.reset();
+  if (!step.awaits_prepare) {
+    if (!awaits_prepare_since_ms_)
+      show_slow_call(0);
+    return true;
+  }
+  awaits_prepare_since_ms_ = awaits_prepare_since_ms_.value_or(state_->monotonic_ms());
+  const auto waited_ms = state_->monotonic_ms() - *awaits_prepare_since_ms_;
+  const auto timeout_ms = settings_.calls.definition.handler_timeout_ms;
+  show_slow_call(waited_ms * checks_per_handler_timeout >= timeout_ms ? waited_ms : 0);
+  if (waited_ms >= timeout_ms)
+    time_out();
+  return waited_ms < timeout_ms;
+}
+
+void handler_slot::watch(std::uint64_t progress, int checks) {
+  auto interval_ms = (settings_.calls.definition.handler_timeout_ms - 1) / checks_per_handler_timeout + 1;
+  supervision::run_after(self_, std::chrono::milliseconds{interval_ms}, [this, progress, checks, interval_ms] {
+    auto now = steps_ + state_->progress.calls;
+    auto stalled = now == progress ? checks + 1 : 0;
+    is_watched_ = is_busy_ && stalled < checks_per_handler_timeout;
+    if (!awaits_prepare_since_ms_)
+      show_slow_call(is_watched_ ? stalled * interval_ms : 0);
+    if (is_watched_)
+      watch(now, stalled);
+    else if (is_busy_)
+      time_out();
+  });
+}
+
+void handler_slot::show_slow_call(std::int64_t running_ms) {
+  if (!std::exchange(shows_slow_call_, running_ms > 0) && running_ms == 0)
+    return;
+  const auto subject = input_ && state_->progress.timer == 0
+                           ? current_input()->to_string() + " offset " + std::to_string(state_->progress.record_offset)
+                           : "a call outside a record";
+  settings_.history->status->update([&](instance_status& status) {
+    status.slow_call = running_ms == 0 ? "" : subject + ", for at least " + std::to_string(running_ms) + " ms";
+  });
+}
+
+void handler_slot::time_out() {
+  const auto thread = state_->progress.thread.load();
+  if (thread != 0)
+    demote_thread(thread);
+  if (thread != 0 || awaits_prepare_since_ms_)
+    settings_.history->stuck_calls.push_back(state_);
+  if (prepared_)
+    prepared_->close(true);
+  const auto timer = state_->progress.timer.load();
+  tell_.lost({.error = "the handler did not return within handler_timeout_ms ("
+                       + std::to_string(settings_.calls.definition.handler_timeout_ms) + ")",
+              .input = timer == 0 ? current_input() : std::nullopt,
+              .record_offset = state_->progress.record_offset,
+              .timer = timer,
+              .is_ask = state_->progress.is_ask});
+}
+
+void handler_slot::drop(const effect::drop_handler& how) {
+  awaits_prepare_since_ms_.reset();
+  is_busy_ = false;
+  show_slow_call(0);
+  auto host = std::exchange(host_, {});
+  if (!how.is_replaced)
+    children_.remove(id_);
+  else if (host)
+    children_.kill(id_, how.why);
+  if (how.discards_state) {
+    release_state();
+    create_state();
+  }
+}
+
+} // namespace troupe::worker

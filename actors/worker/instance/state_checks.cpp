@@ -1,0 +1,51 @@
+#include "actors/worker/instance/state_checks.hpp"
+
+#include "actors/worker/any_thread/input_progress.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/worker/commit/changelog_mark.hpp"
+#include "runtime/worker/placement/homes.hpp"
+
+namespace troupe::worker {
+
+result<void> check_stored_homes(const instance_settings& instance, state_store& stores) {
+  const auto homes = stored_homes(stores);
+  if (!homes || instance.homes == 0
+      || (*homes == instance.homes && (*homes == 1 || instance.actor->has_repartition_topic())))
+    return {};
+  return fail(errc::invalid_argument,
+              "its keys are divided among " + std::to_string(*homes) + " instances, which its topics do not show; "
+                  + "if that lasts, run `troupe actor rescale " + instance.actor->definition.name + "`");
+}
+
+void check_input_is_new(caf::event_based_actor* self, const instance_settings& instance, std::int64_t changed_ms,
+                        const std::function<void(const result<void>&)>& done) {
+  const auto& actor = instance.actor->definition;
+  auto find_first = [self, &instance, done](std::int64_t from_ms, const auto& then) {
+    list_ends(self, *instance.actor->cluster, *instance.image(),
+              {.partitions = instance.partitions, .from_ms = from_ms},
+              [&instance, done, then](const partition_offsets& found) {
+                found.size() == instance.partitions.size()
+                    ? then(found)
+                    : done(fail(errc::busy, "cannot list the offsets of its inputs"));
+              });
+  };
+  const result<void> refusal =
+      fail(errc::not_found,
+           "its offsets have expired or were deleted, so its state would get the same input twice; choose where it "
+           "continues with `troupe group reset-offsets "
+               + actor.name + " -t " + strings::join(actor.inputs, " -t ") + " --to WHERE`, or delete topic '"
+               + metadata::changelog_topic(actor.name) + "' to start again with empty stores");
+  list_commits(self, *instance.actor->cluster, actor.name, true, [=, &instance](result<client::offset_map> commits) {
+    if (!commits)
+      return done(fail(errc::busy, commits.error().message()));
+    std::erase_if(*commits, [&](const auto& one) { return one.first.partition.value() != instance.number; });
+    if (const auto had_other_inputs = marked_changelog_end(instance.changelog, *commits) > offset{0}; had_other_inputs)
+      return done({});
+    find_first(0, [=](const partition_offsets& oldest) {
+      find_first(changed_ms + 1,
+                 [=](const partition_offsets& newer) { done(oldest == newer ? result<void>{} : refusal); });
+    });
+  });
+}
+
+} // namespace troupe::worker

@@ -1,0 +1,78 @@
+#include "runtime/worker/instance/instance_offsets.hpp"
+
+#include "runtime/worker/intake/intake.hpp"
+
+namespace troupe::worker {
+
+namespace {
+
+void copy_time_words(const crash_mark& from, crash_mark& to) {
+  for (const auto word :
+       {&crash_mark::seen, &crash_mark::leap, &crash_mark::events, &crash_mark::closed, &crash_mark::shared,
+        &crash_mark::reached, &crash_mark::close, &crash_mark::open_start, &crash_mark::open_end, &crash_mark::dropped,
+        &crash_mark::dropped_epoch, &crash_mark::lone, &crash_mark::held, &crash_mark::held_at, &crash_mark::direct})
+    to.*word = from.*word;
+}
+
+} // namespace
+
+void instance_offsets::load(client::offset_map committed, const client::partition_set& partitions) {
+  positions_ = std::move(committed);
+  for (const auto& input : partitions) {
+    const auto [position, is_new] = positions_.try_emplace(input, client::group_offset{offset{0}});
+    marks_[input] = is_new ? crash_mark{.unread = 1} : parse_crash_mark(position->second.metadata);
+  }
+}
+
+void instance_offsets::note_step(const handler_step& step) {
+  if (!step.cursor)
+    return;
+  const auto& input = step.cursor->input();
+  // The lanes of the repartition partition are not handled in the order of their offsets, so they form no runs.
+  if (step.has_passed_ask || input.topic == repartition_topic_)
+    open_runs_.erase(input);
+  if (step.failed_ask && *step.failed_ask >= marks_[input].answered) {
+    const auto first = open_runs_.try_emplace(input, *step.failed_ask).first->second;
+    uncommitted_runs_[{input, first}] = *step.failed_ask - first + 1;
+  }
+}
+
+void instance_offsets::note_truncation(const client::named_partition& input, offset next) {
+  auto& mark = marks_[input];
+  mark.failed_asks.erase(mark.failed_asks.lower_bound(next.value()), mark.failed_asks.end());
+  for (auto& [first, length] : mark.failed_asks)
+    length = std::min(length, next.value() - first);
+  mark.answered = std::min(mark.answered, next.value());
+  open_runs_.erase(input);
+}
+
+void instance_offsets::move_to(const client::offset_map& handled, const crash_mark& time, intake* lanes) {
+  for (const auto& [input, position] : handled) {
+    positions_[input] = position;
+    marks_[input].unread = 0;
+  }
+  for (auto& [input, mark] : marks_) {
+    copy_time_words(time, mark);
+    mark.lanes = lanes != nullptr ? lanes->partition(input).lanes_ahead_of(positions_.at(input).next) : lane_offsets{};
+  }
+  for (const auto& [start, length] : std::exchange(uncommitted_runs_, {})) {
+    auto& runs = marks_[start.first].failed_asks;
+    runs[start.second] = length;
+    if (runs.size() > failed_ask_runs_max)
+      runs.erase(runs.begin());
+  }
+}
+
+crash_mark instance_offsets::mark(const client::named_partition& input, const crash_tracker& crashes) const {
+  const auto& own = marks_.at(input);
+  const auto next = positions_.at(input).next;
+  auto mark = crashes.mark(input, next);
+  mark.unread = own.unread;
+  mark.lanes = own.lanes;
+  copy_time_words(own, mark);
+  mark.failed_asks = own.failed_asks;
+  mark.answered = own.answered > next.value() ? own.answered : 0;
+  return mark;
+}
+
+} // namespace troupe::worker
