@@ -1,6 +1,7 @@
 #include "actors/application/subscriber.hpp"
 
 #include "actors/supervision/tree.hpp"
+#include "actors/worker/any_thread/restorer.hpp"
 #include "actors/worker/any_thread/state_actor.hpp"
 #include "actors/worker/handler/registry_link.hpp"
 #include "actors/worker/instance/processor.hpp"

@@ -34,6 +34,10 @@ client::partition_set all_partitions_of(const metadata::metadata_image& image, s
   return all;
 }
 
+std::int64_t forwarding_lane_of(const placed_settings& actor, std::int32_t homes) {
+  return actor.repartitions() ? lane_of_all_but_asks(actor.definition.name) : lane_of_foreign_keys(homes);
+}
+
 void list_ends(caf::event_based_actor* self, const cluster_access& cluster, const metadata::metadata_image& image,
                const end_query& query, const std::function<void(const partition_offsets&)>& done) {
   std::map<node_id, wire::list_offsets_request> by_leader;

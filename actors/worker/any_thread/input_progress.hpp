@@ -13,6 +13,9 @@ namespace troupe::worker {
 /// Of a missing topic, partition 0.
 client::partition_set all_partitions_of(const metadata::metadata_image& image, std::span<const std::string> topics);
 
+/// The lane of each input whose records are forwarded; see input_lanes.hpp.
+std::int64_t forwarding_lane_of(const placed_settings& actor, std::int32_t homes);
+
 struct end_query {
   client::partition_set partitions;
   bool read_committed = false;

@@ -1,18 +1,28 @@
-// What the actors that run one [[actor]] on one node share.
+// The settings of one [[actor]] on one node, and those of each of its instances.
 #pragma once
 
 #include "actors/supervision/supervision_log.hpp"
 #include "actors/worker/any_thread/actor_directory.hpp"
 #include "runtime/metadata/actor_definition.hpp"
+#include "runtime/worker/failures/instance_history.hpp"
 #include "runtime/worker/failures/trial_gate.hpp"
+#include "runtime/worker/intake/shared_table.hpp"
 #include "runtime/worker/placement/status_table.hpp"
 #include "runtime/worker/state/state_backend.hpp"
 
 #include <troupe/cluster_access.hpp>
+#include <troupe/group_member.hpp>
 #include <troupe/handler.hpp>
+
+namespace troupe::metadata {
+class metadata_image;
+}
 
 namespace troupe::worker {
 
+class restorer;
+
+/// What the actors that run one [[actor]] on one node share. It is constant once an instance runs.
 struct placed_settings {
   metadata::actor_definition definition;
   handler_type type;
@@ -51,6 +61,24 @@ struct placed_settings {
   bool blocks_on_disk() const { return has_own_threads && definition.store == metadata::actor_store::disk; }
   std::int64_t wall_ms() const { return (cluster->clock ? cluster->clock->wall() : system_clock{}.wall()).value(); }
   bool is_singleton() const { return definition.placement == metadata::actor_placement::singleton; }
+};
+
+/// The placed actor gives each instance a copy.
+struct instance_settings {
+  std::shared_ptr<const placed_settings> actor;
+  std::int32_t number = 0;
+  client::partition_set partitions;
+  topic_id changelog;
+  client::group_control member;
+  client::group_identity identity;
+  std::shared_ptr<instance_history> history;
+  topic_id deleted_changelog{};        ///< one that this node saw before the current one; zero: none
+  std::shared_ptr<restorer> standby{}; ///< what this node has restored as a standby
+  shared_tables tables{};
+  std::int32_t homes = 0;                                                   ///< as in call_settings
+  std::function<std::shared_ptr<const metadata::metadata_image>()> image{}; ///< the current one
+  std::function<void(const std::string& why)> step_aside{};                 ///< lets other nodes take over
+  caf::actor_addr parent{};
 };
 
 } // namespace troupe::worker

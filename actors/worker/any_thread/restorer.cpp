@@ -1,6 +1,7 @@
 #include "actors/worker/any_thread/restorer.hpp"
 
-#include "actors/worker/instance/processor.hpp"
+#include "runtime/base/limits.hpp"
+#include "runtime/worker/instance/step_effects.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -17,6 +18,14 @@ result<void> copy_outcome(const changelog_copy& copy) {
 }
 
 } // namespace
+
+client::consumer_options processor_consumer_options(client::consumer_options options) {
+  options.max_poll_interval_ms = std::chrono::milliseconds{std::chrono::weeks{1}}.count(); // the maximum
+  // Records that arrive singly are a batch each, and must still fill the window of prepare() and share commits.
+  if (options.max_unanswered_batches == client::consumer_options{}.max_unanswered_batches)
+    options.max_unanswered_batches = prepare_window_factor * handler_concurrency_max;
+  return options;
+}
 
 result<client::consumer_actor> spawn_reader(caf::event_based_actor* self, const cluster_access& cluster,
                                             std::vector<client::assignment> assignments, bool is_merged) {

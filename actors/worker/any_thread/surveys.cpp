@@ -1,16 +1,11 @@
 #include "actors/worker/any_thread/surveys.hpp"
 
-#include "actors/supervision/supervisor.hpp"
 #include "actors/worker/any_thread/actor_topics.hpp"
-#include "actors/worker/instance/rescale_gate.hpp"
 #include "runtime/worker/progress/actor_graph.hpp"
 
 namespace troupe::worker {
 
 namespace {
-
-/// Shared surveys pause for a millisecond for each so many partitions, which bounds their share of the CPU.
-constexpr std::size_t surveyed_partitions_per_ms = 8;
 
 using group_commits = result<client::offset_map>;
 
@@ -165,51 +160,9 @@ private:
 
 } // namespace
 
-std::int64_t forwarding_lane_of(const placed_settings& actor, std::int32_t homes) {
-  return actor.repartitions() ? lane_of_all_but_asks(actor.definition.name) : lane_of_foreign_keys(homes);
-}
-
 void take_survey(caf::event_based_actor* self, const placed_settings& actor, metadata::image_ptr image,
                  survey_query query, std::function<void(const survey_ptr&)> done) {
   std::make_shared<survey_run>(self, actor, std::move(image), std::move(query), std::move(done))->start();
-}
-
-void survey_batcher::request(const survey_query& query) {
-  next_.has_upstream |= query.has_upstream;
-  next_.finds_transactions |= query.finds_transactions;
-  waiting_.push_back(caf::actor_cast<caf::actor>(self_->current_sender()));
-  if (!is_busy_)
-    start_next();
-}
-
-void survey_batcher::follow(view_ptr view) {
-  view_ = std::move(view);
-  if (!is_busy_)
-    start_next();
-}
-
-void survey_batcher::start_next() {
-  auto topics = topic_scope::none();
-  next_.graph = next_.has_upstream ? actor_.actors->graph() : nullptr;
-  for (const auto* one : next_.graph ? next_.graph->upstream_of(actor_.definition.name) : actor_graph::actor_list{}) {
-    topics.add(topic_scope::of(one->inputs));
-    topics.names->insert(metadata::repartition_topic(one->name));
-  }
-  if (!subscribed_.includes(topics)) {
-    subscribed_.add(topics);
-    self_->send(actor_.cluster->views, view_subscription{caf::actor_cast<view_subscriber>(self_), topics});
-  }
-  if (is_busy_ = !waiting_.empty() && view_->covers(topics); !is_busy_)
-    return;
-  take_survey(self_, actor_, view_->image, std::exchange(next_, {}),
-              [this, served = std::exchange(waiting_, {})](const survey_ptr& survey) {
-                for (const auto& instance : served)
-                  self_->send(instance, survey);
-                next_.is_retry = survey->lacks_commits;
-                supervision::run_after(self_,
-                                       std::chrono::milliseconds{survey->cuts.size() / surveyed_partitions_per_ms},
-                                       [this] { start_next(); });
-              });
 }
 
 } // namespace troupe::worker

@@ -1,6 +1,6 @@
 #include "actors/worker/handler/dead_letters.hpp"
 
-#include "actors/worker/handler/repartition.hpp"
+#include "actors/worker/handler/arrival.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/asks/requests.hpp"
@@ -49,33 +49,6 @@ bool send_letter(call_state& state, dead_letter letter, const failed_record& fai
     letter.record.headers.push_back({name, value});
   state.outputs.add(definition.dead_letter_topic, to_record(letter.record));
   return true;
-}
-
-const crash_mark& committed_mark_of(const call_settings& settings, const message& input) {
-  static const crash_mark none;
-  if (!settings.marks || settings.marks->empty())
-    return none;
-  const auto found = settings.marks->find({std::string{input.topic()}, partition_id{input.partition()}});
-  return found != settings.marks->end() ? found->second : none;
-}
-
-/// The header has no meaning in another topic, to which a handler may have copied it.
-arrival arrival_of_replay(const call_state& state, const message& input) {
-  const auto& settings = state.settings;
-  const auto words = strings::split(input.header(replay_header).value_or(""), ' ');
-  if (words.size() != 3)
-    return arrival::record;
-  const auto replayed = input.header(replayed_row_header) ? arrival::replayed_row : arrival::replayed_record;
-  if (words[1] != input.topic()) {
-    const auto was_moved =
-        words[1] == as_input(settings, input).topic() || words[1] == metadata::repartition_topic(words[0]);
-    return was_moved && is_repartitioned(settings, input) ? replayed : arrival::record;
-  }
-  const auto is_own =
-      words[0] == settings.definition.name || committed_mark_of(settings, input).was_named(words[0], input.offset());
-  return is_own && strings::to_number<std::int64_t>(words[2]).value_or(0) >= state.reset_at_ms
-             ? replayed
-             : arrival::surplus_replay;
 }
 
 } // namespace
@@ -144,19 +117,6 @@ outgoing_message result_record(const due_row& due) {
   if (!type.empty())
     record.headers.push_back({type_header, type});
   return record;
-}
-
-arrival arrival_of(const call_state& state, const message& input) {
-  auto found = arrival::record;
-  for (const auto& header : input.headers())
-    if (header.key == ask_header)
-      return committed_mark_of(state.settings, input).has_failed_ask(input.offset()) ? arrival::failed_ask
-                                                                                     : arrival::ask;
-    else if (header.key == replay_header)
-      found = arrival_of_replay(state, input);
-    else if (header.key == reply_to_header && found == arrival::record)
-      found = arrival::reply_to;
-  return found;
 }
 
 bool is_for_deleted_entity(call_state& state, const message& input) {

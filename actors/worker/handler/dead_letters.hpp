@@ -1,4 +1,4 @@
-// Gives up what a key has received, and recognizes it when a replay or a reset brings it again.
+// Gives up what a key has received.
 #pragma once
 
 #include "actors/worker/handler/call_state.hpp"
@@ -11,19 +11,6 @@ bool give_up(call_state& state, const due_row& due, const failed_record& failure
 
 /// The result of a call, as its key gets it. It refers to the row.
 outgoing_message result_record(const due_row& due);
-
-enum class arrival : std::uint8_t {
-  record,
-  ask,             ///< to any actor
-  reply_to,        ///< the ask of a Kafka client
-  failed_ask,      ///< its caller was told before a reset that it had no effect
-  replayed_record, ///< see replayed_letter.hpp
-  replayed_row,    ///< likewise, for a stored timer, window or result
-  surplus_replay,  ///< this actor has had the original
-};
-
-/// Thread-safe.
-arrival arrival_of(const call_state& state, const message& input);
 
 /// Whether the entity of a replayed letter was deleted after that letter was written.
 bool is_for_deleted_entity(call_state& state, const message& input);

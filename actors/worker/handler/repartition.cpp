@@ -1,28 +1,16 @@
 #include "actors/worker/handler/repartition.hpp"
 
-#include "actors/supervision/supervisor.hpp"
-#include "actors/worker/any_thread/actor_request.hpp"
-#include "actors/worker/handler/dead_letters.hpp"
 #include "actors/worker/handler/request_calls.hpp"
-#include "actors/worker/instance/rescale_gate.hpp"
-#include "runtime/wire/delete_records.hpp"
-#include "runtime/wire/error_code.hpp"
-#include "runtime/wire/metadata.hpp"
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/failures/replayed_letter.hpp"
 #include "runtime/worker/intake/record_origin.hpp"
+#include "runtime/worker/intake/rescale_cuts.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "runtime/worker/time/watermark.hpp"
-
-#include <spdlog/spdlog.h>
 
 namespace troupe::worker {
 
 namespace {
-
-constexpr std::string_view forwarded_timer_header = "troupe.timer";
-constexpr std::int32_t purge_timeout_ms = 5'000;
-constexpr std::chrono::seconds purge_interval{30};
 
 void send_home(call_state& state, outgoing_message record, std::int32_t homes) {
   if (homes > 0)
@@ -86,51 +74,7 @@ void share_watermark(call_state& state) {
   state.event_time().share();
 }
 
-void purge_repartitioned(caf::scheduled_actor* self, const cluster_access& cluster, const std::string& topic,
-                         const client::offset_map& committed) {
-  auto warn = [topic](const result<wire::delete_records_response>& response) {
-    if (response && !response->topics.empty() && !response->topics[0].partitions.empty()
-        && wire::error_code{response->topics[0].partitions[0].error_code}
-               == wire::error_code::topic_authorization_failed)
-      spdlog::warn("topic '{}' grows without limit: its actor lacks the ACL Delete", topic);
-  };
-  auto purge = [=, &cluster](const result<wire::metadata_response>& response) {
-    if (!response || response->topics.empty())
-      return;
-    for (const auto& one : response->topics[0].partitions)
-      if (auto at = committed.find({topic, partition_id{one.partition_index}});
-          at != committed.end() && one.leader_id >= 0)
-        request_in<wire::delete_records_response>(
-            self, cluster, client::destination::broker(node_id{one.leader_id}),
-            wire::delete_records_request{{{topic, {{one.partition_index, at->second.next.value()}}}}, purge_timeout_ms},
-            {}, warn);
-  };
-  wire::metadata_request request;
-  request.topics.emplace().emplace_back().name = topic;
-  request.allow_auto_topic_creation = false;
-  request_in<wire::metadata_response>(self, cluster, client::destination::any_broker(), std::move(request), {}, purge);
-}
-
 } // namespace
-
-bool is_repartitioned(const call_settings& settings, const message& input) {
-  return settings.has_repartition_topic() && input.topic() == settings.definition.inputs.back();
-}
-
-bool is_forwarded(const message& input) {
-  return origin_of(batch_cursor::record_of(input)) || input.header(repartitioned_from_header);
-}
-
-bool must_repartition(const call_settings& settings, const message& input) {
-  if (!settings.repartitions || is_repartitioned(settings, input))
-    return false;
-  auto ask = input.header(ask_header);
-  return !ask || !ask_id_of(*ask, settings.definition.name);
-}
-
-bool is_foreign(const call_settings& settings, std::string_view key) {
-  return settings.homes > 1 && home_of(key, settings.homes) != settings.instance;
-}
 
 bool stays_without_key(const handler_traits& traits, const message& input) {
   return traits.keeps_keyless_records && !input.has_key() && !input.header(call_header);
@@ -181,17 +125,6 @@ void repartition(call_state& state, const message& input, const forwarding& how)
   state.has_new_replies |= is_awaited(state, input);
 }
 
-message as_input(const call_settings& settings, const message& input) {
-  const auto topic = is_repartitioned(settings, input) ? input.header(repartitioned_from_header) : std::nullopt;
-  if (!topic)
-    return input;
-  const auto origin = origin_of(batch_cursor::record_of(input));
-  const auto placed = origin ? batch_cursor::with_position(input, origin->partition, origin->offset) : input;
-  // An older release may have left the header in the middle.
-  const auto is_last = placed.headers().back().key == repartitioned_from_header;
-  return batch_cursor::with_topic(is_last ? batch_cursor::without_last_header(placed) : placed, *topic);
-}
-
 std::optional<message> as_handled(const call_state& state, const message& input) {
   const auto& settings = state.settings;
   const auto kind = arrival_of(state, input);
@@ -204,20 +137,6 @@ std::optional<message> as_handled(const call_state& state, const message& input)
 
 void forward_timer(call_state& state, std::string_view key, std::int64_t due_ms) {
   send_home(state, {.key = key, .headers = {{forwarded_timer_header, std::to_string(due_ms)}}}, state.settings.homes);
-}
-
-std::optional<std::int64_t> forwarded_timer(const call_settings& settings, const message& input) {
-  if (!settings.is_entity || !is_repartitioned(settings, input) || is_forwarded(input))
-    return std::nullopt;
-  return strings::to_number<std::int64_t>(input.header(forwarded_timer_header).value_or(""));
-}
-
-void repartition_purger::committed(const std::string& topic, const client::offset_map& offsets) {
-  auto is_read = [&](const auto& one) { return one.first.topic == topic && one.second.next > offset{0}; };
-  if (std::ranges::any_of(offsets, is_read) && std::exchange(purgeable_, offsets).empty())
-    supervision::run_after(self_, purge_interval, [this, topic] {
-      purge_repartitioned(self_, cluster_, topic, std::exchange(purgeable_, {}));
-    });
 }
 
 } // namespace troupe::worker

@@ -1,6 +1,7 @@
 // The part of a handler's step that concerns stored time. It runs on the handler's thread.
 #pragma once
 
+#include "actors/worker/handler/arrival.hpp"
 #include "actors/worker/handler/dead_letters.hpp"
 #include "actors/worker/handler/request_calls.hpp"
 #include "runtime/worker/instance/handler_step.hpp"

@@ -2,6 +2,8 @@
 
 #include "actors/scheduler/blocking_pool.hpp"
 #include "actors/supervision/tree.hpp"
+#include "actors/worker/any_thread/placed_settings.hpp"
+#include "actors/worker/handler/registry_link.hpp"
 #include "actors/worker/instance/progress_tracker.hpp"
 #include "runtime/worker/time/waiting_rows.hpp"
 
@@ -27,6 +29,23 @@ failure_policy failure_policy_of(const metadata::actor_definition& actor) {
 std::shared_ptr<instance_history> make_history(const metadata::actor_definition& definition, status_entry entry) {
   const crash_policy on_crash{definition.max_attempts, !definition.dead_letter_topic.empty(), definition.restart_epoch};
   return std::make_shared<instance_history>(failure_policy_of(definition), on_crash, std::move(entry));
+}
+
+handler_settings handler_settings_of(const instance_settings& instance) {
+  const auto& actor = *instance.actor;
+  call_settings calls{actor.definition, instance.number, actor.cluster->clock, actor.has_changelog()};
+  calls.actors = actor.actors;
+  calls.schemas = schemas_for_handler(actor.schemas, actor.definition.handler_timeout_ms);
+  calls.tables = instance.tables;
+  calls.cluster = actor.cluster;
+  calls.repartitions = actor.repartitions();
+  calls.forwards = actor.forwards;
+  calls.is_entity = actor.type.traits().is_entity;
+  calls.homes = instance.homes;
+  calls.passes_time_on = actor.type.traits().passes_time_on;
+  calls.merges_forwarded = actor.has_lanes() && !actor.type.traits().ignores_order;
+  calls.idempotency_ms = bounded_delay(actor.type.traits().idempotency_retention).count();
+  return {actor.type, std::move(calls), instance.history, actor.has_own_threads, actor.trials};
 }
 
 handler_slot::handler_slot(caf::event_based_actor* self, supervision::supervisor& children, handler_settings settings,

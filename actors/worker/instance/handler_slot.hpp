@@ -13,6 +13,7 @@ namespace troupe::worker {
 std::shared_ptr<instance_history> make_history(const metadata::actor_definition& definition, status_entry entry);
 
 class progress_tracker;
+struct instance_settings;
 
 struct handler_settings {
   handler_type type;
@@ -22,6 +23,8 @@ struct handler_settings {
   std::shared_ptr<trial_gate> trials = std::make_shared<trial_gate>();
   progress_tracker* progress = nullptr; ///< outlives the slot; null: time waits for no input
 };
+
+handler_settings handler_settings_of(const instance_settings& instance);
 
 class handler_slot {
 public:

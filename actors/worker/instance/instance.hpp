@@ -13,30 +13,7 @@
 
 #include <troupe/group_member.hpp>
 
-namespace troupe::metadata {
-class metadata_image;
-}
-
 namespace troupe::worker {
-
-struct instance_settings {
-  std::shared_ptr<const placed_settings> actor;
-  std::int32_t number = 0;
-  client::partition_set partitions;
-  topic_id changelog;
-  client::group_control member;
-  client::group_identity identity;
-  std::shared_ptr<instance_history> history;
-  topic_id deleted_changelog{};        ///< one that this node saw before the current one; zero: none
-  std::shared_ptr<restorer> standby{}; ///< what this node has restored as a standby
-  shared_tables tables{};
-  std::int32_t homes = 0;                                                   ///< as in call_settings
-  std::function<std::shared_ptr<const metadata::metadata_image>()> image{}; ///< the current one
-  std::function<void(const std::string& why)> step_aside{};                 ///< lets other nodes take over
-  caf::actor_addr parent{};
-};
-
-handler_settings handler_settings_of(const instance_settings& instance);
 
 /// To an instance that has kept its partitions through a rebalance.
 struct identity_changed {

@@ -1,8 +1,7 @@
 #include "actors/worker/instance/instance_setup.hpp"
 
 #include "actors/worker/any_thread/actor_topics.hpp"
-#include "actors/worker/any_thread/surveys.hpp"
-#include "actors/worker/handler/registry_link.hpp"
+#include "actors/worker/any_thread/input_progress.hpp"
 
 namespace troupe::worker {
 
@@ -26,23 +25,6 @@ peer_wait peer_wait_of(const instance_settings& instance, std::size_t inputs) {
 }
 
 } // namespace
-
-handler_settings handler_settings_of(const instance_settings& instance) {
-  const auto& actor = *instance.actor;
-  call_settings calls{actor.definition, instance.number, actor.cluster->clock, actor.has_changelog()};
-  calls.actors = actor.actors;
-  calls.schemas = schemas_for_handler(actor.schemas, actor.definition.handler_timeout_ms);
-  calls.tables = instance.tables;
-  calls.cluster = actor.cluster;
-  calls.repartitions = actor.repartitions();
-  calls.forwards = actor.forwards;
-  calls.is_entity = actor.type.traits().is_entity;
-  calls.homes = instance.homes;
-  calls.passes_time_on = actor.type.traits().passes_time_on;
-  calls.merges_forwarded = actor.has_lanes() && !actor.type.traits().ignores_order;
-  calls.idempotency_ms = bounded_delay(actor.type.traits().idempotency_retention).count();
-  return {actor.type, std::move(calls), instance.history, actor.has_own_threads, actor.trials};
-}
 
 std::int64_t transaction_timeout_of(const placed_settings& actor) {
   auto timeout_ms = transaction_margin_ms;

@@ -1,7 +1,7 @@
 // Derives the settings of an instance's processor and handler from those of the instance.
 #pragma once
 
-#include "actors/worker/instance/instance.hpp"
+#include "actors/worker/any_thread/placed_settings.hpp"
 #include "actors/worker/instance/processor.hpp"
 
 namespace troupe::worker {

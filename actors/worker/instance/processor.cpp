@@ -6,14 +6,6 @@ client::producer_options processor_producer_options() {
   return output_writer::suitable({.max_request_size_bytes = call_output_max_bytes}); // the topic's own limit applies
 }
 
-client::consumer_options processor_consumer_options(client::consumer_options options) {
-  options.max_poll_interval_ms = std::chrono::milliseconds{std::chrono::weeks{1}}.count(); // the maximum
-  // Records that arrive singly are a batch each, and must still fill the window of prepare() and share commits.
-  if (options.max_unanswered_batches == client::consumer_options{}.max_unanswered_batches)
-    options.max_unanswered_batches = prepare_window_factor * handler_concurrency_max;
-  return options;
-}
-
 processor::processor(caf::event_based_actor* self, supervision::supervisor& children, output_writer& writer,
                      processor_owner& owner, processor_settings settings)
     : self_(self), writer_(writer), owner_(owner), history_(settings.handler.history), trials_(settings.handler.trials),

@@ -30,8 +30,6 @@ struct processor_settings {
 
 /// Of the producers behind a processor.
 client::producer_options processor_producer_options();
-/// Of the consumer in front of a processor, which times its handler itself.
-client::consumer_options processor_consumer_options(client::consumer_options options);
 
 class processor {
 public:
@@ -100,3 +98,7 @@ private:
 };
 
 } // namespace troupe::worker
+
+#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
+#include "actors/worker/any_thread/restorer.hpp"
+#endif

@@ -3,8 +3,10 @@
 #pragma once
 
 #include "actors/scheduler/deadline_timer.hpp"
+#include "actors/worker/any_thread/placed_settings.hpp"
 #include "actors/worker/any_thread/surveys.hpp"
-#include "actors/worker/instance/instance.hpp"
+#include "actors/worker/handler/call_state.hpp"
+#include "runtime/worker/progress/stream_progress.hpp"
 #include "runtime/worker/time/watermark.hpp"
 
 namespace troupe::worker {

@@ -2,9 +2,7 @@
 
 #include "actors/supervision/supervisor.hpp"
 #include "actors/worker/any_thread/input_progress.hpp"
-#include "actors/worker/any_thread/surveys.hpp"
 #include "runtime/worker/commit/crash_mark.hpp"
-#include "runtime/worker/intake/intake.hpp"
 
 namespace troupe::worker {
 
@@ -13,11 +11,6 @@ namespace {
 constexpr std::chrono::milliseconds cut_poll_interval{250};
 
 } // namespace
-
-std::optional<std::int32_t> former_homes_of(const rescale_gate::cuts_by_stage& cuts) {
-  const auto stage = cuts.empty() ? forwarded_stage : cuts.begin()->first;
-  return stage < forwarded_stage && stage != INT32_MIN ? std::optional{-stage} : std::nullopt;
-}
 
 void rescale_gate::load(const client::offset_map& commits) {
   if (!instance_.actor->has_repartition_topic())
@@ -29,7 +22,7 @@ void rescale_gate::load(const client::offset_map& commits) {
     begin_stage();
 }
 
-rescale_gate::cuts_by_stage rescale_gate::cuts_of(const client::named_partition& input) const {
+cuts_by_stage rescale_gate::cuts_of(const client::named_partition& input) const {
   cuts_by_stage found;
   for (const auto& [stage, cuts] : stages_)
     if (cuts.contains(input))

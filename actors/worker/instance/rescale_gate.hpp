@@ -1,8 +1,8 @@
 // Holds back an instance's input at the cuts of a rescale; see runtime/worker/intake/rescale_cuts.hpp.
 #pragma once
 
-#include "actors/worker/instance/instance.hpp"
-#include "runtime/worker/intake/rescale_cuts.hpp"
+#include "actors/worker/any_thread/placed_settings.hpp"
+#include "runtime/worker/intake/intake.hpp"
 
 namespace troupe::worker {
 
@@ -10,7 +10,6 @@ class rescale_gate {
 public:
   /// Gets the stage that begins; nothing after the last one. The instance must then commit.
   using listener = std::function<void(std::optional<std::int32_t> stage)>;
-  using cuts_by_stage = std::map<std::int32_t, std::int64_t>;
 
   /// An instance with a repartition topic has an intake.
   rescale_gate(caf::event_based_actor* self, const instance_settings& instance, intake* lanes, listener on_stage)
@@ -35,8 +34,5 @@ private:
   std::optional<partition_offsets> forwarded_ends_; ///< as they were once all partitions had reached their cuts
   bool has_failed_ = false;
 };
-
-/// If these cuts begin with a negative stage, the input up to its cut is still divided among so many former homes.
-std::optional<std::int32_t> former_homes_of(const rescale_gate::cuts_by_stage& cuts);
 
 } // namespace troupe::worker

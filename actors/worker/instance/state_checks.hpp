@@ -1,7 +1,7 @@
 // Whether an instance may run on the state that it has restored.
 #pragma once
 
-#include "actors/worker/instance/instance.hpp"
+#include "actors/worker/any_thread/placed_settings.hpp"
 
 namespace troupe::worker {
 

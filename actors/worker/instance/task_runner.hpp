@@ -3,7 +3,8 @@
 
 #include "actors/scheduler/deadline_timer.hpp"
 #include "actors/worker/any_thread/call_budget.hpp"
-#include "actors/worker/instance/instance.hpp"
+#include "actors/worker/any_thread/placed_settings.hpp"
+#include "actors/worker/handler/call_state.hpp"
 #include "runtime/worker/calls/call_schedule.hpp"
 
 namespace troupe::worker {

@@ -19,9 +19,6 @@
 
 namespace troupe::worker {
 
-constexpr std::string_view call_retry_table = "__troupe.call-retry";
-inline bool is_table_of_calls(std::string_view name) { return name == call_table || name == call_retry_table; }
-
 /// About what a row takes in a store besides its key and its argument or result.
 constexpr std::size_t call_row_overhead_bytes = state_entry_overhead_bytes + 48;
 /// Of one instance, without those that a failure holds up.

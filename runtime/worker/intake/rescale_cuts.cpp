@@ -6,6 +6,11 @@
 
 namespace troupe::worker {
 
+std::optional<std::int32_t> former_homes_of(const cuts_by_stage& cuts) {
+  const auto stage = cuts.empty() ? forwarded_stage : cuts.begin()->first;
+  return stage < forwarded_stage && stage != INT32_MIN ? std::optional{-stage} : std::nullopt;
+}
+
 void add_stage(client::offset_map& commits, std::int32_t stage, const partition_offsets& cuts,
                std::int32_t former_homes) {
   std::set<std::int32_t> stages;

@@ -19,6 +19,11 @@ namespace troupe::worker {
 constexpr std::int32_t forwarded_stage = 0;
 
 using partition_offsets = std::map<client::named_partition, offset>;
+/// The cuts of one partition, as in crash_mark::cuts.
+using cuts_by_stage = std::map<std::int32_t, std::int64_t>;
+
+/// If these cuts begin with a negative stage, the input up to its cut is still divided among so many former homes.
+std::optional<std::int32_t> former_homes_of(const cuts_by_stage& cuts);
 
 /// Adds a stage unless it has no records. A partition that lacks a cut of any stage gets its committed offset as one.
 /// Stage 0 also gets the records that an entity with `former_homes` had read and kept, so it merges them as before.

@@ -11,6 +11,7 @@
 #pragma once
 
 #include "runtime/worker/intake/intake.hpp"
+#include "runtime/worker/time/progress_times.hpp"
 
 namespace troupe::worker {
 
@@ -64,17 +65,6 @@ private:
   std::map<client::named_partition, std::int64_t> goals_;
 };
 
-/// The event times of an actor's instances.
-struct shared_times {
-  std::int64_t latest_ms = 0;
-  std::int64_t leap_ms = 0; ///< a lone one; see watermark.hpp
-
-  friend bool operator==(const shared_times&, const shared_times&) = default;
-};
-
-/// The actor that has each time as the start or the end of an open window.
-using open_times = std::map<std::int64_t, std::string>;
-
 struct input_survey {
   progress_stage ends{};  ///< of the inputs and tables; `done` is how far an input is forwarded
   bool is_shared = false; ///< it has the partitions of all instances, and their commits
@@ -94,15 +84,6 @@ struct round_start {
   std::optional<std::int32_t> rescale_stage{}; ///< time stands still, and the inputs end at these cuts
   std::int64_t leap_ms = 0;                    ///< a lone one, with event_ms
   open_times open_ms{}; ///< kept by stream_progress: those of the stages that the round has passed
-};
-
-struct progress_times {
-  std::int64_t handled_ms = INT64_MIN; ///< everything that was written to the inputs before this time is handled
-  std::int64_t timers_ms = INT64_MIN;  ///< likewise, without the partitions that have exceeded timer_patience_ms
-  std::int64_t settled_ms = INT64_MIN; ///< as handled_ms, for everything that has entered the upstream
-  std::int64_t event_ms = 0;           ///< the watermark may move up to here
-  std::int64_t leap_ms = 0;            ///< as of settled_ms
-  open_times open_ms{};                ///< times that the results of open upstream windows may have, as of settled_ms
 };
 
 /// How far the instance is when a survey ends.

@@ -1,6 +1,5 @@
 #include "runtime/worker/state/state_store.hpp"
 
-#include "runtime/worker/calls/call_rows.hpp"
 #include "runtime/worker/state/sized_text.hpp"
 
 #include <algorithm>

@@ -36,6 +36,8 @@ constexpr std::string_view expiry_table_prefix = "__troupe.expiry.";
 constexpr std::string_view request_table = "__troupe.request";
 constexpr std::string_view call_table = "__troupe.call";
 constexpr std::string_view result_table = "__troupe.result";
+constexpr std::string_view call_retry_table = "__troupe.call-retry";
+inline bool is_table_of_calls(std::string_view name) { return name == call_table || name == call_retry_table; }
 
 /// An exception during a call of the handler that is not the fault of its record.
 struct instance_fault {

@@ -22,7 +22,7 @@
 #pragma once
 
 #include "runtime/worker/commit/crash_mark.hpp"
-#include "runtime/worker/progress/stream_progress.hpp"
+#include "runtime/worker/time/progress_times.hpp"
 #include "runtime/worker/time/stored_time.hpp"
 
 namespace troupe::worker {
