@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Fails on an include or a DEPENDS that the layer table (rooms.py) does not list, and on a use of CAF against runtime_rules.py.
+"""Fails on an include or a DEPENDS that the layer table (rooms.py) does not list, on an include against
+folder_rules.py, and on a use of CAF against runtime_rules.py.
 
     layer_check.py [ROOT]       check the tree
     layer_check.py --self-test  check the check: every planted violation must be found
@@ -10,6 +11,7 @@ import re
 import sys
 import tempfile
 
+import folder_rules
 from rooms import (FEATURE_HEADERS, FEATURE_WORDS, FEATURES, HEADER_ONLY, OPT_IN, OUTSIDE, PARTITION, PLAIN_PATHS,
                    RELEASED_SECTION, ROOMS, SERVER_ONLY, USERS, allowed, may_link, room_of)
 from runtime_rules import plain_structs, violations
@@ -142,6 +144,19 @@ def check_features(root):
     return problems
 
 
+def check_folders(root):
+    problems, includes = [], []
+    for path in (path for path in files(root, SOURCES) if not inside(path, ["include", *USERS])):
+        room, text = room_of(path), read(root, path)
+        if outside := folder_rules.outside_layers(room, path):
+            problems.append(outside)
+        for match in INCLUDE.finditer(text):
+            header = match.group(2)
+            if room and header.startswith(room + "/") and room_of(header) == room:
+                includes.append((room, path, line_of(text, match.start()), header))
+    return problems + list(folder_rules.problems(includes))
+
+
 def check_runtime_rules(root):
     texts = {path: read(root, path) for path in files(root, SOURCES) if not inside(path, USERS)}
     plain = plain_structs(texts.values())
@@ -160,7 +175,8 @@ def check(root):
             for other in others:
                 if other not in ROOMS or not may_link(room, other):
                     problems.append(f"{path}: {room} may not depend on {other}")
-    return problems + check_includes(root, declared) + check_public(root) + check_features(root) + check_runtime_rules(root)
+    problems += check_includes(root, declared) + check_public(root) + check_features(root)
+    return problems + check_folders(root) + check_runtime_rules(root)
 
 
 def plant(root, path, text):
@@ -190,6 +206,13 @@ GOOD = {
     "actors/client/producer_actor.hpp": "struct tick {\n  int round = 0; // of caf::actor\n};\nstruct retired {\n  caf::actor proxy;\n};\n",
     "actors/client/a.cpp": "self->delayed_send(self, f(1, 2), tick{1});\nif (cluster.run_until)\n  cluster.run_until(done);\n",
     "actors/scheduler/a.hpp": "#include <caf/detail/private_thread.hpp>\nvoid enqueue(caf::mailbox_element_ptr) override;\n",
+    "actors/worker/handler/a.hpp": "",
+    "actors/worker/instance/a.hpp": '#include "actors/worker/handler/a.hpp"\n',
+    "runtime/raft/log/a.hpp": "",
+    "runtime/raft/votes/a.hpp": '#include "runtime/raft/log/a.hpp"\n',
+    "actors/kafka/server/a.hpp": '#include "actors/kafka/handlers/a.hpp"\n',
+    "actors/kafka/handlers/a.hpp": '#include "actors/kafka/server/a.hpp"\n',
+    "actors/kafka/native/a.hpp": '#include "actors/kafka/server/a.hpp"\n',
     "actors/simulated/a.hpp": "#include <caf/scheduler/test_coordinator.hpp>\n",
     "cli/a.cpp": '#include <CLI/CLI.hpp>\n#include <troupe/producer.hpp>\n#include "runtime/wire/a.hpp"\n',
     "cli/CMakeLists.txt": "troupe_library(cli SOURCES a.cpp DEPENDS actors/client runtime/wire)\n",
@@ -226,7 +249,7 @@ BAD = {
     "DEPENDS on nothing known": ("runtime/raft/CMakeLists.txt", "troupe_library(runtime/raft DEPENDS runtime/bse)\n"),
     "missing in DEPENDS": ("runtime/storage/CMakeLists.txt", "troupe_library(runtime/storage SOURCES a.cpp DEPENDS runtime/base)\n"),
     "an enqueue override": ("actors/storage/b.hpp", "void enqueue(caf::mailbox_element_ptr, caf::execution_unit*) override;\n"),
-    "a call of enqueue": ("actors/worker/b.cpp", "actor->enqueue(nullptr, id, message, nullptr);\n"),
+    "a call of enqueue": ("actors/worker/instance/b.cpp", "actor->enqueue(nullptr, id, message, nullptr);\n"),
     "an internal header of CAF": ("actors/storage/b.cpp", "#include <caf/detail/private_thread.hpp>\n"),
     "an internal type of CAF": ("include/troupe/consumer.hpp", "using list = caf::detail::type_list<>;\n"),
     "a mailbox": ("actors/peer/b.cpp", "auto is_last = self->mailbox().empty();\n"),
@@ -239,6 +262,10 @@ BAD = {
     "an actor in a delayed message": ("actors/remote/b.cpp", "caf::delayed_anon_send(owner(), wait, retired{proxy});\n"),
     "a delayed message of unknown type": ("actors/storage/b.cpp", "self->delayed_send(self, wait, std::move(order));\n"),
     "a delayed message that holds its sender": ("actors/admin/b.cpp", "self->delayed_send(other, wait, tick{});\n"),
+    "a higher layer of the worker": ("actors/worker/handler/b.cpp", '#include "actors/worker/instance/a.hpp"\n'),
+    "a file in no layer of the worker": ("runtime/worker/other/b.cpp", "\n"),
+    "a cycle between two folders": ("runtime/raft/log/b.cpp", '#include "runtime/raft/votes/a.hpp"\n'),
+    "a cycle beside a known one": ("actors/kafka/handlers/b.cpp", '#include "actors/kafka/native/a.hpp"\n'),
     "a library of no room": ("actors/other/CMakeLists.txt", "troupe_library(actors/other SOURCES a.cpp)\n"),
 }
 

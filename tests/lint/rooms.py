@@ -114,6 +114,57 @@ ROOMS = {
                             "runtime/mirror", "runtime/schema", "runtime/schema_client", "actors/interface:public"],
 }
 
+# The folders of these modules, from the lowest layer to the highest. A file includes only its own folder and lower ones.
+# docs/design/actors.md says what belongs where.
+FOLDER_LAYERS = {
+    "actors/worker": ["any_thread", "handler", "instance", "placement"],
+    "runtime/worker": ["state", "commit", "placement", "time", "asks", "calls", "failures", "intake", "progress", "rescale",
+                       "instance"],
+}
+
+# No other module has a cycle between its folders, except through these includes: module -> folder -> the folders that it
+# includes. Remove an entry when its cycle is gone, and add none.
+FOLDER_CYCLES = {
+    "actors/kafka": {
+        "access": "handlers server",
+        "handlers": "access server",
+        "server": "access handlers share",
+        "share": "access handlers",
+    },
+    "actors/operations": {"restore": "tier", "tier": "restore"},
+    "actors/partition": {"log": "repair", "repair": "log"},
+    "cli": {
+        "cert": "common",
+        "cluster": "common topic",
+        "common": "config profile",
+        "config": "common schema topic topology",
+        "consume": "common schema up",
+        "group": "common topic topology",
+        "link": "common consume topology",
+        "profile": "cert common",
+        "schema": "common profile topic topology",
+        "security": "cert common config topology",
+        "topic": "cluster common",
+        "topology": "cluster common config group link schema security topic",
+        "up": "cluster common config topology",
+    },
+    "config": {
+        "cluster": "kafka node text",
+        "kafka": "node options text",
+        "node": "cluster kafka options text",
+        "options": "kafka node text",
+        "text": "kafka",
+    },
+    "runtime/coordinator": {"classic": "consumer", "consumer": "classic streams", "streams": "consumer"},
+    "runtime/object_store": {"credentials": "s3", "s3": "credentials"},
+    "runtime/storage": {
+        "directories": "log segment",
+        "journal": "log",
+        "log": "journal segment",
+        "segment": "directories log",
+    },
+}
+
 # The headers of include/troupe. Each follows the rules of the room that implements it.
 PUBLIC = {
     "runtime/client": ["assignor", "consumer_options", "group_options", "group_types", "new_record", "producer_options",
