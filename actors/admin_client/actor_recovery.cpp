@@ -2,7 +2,7 @@
 
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/poll_timer.hpp"
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/time/time_mark.hpp"
 
 #include <troupe/blocking.hpp>
 
@@ -147,7 +147,7 @@ std::string words_after_reset(const client::group_offset& before, std::int64_t r
 /// The watermark starts again with the state.
 std::string words_without_time(const client::group_offset& before) {
   auto mark = worker::parse_crash_mark(before.metadata);
-  mark.time = mark.seen = mark.leap = mark.closed = mark.shared = 0;
+  worker::forget_event_times(mark);
   return to_words(mark);
 }
 

@@ -6,8 +6,8 @@
 #include "actors/application/committed_state.hpp"
 #include "actors/worker/any_thread/actor_topics.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
-#include "runtime/worker/commit/crash_mark.hpp"
 #include "runtime/worker/intake/rescale_cuts.hpp"
+#include "runtime/worker/time/time_mark.hpp"
 
 namespace troupe::command {
 
@@ -73,10 +73,13 @@ void change_cuts(client::offset_map& commits, const Change& change) {
 
 /// Calls and timers move with their keys, so any instance may hold the oldest one until it commits.
 void share_held_work(client::offset_map& commits) {
-  auto oldest_ms = INT64_MAX;
-  change_marks(commits,
-               [&](const auto& mark) { oldest_ms = std::min(oldest_ms, mark.held > 0 ? mark.held : INT64_MAX); });
-  change_marks(commits, [&](auto& mark) { mark.held = oldest_ms < INT64_MAX ? oldest_ms : 0; });
+  std::optional<worker::wall_instant> oldest;
+  change_marks(commits, [&](const auto& mark) { oldest = worker::earlier_of(oldest, time_mark_of(mark).held_since); });
+  change_marks(commits, [&](auto& mark) {
+    auto time = time_mark_of(mark);
+    time.held_since = oldest;
+    store_time_mark(time, mark);
+  });
 }
 
 /// With lanes, a stage that one instance has left is over for all, even if the others were stopped before they saw it.

@@ -142,8 +142,8 @@ private:
     for (const auto& [input, gauge] : open.gauges)
       if (gauge.awaits_transaction())
         return "it waits for " + open_transaction_in(input);
-      else if (input.topic == topic)
-        lag += gauge.goal - std::max<std::int64_t>(gauge.done.value_or(0), 0);
+      else if (input.topic == topic && gauge.goal)
+        lag += *gauge.goal - std::max<std::int64_t>(gauge.done.value_or(0), 0);
     return "its lag in topic '" + topic + "' is " + std::to_string(lag);
   }
 

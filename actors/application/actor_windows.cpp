@@ -2,7 +2,7 @@
 
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/time/time_mark.hpp"
 
 namespace troupe::command {
 
@@ -22,7 +22,9 @@ result<void> store_close_request(admin_client& admin, const std::string& name, c
     for (const auto& one : topic->partitions) {
       auto position = commits->try_emplace({input, one.partition}, placeholder).first->second;
       auto mark = worker::parse_crash_mark(position.metadata);
-      mark.close = std::max<std::int64_t>(until_ms, 1);
+      auto time = time_mark_of(mark);
+      time.close_request = worker::storable(worker::event_instant{until_ms});
+      store_time_mark(time, mark);
       position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);
       changed[{input, one.partition}] = std::move(position);
     }
@@ -43,8 +45,9 @@ result<void> close_windows(admin_client& admin, const std::string& name, std::in
 
 result<bool> is_closing_windows(admin_client& admin, const std::string& name) {
   return fetch_group_commits(admin, name, false).map([](const client::offset_map& commits) {
-    return std::ranges::any_of(commits,
-                               [](const auto& one) { return worker::parse_crash_mark(one.second.metadata).close > 0; });
+    return std::ranges::any_of(commits, [](const auto& one) {
+      return time_mark_of(worker::parse_crash_mark(one.second.metadata)).close_request.has_value();
+    });
   });
 }
 

@@ -105,8 +105,10 @@ public:
   void advance(std::chrono::milliseconds time) {
     settle();
     for (const auto end_ms = clock_.elapsed_ms + time.count(); clock_.elapsed_ms < end_ms;) {
-      const auto stored_ms = state_.times.wall_due_ms().value_or(INT64_MAX) - clock_.start_ms;
-      const auto due_ms = std::min({end_ms, stored_ms, state_.timers.next_due_ms().value_or(INT64_MAX)});
+      auto due_ms = std::min(end_ms, state_.timers.next_due_ms().value_or(end_ms));
+      if (const auto stored =
+              worker::earlier_of(time_.tables.timer_due(), time_.tables.expiry_due(time_.input_handled)))
+        due_ms = std::min(due_ms, stored->value() - clock_.start_ms);
       clock_.elapsed_ms = std::max(clock_.elapsed_ms + 1, due_ms);
       fire(true);
     }
@@ -114,9 +116,7 @@ public:
   }
 
   void set_clock(std::int64_t wall_ms) { clock_.elapsed_ms = wall_ms - clock_.start_ms; }
-  std::optional<std::int64_t> next_timer_ms() {
-    return state_.times.is_used() ? state_.times.timer_due_ms() : std::nullopt;
-  }
+  std::optional<std::int64_t> next_timer_ms() { return worker::to_ms(time_.tables.timer_due()); }
 
   std::optional<text_pair> fire_next_timer() {
     std::optional<text_pair> failure;
@@ -125,7 +125,7 @@ public:
     try {
       run([this] { fire_timers(); });
     } catch (const std::exception& thrown) {
-      failure.emplace(state_.times.take_due(state_.wall_ms()).value().owner(), thrown.what());
+      failure.emplace(time_.tables.take_due(wall_now(state_)).value().owner(), thrown.what());
       state_.stores.accept();
     }
     state_.progress.should_yield = false;
@@ -143,18 +143,19 @@ public:
   }
 
   void close_windows() {
-    state_.event_time().request_closing(INT64_MAX);
-    end_round({.settled_ms = state_.wall_ms()});
+    state_.event_time().request_closing(worker::end_of_event_time);
+    end_round({.settled = wall_now(state_)});
     fire(false);
     flush();
   }
 
   /// As a node after a quiet second: a round ends, and a leap is judged.
   void settle() {
-    if (is_import_ || !std::exchange(has_new_records_, false) || !state_.times.watermark())
+    if (is_import_ || !std::exchange(has_new_records_, false) || !time_.tables.watermark())
       return;
+    constexpr worker::wall_instant after_any_quiet{INT64_MAX / 2};
     for (int round = 0; round < 2; ++round)
-      end_round({.settled_ms = INT64_MAX / 2, .event_ms = state_.times.input.latest_ms});
+      end_round({.settled = after_any_quiet, .latest = time_.event_time.latest()});
     if (state_.event_time().is_behind()) {
       fire(false);
       flush();
@@ -236,8 +237,8 @@ private:
   }
 
   void end_round(worker::progress_times reached) {
-    reached.handled_ms = INT64_MAX;
-    state_.event_time().update(reached, {.wall_ms = state_.wall_ms(), .has_gap = is_import_});
+    reached.handled = worker::wall_bound::unlimited();
+    state_.event_time().update(reached, {.now = wall_now(state_), .has_gap = is_import_});
   }
 
   void run(const std::function<void()>& part) {
@@ -248,7 +249,7 @@ private:
       collect();
       throw;
     }
-    state_.event_time().end_step(state_.wall_ms());
+    state_.event_time().end_step(wall_now(state_));
     collect();
   }
 
@@ -264,6 +265,7 @@ private:
     });
   }
 
+  worker::instance_time& time_ = state_.time();
   bool is_import_;
   bool has_new_records_ = false; ///< since settle()
   bool has_other_actors_;        ///< then `outputs` are topics, even if an actor has the same name

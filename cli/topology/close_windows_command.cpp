@@ -9,7 +9,7 @@
 #include "cli/common/client_command.hpp"
 #include "cli/common/offsets.hpp"
 #include "cli/topic/discard_prompt.hpp"
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/time/time_mark.hpp"
 
 namespace troupe::command {
 
@@ -58,8 +58,8 @@ int close_actor_windows(const close_windows_arguments& arguments, const streams&
   if (!actors)
     return report(to, actors.error());
   auto is_open = [&](const auto& commit) {
-    const auto mark = worker::parse_crash_mark(commit.second.metadata);
-    return mark.open_end > 0 && mark.open_start < arguments.until_ms;
+    const auto window = time_mark_of(worker::parse_crash_mark(commit.second.metadata)).next_window;
+    return window && window->start < worker::event_instant{arguments.until_ms};
   };
   std::vector<std::string> stages;
   for (const auto& name : with_upstream(*actors, arguments.names))

@@ -38,26 +38,31 @@ private:
     const auto repartition = metadata::repartition_topic(actor_.definition.name);
     const auto homes = partition_count(*image_, repartition);
     std::map<partition_id, std::int64_t> activity; // an input that awaits its turn is not blocked
-    std::pair<std::int64_t, std::int64_t> lone;
+    // time_mark::lone_while and the leap, of the instance that has found its leap lone last.
+    std::pair<std::optional<event_instant>, std::optional<event_instant>> lone;
     for (const auto& input : inputs) {
       auto& cuts = found_.cuts[input];
       if (!commits || !commits->contains(input) || input.topic == repartition)
         continue;
       auto mark = parse_crash_mark(commits->at(input).metadata);
       const auto lane = forwarding_lane_of(actor_, former_homes_of(mark.cuts).value_or(homes));
-      activity[input.partition] +=
-          found_.ends.gauges[input].done.emplace(std::max(commits->at(input).next.value(), mark.lanes[lane]));
-      found_.times.latest_ms = std::max({found_.times.latest_ms, mark.seen, mark.time});
-      lone = std::max(lone, {mark.lone, mark.leap});
+      const auto forwarded = std::max(commits->at(input).next.value(), mark.lanes[lane]);
+      found_.ends.gauges[input].done = forwarded;
+      activity[input.partition] += forwarded;
+      found_.times.latest = std::max(found_.times.latest, latest_event_time(mark));
+      const auto time = time_mark_of(mark);
+      lone = std::max(lone, {time.lone_while, time.leap});
       cuts = std::move(mark.cuts);
     }
-    found_.times.leap_ms = lone.first > 0 && lone.first >= found_.times.latest_ms ? lone.second : 0;
+    const auto [lone_while, leap] = lone;
+    if (lone_while && lone_while >= found_.times.latest) // no time has moved since
+      found_.times.lone_leap = leap;
     for (const auto& input : inputs)
       found_.ends.gauges[input].activity = activity[input.partition];
   }
 
   void read_upstream() {
-    wall_ms_ = actor_.wall_ms();
+    began_ = wall_instant{actor_.wall_ms()};
     if (query_.has_upstream) {
       upstream_ = query_.graph->upstream_of(actor_.definition.name);
       std::erase_if(upstream_, [](const auto* one) { return one->is_queue; });
@@ -65,8 +70,8 @@ private:
     if (upstream_.empty())
       return read_ends();
     for (const auto* one : upstream_) {
-      auto& view = views_[one->name] = {
-          .name = one->name, .inputs = all_partitions_of(*image_, one->inputs), .is_paused = one->is_paused};
+      auto& view = views_[one->name];
+      view = {.name = one->name, .inputs = all_partitions_of(*image_, one->inputs), .is_paused = one->is_paused};
       if (const auto topic = metadata::repartition_topic(one->name); image_->find_topic(topic) != nullptr)
         view.repartition = all_partitions_of(*image_, {&topic, 1});
       listed_.insert(view.inputs.begin(), view.inputs.end());
@@ -84,14 +89,17 @@ private:
       view.commits = *commits;
     else if (commits.error() == errc::permission_denied)
       hidden_.insert(view.name);
-    view.work = committed_work(view, wall_ms_);
-    if (!view.inputs.empty() || view.is_paused || !view.work || view.work->empty()
-        || view.work->begin()->second.source_ms >= wall_ms_)
+    view.work = committed_work(view, began_);
+    const auto is_running_source = view.inputs.empty() && !view.is_paused && view.work && !view.work->empty();
+    if (!is_running_source || view.work->begin()->second.source_reached.covers(began_))
       return end_upstream_read();
     ask_source(self_, *actor_.cluster, view.name,
                [run = shared_from_this(), &view](const std::optional<pending_work>& live) {
-                 if (auto& work = view.work->begin()->second; live)
-                   std::tie(work.now_ms, work.source_ms) = std::pair{live->now_ms, live->source_ms};
+                 if (live) {
+                   auto& work = view.work->begin()->second;
+                   work.now = live->now;
+                   work.source_reached = live->source_reached;
+                 }
                  run->end_upstream_read();
                });
   }
@@ -154,7 +162,7 @@ private:
   std::size_t read_actors_ = 0;
   client::partition_set listed_;
   listed_ends ends_;
-  std::int64_t wall_ms_ = 0;
+  wall_instant began_; ///< to read the upstream
   input_survey found_;
 };
 

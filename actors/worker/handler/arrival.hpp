@@ -17,6 +17,7 @@ enum class arrival : std::uint8_t {
 };
 
 arrival arrival_of(const call_state& state, const message& input);
+inline bool expects_reply(arrival kind) { return kind == arrival::ask || kind == arrival::reply_to; }
 
 // --- the repartition topic ---
 

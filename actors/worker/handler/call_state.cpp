@@ -1,8 +1,8 @@
 #include "actors/worker/handler/call_state.hpp"
 
+#include "actors/worker/handler/instance_time.hpp"
 #include "runtime/worker/asks/requests.hpp"
 #include "runtime/worker/calls/call_rows.hpp"
-#include "runtime/worker/time/watermark.hpp"
 
 namespace troupe::worker {
 
@@ -42,7 +42,7 @@ std::shared_ptr<context::timer_action> timer_queue::pop(std::int64_t now_ms) {
 
 call_state::call_state(call_settings given)
     : settings(std::move(given)), stores(static_cast<std::size_t>(settings.definition.store_limit_bytes())),
-      watermark_(std::make_shared<watermark>(stores, times)) {}
+      time_(std::make_shared<instance_time>(stores)) {}
 
 const clock_port& call_state::clock() const {
   static const system_clock real_time;
@@ -64,7 +64,9 @@ void call_state::warn_once(std::string text) {
     warning = std::move(text);
 }
 
-bool call_state::trails_shared_watermark() { return watermark_->is_behind(); }
+watermark& call_state::event_time() { return time_->event_time; }
+
+bool call_state::trails_shared_watermark() { return time_->event_time.is_behind(); }
 
 void call_state::end_call() {
   record = nullptr;
@@ -78,14 +80,14 @@ void call_state::end_call() {
   has_replied = false;
   is_migrating = false;
   deletes_entity = false;
-  times.call = {};
+  time_->call = {};
   progress.timer.store(0, std::memory_order_relaxed);
   progress.is_ask.store(false, std::memory_order_relaxed);
 }
 
 void call_state::accept() {
   if (deletes_entity && key) {
-    times.unschedule_all(*key);
+    time_->tables.unschedule_all(*key);
     abandon_results(stores, *key);
     if (const auto count = deletions_of(stores, *key))
       store_deletions(stores, *key, *count + 1, wall_ms());

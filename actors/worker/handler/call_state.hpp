@@ -1,5 +1,8 @@
-// What lies behind a troupe::context. The handler's thread owns it during a step and the processor between steps; only
-// `progress` is shared. After a timeout it is left to the thread that did not return.
+// What lies behind a troupe::context. It has no lock: the handler's thread owns it during a step, and the instance's
+// actor between steps. The handler_step message passes it from one to the other. After a timeout it is left to the
+// thread that did not return.
+//
+// The exceptions are `settings`, which is constant, `progress`, which is atomic, and `new_outcomes`.
 #pragma once
 
 #include "actors/worker/any_thread/actor_directory.hpp"
@@ -28,6 +31,7 @@ class handler_type;
 namespace troupe::worker {
 
 class watermark;
+struct instance_time;
 
 constexpr std::size_t call_output_max_bytes = 64 * limits::mib;
 constexpr std::size_t timers_max = 100'000;
@@ -109,6 +113,7 @@ struct call_settings {
   bool has_repartition_topic() const noexcept { return repartitions || forwards; }
 };
 
+/// Any thread may read it, also during a step.
 struct call_progress {
   std::atomic<std::uint64_t> calls{0};
   std::atomic<std::int64_t> record_offset{0};
@@ -127,8 +132,63 @@ struct call_progress {
   std::atomic<std::size_t> open_calls_max_bytes{SIZE_MAX};
 };
 
-class call_state {
+/// The members of call_state that last for one call of the handler. accept() and roll_back() end it.
+struct current_call {
+  const message* record = nullptr;                 ///< null in a timer, a window or a hook
+  bool has_come_back = false;                      ///< the record is of the repartition topic
+  std::optional<std::int64_t> record_time_ms;      ///< the event time of the record, window or event timer
+  std::optional<std::int64_t> timer_due_ms;        ///< of a stored timer, by the clock that it was set for
+  std::optional<std::string_view> key;             ///< of the record, timer or window
+  std::optional<client::acknowledge_type> verdict; ///< set while a queue worker handles a record
+  bool is_migrating = false;
+  bool deletes_entity = false;
+
+  // Its caller; see request_calls.hpp.
+  std::string idempotent_key; ///< in the table of requests; empty: none
+  std::string deferred;       ///< likewise, after reply_later()
+  std::int64_t awaited_until_ms = 0;
+  std::string reply;
+  bool has_replied = false;
+
+  // What it refers to, because the call of a CAF actor outlasts the function that begins it.
+  message held_record;
+  due_row held_row;
+
+  // These count only once it is accepted.
+  client::offset_map tentative_commits;
+  std::uint64_t tentative_late_records = 0;
+  std::int64_t tentative_reached_ms = 0;
+};
+
+/// The members of call_state that the calls of a step add to, and that the instance takes when the step returns.
+struct step_results {
+  output_buffer outputs;
+  client::offset_map manual_commits; ///< by context::commit()
+  std::uint64_t late_records = 0;
+  std::string warning;                ///< for the log and the status
+  std::optional<std::string> problem; ///< by context::report_problem()
+  bool has_new_replies = false;       ///< a caller waits for the next commit
+  bool wants_stop = false;
+};
+
+/// Only for programs written against 0.8.0 or earlier. Troupe neither reads nor writes these.
+struct former_call_state {
+  std::int64_t input_time_ms = 0;
+  std::int64_t timers_cleared_ms = INT64_MAX;
+  std::function<std::int64_t()> clear_timers;
+  bool shares_watermark = false;
+  bool has_rounds = false;
+  bool has_record_events = false;
+};
+
+class call_state : public current_call, public step_results, public former_call_state {
 public:
+  struct typed_store {
+    std::string name;
+    const std::type_info* type;
+    std::shared_ptr<void> object;
+  };
+
   explicit call_state(call_settings given);
 
   const clock_port& clock() const;
@@ -143,79 +203,44 @@ public:
   std::string record_name() const;
   /// For the log and the status. Only the first one of an instance's run counts.
   void warn_once(std::string text);
+  /// The stored timers, the windows and the watermark; see instance_time.hpp.
+  instance_time& time() { return *time_; }
+  watermark& event_time();
   /// Whether a step must move the watermark.
   bool trails_shared_watermark();
-  watermark& event_time() { return *watermark_; }
-
-  struct typed_store {
-    std::string name;
-    const std::type_info* type;
-    std::shared_ptr<void> object;
-  };
 
   const call_settings settings;
   call_progress progress;
+
+  // The state.
   state_store stores;
-  stored_time times{stores};
   std::vector<typed_store> typed_stores;
-  timer_queue timers;
-  output_buffer outputs;
-  client::offset_map tentative_commits;
-  client::offset_map manual_commits;
-  std::optional<client::acknowledge_type> verdict; ///< set while a queue worker handles a record
-  bool wants_stop = false;
-  bool is_migrating = false;
-  // Set while a record is handled.
-  const message* record = nullptr;
-  bool has_come_back = false; ///< it is of the repartition topic
-  std::optional<std::int64_t> record_time_ms;
-  std::optional<std::string_view> key; ///< also of a timer or window
-  std::string idempotent_key;          ///< in the table of requests; empty: none
-  std::string deferred;                ///< likewise, after reply_later()
-  std::int64_t awaited_until_ms = 0;
-  std::string reply;
-  bool has_replied = false;
-  bool has_new_replies = false;   ///< since the last step
-  std::uint64_t late_records = 0; ///< of accepted calls
-  std::uint64_t tentative_late_records = 0;
-  bool shares_watermark = false;  ///< unused; kept for programs of 0.7.0
-  std::int64_t input_time_ms = 0; ///< unused; kept for programs of 0.6.0
-  std::int64_t reset_at_ms = 0;
-  std::string warning; ///< since the last step
+  std::map<std::string, std::int64_t> window_floors; ///< what window_table::apply_grace() has returned, by name
+  std::int64_t reached_ms = 0;                       ///< by context::report_progress(); 0: the handler reports none
+  std::int64_t reset_at_ms = 0;                      ///< as crash_mark::reset
   bool has_warned = false;
   bool has_told = false;
-  // Which members the handler has.
-  bool takes_timers = false;
-  bool takes_windows = false;
+
+  // The handler.
   std::shared_ptr<const handler_type> type; ///< null in a test_handler, where no task runs
+  bool takes_timers = false;                ///< it has expired()
+  bool takes_windows = false;               ///< it has closed()
+  timer_queue timers;                       ///< those in memory, which end with it
+  std::shared_ptr<void> caller;             ///< behind actor_calls
 
-  // What the current call refers to, because that of a CAF actor outlasts the function that begins it.
-  message held_record;
-  due_row held_row;
-  bool deletes_entity = false;
-  std::shared_ptr<void> caller; ///< behind actor_calls
-
+  // Durable calls.
   call_id_source call_ids{0};
   /// The value of progress.calls when a handler last found no open durable call.
   std::optional<std::uint64_t> first_caller;
   std::vector<call_outcome> new_outcomes; ///< belongs to the instance, also during a step
   std::vector<call_outcome> outcomes;     ///< to store in this step
-  /// Stored timers fire only if they were due by then. The progress_tracker moves it on.
-  std::int64_t timers_cleared_ms = INT64_MAX;
-  std::function<std::int64_t()> clear_timers; ///< unused; kept for programs of 0.5.0
 
-  std::optional<std::string> problem; ///< as reported since the last step
-  std::int64_t reached_ms = 0;        ///< by context::report_progress(); 0: the handler reports none
-  std::int64_t tentative_reached_ms = 0;
-  std::map<std::string, std::int64_t> window_floors; ///< what window_table::apply_grace() has returned, by name
-  bool has_rounds = false;                           ///< unused; kept for programs of 0.7.0
-  bool has_record_events = false;                    ///< likewise
-  std::optional<std::int64_t> timer_due_ms;          ///< of the current call
+  stored_time times{stores}; ///< only for programs written against 0.8.0 or earlier; use time()
 
 private:
   void end_call();
 
-  std::shared_ptr<watermark> watermark_;
+  std::shared_ptr<instance_time> time_;
 };
 
 } // namespace troupe::worker

@@ -262,7 +262,7 @@ void context::send(std::string_view topic, const outgoing_message& what) {
   if (what.timestamp < 0 && cause_ms >= 0 && passes_time_on())
     record.timestamp = timestamp_ms{*cause_ms};
   if (state_->record != nullptr)
-    state_->event_time().note_output(record.timestamp.value());
+    state_->event_time().note_output(worker::event_instant{record.timestamp.value()});
   if (state_->outputs.size_bytes() + client::credit_cost_bytes(record) > worker::call_output_max_bytes)
     worker::throw_instance_fault<std::length_error>(
         state_->stores, "one call of a handler may send at most 64 MiB: continue in a timer");

@@ -1,9 +1,8 @@
 // The out-of-line parts of stored timers, windows and joins.
-#include "actors/worker/handler/call_state.hpp"
+#include "actors/worker/handler/instance_time.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "runtime/worker/time/join_table.hpp"
-#include "runtime/worker/time/watermark.hpp"
 #include "runtime/worker/time/window_table.hpp"
 
 #include <troupe/join.hpp>
@@ -34,7 +33,7 @@ void note_late(worker::call_state& state, context& in, const message& input, con
   if (!options.late.empty())
     in.send(options.late, input.forwarded());
   else
-    ++state.times.call.dropped_late_records;
+    ++state.time().call.dropped_late_records;
 }
 
 /// The watermark by which records are late for these windows.
@@ -42,7 +41,7 @@ std::int64_t watermark_for(worker::call_state& state, worker::window_table& wind
                            std::int64_t watermark_ms) {
   auto known = state.window_floors.find(name);
   if (known == state.window_floors.end()) {
-    const auto floor_ms = windows.apply_grace(state.times.watermark().value_or(0));
+    const auto floor_ms = windows.apply_grace(state.time().tables.watermark().value_or(worker::event_epoch).value());
     worker::require_stored(state.stores, floor_ms);
     known = state.window_floors.emplace(name, *floor_ms).first;
   }
@@ -61,46 +60,48 @@ void context::schedule_encoded(std::string_view key, const timer_time& when, std
     state_->warn_once("entity '" + printable(*state_->key) + "' has set a timer with the key '" + printable(key)
                       + "', which calls another entity and may create it: use context.schedule_named() for a second "
                         "timer, or context.tell() for another entity");
-  auto domain = worker::time_domain::wall;
-  std::int64_t due_ms = 0;
-  if (const auto* delay = std::get_if<std::chrono::milliseconds>(&when)) {
-    due_ms = now() + worker::bounded_delay(*delay).count();
-  } else if (const auto* wall = std::get_if<wall_time>(&when)) {
-    due_ms = wall->ms;
-  } else {
-    watermark();
-    domain = worker::time_domain::event;
-    due_ms = std::get<event_time>(when).ms;
+  auto& time = state_->time();
+  if (const auto* event = std::get_if<event_time>(&when)) {
+    watermark(); // starts it
+    time.call.is_event = true;
+    return worker::require_stored(state_->stores, time.tables.schedule({key, name}, worker::event_instant{event->ms}));
   }
-  worker::require_stored(state_->stores, state_->times.schedule(key, domain, due_ms, name));
+  const auto* wall = std::get_if<wall_time>(&when);
+  const worker::wall_instant due{
+      wall != nullptr ? wall->ms : now() + worker::bounded_delay(std::get<std::chrono::milliseconds>(when)).count()};
+  worker::require_stored(state_->stores, time.tables.schedule({key, name}, due));
 }
 
 void context::schedule_named(std::string_view name, const timer_time& when) { schedule_encoded(key(), when, name); }
 
 void context::unschedule_named(std::string_view name) {
   require_stores();
-  state_->times.unschedule(key(), name);
+  state_->time().tables.unschedule({key(), name});
 }
 
 void context::unschedule_encoded(std::string_view key) {
   require_stores();
-  state_->times.unschedule(key);
+  state_->time().tables.unschedule({key});
 }
 
 std::optional<std::int64_t> context::scheduled_encoded(std::string_view key) {
   require_stores();
-  return state_->times.scheduled(key);
+  return state_->time().tables.scheduled_ms(key);
 }
 
 std::int64_t context::watermark() {
   require_turn();
-  if (auto known = state_->times.watermark())
-    return state_->event_time().is_shared() && state_->key
-               ? std::max(*known, worker::watermark_floor_ms(state_->stores, *state_->key))
-               : *known;
+  auto& time = state_->time();
+  if (const auto known = time.tables.watermark()) {
+    if (!time.event_time.is_shared() || !state_->key)
+      return known->value();
+    // A rescale may have brought the key from an instance whose watermark was further.
+    return std::max(known->value(), worker::watermark_floor_ms(state_->stores, *state_->key));
+  }
   require_stores();
-  worker::require_stored(state_->stores, state_->event_time().begin(state_->record_time_ms, now()));
-  return *state_->times.watermark();
+  const auto record_time = worker::to_instant<worker::event_instant>(state_->record_time_ms);
+  worker::require_stored(state_->stores, time.event_time.begin(record_time, worker::wall_instant{now()}));
+  return time.tables.watermark()->value();
 }
 
 void context::report_progress(std::int64_t wall_ms) {
@@ -130,9 +131,9 @@ bool detail::byte_windows::add(std::string_view key, const message& input, conte
     reject_use(in, "windows '" + name_ + "' need a handler with closed(const troupe::window&, troupe::context&)");
   const auto time_ms = state.record_time_ms.value_or(input.timestamp());
   check_record_time(time_ms, state.wall_ms());
-  state.times.call.is_event = true;
+  state.time().call.is_event = true;
   const auto watermark_ms = in.watermark();
-  worker::require_stored(state.stores, state.times.set_idle(name_, options_.idle.count()));
+  worker::require_stored(state.stores, state.time().tables.set_idle(name_, options_.idle.count()));
   const byte_store from{table};
   worker::window_table windows{table, {size_ms_, advance_ms_, options_.grace.count()}};
   auto added = windows.add(
@@ -149,7 +150,7 @@ void detail::byte_windows::apply_options(context& in) const {
   auto& table = in.store_table(table_name_);
   if (table.size() == 0)
     return;
-  worker::require_stored(state.stores, state.times.set_idle(name_, options_.idle.count()));
+  worker::require_stored(state.stores, state.time().tables.set_idle(name_, options_.idle.count()));
   worker::require_stored(
       state.stores,
       worker::window_table{table, {size_ms_, advance_ms_, options_.grace.count()}}.apply_grace(in.watermark()));
@@ -182,12 +183,12 @@ bool detail::byte_join::add(bool is_left, std::string_view value, const message&
     throw decode_error{"a record of a join", input.value(), "it has no key"};
   const auto time_ms = state.record_time_ms.value_or(input.timestamp());
   check_record_time(time_ms, state.wall_ms());
-  state.times.call.is_event = true;
+  state.time().call.is_event = true;
   if (time_ms + options_.grace.count() < in.watermark()) {
     note_late(state, in, input, options_);
     return false;
   }
-  worker::require_stored(state.stores, state.times.set_idle(name_, options_.idle.count()));
+  worker::require_stored(state.stores, state.time().tables.set_idle(name_, options_.idle.count()));
   const auto partners =
       worker::add_to_join(table, {input.key(), value, time_ms, is_left}, window_ms_, options_.grace.count());
   worker::require_stored(state.stores, partners);

@@ -5,11 +5,13 @@
 #include "actors/scheduler/deadline_timer.hpp"
 #include "actors/worker/any_thread/state_actor.hpp"
 #include "actors/worker/handler/caf_handler.hpp"
+#include "actors/worker/handler/dead_letters.hpp"
 #include "actors/worker/handler/record_steps.hpp"
 #include "actors/worker/handler/repartition.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/memory/free_memory.hpp"
 #include "runtime/worker/state/state_version.hpp"
+#include "runtime/worker/time/invariants.hpp"
 
 #include <troupe/blocking.hpp>
 
@@ -72,7 +74,23 @@ private:
     auto guard = guard_thread();
     state_.progress.thread = guard ? ::gettid() : 0;
     try {
+      run_or_fail();
+    } catch (const broken_invariant& thrown) { // neither the handler nor its record is at fault
+      step_.broken_invariant = thrown.what();
+    }
+    state_.progress.thread = 0;
+    if (is_awaited())
+      return;
+    state_.event_time().end_step(wall_now(state_));
+    undecodable_.report(state_);
+    self_->send(settings_.processor, std::exchange(step_, {}));
+  }
+
+  void run_or_fail() {
+    try {
       run_or_refuse();
+    } catch (const broken_invariant&) {
+      throw;
     } catch (const retry_later& thrown) {
       on_retry(thrown);
     } catch (const decode_error& thrown) {
@@ -82,12 +100,6 @@ private:
     } catch (...) {
       on_failure({.error = "the handler threw an exception that is not a std::exception"});
     }
-    state_.progress.thread = 0;
-    if (is_awaited())
-      return;
-    state_.event_time().end_step(state_.wall_ms());
-    undecodable_.report(state_);
-    self_->send(settings_.processor, std::exchange(step_, {}));
   }
 
   /// On another thread, while this one waits in its signal handler.
@@ -207,7 +219,7 @@ private:
   /// Only what a key receives can wait. Elsewhere the handler is replaced, which backs off too.
   void on_retry(const retry_later& thrown) {
     if (state_.progress.timer != 0)
-      return stored_.postpone(thrown, step_);
+      return due_.postpone(thrown, step_);
     if (!step_.cursor)
       return on_failure({.error = thrown.what(), .is_instance_fault = true});
     step_.retry = {thrown.what(), thrown.delay().count()};
@@ -320,7 +332,7 @@ private:
 
   /// Does nothing for any other record. The step must end with it.
   void fail_ask(const message& input, std::string_view why) {
-    stored_.fail_record(input, why);
+    fail_request(state_, input, why);
     if (is_or_was_ask(state_, input))
       step_.failed_ask = input.offset();
   }

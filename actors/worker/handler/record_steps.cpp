@@ -1,5 +1,6 @@
 #include "actors/worker/handler/record_steps.hpp"
 
+#include "actors/worker/handler/dead_letters.hpp"
 #include "actors/worker/handler/repartition.hpp"
 
 namespace troupe::worker {
@@ -16,7 +17,8 @@ bool has_next_slice(const handler_step& step) { return step.slices && step.slice
 
 void record_steps::adopt(bool holds_records) {
   holds_records_ = holds_records;
-  stored_.adopt(*handler_, traits_);
+  due_.adopt(*handler_);
+  events_.adopt(*handler_, traits_);
 }
 
 void record_steps::count_call() {
@@ -33,9 +35,12 @@ bool record_steps::end_call(void (record_steps::*end)()) {
 }
 
 void record_steps::accept_call() {
-  if (state_.progress.timer != 0 && !stored_.end_row())
-    return count_call();
-  step_.dropped_late_records += state_.times.call.dropped_late_records;
+  if (state_.progress.timer != 0) {
+    if (due_.defers_deletion())
+      return count_call();
+    events_.end_row();
+  }
+  step_.dropped_late_records += state_.time().call.dropped_late_records;
   state_.accept();
   count_call();
 }
@@ -47,7 +52,7 @@ bool record_steps::should_yield() const {
 
 void record_steps::fire_timers() {
   // A failure of a type with flush() discards all that is uncommitted, which must not run a task again.
-  if (stored_.store_outcomes() && handler_->has_flush()) {
+  if (due_.store_outcomes() && handler_->has_flush()) {
     step_.needs_commit = true;
     return;
   }
@@ -56,7 +61,7 @@ void record_steps::fire_timers() {
     auto action = state_.timers.pop(now_ms);
     if (action)
       call([&] { (*action)(context_); });
-    const auto has_called = stored_.fire_next(step_) || take_turn();
+    const auto has_called = due_.fire_next(step_) || take_turn();
     if (has_called ? !end_call(&record_steps::accept_call) : !action)
       return;
   }
@@ -73,7 +78,7 @@ void record_steps::handle_records() {
     if (auto dead = step_.dead_letters.find(input.offset()); dead != step_.dead_letters.end())
       return send_dead_letter(input, dead->second);
     if (arrival_ == arrival::failed_ask)
-      stored_.fail_record(input, "an ask at this offset has failed before");
+      fail_request(state_, input, "an ask at this offset has failed before");
     if (arrival_ == arrival::failed_ask || arrival_ == arrival::surplus_replay)
       record_handled();
     else if (!route(input))
@@ -90,16 +95,17 @@ bool record_steps::take(const message& input) {
   }
   if (arrival_ == arrival::replayed_row) {
     note_origin();
-    stored_.fire_replayed(input);
+    due_.fire_replayed(input);
     return end_call(&record_steps::record_handled);
   }
-  const auto time_ms = stored_.observe(input, arrival_);
-  if (stored_.fire_next(step_) || stored_.fire_before(input, arrival_, time_ms, step_))
+  due_.expire();
+  const auto time = events_.observe(input, arrival_);
+  if (due_.fire_next(step_) || due_.fire_before(input, arrival_, time, step_))
     return end_call(&record_steps::accept_call) && !should_yield();
   if (holds_records_)
     state_.held_record = input;
   note_origin();
-  const auto kind = stored_.begin_record(holds_records_ ? state_.held_record : input, time_ms);
+  const auto kind = begin_record(holds_records_ ? state_.held_record : input, time);
   if (kind == request_kind::conflicting) {
     send_dead_letter(step_.cursor->current(), {1, conflict_error(input)});
     return false;
@@ -111,24 +117,35 @@ bool record_steps::take(const message& input) {
   return end_call(&record_steps::record_handled);
 }
 
+/// The handler gets only a fresh one. After a conflicting one, no record is current.
+request_kind record_steps::begin_record(const message& input, event_instant time) {
+  state_.record = &input;
+  state_.record_time_ms = time.value();
+  state_.key = input.has_key() ? std::optional{input.key()} : std::nullopt;
+  const auto kind = admit_request(state_, context_);
+  if (kind == request_kind::conflicting)
+    state_.record = nullptr;
+  return kind;
+}
+
 bool record_steps::route(const message& input) {
   const auto& settings = state_.settings;
-  stored_.note_read(input);
+  events_.note_read(input);
   const auto may_need_key = arrival_ != arrival::replayed_row && !stays_without_key(traits_, input);
   const auto [needs_key, is_astray, due_ms] = route_of(state_, context_, input, {may_need_key, step_.is_forwarding});
   if (!needs_key && !is_astray && !due_ms)
     return state_.has_come_back ? take(as_input(settings, input)) : take(input);
   note_origin();
   if (due_ms) {
-    stored_.expire();
-    stored_.call_expired({input.key()}, *due_ms);
+    due_.expire();
+    due_.call_expired({input.key()}, *due_ms);
   } else {
     state_.progress.is_ask.store(arrival_ == arrival::ask && ask_id(state_, input), std::memory_order_relaxed);
     new_key_ = needs_key ? handler_->key_of(input) : std::string{input.key()};
     const auto is_excluded = needs_key && new_key_ == troupe::detail::excluded_key;
     if (needs_key && !is_excluded && traits_.ignores_order && !is_foreign(settings, new_key_))
       return take(batch_cursor::with_key(input, new_key_));
-    stored_.observe_forwarded(input, arrival_);
+    events_.observe_forwarded(input, arrival_);
     if (is_excluded)
       return end_call(&record_steps::record_handled);
     repartition(state_, input,
@@ -147,9 +164,10 @@ void record_steps::handle(const message& input) {
 }
 
 void record_steps::record_handled() {
-  if (stored_.defers_deletion())
+  if (due_.defers_deletion())
     return count_call();
-  stored_.end_record(arrival_);
+  finish_request(state_);
+  events_.end_record(arrival_);
   step_.has_passed_ask |= (arrival_ == arrival::ask || arrival_ == arrival::failed_ask) && !step_.failed_ask;
   step_.cursor->advance();
   accept_call();
@@ -177,16 +195,16 @@ void record_steps::note_origin() {
   state_.outputs.set_origin(offset{step_.slices ? at * step_slices_max + static_cast<std::int64_t>(step_.slice) : at});
 }
 
-std::int64_t record_steps::readable_time_ms(const message& input) {
+std::optional<event_instant> record_steps::readable_time(const message& input) {
   if (step_.dead_letters.contains(input.offset()) || arrival_of(state_, input) == arrival::replayed_row
       || forwarded_timer(state_.settings, input))
-    return -1;
+    return std::nullopt;
   try {
-    return handler_->time_of(as_input(state_.settings, input));
+    return event_instant{handler_->time_of(as_input(state_.settings, input))};
   } catch (const retry_later&) {
     throw;
   } catch (...) {
-    return -1;
+    return std::nullopt;
   }
 }
 
@@ -195,21 +213,26 @@ void record_steps::read_times() {
   for (; (step_.times_ms.empty() || !state_.progress.should_yield) && find_record(); step_.cursor->advance()) {
     const auto& input = step_.cursor->current();
     state_.progress.record_offset.store(input.offset(), std::memory_order_relaxed);
-    step_.times_ms.push_back(readable_time_ms(input));
+    step_.times_ms.push_back(to_ms(readable_time(input)).value_or(no_timestamp.value()));
     state_.stores.accept();
     count_call();
   }
 }
 
-/// Of the record after the cursor; -1 if the step has none, or if it has no time.
-std::int64_t record_steps::next_time_ms() {
+/// Of the record after the cursor. Empty if the step has none, or if it has no time.
+std::optional<event_instant> record_steps::next_time() {
   auto next = *step_.cursor;
-  if (next.advance(); next.is_at_end() && has_next_slice(step_))
+  next.advance();
+  if (next.is_at_end() && has_next_slice(step_))
     next = batch_cursor{(*step_.slices)[step_.slice + 1]};
   next.use_schemas(state_.settings.schemas);
+  // A step with a limit may be looking for the record that crashes the process, so it calls time_of() for no other.
   const auto is_safe =
       !next.is_at_end() && step_.records_max == UINT64_MAX && next.current().offset() < step_.end_offset;
-  return is_safe && arrival_of(state_, next.current()) == arrival::record ? readable_time_ms(next.current()) : -1;
+  if (!is_safe || arrival_of(state_, next.current()) != arrival::record)
+    return std::nullopt;
+  const auto time = readable_time(next.current());
+  return time >= event_epoch ? time : std::nullopt;
 }
 
 } // namespace troupe::worker

@@ -3,7 +3,8 @@
 //     note -> route (another instance may get it) -> observe its time -> fire what is due -> admit a request -> handle
 #pragma once
 
-#include "actors/worker/handler/stored_calls.hpp"
+#include "actors/worker/handler/due_delivery.hpp"
+#include "actors/worker/handler/request_calls.hpp"
 
 namespace troupe::worker {
 
@@ -23,7 +24,7 @@ protected:
   void read_times();
   template <class F>
   void call(const F& user_code) {
-    stored_.expire();
+    due_.expire();
     user_code();
     end_call(&record_steps::accept_call);
   }
@@ -48,7 +49,8 @@ protected:
   call_state& state_;
   context context_;
   const handler_traits traits_;
-  stored_calls stored_{state_, context_, [this] { return next_time_ms(); }};
+  event_observer events_{state_, [this] { return next_time(); }};
+  due_delivery due_{state_, context_, events_};
   std::shared_ptr<troupe::detail::any_handler> handler_;
   handler_step step_;
   arrival arrival_ = arrival::record; ///< of the record at the cursor
@@ -60,8 +62,9 @@ private:
   void handle(const message& input);
   bool find_record();
   void note_origin();
-  std::int64_t readable_time_ms(const message& input);
-  std::int64_t next_time_ms();
+  request_kind begin_record(const message& input, event_instant time);
+  std::optional<event_instant> readable_time(const message& input);
+  std::optional<event_instant> next_time();
 
   std::string new_key_; ///< of the record at the cursor
   bool holds_records_ = false;

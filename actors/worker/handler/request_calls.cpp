@@ -3,6 +3,7 @@
 //     ask = "" | id        reply-to = topic | for each header: name | "" for null, or '=' and the value
 #include "actors/worker/handler/request_calls.hpp"
 
+#include "actors/worker/handler/instance_time.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/worker/asks/replies.hpp"
@@ -32,7 +33,7 @@ void require_request_room(call_state& state) {
   const auto limit_bytes = static_cast<std::size_t>(state.settings.definition.store_limit_bytes());
   auto& requests = state.stores.table(request_table);
   auto is_full = [&] { return requests.size_bytes() / request_bytes_factor >= limit_bytes; };
-  while (is_full() && state.times.request_due_ms().value_or(INT64_MAX) <= state.clock().expiry_wall().value())
+  while (is_full() && is_reached(state.time().tables.request_due(), expiry_now(state)))
     requests.erase(std::string{requests.earliest().value_or(state_row{}).key});
   if (is_full())
     throw_overloaded(state, "the idempotency keys and deferred replies take " + std::to_string(request_bytes_factor)

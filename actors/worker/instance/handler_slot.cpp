@@ -3,9 +3,9 @@
 #include "actors/scheduler/blocking_pool.hpp"
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/any_thread/placed_settings.hpp"
+#include "actors/worker/handler/instance_time.hpp"
 #include "actors/worker/handler/registry_link.hpp"
 #include "actors/worker/instance/progress_tracker.hpp"
-#include "runtime/worker/time/waiting_rows.hpp"
 
 namespace troupe::worker {
 
@@ -13,6 +13,7 @@ namespace {
 
 /// Counting checks instead of time keeps a suspended process from blaming its handlers.
 constexpr int checks_per_handler_timeout = 8;
+/// The wall clock may be set while a timer waits, so it is read again after this long.
 constexpr std::int64_t wall_clock_check_ms = 60'000;
 
 failure_policy failure_policy_of(const metadata::actor_definition& actor) {
@@ -22,6 +23,65 @@ failure_policy failure_policy_of(const metadata::actor_definition& actor) {
           actor.restart_backoff_max_ms,
           actor.is_queue(),
           actor.max_attempts};
+}
+
+/// Says for each time whether it has come, and notes the earliest of those that have not.
+class due_check {
+public:
+  explicit due_check(const call_state& state)
+      : now_(steady_now(state)), wall_now_(wall_now(state)), expiry_now_(expiry_now(state)) {}
+
+  steady_instant now() const { return now_; }
+  std::optional<steady_instant> wake() const { return wake_; }
+
+  bool has_come(std::optional<steady_instant> due) {
+    if (due > now_)
+      wake_ = earlier_of(wake_, due);
+    return is_reached(due, now_);
+  }
+  bool has_come(std::optional<wall_instant> due) { return due && has_come_after(*due - wall_now_); }
+  /// By the clock for expiry, which is behind while the wall clock is in doubt.
+  bool has_expired(std::optional<wall_instant> due) { return due && has_come_after(*due - expiry_now_); }
+
+private:
+  bool has_come_after(std::int64_t remaining_ms) {
+    return has_come(std::optional{now_ + std::min(remaining_ms, wall_clock_check_ms)});
+  }
+
+  const steady_instant now_;
+  const wall_instant wall_now_;
+  const wall_instant expiry_now_;
+  std::optional<steady_instant> wake_;
+};
+
+/// For something that is due by the clock. If the input is not handled up to its time, a survey has to show that first.
+bool is_cleared(wall_instant due, const wall_bound& handled, progress_tracker* progress,
+                progress_tracker::urgency need) {
+  if (handled.covers(due))
+    return true;
+  progress->request_survey(need); // only a tracker sets a bound
+  return false;
+}
+
+/// Whether a timer, a result or an expiry is due by the wall clock or the steady one.
+bool is_due_by_clock(call_state& state, due_check& check, progress_tracker* progress, bool has_message) {
+  using enum progress_tracker::urgency;
+  auto& time = state.time();
+  const auto timer = time.tables.timer_due();
+  if (check.has_come(timer) && is_cleared(*timer, time.timers_cleared, progress, soon))
+    return true;
+  const auto request = time.tables.request_due();
+  if (check.has_expired(request) && is_cleared(*request, time.input_handled, progress, eventually))
+    return true;
+  return has_message || time.tables.has_result()
+         || check.has_come(to_instant<steady_instant>(state.timers.next_due_ms()))
+         || check.has_expired(time.tables.expiry_due(time.input_handled));
+}
+
+bool is_due_if_idle(instance_time& time, due_check& check, progress_tracker* progress) {
+  const auto due = time.event_time.idle_due();
+  return check.has_expired(due) && is_cleared(*due, time.input_handled, progress, progress_tracker::urgency::eventually)
+         && time.event_time.has_upstream_settled(*due);
 }
 
 } // namespace
@@ -95,44 +155,25 @@ void handler_slot::start() {
 
 handler_slot::due_timers handler_slot::check_timers() {
   const auto has_message = !state_->new_outcomes.empty() || !state_->outcomes.empty() || state_->progress.has_turn;
-  auto& times = state_->times;
-  auto memory_ms = state_->timers.next_due_ms();
+  auto& time = state_->time();
   if (settings_.progress != nullptr)
     settings_.progress->update(*state_);
-  if (!memory_ms && !times.is_used())
-    return {has_message};
-  const auto now_ms = state_->monotonic_ms();
-  const auto wall_ms = state_->wall_ms();
-  auto on_own_clock = [&](std::optional<std::int64_t> at_ms) { // the wall clock may be set meanwhile
-    return at_ms ? std::optional{now_ms + std::min(*at_ms - wall_ms, wall_clock_check_ms)} : std::nullopt;
-  };
-  const auto doubt_ms = wall_ms - state_->clock().expiry_wall().value();
-  auto wake_ms = times.waiting ? times.waiting->release(now_ms) : std::nullopt;
-  auto is_due = [&](std::optional<std::int64_t> at_ms) {
-    if (at_ms > now_ms)
-      wake_ms = std::min(*at_ms, wake_ms.value_or(INT64_MAX));
-    return at_ms && *at_ms <= now_ms;
-  };
-  auto is_reached = [&](std::optional<std::int64_t> at_ms, bool is_timer) {
-    if (!at_ms || !is_due(on_own_clock(*at_ms + (is_timer ? 0 : doubt_ms))))
-      return false;
-    const auto is_handled = *at_ms <= (is_timer ? state_->timers_cleared_ms : times.handled_ms());
-    if (!is_handled)
-      settings_.progress->request_survey(is_timer);
-    return is_handled;
-  };
-  const auto idle_ms = times.idle_due_ms();
-  const due_timers due{
-      is_reached(times.timer_due_ms(), true) || is_reached(times.request_due_ms(), false) || has_message
-          || times.has_result() || is_due(memory_ms) || is_due(on_own_clock(times.expiry_due_ms(doubt_ms)))
-          || times.has_due_event() || state_->trails_shared_watermark() || waiting_keys() != shown_waiting_keys_,
-      is_reached(idle_ms, false) && idle_ms <= times.settled_ms, times.waiting && times.waiting->holds_records()};
-  if (wake_ms)
-    timer_.set(wake_ms);
+  if (state_->timers.size() == 0 && !time.tables.is_used())
+    return {.is_due = has_message};
+
+  due_check check{*state_};
+  check.has_come(time.tables.waiting().release(check.now())); // the next retry, which lies ahead
+  due_timers due;
+  due.is_due = is_due_by_clock(*state_, check, settings_.progress, has_message) || time.tables.has_due_event()
+               || time.event_time.is_behind() || waiting_keys() != shown_waiting_keys_;
+  due.is_due_if_idle = is_due_if_idle(time, check, settings_.progress);
+  due.holds_records = time.tables.waiting().holds_records();
+  if (check.wake())
+    timer_.set(check.wake()->value());
   return due;
 }
 
-std::size_t handler_slot::waiting_keys() const { return state_->times.waiting ? state_->times.waiting->size() : 0; }
+std::size_t handler_slot::waiting_keys() const { return state_->time().tables.waiting().size(); }
 
 std::optional<client::named_partition> handler_slot::current_input() const {
   return slices_ ? slices_->at(state_->progress.slice).input : input_;
@@ -177,6 +218,7 @@ bool handler_slot::step_returned(handler_step& step) {
     settings_.history->status->update([letters](instance_status& status) { status.dead_letters += letters; });
   if (const auto problem = std::exchange(state_->problem, {}); problem || step.what == handler_step::kind::start)
     settings_.history->status->update([&](instance_status& status) { status.problem = problem.value_or(""); });
+  auto& tables = state_->time().tables;
   step.verdict = state_->verdict;
   step.manual_commits = std::exchange(state_->manual_commits, {});
   step.has_outputs = state_->outputs.size_bytes() > 0;
@@ -185,13 +227,16 @@ bool handler_slot::step_returned(handler_step& step) {
   step.store_bytes = state_->stores.size_bytes();
   step.needs_commit |= state_->stores.needs_commit();
   step.has_replies = std::exchange(state_->has_new_replies, false);
-  step.stored_timers = state_->times.pending_count();
+  step.stored_timers = tables.pending_count();
   step.late_records = std::exchange(state_->late_records, 0);
-  step.watermark_ms = state_->times.watermark();
+  step.watermark_ms = to_ms(tables.watermark());
   step.warning = std::exchange(state_->warning, {});
-  step.waiting_keys = shown_waiting_keys_ = waiting_keys();
-  if (step.waiting_keys > 0)
-    std::tie(step.waiting_since_ms, step.waiting_timer) = state_->times.waiting->oldest();
+  shown_waiting_keys_ = waiting_keys();
+  step.waiting_keys = shown_waiting_keys_;
+  if (const auto oldest = tables.waiting().oldest()) {
+    step.waiting_since_ms = oldest->first.value();
+    step.waiting_timer = oldest->second;
+  }
   step.last_timer_ms = state_->timers.last_due_ms();
   return true;
 }

@@ -13,6 +13,7 @@
 #include "runtime/worker/commit/changelog_mark.hpp"
 #include "runtime/worker/instance/instance_offsets.hpp"
 #include "runtime/worker/state/state_version.hpp"
+#include "runtime/worker/time/invariants.hpp"
 
 #include <troupe/transactional_producer.hpp>
 
@@ -47,6 +48,7 @@ public:
       if (std::ranges::find(readers_, exit.source) == readers_.end()) // a consumer that ends sends one to its handler
         self_->quit(exit.reason);
     });
+    self_->set_exception_handler([this](std::exception_ptr& thrown) { return on_exception(thrown); });
     settings_.history->status->set_state(instance_state::starting);
     fence();
     return {
@@ -234,6 +236,8 @@ private:
   }
 
   void on_step(handler_step& step) {
+    if (!step.broken_invariant.empty())
+      throw broken_invariant{step.broken_invariant};
     if (!check_local_state())
       return;
     if (step.needs_newer_node && settings_.step_aside)
@@ -449,6 +453,23 @@ private:
     processor_.abandon();
     children_.remove(transactions_id_); // an open transaction would hold up read_committed consumers
     self_->quit(caf::make_error(caf::sec::runtime_error, why));
+  }
+
+  /// CAF then terminates the instance. Unlike quit(), this does not run the processor again on a state that is wrong.
+  caf::error on_exception(std::exception_ptr& thrown) {
+    try {
+      std::rethrow_exception(thrown);
+    } catch (const broken_invariant& broken) {
+      const auto why =
+          std::string{"an internal check has failed, so the instance restarts from its last commit: "} + broken.what();
+      spdlog::error("actor {}: instance {}: {}", actor_.definition.name, settings_.number, why);
+      settings_.history->exit_reason = why;
+      tasks_.stop();
+      children_.remove(transactions_id_);
+      return caf::make_error(caf::sec::runtime_error, why);
+    } catch (...) {
+      return caf::scheduled_actor::default_exception_handler(self_, thrown);
+    }
   }
 
   caf::event_based_actor* self_;

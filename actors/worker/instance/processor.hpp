@@ -40,8 +40,8 @@ public:
 
   /// Only before start(), during a commit and in serve_reads().
   state_store& stores() { return driver_.state().stores; }
-  /// Likewise.
-  std::int64_t input_time_ms() { return driver_.state().times.input.latest_ms; }
+  /// Likewise. Unused; kept for programs of 0.6.0.
+  std::int64_t input_time_ms();
   /// Before start().
   void note_reset(std::int64_t at_ms) { driver_.state().reset_at_ms = std::max(driver_.state().reset_at_ms, at_ms); }
   /// Unused; kept for programs of 0.5.0.

@@ -10,27 +10,43 @@ namespace troupe::worker {
 
 namespace {
 
-// The pauses between surveys.
+// The pauses between surveys. The shortest one that anything needs applies.
+/// For records or a timer that wait only for the ends of the instance's own partitions.
 constexpr std::int64_t short_survey_pause_ms = 10;
+/// For records that wait for the commits of other instances, which come no faster.
 constexpr std::int64_t commit_survey_pause_ms = 40;
+/// For a timer that waits for such commits, or for a backlog.
 constexpr std::int64_t timer_survey_pause_ms = 100;
+/// For the rounds of the watermark.
 constexpr std::int64_t event_survey_pause_ms = 200;
+/// For idleness and expiry, and for records that have waited long.
 constexpr std::int64_t long_survey_pause_ms = 500;
+/// For a shared watermark while all instances are idle. They announce any activity, so this only covers a lost message.
 constexpr std::int64_t idle_survey_pause_ms = 10'000;
-constexpr std::int64_t obstacle_interval_ms = 1'000;
+/// The pause of a waiting intake is the time that it has waited, divided by this.
+constexpr std::int64_t intake_backoff_divisor = 4;
 
-/// The words about time are the same for all inputs of an instance, except for those that it has just got.
-crash_mark joined_marks(const client::offset_map& committed, std::int64_t restart_epoch) {
-  crash_mark all;
+/// The marks of all inputs of an instance are the same, except for those that it has just got.
+time_mark joined_marks(const client::offset_map& committed, std::int64_t restart_epoch) {
+  time_mark all;
   for (const auto& [input, position] : committed) {
-    const auto mark = parse_crash_mark(position.metadata);
-    for (const auto word : {&crash_mark::seen, &crash_mark::leap, &crash_mark::lone, &crash_mark::events,
-                            &crash_mark::closed, &crash_mark::shared, &crash_mark::close})
-      all.*word = std::max(all.*word, mark.*word);
-    if (mark.dropped_epoch == restart_epoch)
-      all.dropped = std::max(all.dropped, mark.dropped);
+    const auto mark = time_mark_of(parse_crash_mark(position.metadata));
+    for (const auto time : {&time_mark::latest, &time_mark::leap, &time_mark::lone_while, &time_mark::closed_until,
+                            &time_mark::close_request})
+      all.*time = std::max(all.*time, mark.*time);
+    all.has_record_events |= mark.has_record_events;
+    all.is_shared |= mark.is_shared;
+    if (mark.dropped_epoch == restart_epoch) // `troupe actor restart` begins the count again
+      all.dropped_late_records = std::max(all.dropped_late_records, mark.dropped_late_records);
   }
   return all;
+}
+
+/// By context::report_progress().
+std::optional<wall_instant> source_reached(const call_state& state) {
+  if (state.reached_ms == 0)
+    return std::nullopt;
+  return wall_instant{state.reached_ms};
 }
 
 } // namespace
@@ -41,16 +57,19 @@ progress_tracker::progress_tracker(caf::event_based_actor* self, const instance_
       core_(instance.partitions, metadata::repartition_topic(instance.actor->definition.name),
             instance.actor->definition.wait_for_upstream) {}
 
-/// Without state, an entity may be rebuilding it from the partitions that its keys had before their topic grew.
 void progress_tracker::start(const client::offset_map& committed, call_state& state) {
   core_.move_to(committed);
   follow_graph();
   const auto& actor = instance_.actor->definition;
-  if (instance_.actor->has_changelog() && instance_.image && !actor.inputs.empty())
-    state.event_time().load(committed_ = joined_marks(committed, actor.restart_epoch));
+  if (instance_.actor->has_changelog() && instance_.image && !actor.inputs.empty()) {
+    committed_ = joined_marks(committed, actor.restart_epoch);
+    state.event_time().load(committed_);
+  }
   instance_.history->status->update([this](instance_status& status) {
-    status.dropped_late_records = std::max(status.dropped_late_records, static_cast<std::uint64_t>(committed_.dropped));
+    status.dropped_late_records =
+        std::max(status.dropped_late_records, static_cast<std::uint64_t>(committed_.dropped_late_records));
   });
+  // Without state, an entity may be rebuilding it from the partitions that its keys had before their topic grew.
   if (instance_.actor->has_lanes() && (state.stores.size_bytes() == 0 || has_forwarded(state.stores)))
     lanes_->await_peers(peer_wait::from_start);
 }
@@ -77,6 +96,8 @@ void progress_tracker::follow_graph() {
   has_downstream_ = !graph_->downstream_of(actor.definition.name).empty();
   if (lanes_ == nullptr || !actor.definition.wait_for_upstream)
     return;
+  // The instances of an earlier actor interleave their outputs, so the intake looks ahead in the inputs that they
+  // write.
   std::set<std::uint8_t> written;
   for (std::uint8_t rank = 0; const auto& topic : actor.definition.inputs) {
     if (std::ranges::any_of(upstream, [&](const auto* one) { return std::ranges::count(one->outputs, topic) > 0; }))
@@ -90,16 +111,18 @@ void progress_tracker::follow_graph() {
 void progress_tracker::update(call_state& state) {
   follow_graph();
   if (!instance_.actor->definition.inputs.empty()) {
-    is_shared_ = state.event_time().is_shared();
+    auto& time = state.time();
+    is_shared_ = time.event_time.is_shared();
     exchanges_records_ = is_shared_ || instance_.actor->repartitions();
     core_.move_to(owner_.positions());
     // The first record that another instance forwards must not find the watermark ahead of it.
-    if (lanes_ != nullptr && (state.takes_windows || state.times.watermark()))
+    if (lanes_ != nullptr && (state.takes_windows || time.tables.watermark()))
       lanes_->await_peers(peer_wait::always);
-    state.timers_cleared_ms = core_.reached().timers_ms;
-    surroundings_.wall_ms = state.wall_ms();
+    time.timers_cleared = core_.reached().timers;
+    time.input_handled = core_.reached().handled;
+    surroundings_.now = wall_now(state);
     surroundings_.has_gap = rescale_stage_ || core_.has_gap() || (lanes_ != nullptr && lanes_->has_overdue());
-    wanted_ = state.event_time().update(core_.reached(), surroundings_);
+    wanted_ = time.event_time.update(core_.reached(), surroundings_);
   }
   if (has_news(state))
     owner_.publish();
@@ -107,120 +130,149 @@ void progress_tracker::update(call_state& state) {
 
 // --- the instance's own progress ---
 
-std::int64_t progress_tracker::held_ms(call_state& state) const {
-  const auto oldest_ms =
-      std::min(oldest_row_ms(state.stores, state.times, instance_.actor->type.traits().timer_lead.count()),
-               oldest_attempt_ms(state.stores, state.times, state.wall_ms()));
-  return oldest_ms == INT64_MAX ? 0 : std::max<std::int64_t>(oldest_ms, 1);
+std::optional<wall_instant> progress_tracker::held_since(call_state& state) const {
+  auto& tables = state.time().tables;
+  const auto timer_lead_ms = instance_.actor->type.traits().timer_lead.count();
+  const auto oldest = earlier_of(oldest_row(tables, timer_lead_ms), oldest_attempt(tables, wall_now(state)));
+  if (!oldest)
+    return std::nullopt;
+  return storable(*oldest);
 }
 
-/// Releases before 0.8.0 do not ask a source for its progress, so it commits that while one of their nodes runs.
-bool progress_tracker::has_news(call_state& state) {
-  if (state.reached_ms > 0 && instance_.actor->definition.inputs.empty()
-      && (committed_.reached == 0
-          || (has_downstream_ && std::abs(state.reached_ms - committed_.reached) >= 2 * event_survey_pause_ms
-              && instance_.actor->actors->has_unreported_level())))
+bool progress_tracker::has_source_news(const call_state& state) const {
+  const auto reached = source_reached(state);
+  if (!reached || !instance_.actor->definition.inputs.empty())
+    return false;
+  if (!committed_.source_reached) // the first report makes later actors wait for it
     return true;
-  return state.event_time().has_news()
-         || (has_downstream_ && committed_.held > 0 && !state.stores.has_changes()
-             && held_ms(state) != committed_.held);
+  // Releases before 0.8.0 do not ask a source for its progress, so it commits that while one of their nodes runs.
+  const auto has_moved = std::abs(*reached - *committed_.source_reached) >= 2 * event_survey_pause_ms;
+  return has_downstream_ && has_moved && instance_.actor->actors->has_unreported_level();
 }
 
-crash_mark progress_tracker::marks(call_state& state) {
+bool progress_tracker::has_news(call_state& state) {
+  if (has_source_news(state) || state.event_time().has_news())
+    return true;
+  // Work that keeps failing stops counting without a change of the stores, which would bring a commit anyway.
+  const auto is_awaited = has_downstream_ && committed_.held_since;
+  return is_awaited && !state.stores.has_changes() && held_since(state) != committed_.held_since;
+}
+
+time_mark progress_tracker::marks(call_state& state) {
   const auto& actor = *instance_.actor;
   auto mark = state.event_time().marks();
-  mark.dropped = static_cast<std::int64_t>(instance_.history->status->get().dropped_late_records);
-  mark.dropped_epoch = mark.dropped > 0 ? actor.definition.restart_epoch : 0;
-  if (mark.dropped > 0 && committed_.dropped == 0)
-    warn("it has dropped late records: raise `grace`, or name a `late` topic");
-  mark.reached = state.reached_ms;
-  mark.held = held_ms(state);
-  if (mark.held > 0) // the time of an ordered call does not go back with the clock
-    mark.held_at = std::max(state.wall_ms(), static_cast<std::int64_t>(state.call_ids.sequence >> call_counter_bits));
-  const auto is_direct =
-      !actor.has_repartition_topic() && instance_.image
-      && instance_.image()->find_topic(metadata::repartition_topic(actor.definition.name)) != nullptr;
-  mark.direct = is_direct ? 1 : 0;
-  return committed_ = mark;
+  mark.dropped_late_records = static_cast<std::int64_t>(instance_.history->status->get().dropped_late_records);
+  if (mark.dropped_late_records > 0) {
+    mark.dropped_epoch = actor.definition.restart_epoch;
+    if (committed_.dropped_late_records == 0)
+      warn("it has dropped late records: raise `grace`, or name a `late` topic");
+  }
+  mark.source_reached = source_reached(state);
+  mark.held_since = held_since(state);
+  if (mark.held_since) { // the time of an ordered call does not go back with the clock
+    const wall_instant last_ordered_call{static_cast<std::int64_t>(state.call_ids.sequence >> call_counter_bits)};
+    mark.committed_at = std::max(wall_now(state), last_ordered_call);
+  }
+  mark.is_direct = !actor.has_repartition_topic() && instance_.image
+                   && instance_.image()->find_topic(metadata::repartition_topic(actor.definition.name)) != nullptr;
+  committed_ = mark;
+  return mark;
 }
 
 pending_work progress_tracker::report(call_state& state) {
-  auto& times = state.times;
-  auto& event_time = state.event_time();
-  const auto status = instance_.history->status->get();
+  auto& time = state.time();
+  pending_work work{.now = wall_now(state),
+                    .held_since = oldest_row(time.tables, 0),
+                    .latest = time.event_time.latest(),
+                    .idle_due = time.event_time.idle_due(),
+                    .is_shared = time.event_time.is_shared(),
+                    .settled = time.event_time.settled()};
+  // A source that is starting may yet report its progress. One that has started without a report is not awaited.
   const auto has_started = state.progress.calls > 0;
-  const auto settled_ms = event_time.settled_ms();
-  event_time.request_round(state.wall_ms());
-  return {.now_ms = state.wall_ms(),
-          .source_ms = has_started && state.reached_ms == 0 ? INT64_MAX : state.reached_ms,
-          .held_ms = std::min(oldest_row_ms(state.stores, times, 0),
-                              status.open_calls > 0 ? status.oldest_call_ms : INT64_MAX),
-          .event_ms = times.input.latest_ms,
-          .event_due_ms = times.event_due_ms() ? (settled_ms == 0 ? 0 : event_time.closed_ms() + 1) : INT64_MAX,
-          .idle_due_ms = times.idle_due_ms().value_or(INT64_MAX),
-          .shared = event_time.is_shared() ? 1 : 0,
-          .settled_ms = settled_ms};
+  if (source_reached(state) || !has_started)
+    work.source_reached = wall_bound{source_reached(state)};
+  if (const auto status = instance_.history->status->get(); status.open_calls > 0)
+    work.held_since = earlier_of(work.held_since, std::optional{wall_instant{status.oldest_call_ms}});
+  if (time.tables.event_due()) // while it is not settled, anything may yet close
+    work.open_from = work.settled.covers_nothing() ? event_epoch : time.event_time.closed_until() + 1;
+  time.event_time.request_round(work.now); // the caller waits until `settled` has passed that
+  return work;
 }
 
 // --- surveys ---
 
-void progress_tracker::request_survey(bool is_urgent) {
-  const auto urgent_ms = exchanges_records_ || core_.is_behind() ? timer_survey_pause_ms : short_survey_pause_ms;
-  requested_pause_ms_ = std::min(requested_pause_ms_.value_or(INT64_MAX), is_urgent ? urgent_ms : long_survey_pause_ms);
+void progress_tracker::request_survey(urgency need) {
+  auto pause_ms = long_survey_pause_ms;
+  if (need == urgency::soon)
+    pause_ms = exchanges_records_ || core_.is_behind() ? timer_survey_pause_ms : short_survey_pause_ms;
+  requested_pause_ms_ = std::min(requested_pause_ms_.value_or(pause_ms), pause_ms);
 }
 
 void progress_tracker::follow_others() {
-  active_ms_ = timer_.now_ms();
+  others_active_ = now();
   if (wanted_.follows_others)
     poll();
 }
 
-/// The longer the intake has waited, the less often it asks.
-std::optional<std::int64_t> progress_tracker::survey_pause_ms() const {
-  auto pause_ms = requested_pause_ms_.value_or(INT64_MAX);
+/// Empty if the watermark needs no survey.
+std::optional<std::int64_t> progress_tracker::event_pause_ms() const {
+  if (wanted_.is_wanted)
+    return event_survey_pause_ms;
+  if (!wanted_.follows_others)
+    return std::nullopt;
+  // Only the instances on nodes announce their activity, and what they have handled is committed after a while.
   const auto& actor = *instance_.actor;
-  const auto are_others_idle =
-      actor.node && surveyed_ms_ > active_ms_ + actor.definition.commit_interval_ms + idle_survey_pause_ms / 2;
-  if (wanted_.is_wanted || wanted_.follows_others)
-    pause_ms = std::min(pause_ms, are_others_idle && !wanted_.is_wanted ? idle_survey_pause_ms : event_survey_pause_ms);
-  if (core_.has_intake_round() || (lanes_ != nullptr && lanes_->wants_round())) {
-    const auto usual_ms = lanes_->is_round_shared() ? commit_survey_pause_ms : short_survey_pause_ms;
-    const auto backoff_ms = core_.has_intake_round() ? 1 + (surveyed_ms_ - intake_moved_ms_) / 4 : 0;
-    pause_ms = std::min(pause_ms,
-                        std::clamp<std::int64_t>(backoff_ms, lanes_->is_urgent() ? 0 : usual_ms, long_survey_pause_ms));
-  }
-  return pause_ms < INT64_MAX ? std::optional{pause_ms} : std::nullopt;
+  const auto committed_by = others_active_ + actor.definition.commit_interval_ms + idle_survey_pause_ms / 2;
+  return actor.node && surveyed_ > committed_by ? idle_survey_pause_ms : event_survey_pause_ms;
+}
+
+/// Empty if the intake needs no survey. The longer it has waited, the less often it asks.
+std::optional<std::int64_t> progress_tracker::intake_pause_ms() const {
+  if (!core_.has_intake_round() && (lanes_ == nullptr || !lanes_->wants_round()))
+    return std::nullopt;
+  std::int64_t shortest_ms = 0; // for a caller that waits
+  if (!lanes_->is_urgent())
+    shortest_ms = lanes_->is_round_shared() ? commit_survey_pause_ms : short_survey_pause_ms;
+  if (!core_.has_intake_round())
+    return shortest_ms;
+  const auto backoff_ms = 1 + (*surveyed_ - intake_moved_) / intake_backoff_divisor;
+  return std::clamp(backoff_ms, shortest_ms, long_survey_pause_ms);
 }
 
 void progress_tracker::poll() {
-  if (!core_.waits_for().name.empty() || !wanted_.open_actor.empty()
-      || (lanes_ != nullptr && lanes_->awaited() != nullptr))
-    status_timer_.set(timer_.now_ms() + obstacle_interval_ms);
-  const auto pause_ms = survey_ || is_frozen_ ? std::nullopt : survey_pause_ms();
-  if (pause_ms && timer_.now_ms() < surveyed_ms_ + *pause_ms)
-    timer_.set(surveyed_ms_ + *pause_ms);
-  else if (pause_ms)
+  if (obstacle_display::may_wait(waiters()))
+    status_timer_.set((now() + obstacle_interval_ms).value());
+  if (survey_ || is_frozen_)
+    return;
+  const auto pause_ms = earlier_of(requested_pause_ms_, earlier_of(event_pause_ms(), intake_pause_ms()));
+  if (!pause_ms)
+    return;
+  if (surveyed_ && now() < *surveyed_ + *pause_ms)
+    timer_.set((*surveyed_ + *pause_ms).value());
+  else
     start_survey();
 }
 
-/// The first survey is always shared, because forwarding may have begun while the instance was not running.
 void progress_tracker::start_survey() {
   const auto& actor = *instance_.actor;
-  round_start start{.wall_ms = actor.wall_ms(), .rescale_stage = rescale_stage_};
+  round_start start{.began = wall_instant{actor.wall_ms()}, .rescale_stage = rescale_stage_};
   // A round through the upstream costs more requests, so it begins only when there is a time to take effect.
   if (wanted_.is_wanted || (wanted_.follows_others && !surroundings_.has_upstream))
-    start.event_ms = wanted_.latest_ms;
-  start.awaits_peers = actor.has_repartition_topic()
-                       && (exchanges_records_ || lanes_->awaits_peers() || core_.reached().timers_ms == INT64_MIN);
+    start.times = shared_times{.latest = wanted_.latest};
+  // The first round always awaits the others, because forwarding may have begun while the instance was not running.
+  const auto is_first_round = core_.reached().timers.covers_nothing();
+  start.awaits_peers =
+      actor.has_repartition_topic() && (exchanges_records_ || lanes_->awaits_peers() || is_first_round);
   if (lanes_ != nullptr && lanes_->wants_round())
     start.records = lanes_->begin_round();
   if (!core_.has_intake_round())
-    intake_moved_ms_ = timer_.now_ms();
-  survey_query query{.has_upstream =
-                         surroundings_.has_upstream
-                         && (start.event_ms || core_.has_event_round() || actor.definition.wait_for_upstream),
-                     .finds_transactions = core_.is_stuck()};
+    intake_moved_ = now();
   survey_ = start;
+
+  const auto awaits_upstream = start.times || core_.has_event_round() || actor.definition.wait_for_upstream;
+  survey_query query{.has_upstream = surroundings_.has_upstream && awaits_upstream,
+                     .finds_transactions = core_.is_stuck()};
+  // A survey that reads commits is the same for all instances, so their placed actor takes one for them together.
   if (start.awaits_peers || query.has_upstream || core_.needs_shared_survey()) {
     if (const auto parent = caf::actor_cast<caf::actor>(instance_.parent))
       self_->send(parent, std::move(query));
@@ -233,7 +285,9 @@ void progress_tracker::start_survey() {
 
 own_progress progress_tracker::own_progress_in(const input_survey& survey) {
   const auto status = instance_.history->status->get();
-  waiting_surveys_ += lanes_ != nullptr && lanes_->is_waiting() && !status.blocked_at ? 1 : 0;
+  // Records that await their turn are not blocked, so that wait counts as activity.
+  if (lanes_ != nullptr && lanes_->is_waiting() && !status.blocked_at)
+    ++waiting_surveys_;
   own_progress own{.activity = static_cast<std::int64_t>(status.handled) + waiting_surveys_,
                    .peer_patience_ms = (exchanges_records_ ? timer_patience_ms : merge_patience_ms)
                                        + instance_.actor->definition.commit_interval_ms};
@@ -249,29 +303,26 @@ void progress_tracker::add(const input_survey& survey) {
     return;
   auto start = std::move(*survey_);
   survey_.reset();
-  surveyed_ms_ = timer_.now_ms();
+  surveyed_ = now();
   requested_pause_ms_.reset();
-  if (is_shared_ && start.awaits_peers) {
-    surroundings_.peers = {std::max(surroundings_.peers.latest_ms, survey.times.latest_ms), survey.times.leap_ms};
-    if (start.event_ms)
-      start.event_ms = std::max(*start.event_ms, surroundings_.peers.latest_ms);
-    start.leap_ms = survey.times.leap_ms;
+  if (is_shared_ && start.awaits_peers) { // the round also notes what the other instances have committed
+    auto& peers = surroundings_.peers;
+    peers.latest = std::max(peers.latest, survey.times.latest);
+    peers.lone_leap = survey.times.lone_leap;
+    if (start.times)
+      start.times = shared_times{std::max(start.times->latest, peers.latest), peers.lone_leap};
   }
   if (!surroundings_.has_upstream)
     core_.forget_upstream();
   core_.move_to(owner_.positions());
-  if (auto ended = core_.add(start, survey, own_progress_in(survey), surveyed_ms_)) {
-    lanes_->add_barrier(std::move(*ended), core_.ends(), surveyed_ms_);
-    intake_moved_ms_ = surveyed_ms_;
+  if (auto ended = core_.add(start, survey, own_progress_in(survey), *surveyed_)) {
+    lanes_->add_barrier(std::move(*ended), core_.ends(), surveyed_->value());
+    intake_moved_ = *surveyed_;
   }
   for (const auto& text : core_.take_warnings())
     warn(text);
-  if (!survey.hidden_actor.empty() && std::exchange(hidden_actor_, survey.hidden_actor) != survey.hidden_actor) {
-    const auto text = "its windows do not wait for actor '" + hidden_actor_
-                      + "': it needs the ACL Describe on that group and its topics, which must exist";
-    warn(text);
-    instance_.history->status->update([&](instance_status& status) { status.last_error = text; });
-  }
+  if (!survey.hidden_actor.empty() && survey.hidden_actor != hidden_actor_)
+    warn_of_hidden_actor(survey.hidden_actor);
   owner_.wake();
 }
 
@@ -281,32 +332,18 @@ void progress_tracker::warn(const std::string& text) const {
   spdlog::warn("actor {}: instance {}: {}", instance_.actor->definition.name, instance_.number, text);
 }
 
-/// Only what has held up the instance since the last look is shown.
+void progress_tracker::warn_of_hidden_actor(const std::string& name) {
+  hidden_actor_ = name;
+  const auto text = "its windows do not wait for actor '" + name
+                    + "': it needs the ACL Describe on that group and its topics, which must exist";
+  warn(text);
+  instance_.history->status->update([&](instance_status& status) { status.last_error = text; });
+}
+
 void progress_tracker::show_obstacle() {
-  const auto now_ms = timer_.now_ms();
-  const auto* awaited = lanes_ != nullptr && !lanes_->is_empty() ? lanes_->awaited() : nullptr;
-  std::pair found{core_.waits_for().name, core_.has_intake_round() ? intake_moved_ms_ : core_.reached().settled_ms};
-  if (awaited != nullptr)
-    found = {(awaited->is_at_end() ? "an open transaction in " : "") + awaited->settings().input.to_string(),
-             awaited->front().value()};
-  else if (!core_.has_intake_round() && !wanted_.is_wanted)
-    found = {};
-  const auto is_open_window = found.first.empty() && !wanted_.open_actor.empty();
-  if (is_open_window)
-    found = {"an open window of actor '" + wanted_.open_actor + "'", 0};
-  const auto is_lasting = std::exchange(obstacle_, found) == found && !found.first.empty();
-  const auto since_ms = instance_.actor->wall_ms()
-                        - (awaited != nullptr ? obstacle_interval_ms : now_ms - core_.waits_for().still_since_ms);
-  instance_.history->status->update([&](instance_status& status) {
-    if (is_lasting && is_open_window) // which may rightly take days
-      status.waits_since_ms = INT64_MAX;
-    else if (!is_lasting || status.waits_for.empty() || status.waits_since_ms == INT64_MAX
-             || (awaited == nullptr && since_ms - status.waits_since_ms > obstacle_interval_ms))
-      status.waits_since_ms = is_lasting ? since_ms : -1;
-    status.waits_for = is_lasting ? found.first : "";
-  });
-  if (!found.first.empty())
-    status_timer_.set(now_ms + obstacle_interval_ms);
+  const auto looked_at = now();
+  if (obstacles_.look(waiters(), looked_at, wall_instant{instance_.actor->wall_ms()}))
+    status_timer_.set((looked_at + obstacle_interval_ms).value());
 }
 
 } // namespace troupe::worker

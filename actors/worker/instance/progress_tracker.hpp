@@ -5,9 +5,9 @@
 #include "actors/scheduler/deadline_timer.hpp"
 #include "actors/worker/any_thread/placed_settings.hpp"
 #include "actors/worker/any_thread/surveys.hpp"
-#include "actors/worker/handler/call_state.hpp"
+#include "actors/worker/handler/instance_time.hpp"
+#include "actors/worker/instance/obstacle_display.hpp"
 #include "runtime/worker/progress/stream_progress.hpp"
-#include "runtime/worker/time/watermark.hpp"
 
 namespace troupe::worker {
 
@@ -21,6 +21,8 @@ public:
     /// marks() has news for other instances or actors.
     std::function<void()> publish;
   };
+
+  enum class urgency : std::uint8_t { soon, eventually };
 
   /// `lanes` may be null.
   progress_tracker(caf::event_based_actor* self, const instance_settings& instance, intake* lanes, owner events);
@@ -38,50 +40,62 @@ public:
 
   /// Only between steps.
   void update(call_state& state);
-  /// The words about time for the commit that begins.
-  crash_mark marks(call_state& state);
+  /// For the commit that begins.
+  time_mark marks(call_state& state);
   /// For a read, so all is committed. The instance must be advanced afterwards.
   pending_work report(call_state& state);
-  /// Call it after each event while something is due by the clock, but not by the progress. Only timers are urgent.
-  void request_survey(bool is_urgent);
+  /// Call it after each event while something is due by the clock, but not by the progress.
+  void request_survey(urgency need);
   /// Call it after each event. It starts a survey if one is needed.
   void poll();
 
 private:
+  steady_instant now() const { return steady_instant{timer_.now_ms()}; }
   void follow_graph();
-  /// For crash_mark::held.
-  std::int64_t held_ms(call_state& state) const;
+  /// For time_mark::held_since.
+  std::optional<wall_instant> held_since(call_state& state) const;
+  bool has_source_news(const call_state& state) const;
   bool has_news(call_state& state);
-  std::optional<std::int64_t> survey_pause_ms() const;
+  std::optional<std::int64_t> event_pause_ms() const;
+  std::optional<std::int64_t> intake_pause_ms() const;
   void start_survey();
   own_progress own_progress_in(const input_survey& survey);
   void warn(const std::string& text) const;
+  void warn_of_hidden_actor(const std::string& name);
+  obstacle_display::waiters waiters() const { return {lanes_, core_, wanted_, intake_moved_}; }
   void show_obstacle();
 
   caf::event_based_actor* self_;
   const instance_settings& instance_;
   intake* lanes_;
   owner owner_;
-  deadline_timer timer_;
-  deadline_timer status_timer_{self_, [this] { show_obstacle(); }};
+  deadline_timer timer_; ///< for the next survey
   stream_progress core_;
-  std::shared_ptr<const actor_graph> graph_;
+
+  // What it exchanges with the watermark.
   watermark_surroundings surroundings_;
   round_request wanted_;
-  crash_mark committed_;
-  std::optional<round_start> survey_; ///< in flight
-  std::optional<std::int32_t> rescale_stage_;
-  std::optional<std::int64_t> requested_pause_ms_;
-  std::int64_t surveyed_ms_ = INT64_MIN;
-  std::int64_t active_ms_ = timer_.now_ms();      ///< of any instance
-  std::int64_t intake_moved_ms_ = 0;              ///< when its last round has ended, or its only one has begun
-  std::int64_t waiting_surveys_ = 0;              ///< during which its records have awaited their turn
-  std::pair<std::string, std::int64_t> obstacle_; ///< at the last look, and the progress until then
-  std::string hidden_actor_;
-  bool has_downstream_ = false;
+  time_mark committed_; ///< by start() or marks()
   bool is_shared_ = false;
   bool exchanges_records_ = false;
+
+  // The topology.
+  std::shared_ptr<const actor_graph> graph_;
+  bool has_downstream_ = false;
+  std::string hidden_actor_; ///< the last one that it has warned of
+
+  // Surveys. At most one is in flight.
+  std::optional<round_start> survey_;              ///< what was noted before that one
+  std::optional<steady_instant> surveyed_;         ///< when the last one has ended
+  std::optional<std::int64_t> requested_pause_ms_; ///< by request_survey(), since then
+  std::optional<std::int32_t> rescale_stage_;
+  steady_instant others_active_ = now(); ///< when any instance has last handled something
+  steady_instant intake_moved_;          ///< when its last round has ended, or its only one has begun
+  std::int64_t waiting_surveys_ = 0;     ///< during which its records have awaited their turn
   bool is_frozen_ = false;
+
+  obstacle_display obstacles_{instance_.history->status};
+  deadline_timer status_timer_{self_, [this] { show_obstacle(); }};
 };
 
 } // namespace troupe::worker

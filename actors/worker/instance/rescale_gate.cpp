@@ -16,8 +16,10 @@ void rescale_gate::load(const client::offset_map& commits) {
   if (!instance_.actor->has_repartition_topic())
     return;
   for (const auto& [input, position] : commits)
-    for (auto limit = position.next; const auto& [stage, cut] : parse_crash_mark(position.metadata).cuts)
-      stages_[stage][input] = limit = std::max(limit, offset{cut});
+    for (auto limit = position.next; const auto& [stage, cut] : parse_crash_mark(position.metadata).cuts) {
+      limit = std::max(limit, offset{cut});
+      stages_[stage][input] = limit;
+    }
   if (!stages_.empty())
     begin_stage();
 }
@@ -57,7 +59,8 @@ void rescale_gate::poll_later() {
 void rescale_gate::poll() {
   list_commits(self_, *instance_.actor->cluster, instance_.actor->definition.name, has_failed_,
                [this](const result<client::offset_map>& commits) {
-                 if (has_failed_ = !commits; has_failed_)
+                 has_failed_ = !commits;
+                 if (has_failed_)
                    return poll_later();
                  const auto image = instance_.image();
                  const end_query query{all_partitions_of(*image, instance_.actor->definition.inputs)};

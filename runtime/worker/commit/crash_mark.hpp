@@ -1,4 +1,5 @@
-// What a handler's crashes leave in the metadata of an input's committed offset, so that it outlives the process.
+// The words in the metadata of an input's committed offset: all that an instance remembers outside its stores. The
+// first ones counted crashes, and the struct has kept its released name.
 //
 //     metadata = [changelog mark] *(' ' name '=' integer)
 //
@@ -21,11 +22,12 @@ constexpr std::size_t crashed_calls_max = 20;
 constexpr std::int64_t no_record = -1;
 
 struct crash_mark {
-  // The same for all inputs of an instance.
+  // Crashes; see crash_tracker.hpp. The same for all inputs of an instance.
   std::int64_t starts = 0; ///< in a row, none of which caught up, lasted or ended in order
   std::int64_t faults = 0; ///< fatal signals outside a record: in a timer, start() or flush()
   std::int64_t epoch = 0;  ///< the restart_epoch under which the crashes were counted
 
+  // Crashes at a record of this input.
   std::int64_t suspect = no_record; ///< the offset of the record that `crashes` counts for
   std::int64_t crashes = 0;
   std::int64_t signal = 0;         ///< of the last crash; 0: the process ended without one that it could catch
@@ -33,7 +35,7 @@ struct crash_mark {
   std::int64_t unread = 0;         ///< 1: the offset is a placeholder, because the input has not been read yet
   std::set<std::int64_t> skip{};   ///< set by `troupe actor skip`; one word each
 
-  // Not about crashes.
+  // Left by commands that move the actor, and by earlier releases.
   std::int64_t time = 0;    ///< as `seen`, by releases up to 0.6.0
   std::int64_t reset = 0;   ///< when `troupe actor reset` last moved the offsets; see replayed_letter.hpp
   std::int64_t renamed = 0; ///< a hash of the actor's former name, until an instance commits under the new one
@@ -57,22 +59,22 @@ struct crash_mark {
   /// input_lanes.hpp.
   std::map<std::int64_t, std::int64_t> lanes{};
 
-  // The progress of time, for other instances and actors; see stream_progress.hpp. The same for all inputs.
-  std::int64_t seen = 0;       ///< the latest event time
-  std::int64_t leap = 0;       ///< a much later one that is not confirmed yet
-  std::int64_t events = 0;     ///< 1: records have been events
-  std::int64_t closed = 0;     ///< if the watermark follows `seen` in rounds: nothing is open up to this event time
-  std::int64_t shared = 0;     ///< 1: it follows the `seen` of all instances
-  std::int64_t reached = 0;    ///< by context::report_progress()
-  std::int64_t close = 0;      ///< set by `troupe actor close-windows`, for the windows that end by this time
-  std::int64_t open_start = 0; ///< of the window that closes next
+  // The stored form of a time_mark. Use that type: time_mark.hpp explains and converts these words.
+  std::int64_t seen = 0;
+  std::int64_t leap = 0;
+  std::int64_t events = 0;
+  std::int64_t closed = 0;
+  std::int64_t shared = 0;
+  std::int64_t reached = 0;
+  std::int64_t close = 0;
+  std::int64_t open_start = 0;
   std::int64_t open_end = 0;
-  std::int64_t dropped = 0;       ///< late records that went to no topic
-  std::int64_t dropped_epoch = 0; ///< the restart_epoch under which those were counted
-  std::int64_t lone = 0;          ///< `leap` is lone while the latest time of all instances is this; see watermark.hpp
-  std::int64_t held = 0;          ///< as pending_work::held_ms, without the work that keeps failing
-  std::int64_t held_at = 0;       ///< the instance's clock at that commit
-  std::int64_t direct = 0;        ///< 1: its repartition topic exists, but it no longer reads that
+  std::int64_t dropped = 0;
+  std::int64_t dropped_epoch = 0;
+  std::int64_t lone = 0;
+  std::int64_t held = 0;
+  std::int64_t held_at = 0;
+  std::int64_t direct = 0;
 
   bool has_failed_ask(std::int64_t record_offset) const;
   /// Whether the actor may have had this name when the record was written.

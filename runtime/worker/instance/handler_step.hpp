@@ -1,4 +1,9 @@
 // One turn of a handler: the calls that the step machine asks for, and what came of them.
+//
+// It is a single message that makes a round trip, and whoever has it owns the call_state:
+//
+//     the step machine fills in the request -> the handler's thread makes the calls, and adds what became of them
+//     -> handler_slot::step_returned() adds what it reads from the call_state -> the step machine gets it back
 #pragma once
 
 #include "runtime/worker/failures/failure_tracker.hpp"
@@ -27,8 +32,11 @@ struct retry_request {
   std::int64_t delay_ms = 0;
 };
 
+/// The order of the members is released, because programs may name them in an initializer. So the sections repeat.
 struct handler_step {
   enum class kind : std::uint8_t { start, assignment, records, timers, flush, stop, times };
+
+  // --- the request ---
 
   kind what = kind::start;
   client::partition_set partitions{};   ///< assignment: all that are owned now
@@ -40,21 +48,25 @@ struct handler_step {
   failed_timers dead_timers{};
   bool is_input_idle = false; ///< timers: the watermark may follow the clock
 
-  // Results.
+  // --- what became of the calls, by the handler's thread ---
+
   std::optional<handler_failure> failure{}; ///< the call was rolled back and the handler destroyed
   std::optional<retry_request> retry{};     ///< the call for the record at the cursor was rolled back
-  bool has_flush = false;
+  bool has_flush = false;                   ///< start: the handler has flush()
   std::uint64_t handled = 0;
   std::uint64_t dead_lettered = 0;
   std::uint64_t repartitioned = 0; ///< of `handled`; they come again
   std::uint64_t timers_fired = 0;  ///< stored timers and windows, also in a step of records
   std::uint64_t timers_dead_lettered = 0;
-  start_offsets starts{};              ///< returned by assigned()
+  start_offsets starts{}; ///< returned by assigned()
+
+  // --- the call_state after the step, by the handler_slot ---
+
   client::offset_map manual_commits{}; ///< by context::commit()
   bool has_outputs = false;
   bool has_store_changes = false; ///< since the last commit
   bool wants_stop = false;
-  bool needs_commit = false; ///< the changes take too much memory
+  bool needs_commit = false; ///< the changes take too much memory; the handler's thread may set it too
   bool has_replies = false;
   std::size_t store_bytes = 0;
   std::uint64_t stored_timers = 0;
@@ -62,22 +74,37 @@ struct handler_step {
   std::optional<std::int64_t> watermark_ms{};
   std::optional<std::int64_t> last_timer_ms{}; ///< start: by then, each timer that it has set is due
   std::string warning{};                       ///< for the log and the status
-  bool awaits_prepare = false;                 ///< it has yielded while prepare() runs for the record at the cursor
-  bool needs_newer_node = false;               ///< only another node's program knows the type of the message
+
+  // --- more by the handler's thread ---
+
+  bool awaits_prepare = false;   ///< it has yielded while prepare() runs for the record at the cursor
+  bool needs_newer_node = false; ///< only another node's program knows the type of the message
   std::uint64_t dropped_late_records = 0;
   std::uint64_t given_up_timer = 0; ///< one of `dead_timers`, which ends the step
-  std::uint64_t waiting_timer = 0;  ///< the one that has waited longest for a retry
+
+  // --- the rows that wait for a retry, by the handler_slot ---
+
+  std::uint64_t waiting_timer = 0; ///< the one that has waited longest
   std::int64_t waiting_since_ms = -1;
   std::uint64_t waiting_keys = 0;
-  std::string postponed{};                  ///< why one has just begun to wait
+
+  // --- more by the handler's thread ---
+
+  std::string postponed{};                  ///< why a row has just begun to wait
   std::optional<std::int64_t> failed_ask{}; ///< its offset; it ends the step
   bool has_passed_ask = false;              ///< any other ask was handled
 
-  step_slices slices{};                 ///< null: the cursor has all its records
-  std::size_t slice = 0;                ///< the index of that of the cursor
-  bool is_forwarding = false;           ///< the records are of forwarding lanes
+  // --- more of the request, if an intake merges the records ---
+
+  step_slices slices{};       ///< null: the cursor has all its records
+  std::size_t slice = 0;      ///< the index of that of the cursor, which moves with it
+  bool is_forwarding = false; ///< the records are of forwarding lanes
+
+  // --- more by the handler's thread ---
+
   std::vector<std::int64_t> times_ms{}; ///< the result of `times`: time_of() for the first records, or -1
   std::uint64_t undecodable = 0;        ///< those of `dead_lettered` that have not replaced the handler
+  std::string broken_invariant{};       ///< if not empty, nothing else counts, and the instance must end
 };
 
 } // namespace troupe::worker

@@ -4,18 +4,6 @@
 
 namespace troupe::worker {
 
-namespace {
-
-void copy_time_words(const crash_mark& from, crash_mark& to) {
-  for (const auto word :
-       {&crash_mark::seen, &crash_mark::leap, &crash_mark::events, &crash_mark::closed, &crash_mark::shared,
-        &crash_mark::reached, &crash_mark::close, &crash_mark::open_start, &crash_mark::open_end, &crash_mark::dropped,
-        &crash_mark::dropped_epoch, &crash_mark::lone, &crash_mark::held, &crash_mark::held_at, &crash_mark::direct})
-    to.*word = from.*word;
-}
-
-} // namespace
-
 void instance_offsets::load(client::offset_map committed, const client::partition_set& partitions) {
   positions_ = std::move(committed);
   for (const auto& input : partitions) {
@@ -46,13 +34,13 @@ void instance_offsets::note_truncation(const client::named_partition& input, off
   open_runs_.erase(input);
 }
 
-void instance_offsets::move_to(const client::offset_map& handled, const crash_mark& time, intake* lanes) {
+void instance_offsets::move_to(const client::offset_map& handled, const time_mark& time, intake* lanes) {
   for (const auto& [input, position] : handled) {
     positions_[input] = position;
     marks_[input].unread = 0;
   }
   for (auto& [input, mark] : marks_) {
-    copy_time_words(time, mark);
+    store_time_mark(time, mark);
     mark.lanes = lanes != nullptr ? lanes->partition(input).lanes_ahead_of(positions_.at(input).next) : lane_offsets{};
   }
   for (const auto& [start, length] : std::exchange(uncommitted_runs_, {})) {
@@ -69,7 +57,7 @@ crash_mark instance_offsets::mark(const client::named_partition& input, const cr
   auto mark = crashes.mark(input, next);
   mark.unread = own.unread;
   mark.lanes = own.lanes;
-  copy_time_words(own, mark);
+  store_time_mark(time_mark_of(own), mark);
   mark.failed_asks = own.failed_asks;
   mark.answered = own.answered > next.value() ? own.answered : 0;
   return mark;

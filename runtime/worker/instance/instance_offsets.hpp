@@ -3,6 +3,7 @@
 
 #include "runtime/worker/failures/crash_tracker.hpp"
 #include "runtime/worker/instance/handler_step.hpp"
+#include "runtime/worker/time/time_mark.hpp"
 
 namespace troupe::worker {
 
@@ -20,8 +21,8 @@ public:
   void note_step(const handler_step& step);
   /// The partition was truncated, so other records may get the offsets from `next` on.
   void note_truncation(const client::named_partition& input, offset next);
-  /// These offsets are about to be committed. `time` has the words about the progress of time, and `lanes` may be null.
-  void move_to(const client::offset_map& handled, const crash_mark& time, intake* lanes);
+  /// These offsets are about to be committed. `lanes` may be null.
+  void move_to(const client::offset_map& handled, const time_mark& time, intake* lanes);
   crash_mark mark(const client::named_partition& input, const crash_tracker& crashes) const;
 
 private:

@@ -32,16 +32,31 @@ progress_stage reading_stage(const actor_view& actor, const client::partition_se
   return stage;
 }
 
-/// A gauge for each instance that has not reached the goal which `measure` returns with its progress.
+// A gauge holds the milliseconds of a time.
+
+std::int64_t done_until(const wall_bound& bound) {
+  return bound.is_unlimited() ? progress_gauge::beyond_every_goal : to_ms(bound.until()).value_or(0);
+}
+
+/// Everything before the time at which the next work is due. Without such work, it reaches every goal that is known.
+template <class Instant>
+std::int64_t done_before(std::optional<Instant> due) {
+  return to_ms(due).value_or(progress_gauge::beyond_every_goal) - 1;
+}
+
+/// A gauge for each instance whose work has not reached the goal that `measure` gives it.
 template <class Measure>
 progress_stage work_stage(const actor_view& actor, stage_kind what, const Measure& measure) {
   progress_stage stage{what, actor.name};
-  if (!actor.work)
+  if (!actor.work) { // an unknown goal holds the stage
     stage.gauges.try_emplace({actor.name, partition_id{0}});
-  else
-    for (const auto& [instance, work] : *actor.work)
-      if (const auto [goal, done] = measure(work); done < goal)
-        stage.gauges[instance] = {goal, done};
+    return stage;
+  }
+  for (const auto& [instance, work] : *actor.work) {
+    const progress_gauge gauge = measure(work);
+    if (!gauge.has_reached(gauge.goal))
+      stage.gauges[instance] = gauge;
+  }
   return stage;
 }
 
@@ -49,31 +64,84 @@ progress_stage source_stage(const actor_view& actor) {
   progress_stage stage{stage_kind::sources};
   auto& gauge = stage.gauges[{actor.name, partition_id{0}}];
   gauge.has_deadline = !actor.is_paused;
-  if (actor.work && !actor.work->empty())
-    std::tie(gauge.goal, gauge.done) =
-        std::pair{actor.work->begin()->second.now_ms, actor.work->begin()->second.source_ms};
+  if (actor.work && !actor.work->empty()) {
+    const auto& work = actor.work->begin()->second;
+    gauge.goal = work.now.value();
+    gauge.done = done_until(work.source_reached);
+  }
   if (actor.commits && !actor.commits->empty())
     gauge.activity = actor.commits->begin()->second.next.value();
+  return stage;
+}
+
+/// The calls that are open now, and the timers that are due, have ended.
+progress_stage calls_stage(const actor_view& actor) {
+  return work_stage(actor, stage_kind::calls, [](const pending_work& work) {
+    return progress_gauge{.goal = work.now.value(), .done = done_before(work.held_since)};
+  });
+}
+
+/// Reached once no instance has a window that idleness closes within the horizon.
+progress_gauge idleness_gauge(const actor_view& actor) {
+  progress_gauge gauge;
+  std::optional<wall_instant> next_due;
+  if (actor.work) {
+    gauge.goal = 0;
+    for (const auto& [instance, work] : *actor.work) {
+      gauge.goal = std::max(*gauge.goal, (work.now + idle_horizon_ms).value());
+      next_due = earlier_of(next_due, work.idle_due);
+    }
+  }
+  gauge.done = done_before(next_due);
+  return gauge;
+}
+
+/// Each instance has ended a round that began now or later.
+progress_stage settling_stage(const actor_view& actor) {
+  return work_stage(actor, stage_kind::windows, [](const pending_work& work) {
+    return progress_gauge{.goal = work.now.value(), .done = done_until(work.settled)};
+  });
+}
+
+/// Each instance has closed what is due at the latest event time that it follows.
+progress_stage closing_stage(const actor_view& actor) {
+  std::optional<event_instant> latest_of_all;
+  if (actor.work)
+    for (const auto& [instance, work] : *actor.work)
+      latest_of_all = std::max(latest_of_all, work.latest);
+  auto stage = work_stage(actor, stage_kind::windows, [&](const pending_work& work) {
+    const auto followed = work.is_shared ? latest_of_all : work.latest;
+    return progress_gauge{.goal = followed.value_or(event_epoch).value(), .done = done_before(work.open_from)};
+  });
+  for (const auto& [input, mark] : current_marks(actor))
+    if (const auto window = time_mark_of(mark).next_window)
+      stage.open.insert({window->start, window->end});
   return stage;
 }
 
 } // namespace
 
 void listed_ends::set_goal(const client::named_partition& input, progress_gauge& gauge) const {
-  gauge.goal = ends.contains(input) ? ends.at(input).value() : unknown_goal;
-  gauge.stable_goal =
-      stable_ends.contains(input) && ends.contains(input) ? stable_ends.at(input).value() : unknown_goal;
+  gauge.goal.reset();
+  gauge.stable_goal.reset();
+  if (!ends.contains(input))
+    return;
+  gauge.goal = ends.at(input).value();
+  if (stable_ends.contains(input))
+    gauge.stable_goal = stable_ends.at(input).value();
 }
 
-std::optional<work_by_instance> committed_work(const actor_view& actor, std::int64_t now_ms) {
+std::optional<work_by_instance> committed_work(const actor_view& actor, wall_instant now) {
   if (!actor.commits)
     return std::nullopt;
   const auto marks = current_marks(actor);
-  const auto is_shared = std::ranges::any_of(marks, [](const auto& one) { return one.second.shared != 0; });
+  const auto is_shared = std::ranges::any_of(marks, [](const auto& one) { return time_mark_of(one.second).is_shared; });
   work_by_instance all;
-  for (const auto& [input, mark] : marks)
-    if (auto& work = all[input] = committed_work(mark, now_ms); is_shared && mark.unread != 0)
-      work.settled_ms = 0; // a rescale may have given windows to a new instance
+  for (const auto& [input, mark] : marks) {
+    all[input] = committed_work(mark, now);
+    if (is_shared && mark.unread != 0) // a rescale may have given windows to a new instance
+      all[input].settled = {};
+  }
   return all;
 }
 
@@ -81,39 +149,25 @@ bool reads_repartition_topic(const actor_view& actor) {
   if (!actor.commits)
     return true;
   return std::ranges::any_of(actor.repartition, [&](const auto& one) { return actor.commits->contains(one); })
-         && std::ranges::none_of(current_marks(actor), [](const auto& one) { return one.second.direct != 0; });
+         && std::ranges::none_of(current_marks(actor),
+                                 [](const auto& one) { return time_mark_of(one.second).is_direct; });
 }
 
 std::vector<progress_stage> stages_of(const actor_view& actor, const listed_ends& listed) {
-  using measured = std::pair<std::int64_t, std::int64_t>;
-  std::int64_t latest_ms = 0;
-  progress_gauge idleness{actor.work ? 0 : unknown_goal, INT64_MAX - 1};
-  for (const auto& [instance, work] : actor.work.value_or(work_by_instance{})) {
-    latest_ms = std::max(latest_ms, work.event_ms);
-    idleness = {std::max(idleness.goal, work.now_ms + idle_horizon_ms), std::min(*idleness.done, work.idle_due_ms - 1)};
-  }
-  // The horizon counts from when the input was handled, however long the windows take to settle.
+  const auto forwarded = reads_repartition_topic(actor) ? actor.repartition : client::partition_set{};
   const client::named_partition idle_key{actor.name, stage_goals::lasting_gauge};
-  auto settling = work_stage(actor, stage_kind::windows, [](const auto& work) {
-    return measured{work.now_ms, work.settled_ms};
-  });
-  settling.gauges[idle_key] = {idleness.goal, INT64_MAX};
-  auto closing = work_stage(actor, stage_kind::windows, [latest_ms](const auto& work) {
-    return measured{work.shared != 0 ? latest_ms : work.event_ms, work.event_due_ms - 1};
-  });
-  for (const auto& [input, mark] : current_marks(actor))
-    if (mark.open_end > 0)
-      closing.open_ms.insert({mark.open_start, mark.open_end});
+  const auto idle = idleness_gauge(actor);
+  // The horizon counts from when the input was handled, however long the windows take to settle. So this stage notes
+  // the goal, and only the last one waits for it.
+  auto settling = settling_stage(actor);
+  settling.gauges[idle_key] = {.goal = idle.goal, .done = progress_gauge::beyond_every_goal};
   return {actor.inputs.empty() ? source_stage(actor) : reading_stage(actor, actor.inputs, listed),
-          reading_stage(actor, reads_repartition_topic(actor) ? actor.repartition : client::partition_set{}, listed),
-          work_stage(actor, stage_kind::calls,
-                     [](const auto& work) {
-                       return measured{work.now_ms, work.held_ms - 1};
-                     }),
+          reading_stage(actor, forwarded, listed),
+          calls_stage(actor),
           settling,
           settling, // the other instances learn what the first round has decided
-          std::move(closing),
-          {stage_kind::windows, actor.name, {{idle_key, idleness}}}};
+          closing_stage(actor),
+          {stage_kind::windows, actor.name, {{idle_key, idle}}}};
 }
 
 } // namespace troupe::worker

@@ -5,8 +5,9 @@
 //     its input, or the end of its source -> its forwarded records -> its calls and due timers -> its due windows
 #pragma once
 
+#include "runtime/worker/intake/rescale_cuts.hpp"
 #include "runtime/worker/progress/pending_work.hpp"
-#include "runtime/worker/progress/stream_progress.hpp"
+#include "runtime/worker/progress/progress_stage.hpp"
 
 namespace troupe::worker {
 
@@ -31,7 +32,7 @@ struct listed_ends {
 };
 
 /// What the commits of its current inputs say.
-std::optional<work_by_instance> committed_work(const actor_view& actor, std::int64_t now_ms);
+std::optional<work_by_instance> committed_work(const actor_view& actor, wall_instant now);
 /// Whether its instances take records from the repartition topic.
 bool reads_repartition_topic(const actor_view& actor);
 /// Always the same number. The ends must be listed after the commits were read.

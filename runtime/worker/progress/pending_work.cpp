@@ -2,15 +2,44 @@
 
 #include "runtime/worker/calls/call_ids.hpp"
 #include "runtime/worker/calls/call_rows.hpp"
-#include "runtime/worker/time/waiting_rows.hpp"
 
 namespace troupe::worker {
 
 namespace {
 
-constexpr std::array pending_work_members{
-    &pending_work::now_ms,       &pending_work::source_ms,   &pending_work::held_ms, &pending_work::event_ms,
-    &pending_work::event_due_ms, &pending_work::idle_due_ms, &pending_work::shared,  &pending_work::settled_ms};
+// How a row says that there is no time. The latest event time has the first, and all other members the second.
+constexpr std::int64_t before_all_times = 0;
+constexpr std::int64_t after_all_times = INT64_MAX;
+
+using row_numbers = std::array<std::int64_t, 8>;
+
+std::int64_t number_of_bound(const wall_bound& bound) {
+  return bound.is_unlimited() ? after_all_times : to_ms(bound.until()).value_or(before_all_times);
+}
+
+template <class Instant>
+std::optional<Instant> time_of_number(std::int64_t number, std::int64_t none) {
+  if (number == none)
+    return std::nullopt;
+  return Instant{number};
+}
+
+wall_bound bound_of_number(std::int64_t number) {
+  if (number == after_all_times)
+    return wall_bound::unlimited();
+  return wall_bound{time_of_number<wall_instant>(number, before_all_times)};
+}
+
+row_numbers numbers_of(const pending_work& work) {
+  return {work.now.value(),
+          number_of_bound(work.source_reached),
+          to_ms(work.held_since).value_or(after_all_times),
+          to_ms(work.latest).value_or(before_all_times),
+          to_ms(work.open_from).value_or(after_all_times),
+          to_ms(work.idle_due).value_or(after_all_times),
+          work.is_shared ? 1 : 0,
+          number_of_bound(work.settled)};
+}
 
 /// An ordered call also counts if it waits behind such a call.
 bool keeps_failing(state_store& stores, const std::string& row_key) {
@@ -26,46 +55,65 @@ bool keeps_failing(state_store& stores, const std::string& row_key) {
 
 std::string encode_pending_work(const pending_work& work) {
   std::string row;
-  for (const auto member : pending_work_members)
-    append_time(row, work.*member);
+  for (const auto number : numbers_of(work))
+    append_time(row, number);
   return row;
 }
 
 pending_work decode_pending_work(std::string_view row) {
-  pending_work work;
-  for (std::size_t index = 0; index < std::min(pending_work_members.size(), row.size() / time_bytes); ++index)
-    work.*pending_work_members.at(index) = read_time(row, index * time_bytes);
+  auto numbers = numbers_of({}); // the row of an earlier release is shorter
+  for (std::size_t index = 0; index < std::min(numbers.size(), row.size() / time_bytes); ++index)
+    numbers.at(index) = read_time(row, index * time_bytes);
+  const auto [now, source_reached, held_since, latest, open_from, idle_due, is_shared, settled] = numbers;
+  return {.now = wall_instant{now},
+          .source_reached = bound_of_number(source_reached),
+          .held_since = time_of_number<wall_instant>(held_since, after_all_times),
+          .latest = time_of_number<event_instant>(latest, before_all_times),
+          .open_from = time_of_number<event_instant>(open_from, after_all_times),
+          .idle_due = time_of_number<wall_instant>(idle_due, after_all_times),
+          .is_shared = is_shared != 0,
+          .settled = bound_of_number(settled)};
+}
+
+pending_work committed_work(const crash_mark& mark, wall_instant now) {
+  const auto time = time_mark_of(mark);
+  // Work that was made by a clock that is ahead of the reader's must count too.
+  pending_work work{.now = std::max(now, time.committed_at.value_or(now)),
+                    .held_since = time.held_since,
+                    .latest = time.latest,
+                    .is_shared = time.is_shared};
+  // A source that is starting may yet report its progress. One that has started without a report is not awaited.
+  if (time.source_reached || mark.starts > 0)
+    work.source_reached = wall_bound{time.source_reached};
+  if (time.closed_until)
+    work.open_from = *time.closed_until + 1;
+  if (time.close_request) // its windows are yet to close
+    work.settled = {};
   return work;
 }
 
-/// A source that is starting may yet report its progress. One that has started without a report is not awaited.
-pending_work committed_work(const crash_mark& mark, std::int64_t now_ms) {
-  return {.now_ms = std::max(now_ms, mark.held_at),
-          .source_ms = mark.reached > 0 || mark.starts > 0 ? mark.reached : INT64_MAX,
-          .held_ms = mark.held > 0 ? mark.held : INT64_MAX,
-          .event_ms = mark.seen,
-          .event_due_ms = mark.closed > 0 ? mark.closed + 1 : INT64_MAX,
-          .shared = mark.shared,
-          .settled_ms = mark.close > 0 ? 0 : INT64_MAX};
+std::optional<wall_instant> oldest_row(time_tables& tables, std::int64_t timer_lead_ms) {
+  auto timer = tables.timer_due();
+  if (timer)
+    timer = *timer - timer_lead_ms;
+  return earlier_of(timer, tables.oldest_result());
 }
 
-std::int64_t oldest_row_ms(state_store& stores, stored_time& times, std::int64_t timer_lead_ms) {
-  const auto timer_ms = times.timer_due_ms();
-  return std::min(timer_ms ? *timer_ms - timer_lead_ms : INT64_MAX,
-                  times.has_result() ? read_time(stores.table(result_table).earliest()->value) : INT64_MAX);
-}
-
-std::int64_t oldest_attempt_ms(state_store& stores, const stored_time& times, std::int64_t wall_ms) {
-  const auto given_up_ms = wall_ms - failing_work_patience_ms;
-  auto oldest_ms = times.waiting ? times.waiting->oldest_since(given_up_ms) : INT64_MAX;
-  while (const auto first = stores.has_table(call_table) ? stores.table(call_table).earliest() : std::nullopt) {
-    const auto made_ms = read_time(first->value);
+std::optional<wall_instant> oldest_attempt(time_tables& tables, wall_instant now) {
+  auto& stores = tables.stores();
+  const auto given_up_until = now - failing_work_patience_ms;
+  const auto oldest_wait = tables.waiting().oldest_after(given_up_until);
+  if (!stores.has_table(call_table))
+    return oldest_wait;
+  auto& calls = stores.table(call_table);
+  while (const auto first = calls.earliest()) {
+    const wall_instant made{read_time(first->value)};
     const std::string row_key{first->key};
-    if (made_ms > given_up_ms || !keeps_failing(stores, row_key))
-      return std::min(oldest_ms, made_ms);
-    stores.table(call_table).set_aside(row_key);
+    if (made > given_up_until || !keeps_failing(stores, row_key))
+      return earlier_of(oldest_wait, std::optional{made});
+    calls.set_aside(row_key); // so that it is looked at only once
   }
-  return oldest_ms;
+  return oldest_wait;
 }
 
 } // namespace troupe::worker

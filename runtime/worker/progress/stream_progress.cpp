@@ -1,8 +1,9 @@
 #include "runtime/worker/progress/stream_progress.hpp"
 
+#include "runtime/worker/time/invariants.hpp"
+
 #include <algorithm>
 #include <array>
-#include <tuple>
 #include <utility>
 
 namespace troupe::worker {
@@ -11,77 +12,80 @@ namespace {
 
 /// A later round covers an earlier one, so any can be left out.
 constexpr std::size_t open_rounds_max = 12;
+/// After this long, surveys also look for an open transaction, which costs another request.
 constexpr std::int64_t stuck_after_ms = 300;
 
 std::string obstacle_name(const progress_stage& stage, const client::named_partition& key,
                           const progress_gauge& gauge) {
   if (gauge.awaits_transaction())
     return "an open transaction in " + key.to_string();
-  if (stage.what < progress_stage::kind::peers)
+  if (stage.is_of_earlier_actor())
     return "actor '" + (stage.actor.empty() ? key.topic : stage.actor) + "'";
   return key.to_string();
 }
 
-/// An instance whose commit lacks the cut is in a later stage, which this one is about to enter too.
-std::int64_t goal_in_rescale(const input_survey& survey, const client::named_partition& input, std::int32_t stage) {
-  const auto cuts = survey.cuts.find(input);
-  if (cuts == survey.cuts.end() || !cuts->second.contains(stage))
-    return unknown_goal;
-  return stage == forwarded_stage ? 0 : std::min(cuts->second.at(stage), survey.ends.gauges.at(input).goal);
+std::optional<std::int64_t> goal_in_rescale(const input_survey& survey, const client::named_partition& input,
+                                            std::int32_t stage) {
+  const auto& cuts = survey.cuts.at(input);
+  // An instance whose commit lacks the cut is in a later stage, which this one is about to enter too.
+  if (!cuts.contains(stage))
+    return std::nullopt;
+  if (stage == forwarded_stage) // no input is read in that stage
+    return 0;
+  return earlier_of(std::optional{cuts.at(stage)}, survey.ends.gauges.at(input).goal);
+}
+
+/// The end that the survey has found, with the instance's own position.
+progress_gauge own_gauge(const input_survey& survey, const client::named_partition& input,
+                         std::optional<std::int64_t> done, std::int64_t activity) {
+  progress_gauge gauge{.done = done, .activity = activity};
+  if (const auto found = survey.ends.gauges.find(input); found != survey.ends.gauges.end()) {
+    gauge.goal = found->second.goal;
+    gauge.stable_goal = found->second.stable_goal;
+  }
+  return gauge;
 }
 
 } // namespace
 
 stream_progress::stream_progress(const client::partition_set& own, std::string repartition_topic,
                                  bool waits_for_upstream)
-    : repartition_topic_(std::move(repartition_topic)), waits_for_upstream_(waits_for_upstream) {
+    : repartition_topic_(std::move(repartition_topic)),
+      intake_{{.waiters = "the other inputs",
+               .awaits_upstream = waits_for_upstream,
+               .ends_with_tables = true,
+               .patience_ms = merge_patience_ms}}, // add() sets its patience with the other instances
+      timers_{{.waiters = "timers",
+               .awaits_upstream = waits_for_upstream,
+               .patience_ms = timer_patience_ms,
+               .peer_patience_ms = timer_patience_ms}},
+      handled_{{.waiters = "windows", .awaits_upstream = waits_for_upstream}}, events_{{.waiters = "windows",
+                                                                                        .awaits_upstream = true,
+                                                                                        .awaits_cycles = true}} {
   for (const auto& input : own)
     own_.gauges[input].done = 0;
 }
 
 // --- stages ---
 
-void stream_progress::update(progress_stage& stage, progress_stage found) const {
-  for (auto& [key, gauge] : found.gauges) {
-    const auto& before = stage.gauges[key];
-    if (!gauge.done)
-      std::tie(gauge.done, gauge.activity) = std::pair{before.done.value_or(0), before.activity};
-    const auto is_active =
-        (gauge.activity != before.activity && gauge.goal != unknown_goal) || gauge.has_deadline != before.has_deadline;
-    if (gauge.done >= gauge.goal)
-      continue;
-    const auto is_still = before.still_since_ms && !has_paused_ && gauge.done == before.done && !is_active
-                          && (gauge.awaits_transaction() || !before.awaits_transaction());
-    gauge.still_since_ms = is_still ? before.still_since_ms : surveyed_ms_;
-    gauge.is_given_up = is_still && before.is_given_up;
-  }
-  stage = std::move(found);
-}
-
 void stream_progress::update_stages(const round_start& start, const input_survey& survey, const own_progress& own) {
-  auto ours = own_;
+  progress_stage ours;
   progress_stage tables{progress_stage::kind::tables};
-  progress_stage peers{progress_stage::kind::peers};
-  auto surveyed = [&](const client::named_partition& input, std::optional<std::int64_t> done, std::int64_t activity) {
-    const auto found = survey.ends.gauges.contains(input) ? survey.ends.gauges.at(input) : progress_gauge{};
-    return progress_gauge{found.goal, done, activity, found.stable_goal};
-  };
-  for (auto& [input, gauge] : ours.gauges) {
-    gauge = surveyed(input, gauge.done, own.activity);
-    tables.gauges[input] = {gauge.goal == unknown_goal ? unknown_goal : 0, 0};
+  for (const auto& [input, before] : own_.gauges) {
+    const auto gauge = own_gauge(survey, input, before.done, own.activity);
+    ours.gauges[input] = gauge;
+    // The intake does not wait until its partitions are handled, but it needs to know their ends.
+    auto& end_is_known = tables.gauges[input];
+    end_is_known.done = 0;
+    if (gauge.goal)
+      end_is_known.goal = 0;
   }
   for (const auto& [table, position] : own.tables)
-    tables.gauges[table] = surveyed(table, position.value(), 0);
+    tables.gauges[table] = own_gauge(survey, table, position.value(), 0);
   update(own_, std::move(ours));
   update(tables_, std::move(tables));
-  for (const auto& [input, gauge] : survey.ends.gauges)
-    if (survey.cuts.contains(input) && input.topic != repartition_topic_) {
-      peers.gauges[input] = gauge;
-      if (start.rescale_stage)
-        peers.gauges[input].goal = goal_in_rescale(survey, input, *start.rescale_stage);
-    }
   if (survey.is_shared)
-    update(peers_, std::move(peers));
+    update_peers(start, survey);
   if (!survey.upstream)
     return;
   if (!std::ranges::equal(upstream_, *survey.upstream, {}, &progress_stage::actor, &progress_stage::actor))
@@ -90,154 +94,222 @@ void stream_progress::update_stages(const round_start& start, const input_survey
     update(upstream_[index], (*survey.upstream)[index]);
 }
 
+void stream_progress::update_peers(const round_start& start, const input_survey& survey) {
+  progress_stage peers{progress_stage::kind::peers};
+  for (const auto& [input, gauge] : survey.ends.gauges) {
+    const auto is_forwarded_from = survey.cuts.contains(input) && input.topic != repartition_topic_;
+    if (!is_forwarded_from)
+      continue;
+    peers.gauges[input] = gauge;
+    if (start.rescale_stage)
+      peers.gauges[input].goal = goal_in_rescale(survey, input, *start.rescale_stage);
+  }
+  update(peers_, std::move(peers));
+}
+
+/// Replaces the stage, and carries over for how long each gauge has stood still.
+void stream_progress::update(progress_stage& stage, progress_stage found) const {
+  for (auto& [key, gauge] : found.gauges) {
+    const auto& before = stage.gauges[key];
+    if (!gauge.done) { // what could not be read has not moved
+      gauge.done = before.done.value_or(0);
+      gauge.activity = before.activity;
+    }
+    if (gauge.has_reached(gauge.goal))
+      continue;
+    if (has_stood_still(before, gauge)) {
+      gauge.still_since = before.still_since;
+      gauge.is_given_up = before.is_given_up;
+    } else {
+      gauge.still_since = surveyed_;
+      gauge.is_given_up = false;
+    }
+  }
+  stage = std::move(found);
+}
+
+bool stream_progress::has_stood_still(const progress_gauge& before, const progress_gauge& gauge) const {
+  if (!before.still_since || has_paused_ || gauge.done != before.done)
+    return false;
+  // A busy instance makes up for a partition that awaits its turn, but not for one that is unavailable.
+  if (gauge.goal && gauge.activity != before.activity)
+    return false;
+  // A source that resumes, and a partition whose transaction ends, get their whole patience again.
+  if (gauge.has_deadline != before.has_deadline)
+    return false;
+  return gauge.awaits_transaction() || !before.awaits_transaction();
+}
+
 void stream_progress::forget_upstream() {
   if (!upstream_.empty())
     set_upstream_size(0);
 }
 
-/// The rounds that pass through the upstream start again.
+/// The rounds that pass through the upstream start again, because their stage is an index.
 void stream_progress::set_upstream_size(std::size_t size) {
   upstream_.resize(size);
-  for (auto* of : {&events_, &records_, &timers_, &handled_})
-    if (of == &events_ || waits_for_upstream_)
-      for (auto& one : of->rounds)
-        one = {.start = std::move(one.start)};
-}
-
-std::vector<progress_stage*> stream_progress::stages_for(const series& of, progress_stage& last) {
-  std::vector<progress_stage*> stages;
-  for (auto& stage : upstream_)
-    if (&of == &events_ || (waits_for_upstream_ && !stage.is_in_cycle))
-      stages.push_back(&stage);
-  stages.insert(stages.end(), {&peers_, &last});
-  return stages;
+  for (auto* of : {&intake_, &timers_, &handled_, &events_})
+    if (of->policy.awaits_upstream)
+      for (auto& one : of->rounds) {
+        one.stage = 0;
+        one.goals = {};
+      }
 }
 
 partition_offsets stream_progress::ends() const {
   partition_offsets known;
   for (const auto& [input, gauge] : own_.gauges)
-    if (gauge.goal != unknown_goal)
-      known[input] = offset{gauge.goal};
+    if (gauge.goal)
+      known[input] = offset{*gauge.goal};
   return known;
 }
 
 // --- rounds ---
 
 void stream_progress::series::begin(round_start start) {
+  // The oldest rounds stay, so that an instance that never catches up still ends some.
   if (rounds.size() == open_rounds_max)
     rounds.pop_back();
   rounds.push_back({std::move(start)});
+  CHECK_INSTANCE(rounds.size() <= open_rounds_max, "the rounds of a series are bounded");
 }
 
 std::optional<intake_round> stream_progress::add(const round_start& start, const input_survey& survey,
-                                                 const own_progress& own, std::int64_t now_ms) {
-  has_paused_ = now_ms - std::exchange(surveyed_ms_, now_ms) >= merge_patience_ms && !is_stuck_;
+                                                 const own_progress& own, steady_instant now) {
+  CHECK_INSTANCE(now >= surveyed_, "surveys are added in order");
+  // While a round is stuck, a long gap is due to requests that time out, so it counts as standing still.
+  has_paused_ = surveyed_ && now - *surveyed_ >= merge_patience_ms && !is_stuck_;
+  surveyed_ = now;
   is_stuck_ = false;
-  peer_patience_ms_ = own.peer_patience_ms;
+  intake_.policy.peer_patience_ms = own.peer_patience_ms;
   update_stages(start, survey, own);
+
   if (!start.rescale_stage) {
-    timers_.begin({start.wall_ms, start.awaits_peers});
-    handled_.begin({start.wall_ms, start.awaits_peers});
-    if (start.event_ms)
-      events_.begin({.wall_ms = start.wall_ms,
-                     .awaits_peers = start.awaits_peers,
-                     .event_ms = start.event_ms,
-                     .leap_ms = start.leap_ms});
+    timers_.begin({.began = start.began, .awaits_peers = start.awaits_peers});
+    handled_.begin({.began = start.began, .awaits_peers = start.awaits_peers});
+    if (start.times)
+      events_.begin({.began = start.began, .awaits_peers = start.awaits_peers, .times = start.times});
   }
-  advance_time(true);
+  advance_time(occasion::survey);
+
   if (start.records)
-    records_.begin({.awaits_peers = start.records->awaits_peers, .records = start.records});
-  const auto had_gap = std::exchange(has_gap_, false);
-  auto ended = advance(records_, stages_for(records_, tables_), true);
-  has_gap_ = ended ? has_gap_ : had_gap;
-  return ended ? std::move(ended->records) : std::nullopt;
+    intake_.begin({.began = start.began, .awaits_peers = start.records->awaits_peers, .records = start.records});
+  auto ended = advance(intake_, occasion::survey);
+  if (!ended)
+    return std::nullopt;
+  has_gap_ = intake_.has_left_out;
+  return std::move(ended->start.records);
 }
 
 void stream_progress::move_to(const client::offset_map& positions) {
   auto has_moved = false;
-  auto has_recovered = false;
-  for (auto& [input, gauge] : own_.gauges)
-    if (const auto found = positions.find(input);
-        found != positions.end() && gauge.done != found->second.next.value()) {
-      gauge.done = found->second.next.value();
-      gauge.still_since_ms.reset();
-      has_moved = true;
-      has_recovered |= std::exchange(gauge.is_given_up, false);
-    }
-  if (has_recovered) // timers wait again for a partition that has recovered
-    reached_.timers_ms = reached_.handled_ms;
+  for (auto& [input, gauge] : own_.gauges) {
+    const auto found = positions.find(input);
+    if (found == positions.end() || gauge.done == found->second.next.value())
+      continue;
+    if (gauge.is_given_up) // timers wait again for a partition that has recovered
+      reached_.timers = reached_.handled;
+    gauge.done = found->second.next.value();
+    gauge.still_since.reset();
+    gauge.is_given_up = false;
+    has_moved = true;
+  }
   if (has_moved && (is_behind() || has_event_round()))
-    advance_time(false);
+    advance_time(occasion::own_move);
 }
 
-void stream_progress::advance_time(bool is_surveyed) {
-  const auto stages = stages_for(timers_, own_);
-  if (const auto ended = advance(timers_, stages, is_surveyed))
-    reached_.timers_ms = ended->wall_ms;
-  if (const auto ended = advance(handled_, stages, is_surveyed))
-    reached_.handled_ms = ended->wall_ms;
-  if (const auto ended = advance(events_, stages_for(events_, own_), is_surveyed)) {
-    reached_.leap_ms = ended->leap_ms;
-    reached_.settled_ms = ended->wall_ms;
-    reached_.open_ms = ended->open_ms;
-    reached_.event_ms = std::max(reached_.event_ms, ended->event_ms.value_or(0));
+void stream_progress::advance_time(occasion cause) {
+  if (const auto ended = advance(timers_, cause))
+    reached_.timers = wall_bound{ended->start.began};
+  if (const auto ended = advance(handled_, cause))
+    reached_.handled = wall_bound{ended->start.began};
+  if (auto ended = advance(events_, cause)) {
+    const auto& noted = ended->start.times;
+    CHECK_INSTANCE(noted, "a round of event time has noted the times");
+    reached_.settled = ended->start.began;
+    reached_.latest = std::max(reached_.latest, noted->latest);
+    reached_.lone_leap = noted->lone_leap;
+    reached_.open = std::move(ended->open);
   }
 }
 
-std::optional<round_start> stream_progress::advance(series& of, const std::vector<progress_stage*>& stages,
-                                                    bool is_surveyed) {
-  if (is_surveyed)
-    of.waits_for = {};
-  auto open = of.rounds.begin();
-  for (auto one = open; one != of.rounds.end(); ++one) {
-    for (; one->stage < stages.size() && (is_surveyed || one->stage + 1 == stages.size())
-           && has_passed(of, *one, *stages[one->stage]);
-         ++one->stage) {
+std::vector<progress_stage*> stream_progress::stages_for(const round_policy& policy) {
+  std::vector<progress_stage*> stages;
+  if (policy.awaits_upstream)
+    for (auto& stage : upstream_)
+      if (policy.awaits_cycles || !stage.is_in_cycle)
+        stages.push_back(&stage);
+  stages.push_back(&peers_);
+  stages.push_back(policy.ends_with_tables ? &tables_ : &own_);
+  return stages;
+}
+
+std::optional<stream_progress::round> stream_progress::advance(series& of, occasion cause) {
+  const auto stages = stages_for(of.policy);
+  // A stage takes its goals from a survey that has also seen the stage before it end. So between surveys, a round can
+  // only finish the last stage.
+  const auto first_passable = cause == occasion::survey ? 0 : stages.size() - 1;
+  if (cause == occasion::survey)
+    of.waits_for.reset();
+  of.has_left_out = false;
+
+  auto first_open = of.rounds.begin();
+  for (auto one = of.rounds.begin(); one != of.rounds.end(); ++one) {
+    while (one->stage >= first_passable && one->stage < stages.size()) {
+      auto& stage = *stages[one->stage];
+      if (!has_passed(of, *one, stage))
+        break;
+      for (const auto time : stage.open)
+        one->open.emplace(time, stage.actor);
       one->goals.enter_next_stage();
-      for (const auto time_ms : stages[one->stage]->open_ms)
-        one->start.open_ms.emplace(time_ms, stages[one->stage]->actor);
+      ++one->stage;
     }
     if (one->stage == stages.size())
-      open = one + 1;
+      first_open = one + 1;
   }
-  if (open == of.rounds.begin())
+  if (first_open == of.rounds.begin())
     return std::nullopt;
-  auto ended = std::move(std::prev(open)->start);
-  of.rounds.erase(of.rounds.begin(), open);
-  of.waits_for = {};
+  auto ended = std::move(*std::prev(first_open));
+  of.rounds.erase(of.rounds.begin(), first_open);
+  of.waits_for.reset();
   return ended;
 }
 
-std::int64_t stream_progress::patience_ms(const series& of, const progress_stage& stage) const {
-  if (stage.what < progress_stage::kind::peers)
-    return stage.what == progress_stage::kind::sources ? source_patience_ms : INT64_MAX;
-  if (&of == &records_)
-    return &stage == &peers_ ? peer_patience_ms_ : merge_patience_ms;
-  return &of == &timers_ ? timer_patience_ms : INT64_MAX;
+std::optional<std::int64_t> stream_progress::patience_ms(const round_policy& policy, const progress_stage& stage) {
+  if (stage.what == progress_stage::kind::sources)
+    return source_patience_ms;
+  if (stage.is_of_earlier_actor())
+    return std::nullopt;
+  return stage.what == progress_stage::kind::peers ? policy.peer_patience_ms : policy.patience_ms;
 }
 
 bool stream_progress::has_passed(series& of, round& one, progress_stage& stage) {
-  if (&stage == &peers_ && !one.start.awaits_peers)
+  if (stage.what == progress_stage::kind::peers && !one.start.awaits_peers)
     return true;
+  CHECK_INSTANCE(surveyed_, "only a survey begins a round");
+  const auto limit_ms = patience_ms(of.policy, stage);
   auto is_open = false;
+  // It looks at all gauges, so that each of their goals is noted now.
   for (auto& [key, gauge] : stage.gauges) {
     if (one.goals.is_reached(key, gauge))
       continue;
-    const auto since_ms = gauge.still_since_ms.value_or(surveyed_ms_);
-    is_stuck_ |= surveyed_ms_ - since_ms >= stuck_after_ms;
+    const auto still_since = gauge.still_since.value_or(*surveyed_);
+    const auto still_ms = *surveyed_ - still_since;
+    if (still_ms >= stuck_after_ms)
+      is_stuck_ = true;
     // An open transaction has its own timeout.
-    if (surveyed_ms_ - since_ms < patience_ms(of, stage) || !gauge.has_deadline || gauge.awaits_transaction()) {
+    const auto may_be_left_out = limit_ms && gauge.has_deadline && !gauge.awaits_transaction();
+    if (!may_be_left_out || still_ms < *limit_ms) {
       is_open = true;
-      if (of.waits_for.name.empty())
-        of.waits_for = {obstacle_name(stage, key, gauge), since_ms};
+      if (!of.waits_for)
+        of.waits_for = {obstacle_name(stage, key, gauge), still_since};
       continue;
     }
-    has_gap_ |= &of == &records_;
-    const auto* waiting = &of == &timers_ ? "timers" : "windows";
-    if (!std::exchange(gauge.is_given_up, true))
-      warnings_.push_back(obstacle_name(stage, key, gauge) + " has made no progress for "
-                          + std::to_string(patience_ms(of, stage)) + " ms: "
-                          + (&of == &records_ ? "the other inputs" : waiting) + " no longer wait for its records");
+    of.has_left_out = true;
+    if (!gauge.is_given_up)
+      warnings_.push_back(obstacle_name(stage, key, gauge) + " has made no progress for " + std::to_string(*limit_ms)
+                          + " ms: " + of.policy.waiters + " no longer wait for its records");
+    gauge.is_given_up = true;
   }
   return !is_open;
 }
@@ -246,7 +318,7 @@ bool stream_progress::needs_shared_survey() const {
   auto has_shared = [](const series* of) {
     return std::ranges::any_of(of->rounds, [](const round& one) { return one.start.awaits_peers; });
   };
-  return std::ranges::any_of(std::array{&records_, &timers_, &handled_, &events_}, has_shared);
+  return std::ranges::any_of(std::array{&intake_, &timers_, &handled_, &events_}, has_shared);
 }
 
 } // namespace troupe::worker

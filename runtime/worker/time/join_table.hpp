@@ -2,7 +2,7 @@
 //
 //     key = sized(the record's key) | 'L' or 'R' | its time | a number, for equal times      value = expires at | value
 //
-// stored_time.hpp erases a row when the watermark reaches its expiry.
+// time_tables.hpp erases a row when the watermark reaches its expiry.
 #pragma once
 
 #include "runtime/worker/state/sized_text.hpp"

@@ -1,5 +1,5 @@
-// The timers, expiry times and watermark of an instance. They are rows of reserved tables, so they commit and roll back
-// with the other state. Pure. Times are encoded as in state_order.hpp.
+// The layout of the rows of time, and the row that is due. time_tables.hpp reads and writes them. Times are encoded as
+// in state_order.hpp.
 //
 // clang-format off
 //     table                   key                 value
@@ -21,6 +21,7 @@
 #include "runtime/worker/state/state_store.hpp"
 
 #include <array>
+#include <memory>
 
 namespace troupe::worker {
 
@@ -78,6 +79,9 @@ struct due_row {
   std::uint64_t id() const;
 };
 
+// --- only for programs written against 0.8.0 or earlier ---
+// Troupe itself uses time_tables, leap_detector and idleness. released_time.cpp passes these calls on to them.
+
 /// Which rows of one key are due, whatever the watermark and the progress of the other keys are.
 struct key_deadlines {
   std::int64_t timers_ms = INT64_MIN;
@@ -86,7 +90,7 @@ struct key_deadlines {
   std::int64_t results_ms = INT64_MIN;
 };
 
-/// The latest event time of an instance's input, and a leap ahead of it; see watermark.hpp.
+/// The latest event time of an instance's input, and a leap ahead of it.
 struct event_clock {
   bool is_leap(std::int64_t time_ms) const { return time_ms > latest_ms + std::max(event_time_leap_ms, 2 * pace_ms); }
   void advance(std::int64_t time_ms);
@@ -103,14 +107,10 @@ class waiting_rows;
 
 class stored_time {
 public:
-  explicit stored_time(state_store& stores) : stores_(stores) {}
+  explicit stored_time(state_store& stores);
 
   /// If not, none of the functions that take a time has anything to do.
-  bool is_used() {
-    if (known_tables_ != stores_.reserved_tables().size())
-      refresh();
-    return timers_[0] || timers_[1] || watermark_ || results_ || !expiring_.empty();
-  }
+  bool is_used();
 
   /// Replaces the key's timer. Errors as state_table::set().
   result<void> schedule(std::string_view key, time_domain domain, std::int64_t due_ms, std::string_view name = {});
@@ -123,7 +123,7 @@ public:
   std::size_t pending_count();
 
   /// The input is handled up to `handled_ms`, which bounds idleness and the expiry of idempotency keys. With `is_held`,
-  /// records move held_event_ms() instead of the watermark. See stream_progress.hpp.
+  /// records move held_event_ms() instead of the watermark.
   void set_progress(std::int64_t handled_ms, bool is_held) {
     handled_ms_ = handled_ms;
     is_held_ = is_held;
@@ -140,7 +140,7 @@ public:
   /// Only after start_watermark().
   void set_watermark(std::int64_t time_ms);
   /// An ask has its caller's clock, so it moves the watermark only while the stream's events are asks too.
-  bool are_events_asks() const noexcept { return watermark_ != nullptr && watermark_->size() > 1; }
+  bool are_events_asks() const noexcept;
   void note_event(bool is_ask);
 
   /// 0: these windows close only by records. The shortest time of all names applies. Errors as state_table::set().
@@ -181,37 +181,18 @@ public:
   };
   call_effects call;
   event_clock input;
-  std::int64_t settled_ms = INT64_MAX;    ///< idleness also waits for the upstream; see progress_times
+  std::int64_t settled_ms = INT64_MAX;    ///< idleness also waits for the upstream
   std::int64_t idle_limit_ms = INT64_MAX; ///< idleness moves the watermark no further
-  std::shared_ptr<waiting_rows> waiting;  ///< null until a row has had to wait
+  std::shared_ptr<waiting_rows> waiting;  ///< unused
   std::int64_t idle_from_ms = 0;          ///< idleness counts from this event time, if that is beyond the watermark
 
 private:
-  struct expiring_table {
-    state_table* times;
-    state_table* entries;
-  };
+  struct parts;
 
-  /// Finds the reserved tables that were added since the last call.
-  void refresh();
-  void store_activity();
-  std::int64_t expiry_limit_ms(const state_table* table) const { return table == requests_ ? handled_ms_ : INT64_MAX; }
-  state_table* earliest_event_table();
-  state_table* earliest_timer_table();
+  /// Its idleness has the limits that the members above and below state.
+  parts& limited_parts();
 
-  state_store& stores_;
-  std::size_t known_tables_ = 0;
-  std::array<state_table*, 2> timers_{}; ///< without and with names
-  std::array<state_table*, 2> event_timers_{};
-  state_table* watermark_ = nullptr;
-  state_table* idle_ = nullptr;
-  state_table* results_ = nullptr;
-  state_table* requests_ = nullptr;
-  std::vector<state_table*> event_tables_; ///< by name
-  std::vector<expiring_table> expiring_;
-  std::int64_t active_at_ms_ = 0;
-  std::int64_t active_watermark_ms_ = 0;
-  std::int64_t started_ms_ = INT64_MIN;
+  std::shared_ptr<parts> parts_; ///< copies share them, as they share the stores
   std::int64_t handled_ms_ = INT64_MAX;
   std::int64_t held_event_ms_ = 0;
   bool is_held_ = false;

@@ -1,5 +1,7 @@
 #include "runtime/worker/time/waiting_rows.hpp"
 
+#include "runtime/worker/time/invariants.hpp"
+
 namespace troupe::worker {
 
 namespace {
@@ -10,30 +12,55 @@ constexpr std::size_t stale_retries_max = 100'000;
 } // namespace
 
 void waiting_rows::begin(const due_row& row) {
-  const auto earlier = retries_.extract(row.id());
-  current_ = earlier ? earlier.mapped() : retries{};
+  current_ = {};
+  if (retries_.empty()) // saves computing the id
+    return;
+  if (const auto earlier = retries_.extract(row.id()))
+    current_ = earlier.mapped();
 }
 
-void waiting_rows::postpone(const due_row& row, std::int64_t wall_ms,
-                            const std::function<std::int64_t(std::int64_t)>& retry_at_ms) {
-  if (++current_.count == 1)
-    current_.since_ms = wall_ms;
+void waiting_rows::postpone(const due_row& row, wall_instant now,
+                            const std::function<steady_instant(std::int64_t)>& retry_at) {
+  if (current_.count == 0)
+    current_.since = now;
+  ++current_.count;
   if (retries_.size() > waits_.size() + stale_retries_max)
     retries_.clear();
   retries_[row.id()] = current_;
+
   const auto key = row.domain == time_domain::wall ? holder{row.owner()} : std::nullopt;
-  waits_[key].cause = *by_age_.emplace(current_.since_ms, row.id()).first;
-  by_end_.emplace(retry_at_ms(current_.count), key);
+  const age cause{current_.since, row.id()};
+  waits_[key].cause = cause;
+  by_age_.insert(cause);
+  by_end_.emplace(retry_at(current_.count), key);
+  CHECK_INSTANCE(by_end_.size() == waits_.size(), "no row is delivered while another one holds it up");
 }
 
-std::optional<std::int64_t> waiting_rows::release(std::int64_t now_ms) {
-  for (; !by_end_.empty() && by_end_.begin()->first <= now_ms; by_end_.erase(by_end_.begin())) {
-    const auto ended = waits_.extract(by_end_.begin()->second);
+std::optional<steady_instant> waiting_rows::release(steady_instant now) {
+  while (!by_end_.empty()) {
+    const auto first = by_end_.begin();
+    if (first->first > now)
+      return first->first;
+    const auto ended = waits_.extract(first->second);
     by_age_.erase(ended.mapped().cause);
     for (const auto& [row, table] : ended.mapped().rows)
       table->put_back(row.second);
+    by_end_.erase(first);
   }
-  return by_end_.empty() ? std::nullopt : std::optional{by_end_.begin()->first};
+  return std::nullopt;
+}
+
+std::optional<waiting_rows::age> waiting_rows::oldest() const {
+  if (by_age_.empty())
+    return std::nullopt;
+  return *by_age_.begin();
+}
+
+std::optional<wall_instant> waiting_rows::oldest_after(wall_instant time) const {
+  const auto found = by_age_.lower_bound({time + 1, 0});
+  if (found == by_age_.end())
+    return std::nullopt;
+  return found->first;
 }
 
 void waiting_rows::pass_over(state_table& table) {

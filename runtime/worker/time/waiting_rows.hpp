@@ -4,38 +4,38 @@
 // they hold up each other and the records. The rows stay unchanged, and a restarted instance tries them at once.
 #pragma once
 
+#include "runtime/worker/time/clocks.hpp"
 #include "runtime/worker/time/stored_time.hpp"
 
 namespace troupe::worker {
 
+/// Invariant: each wait has exactly one entry in `by_end_`, because nothing of a holder is delivered while it waits.
 class waiting_rows {
 public:
+  /// Since when a row waits, and its id.
+  using age = std::pair<wall_instant, std::uint64_t>;
+
   /// The row is about to be delivered.
   void begin(const due_row& row);
-  /// Its call was rolled back. `retry_at_ms` gets the number of retries in a row.
-  void postpone(const due_row& row, std::int64_t wall_ms, const std::function<std::int64_t(std::int64_t)>& retry_at_ms);
+  /// Its call was rolled back. `retry_at` gets the number of retries in a row.
+  void postpone(const due_row& row, wall_instant now, const std::function<steady_instant(std::int64_t)>& retry_at);
   /// Ends the waits that are over, and returns when the next one is.
-  std::optional<std::int64_t> release(std::int64_t now_ms);
+  std::optional<steady_instant> release(steady_instant now);
   /// Afterwards, the earliest row of this table is not of a key that waits.
   void pass_over(state_table& table);
 
   bool holds_records() const { return waits_.contains(std::nullopt); }
-  bool holds(std::string_view key) const { return waits_.contains(holder{key}); }
+  bool holds(std::string_view key) const { return !waits_.empty() && waits_.contains(holder{key}); }
   std::size_t size() const noexcept { return waits_.size(); }
-  /// Since when the oldest row waits, and its id; -1 and 0 if there is none.
-  using age = std::pair<std::int64_t, std::uint64_t>;
-  age oldest() const { return by_age_.empty() ? age{-1, 0} : *by_age_.begin(); }
-  /// Of the rows that have begun to wait after `after_ms`; INT64_MAX if there is none.
-  std::int64_t oldest_since(std::int64_t after_ms) const {
-    const auto found = by_age_.upper_bound({after_ms, UINT64_MAX});
-    return found == by_age_.end() ? INT64_MAX : found->first;
-  }
+  std::optional<age> oldest() const;
+  /// Since when the oldest of the rows waits that have begun to wait after `time`.
+  std::optional<wall_instant> oldest_after(wall_instant time) const;
 
 private:
   using holder = std::optional<std::string>; ///< a key, or nothing for event time
   struct retries {
     std::int64_t count = 0;
-    std::int64_t since_ms = 0;
+    wall_instant since{};
   };
   struct wait {
     age cause;
@@ -43,10 +43,10 @@ private:
   };
 
   std::map<holder, wait> waits_;
-  std::set<std::pair<std::int64_t, holder>> by_end_;
+  std::set<std::pair<steady_instant, holder>> by_end_;
   std::set<age> by_age_;
-  std::map<std::uint64_t, retries> retries_;
-  retries current_;
+  std::map<std::uint64_t, retries> retries_; ///< by the row's id
+  retries current_;                          ///< of the row that is being delivered
 };
 
 } // namespace troupe::worker

@@ -1,298 +1,324 @@
 #include "runtime/worker/time/watermark.hpp"
 
-#include "runtime/worker/time/window_table.hpp"
-
-#include <algorithm>
+#include "runtime/worker/time/invariants.hpp"
 
 namespace troupe::worker {
 
-namespace {
-
-/// A time this close to the clock needs no second record to confirm it.
-constexpr std::int64_t live_record_max_ms = 60'000;
-constexpr std::int64_t leap_quiet_ms = 1'000;
-
-} // namespace
-
 watermark::movement watermark::mode() const {
-  const auto is_out_of_order = seen_.has_gap || seen_.has_upstream || (is_shared_ && !settings_.merges_forwarded);
-  return has_rounds_ && (is_out_of_order || settings_.closes_in_rounds) ? movement::by_rounds : movement::by_records;
+  if (!has_rounds_)
+    return movement::by_records;
+  const auto has_unmerged_forwarding = is_shared_ && !settings_.merges_forwarded;
+  const auto is_out_of_order = surroundings_.has_gap || surroundings_.has_upstream || has_unmerged_forwarding;
+  return is_out_of_order || settings_.closes_in_rounds ? movement::by_rounds : movement::by_records;
 }
 
-void watermark::start(const watermark_settings& settings, bool is_shared, std::int64_t wall_ms) {
+void watermark::start(const watermark_settings& settings, bool is_shared, wall_instant now) {
   settings_ = settings;
   is_shared_ = is_shared;
-  times_.set_progress(times_.handled_ms(), mode() == movement::by_rounds);
-  times_.restore_activity(wall_ms);
+  idleness_.start(now);
 }
 
-void watermark::share() {
-  is_shared_ = true;
-  times_.set_progress(times_.handled_ms(), mode() == movement::by_rounds);
+result<void> watermark::begin(std::optional<event_instant> record_time, wall_instant now) {
+  // The earlier records were no events. But where records are exchanged, their times count for other instances.
+  if (!is_shared_ && !settings_.repartitions)
+    leaps_.forget_times();
+  if (tables_.watermark())
+    return {};
+  auto started = tables_.start_watermark();
+  if (started && is_reached(record_time, as_event_time(now) + event_time_ahead_max_ms))
+    follow_record(event_epoch, *record_time);
+  return started;
 }
 
-result<void> watermark::begin(std::optional<std::int64_t> record_ms, std::int64_t wall_ms) {
-  if (!is_shared_ && !settings_.repartitions) // the earlier records were no events
-    times_.input = {};
-  return times_.start_watermark(record_ms, wall_ms);
+void watermark::move_forward(event_instant current, event_instant time) {
+  CHECK_INSTANCE(time > current, "the watermark only moves forward");
+  tables_.set_watermark(time);
 }
 
 // --- records ---
 
-bool watermark::observe(const record& input, std::int64_t wall_ms, const look_ahead& next) {
+void watermark::note_read(std::size_t partition, std::int64_t offset, std::string_view key) {
+  if (surroundings_.has_source)
+    leaps_.note_key(partition, offset, key);
+}
+
+bool watermark::observe(const record& input, wall_instant now, const look_ahead& next) {
   has_event_ = true;
-  const auto watermark_ms = times_.is_used() ? times_.watermark() : std::nullopt;
-  if (!watermark_ms && !settings_.has_repartition_topic)
+  const auto current = tables_.is_used() ? tables_.watermark() : std::nullopt;
+  // An instance without a watermark still counts times if other instances may follow them.
+  if (!current && !settings_.has_repartition_topic)
     return false;
-  if ((!input.has_counted && !move_clock(input, wall_ms, next)) || !watermark_ms)
+  if (!input.has_counted && !count_time(input, now, next))
     return false;
-  times_.note_event(input.is_ask);
-  if (const auto confirmed_ms = std::min(input.time_ms, times_.input.latest_ms); confirmed_ms > *watermark_ms)
-    times_.observe(confirmed_ms, confirmed_ms);
-  if (times_.is_held())
-    relieve_stores(input.time_ms);
+  if (!current)
+    return false;
+  tables_.note_event(input.is_ask);
+  // A leap that is not confirmed is beyond latest().
+  follow_record(*current, std::min(input.time, latest().value_or(event_epoch)));
+  if (moves_by_rounds())
+    relieve_stores(*current, input.time);
   return true;
 }
 
-void watermark::observe_forwarded(const record& input, std::int64_t wall_ms, const look_ahead& next) {
+void watermark::observe_forwarded(const record& input, wall_instant now, const look_ahead& next) {
   has_event_ = true;
-  move_clock(input, wall_ms, next);
+  count_time(input, now, next);
 }
 
-/// A result has the time of the clock, which would make records late that are events too, and are behind it.
-void watermark::note_result_event(std::int64_t time_ms) {
+void watermark::note_result_event(event_instant time) {
+  // A result has the time of the clock, which would make records late that are events too, and are behind it.
   if (has_record_events_)
     return;
   has_event_ = true;
-  times_.input.advance(time_ms);
-  if (!has_rounds_)
-    times_.observe(time_ms, time_ms);
+  leaps_.trust(time);
+  if (has_rounds_) // the next round moves it, after the records that have entered before
+    return;
+  if (const auto current = tables_.watermark())
+    follow_record(*current, time);
+}
+
+/// False if the time is taken for a mistake.
+bool watermark::count_time(const record& input, wall_instant now, const look_ahead& next) {
+  if (!leaps_.is_plausible(input.time, now))
+    return false;
+  if (leaps_.is_leap(input.time)) {
+    if (trusts_leap(input.time)) {
+      leaps_.trust(input.time);
+    } else if (!moves_by_rounds()) {
+      // The windows must close before this record is handled, so the judgement cannot wait for later records.
+      if (!leaps_.judge_by_next(input.time, next(), now))
+        return false;
+    }
+  }
+  leaps_.add(input.time, input.source);
+  return true;
+}
+
+bool watermark::trusts_leap(event_instant time) {
+  if (!has_rounds_) // nothing would judge it later
+    return true;
+  if (const auto current = tables_.watermark()) // idleness or another instance may have moved it near this time
+    return time <= *current + event_time_leap_ms;
+  return !settings_.takes_windows; // then no record can be late
+}
+
+void watermark::follow_record(event_instant current, event_instant time) {
+  if (time > current && !moves_by_rounds())
+    move_forward(current, time);
 }
 
 /// A round keeps all windows of a backlog open. Near the limit of the stores, records close the oldest ones instead.
-void watermark::relieve_stores(std::int64_t time_ms) {
-  if (std::cmp_less(stores_.size_bytes(), settings_.store_limit_bytes / 4 * 3))
+void watermark::relieve_stores(event_instant current, event_instant record_time) {
+  if (!settings_.store_limit_bytes)
     return;
-  if (const auto due_ms = times_.event_due_ms(); due_ms > times_.watermark() && due_ms <= time_ms) {
-    times_.set_watermark(*due_ms);
+  const auto three_quarters_bytes = *settings_.store_limit_bytes / 4 * 3;
+  if (std::cmp_less(tables_.stores().size_bytes(), three_quarters_bytes))
+    return;
+  // If something is due already, its delivery makes room first.
+  const auto due = tables_.event_due();
+  if (due > current && due <= record_time) {
+    move_forward(current, *due);
     has_relieved_ = true;
   }
 }
 
-void watermark::end_step(std::int64_t wall_ms) {
-  if (!std::exchange(has_event_, false) || !times_.is_used())
+void watermark::end_step(wall_instant now) {
+  const auto had_event = std::exchange(has_event_, false);
+  if (!had_event || !tables_.is_used())
     return;
-  times_.note_activity(wall_ms);
-  stores_.accept();
+  idleness_.note_activity(now);
+  tables_.stores().accept();
 }
 
-// --- leaps ---
+// --- what rounds allow ---
 
-void event_clock::advance(std::int64_t time_ms) {
-  if (time_ms > latest_ms) {
-    pace_ms = latest_ms > 0 ? time_ms - latest_ms : 0;
-    latest_ms = time_ms;
-  }
-  if (leap_ms != 0 && leap_ms <= latest_ms + event_time_leap_ms)
-    advance(std::exchange(leap_ms, 0));
-}
-
-/// A record may be noted several times, so an equal time confirms nothing.
-void event_clock::note(std::int64_t time_ms, std::size_t partition) {
-  if (is_leap(time_ms) && time_ms >= leap_ms) {
-    leap_partition = partition;
-    if (const auto earlier_ms = std::exchange(leap_ms, time_ms); earlier_ms != time_ms)
-      advance(earlier_ms);
-    return;
-  }
-  advance(time_ms);
-  if (leap_partition.value_or(partition) == partition)
-    leap_ms = 0;
-}
-
-/// False if the time is taken for a mistake. If records move the watermark, a leap is judged at once where possible, so
-/// that windows close before its record.
-bool watermark::move_clock(const record& input, std::int64_t wall_ms, const look_ahead& next) {
-  auto& clock = times_.input;
-  const auto time_ms = input.time_ms;
-  if (time_ms < 0 || (time_ms > clock.latest_ms && time_ms > wall_ms + event_time_ahead_max_ms))
-    return false;
-  if (clock.is_leap(time_ms)) {
-    const auto watermark_ms = times_.watermark();
-    auto is_trusted =
-        !has_rounds_ || (watermark_ms ? time_ms <= *watermark_ms + event_time_leap_ms : !settings_.takes_windows);
-    if (!is_trusted && !times_.is_held()) {
-      const auto next_ms = next();
-      if (next_ms >= 0 && next_ms < time_ms - event_time_leap_ms)
-        return false;
-      is_trusted = next_ms >= 0 || clock.latest_ms == 0 || std::abs(time_ms - wall_ms) < live_record_max_ms;
-    }
-    if (is_trusted)
-      clock.advance(time_ms);
-  }
-  if (clock.leap_ms == 0 && !clock.is_leap(time_ms))
-    clock.advance(time_ms);
-  else
-    clock.note(time_ms, sequence_of(input));
-  return true;
-}
-
-void watermark::note_read(std::size_t partition, std::int64_t offset, std::string_view key) {
-  if (!seen_.has_source)
-    return;
-  auto& last = last_records_[partition];
-  if (const auto key_hash = std::hash<std::string_view>{}(key); last.offset != offset)
-    last = {offset, key_hash, key_hash == last.key_hash ? 0 : last.key_changes + 1};
-}
-
-/// Only a record of the same sequence refutes a leap. That is usually its partition. But a source sends its files in
-/// turn, each under its own key, so where a source's keys come in runs, each key is a sequence.
-std::size_t watermark::sequence_of(const record& input) const {
-  const auto last = last_records_.find(input.partition);
-  if (last == last_records_.end() || input.has_come_back)
-    return input.partition;
-  const auto& clock = times_.input;
-  const auto file = input.partition + last->second.key_hash;
-  const auto is_new_leap = clock.is_leap(input.time_ms) && input.time_ms >= clock.leap_ms;
-  return clock.leap_partition == file || (is_new_leap && last->second.key_changes < 2) ? file : input.partition;
-}
-
-/// The first time of all has nothing to be wrong against, and a time near the clock is no mistake.
-void watermark::judge_leap(std::int64_t settled_ms) {
-  auto& clock = times_.input;
-  const shared_times now{latest_ms(), clock.leap_ms};
-  if (std::exchange(quiet_, now) != now)
-    quiet_since_ms_ = seen_.wall_ms;
-  const auto is_confirmed = now.leap_ms <= seen_.peers.latest_ms + event_time_leap_ms && seen_.peers.latest_ms > 0;
-  const auto is_quiet = settled_ms >= quiet_since_ms_ + leap_quiet_ms;
-  if (now.leap_ms == 0 || now == lone_ || !(is_confirmed || is_quiet || is_leap_lone()))
-    return;
-  has_judged_leap_ = true;
-  if (is_confirmed || now.latest_ms == 0 || std::abs(now.leap_ms - seen_.wall_ms) <= event_time_leap_ms)
-    clock.advance(now.leap_ms);
-  else if (!is_leap_lone())
-    lone_ = now;
-  else if (now.latest_ms > lone_.latest_ms)
-    clock.leap_ms = 0;
-}
-
-// --- rounds ---
-
-void watermark::load(const crash_mark& committed) {
+void watermark::load(const time_mark& committed) {
   committed_ = committed;
-  times_.input = {committed.seen, committed.leap};
-  if (committed.lone > 0)
-    lone_ = {seen_.peers.latest_ms = committed.lone, committed.leap};
-  close_ms_ = committed.close;
-  has_record_events_ = committed.events != 0;
+  leaps_.load(committed);
+  if (committed.lone_while) // otherwise the leap would be judged again before the other instances' times are read
+    surroundings_.peers.latest = committed.lone_while;
+  close_request_ = committed.close_request;
+  has_record_events_ = committed.has_record_events;
   has_rounds_ = true;
 }
 
-void watermark::request_closing(std::int64_t end_ms) {
-  close_ms_ = end_ms;
-  closing_ms_.reset();
+void watermark::request_closing(event_instant end) {
+  close_request_ = end;
+  closing_target_.reset();
 }
 
-round_request watermark::update(const progress_times& reached, const watermark_surroundings& seen) {
-  const auto peers_ms = std::max(seen_.peers.latest_ms, seen.peers.latest_ms);
-  seen_ = seen;
-  seen_.peers.latest_ms = peers_ms;
-  times_.set_progress(reached.handled_ms, mode() == movement::by_rounds);
-  times_.settled_ms = seen.has_upstream ? reached.settled_ms : INT64_MAX;
-  judge_leap(reached.settled_ms);
-  if (close_ms_ > 0 && !closing_ms_ && reached.settled_ms != INT64_MIN)
-    closing_ms_ = times_.closing_watermark_ms(close_ms_);
-  const auto watermark_ms = times_.watermark();
-  round_ms_ = reached.event_ms;
-  round_began_ms_ = reached.settled_ms;
-  const auto own_leap_ms = is_leap_lone() ? lone_.leap_ms : 0;
-  times_.idle_from_ms = lone_ms_ = std::max(own_leap_ms, round_ms_ >= latest_ms() ? reached.leap_ms : 0);
-  // An upstream window that the watermark has already passed holds nothing. Nor does one whose result will be stamped
-  // with the clock, unless this actor reads times from values.
-  const auto open = reached.open_ms.lower_bound(watermark_ms.value_or(0));
-  const auto open_ms = seen.has_upstream && open != reached.open_ms.end() ? open->first : INT64_MAX;
-  limit_ms_ = settings_.has_time_of || seen.has_stamping_upstream ? open_ms : INT64_MAX;
-  times_.idle_limit_ms = INT64_MAX;
-  const auto idle_ms = seen.has_upstream ? times_.idle_due_ms().value_or(INT64_MAX) : INT64_MAX;
-  if (idle_ms <= reached.settled_ms)
-    times_.idle_limit_ms = open_ms;
-  const auto due_ms = times_.event_due_ms().value_or(INT64_MAX);
-  const auto is_limited = due_ms > limit_ms_ && due_ms <= std::max(round_ms_, lone_ms_);
-  const auto has_new_time = latest_ms() > std::max(watermark_ms.value_or(INT64_MAX), round_ms_)
-                            || (seen.peers.leap_ms > lone_ms_ && due_ms <= seen.peers.leap_ms);
-  return {.is_wanted = has_new_time || is_limited || is_leap_pending() || (close_ms_ > 0 && !closing_ms_)
-                       || idle_ms <= seen.wall_ms || settled_ms() <= asked_ms_,
-          .follows_others = is_shared_ && watermark_ms,
-          .latest_ms = watermark_ms ? times_.input.latest_ms : 0,
-          .open_actor = is_limited ? open->second : ""};
-}
+round_request watermark::update(const progress_times& reached, const watermark_surroundings& surroundings) {
+  const auto peers_latest = std::max(surroundings_.peers.latest, surroundings.peers.latest);
+  surroundings_ = surroundings;
+  surroundings_.peers.latest = peers_latest;
 
-/// A lone leap moves it only from one due time to the next, so that a wrong time makes no later window late.
-std::int64_t watermark::next_ms() {
-  const auto due_ms = lone_ms_ > 0 ? times_.event_due_ms().value_or(INT64_MAX) : INT64_MAX;
-  const auto leap_ms = due_ms <= std::min(lone_ms_, limit_ms_) ? due_ms : 0;
-  return std::max({std::min(round_ms_, limit_ms_), leap_ms, closing_ms_.value_or(0)});
-}
+  if (leaps_.judge({.now = surroundings.now, .settled = reached.settled, .peers_latest = peers_latest}))
+    has_judged_leap_ = true;
+  // Only after a round do all the windows exist that the request is meant for.
+  if (close_request_ && !closing_target_ && reached.settled)
+    closing_target_ = tables_.closing_watermark(*close_request_).value_or(event_epoch);
 
-bool watermark::is_behind() { return times_.watermark().value_or(INT64_MAX) < next_ms(); }
+  round_ = {.began = reached.settled, .latest = reached.latest};
+  if (leaps_.is_lone())
+    round_.lone_leap = leaps_.leap();
+  if (round_.latest >= latest_of_all()) // otherwise a time has moved since, which ends the leap of another instance
+    round_.lone_leap = std::max(round_.lone_leap, reached.lone_leap);
+  const auto* open = first_open_time(reached.open);
+  const auto open_time = open != nullptr ? std::optional{open->first} : std::nullopt;
+  // A result that is stamped with the clock cannot be late, unless this actor reads times from values.
+  if (settings_.has_time_of || surroundings.has_stamping_upstream)
+    round_.open_window = open_time;
+  const auto awaits_idle_round = limit_idleness(reached, open_time);
 
-void watermark::catch_up(std::int64_t wall_ms, std::optional<std::int64_t> idle_ms) {
-  if (latest_ms() > std::max(round_ms_, lone_.latest_ms)) // a record of this step has ended the quiet
-    times_.idle_from_ms = lone_ms_ = 0;
-  if (is_behind()) {
-    times_.set_watermark(next_ms());
-    times_.note_activity(wall_ms);
+  round_request request;
+  const auto is_held = is_held_by_open_window();
+  const auto awaits_closing = close_request_ && !closing_target_;
+  request.is_wanted =
+      has_new_time() || is_held || leaps_.is_pending() || awaits_closing || awaits_idle_round || is_asked_for_round();
+  if (tables_.watermark()) {
+    request.follows_others = is_shared_;
+    request.latest = latest();
   }
-  if (idle_ms)
-    times_.advance_idle(*idle_ms);
-  stores_.accept();
+  if (is_held)
+    request.open_actor = open->second;
+  return request;
+}
+
+/// Null if there is none. An upstream window that the watermark has already passed holds nothing.
+const open_times::value_type* watermark::first_open_time(const open_times& open) {
+  if (!surroundings_.has_upstream)
+    return nullptr;
+  const auto found = open.lower_bound(tables_.watermark().value_or(event_epoch));
+  return found != open.end() ? &*found : nullptr;
+}
+
+/// True if the idle time is over, and only a round can show that the earlier actors are idle too.
+bool watermark::limit_idleness(const progress_times& reached, std::optional<event_instant> open_window) {
+  idleness_.limits = {.input_handled = reached.handled, .lone_leap = round_.lone_leap};
+  if (!surroundings_.has_upstream)
+    return false;
+  idleness_.limits.upstream_settled = wall_bound{reached.settled};
+  const auto due = idleness_.due();
+  // The open windows of a round that began before the idle time ended may have closed since.
+  if (is_reached(due, reached.settled))
+    idleness_.limits.open_window = open_window;
+  return is_reached(due, surroundings_.now);
+}
+
+/// Whether a further round would let the watermark move.
+bool watermark::has_new_time() {
+  const auto current = tables_.watermark();
+  if (current && latest_of_all() > std::max(current, round_.latest))
+    return true;
+  const auto& peers_leap = surroundings_.peers.lone_leap;
+  return peers_leap > round_.lone_leap && is_reached(tables_.event_due(), peers_leap);
+}
+
+/// Whether the next row would be due, were it not for an open window of an earlier actor.
+bool watermark::is_held_by_open_window() {
+  if (!round_.open_window)
+    return false;
+  const auto due = tables_.event_due();
+  return due > round_.open_window && is_reached(due, std::max(round_.latest, round_.lone_leap));
+}
+
+bool watermark::is_asked_for_round() { return round_asked_at_ && !settled().covers(*round_asked_at_ + 1); }
+
+// --- catching up with that ---
+
+/// The furthest that a round, a lone leap or a request to close lets it move.
+event_instant watermark::target() {
+  auto within_limit = [this](event_instant time) { return std::min(time, round_.open_window.value_or(time)); };
+  auto furthest = std::max(event_epoch, within_limit(round_.latest.value_or(event_epoch)));
+  // A lone leap moves it only from one due time to the next, so that a wrong time makes no later window late.
+  if (round_.lone_leap) {
+    const auto due = tables_.event_due();
+    if (is_reached(due, within_limit(*round_.lone_leap)))
+      furthest = std::max(furthest, *due);
+  }
+  CHECK_INSTANCE(furthest == event_epoch || furthest == within_limit(furthest),
+                 "a round stops at an open window of an earlier actor");
+  return std::max(furthest, closing_target_.value_or(event_epoch));
+}
+
+bool watermark::is_behind() {
+  const auto current = tables_.watermark();
+  return current && *current < target();
+}
+
+void watermark::catch_up(wall_instant now, std::optional<wall_instant> idle_at) {
+  // A record of this step has ended the quiet, so the leap is no longer lone.
+  if (latest_of_all() > std::max(round_.latest, leaps_.latest_when_lone())) {
+    round_.lone_leap.reset();
+    idleness_.limits.lone_leap.reset();
+  }
+  if (is_behind()) {
+    move_forward(*tables_.watermark(), target());
+    idleness_.note_activity(now);
+  }
+  if (const auto idle_target = idle_at ? idleness_.target(*idle_at) : std::nullopt) {
+    move_forward(*tables_.watermark(), *idle_target);
+    idleness_.store();
+  }
+  tables_.stores().accept();
 }
 
 // --- reports and commits ---
 
-std::int64_t watermark::settled_ms() {
-  const auto needs_rounds = (times_.is_held() || is_shared_ || lone_ms_ > 0) && times_.event_due_ms();
-  if (!has_rounds_ || !(needs_rounds || is_leap_pending()))
-    return INT64_MAX;
-  return is_leap_pending() || has_work() ? 0 : std::max<std::int64_t>(round_began_ms_, 0);
+bool watermark::has_work() { return is_behind() || is_reached(tables_.event_due(), tables_.watermark()); }
+
+wall_bound watermark::settled() {
+  if (!has_rounds_)
+    return wall_bound::unlimited();
+  if (leaps_.is_pending()) // its judgement may close windows
+    return {};
+  const auto depends_on_rounds = moves_by_rounds() || is_shared_ || round_.lone_leap;
+  if (!depends_on_rounds || !tables_.event_due()) // each record has closed at once what it makes due
+    return wall_bound::unlimited();
+  if (has_work())
+    return {};
+  return wall_bound{round_.began};
 }
 
-std::int64_t watermark::closed_ms() {
-  const auto watermark_ms = times_.watermark().value_or(0);
-  return has_work() ? std::min(watermark_ms, times_.event_due_ms().value_or(INT64_MAX) - 1)
-                    : std::max(watermark_ms, round_ms_);
+event_instant watermark::closed_until() {
+  const auto current = tables_.watermark().value_or(event_epoch);
+  if (!has_work())
+    return std::max(current, round_.latest.value_or(event_epoch));
+  const auto due = tables_.event_due();
+  return due ? std::min(current, *due - 1) : current;
 }
 
 bool watermark::has_news() {
-  const auto is_limited = round_ms_ > limit_ms_ && committed_.closed > 0;
-  return has_judged_leap_ || has_closed_on_request() || (is_limited && closed_ms() > committed_.closed);
+  if (has_judged_leap_ || has_closed_on_request())
+    return true;
+  // While an open window holds the watermark, a round changes no row, but later actors wait to learn that it has ended.
+  const auto is_limited = round_.open_window && round_.latest > round_.open_window;
+  return is_limited && committed_.closed_until && closed_until() > committed_.closed_until;
 }
 
-/// Later actors cannot hold their watermarks at a start that this one's own outputs have passed.
-void watermark::mark_next_window(crash_mark& mark) {
-  for (auto* table : stores_.reserved_tables())
-    if (const auto row = table->name().starts_with(window_table_prefix) ? table->earliest() : std::nullopt)
-      if (const auto open = parse_window(*row); mark.open_end == 0 || open.end_ms < mark.open_end) {
-        mark.open_start = passed_on_ms_ >= open.start_ms ? open.end_ms : open.start_ms;
-        mark.open_end = open.end_ms;
-      }
-}
-
-crash_mark watermark::marks() {
-  const auto follows_rounds =
-      has_rounds_ && times_.watermark() && (times_.is_held() || is_shared_ || committed_.closed > 0);
+time_mark watermark::marks() {
   has_judged_leap_ = false;
   if (has_closed_on_request())
-    close_ms_ = 0;
-  committed_ = {.seen = times_.input.latest_ms,
-                .leap = times_.input.leap_ms,
-                .events = has_record_events_ ? 1 : 0,
-                .closed = follows_rounds ? std::max<std::int64_t>(closed_ms(), 1) : 0,
-                .shared = follows_rounds && is_shared_ ? 1 : committed_.shared,
-                .close = close_ms_,
-                .lone = is_leap_lone() ? lone_.latest_ms : 0};
-  mark_next_window(committed_);
-  return committed_;
+    close_request_.reset();
+  time_mark mark{.latest = latest(),
+                 .leap = leaps_.leap(),
+                 .close_request = close_request_,
+                 .next_window = tables_.next_window(),
+                 .has_record_events = has_record_events_,
+                 .is_shared = committed_.is_shared};
+  if (leaps_.is_lone())
+    mark.lone_while = leaps_.latest_when_lone();
+  // Later actors cannot hold their watermarks at a start that this one's own outputs have passed.
+  if (mark.next_window && latest_output_ >= mark.next_window->start)
+    mark.next_window->start = mark.next_window->end;
+  // Once later actors wait for `closed_until`, every commit keeps it current, whatever the mode has become.
+  const auto depends_on_rounds = moves_by_rounds() || is_shared_ || committed_.closed_until;
+  if (has_rounds_ && tables_.watermark() && depends_on_rounds) {
+    mark.closed_until = storable(closed_until());
+    mark.is_shared = mark.is_shared || is_shared_;
+  }
+  committed_ = mark;
+  return mark;
 }
 
 } // namespace troupe::worker

@@ -1,48 +1,54 @@
-// Decides how far an instance's watermark moves. Nothing else sets it. Pure.
+// Decides how far an instance's watermark moves, and stores it through time_tables. Nothing else moves it. It reads no
+// clock. The handler's thread calls it during a step, and the instance between steps.
 //
 // It has two modes, which mode() derives:
 //
+// clang-format off
 //     by records   each record moves it to its own time, because records come in the order in which they have entered
 //     by rounds    the latest time takes effect once all that had entered by then is handled; see stream_progress.hpp
 //
 //     by records -> by rounds   an actor begins to write its input, an input is left out, or unmerged forwarding begins
 //     by rounds -> by records   none of these holds any more, unless the type always closes in rounds
+// clang-format on
 //
-// In both modes it also moves for the times of instances that share it, for idleness, for full stores and for a request
-// to close. A round and idleness stop at an open window of an earlier actor.
+// These are all the reasons for which it moves. Each ends in move_forward():
 //
-// A leap is a time far ahead of all earlier ones:
+// clang-format off
+//     reason                        decided in             stops at
+//     a record, by records          follow_record()        a leap that is not confirmed; see leap_detector.hpp
+//     a round that has ended        target()               an open window of an earlier actor
+//     a lone leap                   target()               each due time in turn, and such an open window
+//     `troupe actor close-windows`  target()               the last of the windows that it names
+//     idleness                      idleness::target()     each due time in turn, and such an open window
+//     full stores, by rounds        relieve_stores()       each due time in turn
+// clang-format on
 //
-//     pending -> confirmed   a second record is near it or beyond it. It is then the latest time
-//     pending -> dropped     an earlier time follows it in the same partition or file
-//     pending -> lone        no time has moved for a second. What is due before it closes, and the watermark stays
-//     there lone -> confirmed      as above lone -> dropped        any other time moves
-//
-// The handler's thread calls it during a step, and the instance between steps.
+// The times of the instances that share it count through rounds. A window closes when time_tables finds its row due.
 #pragma once
 
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/time/idleness.hpp"
+#include "runtime/worker/time/leap_detector.hpp"
 #include "runtime/worker/time/progress_times.hpp"
-#include "runtime/worker/time/stored_time.hpp"
 
 namespace troupe::worker {
 
+/// Of the handler's type and its definition.
 struct watermark_settings {
   bool closes_in_rounds = false;
   bool has_time_of = false;
   bool takes_windows = false;
   bool has_repartition_topic = false;
-  bool repartitions = false; ///< every record
-  bool merges_forwarded = false;
-  std::int64_t store_limit_bytes = INT64_MAX;
+  bool repartitions = false;     ///< every record
+  bool merges_forwarded = false; ///< the intake puts the forwarded records in the order of their times
+  std::optional<std::int64_t> store_limit_bytes{};
 };
 
 /// What the instance knows between two steps.
 struct watermark_surroundings {
-  std::int64_t wall_ms = 0;
-  shared_times peers{};
-  bool has_gap = false; ///< the intake does not see all input for now
-  bool has_upstream = false;
+  wall_instant now{};
+  shared_times peers{};               ///< of the instances that share the watermark, as they have committed them
+  bool has_gap = false;               ///< the intake does not see all input for now
+  bool has_upstream = false;          ///< another actor writes an input
   bool has_source = false;            ///< among the upstream actors
   bool has_stamping_upstream = false; ///< one of them gives its results the times of their windows
 };
@@ -50,121 +56,129 @@ struct watermark_surroundings {
 /// What the watermark needs of the next surveys.
 struct round_request {
   bool is_wanted = false;
-  bool follows_others = false; ///< the times of other instances can close something here
-  std::int64_t latest_ms = 0;  ///< for round_start::event_ms
-  std::string open_actor{};    ///< whose open window holds what is due here
+  bool follows_others = false;           ///< the times of other instances can close something here
+  std::optional<event_instant> latest{}; ///< for the next round to note
+  std::string open_actor{};              ///< whose open window holds what is due here; empty: none does
 };
 
+/// Invariants: the watermark never moves back. Without load() it has no rounds, and moves by records. Neither a round
+/// nor a lone leap takes it past an open window of an earlier actor.
 class watermark {
 public:
   enum class movement : std::uint8_t { by_records, by_rounds };
 
   struct record {
-    std::int64_t time_ms = 0;
-    std::size_t partition = 0; ///< a hash
+    event_instant time{};
+    leap_detector::record_source source{};
     bool is_ask = false;
-    bool has_come_back = false; ///< through the repartition topic
-    bool has_counted = false;   ///< where it was read
+    bool has_counted = false; ///< at the instance that has forwarded it
   };
-  /// The time of the record after the current one, or -1.
-  using look_ahead = std::function<std::int64_t()>;
+  /// The time of the record after the current one, if that is known.
+  using look_ahead = std::function<std::optional<event_instant>()>;
 
-  watermark(state_store& stores, stored_time& times) : stores_(stores), times_(times) {}
+  explicit watermark(time_tables& tables) : tables_(tables) {}
 
   movement mode() const;
   bool is_shared() const noexcept { return is_shared_; }
+  /// Of this instance's records, without a leap that is not confirmed.
+  std::optional<event_instant> latest() const { return leaps_.latest(); }
+  /// Whether catch_up() would move it, idleness aside.
+  bool is_behind();
 
   // --- during a step ---
 
   /// Before each handler starts.
-  void start(const watermark_settings& settings, bool is_shared, std::int64_t wall_ms);
+  void start(const watermark_settings& settings, bool is_shared, wall_instant now);
   /// The instance has begun to exchange records with the others.
-  void share();
+  void share() { is_shared_ = true; }
   /// The handler uses event time for the first time. Errors as state_table::set().
-  result<void> begin(std::optional<std::int64_t> record_ms, std::int64_t wall_ms);
-  /// Before a record is observed, with the hash of the key that it has in its topic.
+  result<void> begin(std::optional<event_instant> record_time, wall_instant now);
+  /// Before a record is observed, with the key that it has in its topic.
   void note_read(std::size_t partition, std::int64_t offset, std::string_view key);
   /// False if the time does not count. Otherwise what is now due comes before the record.
-  bool observe(const record& input, std::int64_t wall_ms, const look_ahead& next);
+  bool observe(const record& input, wall_instant now, const look_ahead& next);
   /// For a record whose time counts here, although another instance handles it.
-  void observe_forwarded(const record& input, std::int64_t wall_ms, const look_ahead& next);
+  void observe_forwarded(const record& input, wall_instant now, const look_ahead& next);
   /// The handler has treated a record, or the result of a call, as an event.
   void note_record_event() { has_record_events_ = true; }
-  void note_result_event(std::int64_t time_ms);
+  void note_result_event(event_instant time);
   /// A record's call has sent an output with this timestamp.
-  void note_output(std::int64_t time_ms) { passed_on_ms_ = std::max(passed_on_ms_, time_ms); }
-  /// Whether catch_up() would move it.
-  bool is_behind();
-  /// Applies what update() has found. With `idle_ms`, the input is idle at that time.
-  void catch_up(std::int64_t wall_ms, std::optional<std::int64_t> idle_ms);
+  void note_output(event_instant time) { latest_output_ = std::max(latest_output_, std::optional{time}); }
+  /// Applies what update() has found. With `idle_at`, the instance has no input to handle at that time.
+  void catch_up(wall_instant now, std::optional<wall_instant> idle_at);
   /// Idleness counts from the last step that had an event.
-  void end_step(std::int64_t wall_ms);
+  void end_step(wall_instant now);
   /// True once, after full stores have closed windows early.
   bool take_relief() { return std::exchange(has_relieved_, false); }
 
   // --- between steps ---
 
-  /// Takes the words of the last commit. Without this call there are no rounds, and each time counts at once.
-  void load(const crash_mark& committed);
+  /// Takes the last commit. Without this call there are no rounds, and each time counts at once.
+  void load(const time_mark& committed);
   /// Closes the windows that end by then, once a round has ended.
-  void request_closing(std::int64_t end_ms);
+  void request_closing(event_instant end);
   /// The next round must begin after this time, because a caller waits for what it closes.
-  void request_round(std::int64_t wall_ms) { asked_ms_ = wall_ms; }
-  round_request update(const progress_times& reached, const watermark_surroundings& seen);
-  /// What is due for the input up to this time has closed.
-  std::int64_t settled_ms();
+  void request_round(wall_instant now) { round_asked_at_ = now; }
+  /// Decides how far the watermark may move. It moves only in the next step, so that the move commits with its effects.
+  round_request update(const progress_times& reached, const watermark_surroundings& surroundings);
+
+  /// When idleness next closes something.
+  std::optional<wall_instant> idle_due() { return idleness_.due(); }
+  bool has_upstream_settled(wall_instant time) const { return idleness_.limits.upstream_settled.covers(time); }
+  /// What is due for the input that had entered by this bound has closed.
+  wall_bound settled();
   /// Nothing is left to close for the event times up to this one.
-  std::int64_t closed_ms();
+  event_instant closed_until();
   /// Whether others wait for marks() that no change of the stores would commit.
   bool has_news();
-  /// The words about event time for the commit that begins.
-  crash_mark marks();
+  /// For the commit that begins.
+  time_mark marks();
 
 private:
-  /// The latest record of a partition that another actor writes.
-  struct last_record {
-    std::int64_t offset = -1;
-    std::size_t key_hash = 0;
-    std::int64_t key_changes = 0; ///< in a row, up to this record
+  /// What the last round that has ended allows.
+  struct allowance {
+    std::optional<wall_instant> began{};
+    std::optional<event_instant> latest{};      ///< that it has noted
+    std::optional<event_instant> lone_leap{};   ///< of any instance
+    std::optional<event_instant> open_window{}; ///< of an earlier actor; it limits the two above
   };
 
-  bool move_clock(const record& input, std::int64_t wall_ms, const look_ahead& next);
-  std::size_t sequence_of(const record& input) const;
-  void relieve_stores(std::int64_t time_ms);
-  void judge_leap(std::int64_t settled_ms);
-  std::int64_t latest_ms() const { return std::max(times_.input.latest_ms, seen_.peers.latest_ms); }
-  bool is_leap_lone() const { return times_.input.leap_ms != 0 && times_.input.leap_ms == lone_.leap_ms; }
-  bool is_leap_pending() const { return times_.input.leap_ms != 0 && !is_leap_lone(); }
-  std::int64_t next_ms();
-  bool has_work() { return is_behind() || times_.event_due_ms().value_or(INT64_MAX) <= times_.watermark(); }
-  bool has_closed_on_request() { return close_ms_ > 0 && closing_ms_ && !has_work(); }
-  void mark_next_window(crash_mark& mark);
+  bool moves_by_rounds() const { return mode() == movement::by_rounds; }
+  std::optional<event_instant> latest_of_all() const { return std::max(latest(), surroundings_.peers.latest); }
+  bool count_time(const record& input, wall_instant now, const look_ahead& next);
+  bool trusts_leap(event_instant time);
+  void follow_record(event_instant current, event_instant time);
+  void relieve_stores(event_instant current, event_instant record_time);
+  event_instant target();
+  void move_forward(event_instant current, event_instant time);
 
-  state_store& stores_;
-  stored_time& times_;
+  const open_times::value_type* first_open_time(const open_times& open);
+  bool limit_idleness(const progress_times& reached, std::optional<event_instant> open_window);
+  bool has_new_time();
+  bool is_held_by_open_window();
+  bool is_asked_for_round();
+  /// Whether a step has something to move or to deliver.
+  bool has_work();
+  bool has_closed_on_request() { return close_request_ && closing_target_ && !has_work(); }
+
+  time_tables& tables_;
+  leap_detector leaps_;
+  idleness idleness_{tables_};
   watermark_settings settings_;
-  watermark_surroundings seen_;
-  crash_mark committed_;
-  std::map<std::size_t, last_record> last_records_; ///< by partition
+  watermark_surroundings surroundings_; ///< as of the last update(); `peers.latest` never goes back
+  allowance round_;
+  time_mark committed_; ///< by load() or marks()
 
-  // What the last round that has ended allows.
-  std::int64_t round_ms_ = 0;
-  std::int64_t round_began_ms_ = 0;
-  std::int64_t limit_ms_ = INT64_MAX; ///< the open window of an earlier actor
-  std::int64_t lone_ms_ = 0;          ///< the lone leap of any instance
+  std::optional<event_instant> close_request_;  ///< until a commit has its results
+  std::optional<event_instant> closing_target_; ///< the watermark which that needs; known once a round has ended
+  std::optional<wall_instant> round_asked_at_;
+  std::optional<event_instant> latest_output_;
 
-  shared_times quiet_; ///< as it is since quiet_since_ms_
-  std::int64_t quiet_since_ms_ = 0;
-  shared_times lone_;                      ///< when this instance's leap became so
-  std::int64_t close_ms_ = 0;              ///< as crash_mark::close
-  std::optional<std::int64_t> closing_ms_; ///< the watermark which that needs
-  std::int64_t asked_ms_ = INT64_MIN;
-  std::int64_t passed_on_ms_ = INT64_MIN;
   bool has_rounds_ = false;
   bool is_shared_ = false;
   bool has_record_events_ = false;
-  bool has_event_ = false; ///< in this step
-  bool has_relieved_ = false;
+  bool has_event_ = false;       ///< in this step
+  bool has_relieved_ = false;    ///< since take_relief()
   bool has_judged_leap_ = false; ///< since the last commit
 };
 

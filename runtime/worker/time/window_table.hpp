@@ -3,7 +3,7 @@
 //     key = size of the record's key (4 bytes, big-endian) | that key | start
 //     value = closes at | end | aggregate
 //
-// A window closes when the watermark reaches its end plus the grace period; stored_time.hpp then erases the row.
+// A window closes when the watermark reaches its end plus the grace period; time_tables.hpp then erases the row.
 //
 //     table __troupe.grace: the name of the windows' table -> closed until | the grace period of its rows
 #pragma once

@@ -1,6 +1,7 @@
 #define CAF_SUITE time
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/worker/time/invariants.hpp"
 #include "tests/integration/worker/shop.hpp"
 
 using namespace troupe;
@@ -123,4 +124,32 @@ CAF_TEST(a time far in the future fails its record and closes no window) {
   CAF_REQUIRE(cluster.commits(4));
   CAF_CHECK_EQUAL(cluster.contents("out"), lines{"x@0=2"});
   CAF_CHECK(cluster.records("dead").at(0).header("troupe.error")->find("more than an hour ahead") != std::string::npos);
+}
+
+CAF_TEST(a failed check restarts its instance from the last commit and blames no record) {
+  static bool is_broken;
+  is_broken = true;
+  shop cluster{{.handler =
+                    [](const message& input, context& in) {
+                      counting{}(input, in);
+                      CHECK_INSTANCE(!is_broken || input.value() != "second", "the test has broken it");
+                    },
+                .partitions = 2}};
+  cluster.place([](auto& actor) {
+    actor.guarantee = actor_guarantee::exactly_once;
+    actor.dead_letter_topic = "dead";
+  });
+  producer writer{cluster.client()};
+  writer.send("in", {.key = "ada", .value = "first", .partition = 0});
+  writer.send("in", {.key = "ada", .value = "second", .partition = 0});
+  CAF_REQUIRE(cluster.reports(
+      "an internal check has failed, so the instance restarts from its last commit: the test has broken it"));
+  writer.send("in", {.key = "bob", .value = "other", .partition = 1});
+  cluster.advance(5s);
+  CAF_CHECK_EQUAL(cluster.contents("out"), lines{"bob=1"});
+  CAF_CHECK_EQUAL(cluster.instances("a").at(1).restarts, 0U);
+  is_broken = false;
+  CAF_REQUIRE(cluster.commits(3));
+  CAF_CHECK_EQUAL(cluster.contents("out"), (lines{"bob=1", "ada=1", "ada=2"}));
+  CAF_CHECK_EQUAL(cluster.contents("dead"), lines{});
 }

@@ -24,7 +24,7 @@ actor_view committed(std::int64_t next, const crash_mark& mark = {}) {
 
 /// The first stage that has not ended.
 std::optional<stage_kind> obstacle(actor_view actor) {
-  actor.work = committed_work(actor, now_ms);
+  actor.work = committed_work(actor, wall_instant{now_ms});
   for (const auto& stage : stages_of(actor, listed))
     for (const auto& [key, gauge] : stage.gauges)
       if (!stage_goals{}.is_reached(key, gauge))

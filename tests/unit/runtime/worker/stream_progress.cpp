@@ -12,14 +12,20 @@ const client::named_partition first{"in", partition_id{0}};
 const client::named_partition second{"in", partition_id{1}};
 const client::named_partition forwarded{"a-repartition", partition_id{0}};
 
-progress_gauge ending(std::int64_t end, std::int64_t stable_end = unknown_goal) {
+progress_gauge ending(std::int64_t end, std::optional<std::int64_t> stable_end = {}) {
   return {.goal = end, .stable_goal = stable_end};
+}
+
+wall_bound until(std::int64_t time_ms) { return wall_bound{wall_instant{time_ms}}; }
+
+round_start event_round(std::int64_t began_ms, bool awaits_peers, std::int64_t latest_ms) {
+  return {wall_instant{began_ms}, awaits_peers, shared_times{event_instant{latest_ms}}};
 }
 
 struct lone_instance {
   progress_times at(std::int64_t now_ms, std::int64_t position, const progress_gauge& found, std::int64_t handled = 0) {
     core.move_to({{first, {offset{position}}}});
-    core.add({now_ms}, {{.gauges = {{first, found}}}}, {.activity = handled}, now_ms);
+    core.add({wall_instant{now_ms}}, {{.gauges = {{first, found}}}}, {.activity = handled}, steady_instant{now_ms});
     return core.reached();
   }
 
@@ -39,11 +45,11 @@ CAF_TEST(only timers stop waiting for a blocked or unavailable partition) {
     one.at(0, 1, found);
     one.at(70'000, 2, found);
     one.at(71'000, 2, found);
-    CAF_CHECK(one.at(129'999, 2, found).timers_ms == INT64_MIN);
+    CAF_CHECK(one.at(129'999, 2, found).timers.covers_nothing());
     const auto stalled = one.at(130'000, 2, found);
-    CAF_CHECK(stalled.timers_ms == 130'000 && stalled.handled_ms == INT64_MIN);
-    CAF_CHECK(one.at(130'001, 3, found).timers_ms == INT64_MIN);
-    CAF_CHECK(one.at(130'002, 9, ending(9)).handled_ms == 130'002);
+    CAF_CHECK(stalled.timers == until(130'000) && stalled.handled.covers_nothing());
+    CAF_CHECK(one.at(130'001, 3, found).timers.covers_nothing());
+    CAF_CHECK(one.at(130'002, 9, ending(9)).handled == until(130'002));
   }
 }
 
@@ -51,35 +57,37 @@ CAF_TEST(timers wait for an open transaction and for a partition that awaits its
   lone_instance behind_transaction;
   lone_instance busy;
   for (std::int64_t now_ms = 0; now_ms <= 900'000; now_ms += 5'000) {
-    CAF_CHECK(behind_transaction.at(now_ms, 2, ending(9, 2)).timers_ms == INT64_MIN);
-    CAF_CHECK(busy.at(now_ms, 2, ending(9), now_ms).timers_ms == INT64_MIN);
+    CAF_CHECK(behind_transaction.at(now_ms, 2, ending(9, 2)).timers.covers_nothing());
+    CAF_CHECK(busy.at(now_ms, 2, ending(9), now_ms).timers.covers_nothing());
   }
-  CAF_CHECK(behind_transaction.at(900'001, 2, ending(10, 10)).timers_ms == INT64_MIN);
+  CAF_CHECK(behind_transaction.at(900'001, 2, ending(10, 10)).timers.covers_nothing());
 }
 
 CAF_TEST(time moves on for an instance that never catches up) {
   lone_instance one;
   for (std::int64_t now = 0; now < 300; ++now)
     if (const auto reached = one.at(now, now, ending(now + 50)); now >= 50)
-      CAF_CHECK(reached.handled_ms <= now - 50 && reached.handled_ms >= now - 100);
+      CAF_CHECK(!reached.handled.covers(wall_instant{now - 49}) && reached.handled.covers(wall_instant{now - 100}));
 }
 
 CAF_TEST(a round waits for the other instances and then for what they have forwarded) {
   stream_progress core{{first, forwarded}, forwarded.topic};
-  CAF_CHECK(!core.add({10, true, 90, intake_round{{}, true}}, shared({9, 8}, 0), {}, 10));
-  CAF_CHECK_EQUAL(core.waits_for().name, "in-1");
-  CAF_CHECK(core.add({20, true, 95}, shared({12, 9}, 3), {}, 20));
+  auto start = event_round(10, true, 90);
+  start.records = intake_round{{}, true};
+  CAF_CHECK(!core.add(start, shared({9, 8}, 0), {}, steady_instant{10}));
+  CAF_CHECK_EQUAL(core.waits_for().value().name, "in-1");
+  CAF_CHECK(core.add(event_round(20, true, 95), shared({12, 9}, 3), {}, steady_instant{20}));
   CAF_CHECK(core.ends().at(forwarded) == offset{3});
-  CAF_CHECK(core.reached().handled_ms == INT64_MIN && core.reached().event_ms == 0);
+  CAF_CHECK(core.reached().handled.covers_nothing() && !core.reached().latest);
   core.move_to({{forwarded, {offset{3}}}});
-  CAF_CHECK(core.reached().handled_ms == 10 && core.reached().event_ms == 90);
+  CAF_CHECK(core.reached().handled == until(10) && core.reached().latest == event_instant{90});
 }
 
 CAF_TEST(only event time waits for the upstream) {
   stream_progress core{{first}, forwarded.topic};
   auto survey = shared({0, 0}, 0);
   survey.upstream = {{progress_stage{progress_stage::kind::upstream, "parser", {{second, {5, 4}}}}}};
-  core.add({10, false, 90}, survey, {}, 10);
-  CAF_CHECK(core.reached().timers_ms == 10 && core.reached().event_ms == 0);
-  CAF_CHECK_EQUAL(core.waits_for().name, "actor 'parser'");
+  core.add(event_round(10, false, 90), survey, {}, steady_instant{10});
+  CAF_CHECK(core.reached().timers == until(10) && !core.reached().latest);
+  CAF_CHECK_EQUAL(core.waits_for().value().name, "actor 'parser'");
 }

@@ -2,6 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/base/random.hpp"
+#include "runtime/worker/time/invariants.hpp"
 #include "runtime/worker/time/watermark.hpp"
 
 using namespace troupe;
@@ -9,49 +10,49 @@ using namespace troupe::worker;
 
 namespace {
 
-constexpr std::int64_t start_ms = 1'600'000'000'000;
+constexpr event_instant start{1'600'000'000'000};
 constexpr std::int64_t month_ms = std::int64_t{30} * 86'400'000;
 
-/// Its event times are a year behind its clock, and count from start_ms.
+/// Its event times are a year behind its clock, and count from `start`.
 struct instance {
   explicit instance(watermark_settings settings = {}, watermark_surroundings around = {}) : seen(around) {
-    seen.wall_ms = start_ms + 12 * month_ms;
+    seen.now = wall_instant{start.value() + 12 * month_ms};
     settings.takes_windows = true;
     core.load({});
     core.update(reached, seen);
-    core.start(settings, false, seen.wall_ms);
-    CAF_REQUIRE(core.begin(std::nullopt, seen.wall_ms));
+    core.start(settings, false, seen.now);
+    CAF_REQUIRE(core.begin(std::nullopt, seen.now));
     reads(0);
     ends_round(1'000); // the first time of all counts after a quiet second
     ends_round();
   }
 
-  std::int64_t mark() { return times.watermark().value_or(0) - start_ms; }
+  std::int64_t mark() { return times.watermark().value_or(event_epoch) - start; }
 
   void reads(std::int64_t time_ms, std::optional<std::int64_t> next_ms = {}) {
-    core.observe({start_ms + time_ms}, seen.wall_ms, [&] { return next_ms ? start_ms + *next_ms : -1; });
-    core.end_step(seen.wall_ms);
+    core.observe({start + time_ms}, seen.now, [&] { return next_ms ? std::optional{start + *next_ms} : std::nullopt; });
+    core.end_step(seen.now);
   }
 
-  void has_timer(std::int64_t time_ms) {
-    CAF_REQUIRE(times.schedule(std::to_string(time_ms), time_domain::event, start_ms + time_ms));
-  }
+  void has_timer(std::int64_t time_ms) { CAF_REQUIRE(times.schedule({std::to_string(time_ms)}, start + time_ms)); }
 
   /// Returns the timers that have fired.
   std::string ends_round(std::int64_t after_ms = 200) {
     const auto wanted = core.update(reached, seen);
-    reached.event_ms = wanted.latest_ms;
-    reached.handled_ms = reached.settled_ms = seen.wall_ms += after_ms;
+    seen.now = seen.now + after_ms;
+    reached.latest = wanted.latest;
+    reached.handled = wall_bound{seen.now};
+    reached.settled = seen.now;
     request = core.update(reached, seen);
     std::string fired;
-    for (core.catch_up(seen.wall_ms, {}); const auto due = times.take_due({}); core.catch_up(seen.wall_ms, {}))
+    for (core.catch_up(seen.now, {}); const auto due = times.take_due_event(); core.catch_up(seen.now, {}))
       fired += due->key + " ";
     return fired;
   }
 
   state_store stores{1 << 20};
-  stored_time times{stores};
-  watermark core{stores, times};
+  time_tables times{stores};
+  watermark core{times};
   watermark_surroundings seen;
   progress_times reached;
   round_request request;
@@ -101,10 +102,10 @@ CAF_TEST(a round stops at the open window of an earlier actor) {
   instance one{{.has_time_of = true}, {.has_upstream = true}};
   one.has_timer(60);
   one.reads(100);
-  one.reached.open_ms = {{start_ms + 50, "earlier"}};
+  one.reached.open = {{start + 50, "earlier"}};
   CAF_CHECK_EQUAL(one.ends_round(), "");
   CAF_CHECK(one.mark() == 50 && one.request.is_wanted && one.request.open_actor == "earlier");
-  one.reached.open_ms.clear();
+  one.reached.open.clear();
   CAF_CHECK_EQUAL(one.ends_round(), "60 ");
   CAF_CHECK_EQUAL(one.mark(), 100);
 }
@@ -129,13 +130,13 @@ CAF_TEST(a lone leap closes what is due and makes no later record late) {
   one.has_timer(2 * month_ms);
   one.reads(month_ms);
   CAF_CHECK_EQUAL(one.ends_round(999), "");
-  CAF_CHECK_EQUAL(one.core.settled_ms(), 0);
+  CAF_CHECK(one.core.settled().covers_nothing());
   CAF_CHECK_EQUAL(one.ends_round(1), "10 ");
-  CAF_CHECK(one.mark() == 10 && one.core.has_news() && one.core.marks().lone == start_ms);
+  CAF_CHECK(one.mark() == 10 && one.core.has_news() && one.core.marks().lone_while == start);
   one.has_timer(30);
   one.reads(20);
   CAF_CHECK_EQUAL(one.ends_round(5'000), "");
-  CAF_CHECK(one.mark() == 20 && one.core.marks().leap == 0);
+  CAF_CHECK(one.mark() == 20 && !one.core.marks().leap);
 }
 
 CAF_TEST(full stores close the oldest windows without a round) {
@@ -147,6 +148,17 @@ CAF_TEST(full stores close the oldest windows without a round) {
   }
   one.reads(100);
   CAF_CHECK(one.mark() == 1 && one.core.take_relief());
+}
+
+CAF_TEST(a broken invariant throws instead of ending the process) {
+  state_store stores{1 << 20};
+  std::string why;
+  try {
+    time_tables{stores}.set_watermark(start);
+  } catch (const broken_invariant& broken) {
+    why = broken.what();
+  }
+  CAF_CHECK(why.starts_with("the watermark is started before it moves"));
 }
 
 CAF_TEST(a time ahead of the clock moves nothing) {

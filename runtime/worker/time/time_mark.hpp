@@ -1,0 +1,52 @@
+// What an instance's commit says about time: to itself after a restart, to the other instances, and to later actors.
+//
+// It is stored as words in the metadata of each input's offset. crash_mark holds those words as integers, with 0 for
+// "none"; only time_mark.cpp knows which word stands for which member.
+#pragma once
+
+#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/time/clocks.hpp"
+
+namespace troupe::worker {
+
+struct open_window {
+  event_instant start;
+  event_instant end;
+};
+
+struct time_mark {
+  // Set by watermark::marks().
+  std::optional<event_instant> latest{};        ///< the latest time of a record that counts
+  std::optional<event_instant> leap{};          ///< a much later one that is not confirmed
+  std::optional<event_instant> lone_while{};    ///< `leap` is lone while this is the latest time of all instances
+  std::optional<event_instant> closed_until{};  ///< if it follows `latest` in rounds: nothing is open up to this time
+  std::optional<event_instant> close_request{}; ///< by `troupe actor close-windows`, for windows that end by this time
+  std::optional<open_window> next_window{};     ///< the one that closes next
+  bool has_record_events = false;               ///< the handler has used records for windows, joins or event timers
+  bool is_shared = false;                       ///< the watermark follows `latest` of all instances
+
+  // Set by progress_tracker::marks().
+  std::optional<wall_instant> source_reached{}; ///< by context::report_progress()
+  std::optional<wall_instant> held_since{};     ///< as pending_work::held_since, without the work that keeps failing
+  std::optional<wall_instant> committed_at{};   ///< with `held_since`: the instance's clock
+  std::int64_t dropped_late_records = 0;        ///< those that went to no topic
+  std::int64_t dropped_epoch = 0;               ///< the restart_epoch under which those were counted
+  bool is_direct = false;                       ///< its repartition topic exists, but it no longer reads that
+};
+
+/// The nearest time that a word can hold.
+template <class Instant>
+constexpr Instant storable(Instant time) {
+  return std::max(time, Instant{1});
+}
+
+time_mark time_mark_of(const crash_mark& words);
+/// Leaves the other words as they are.
+void store_time_mark(const time_mark& time, crash_mark& words);
+
+/// As time_mark::latest, but also of a commit by a release up to 0.6.0.
+std::optional<event_instant> latest_event_time(const crash_mark& words);
+/// For a reset of the offsets, after which the records come again.
+void forget_event_times(crash_mark& words);
+
+} // namespace troupe::worker

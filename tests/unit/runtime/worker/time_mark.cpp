@@ -1,0 +1,39 @@
+#define CAF_SUITE time_mark
+#include "caf/test/unit_test.hpp"
+
+#include "runtime/worker/time/time_mark.hpp"
+
+using namespace troupe;
+using namespace troupe::worker;
+
+CAF_TEST(each member has the word that earlier releases read) {
+  const time_mark time{.latest = event_instant{2},
+                       .leap = event_instant{3},
+                       .lone_while = event_instant{4},
+                       .closed_until = event_instant{5},
+                       .close_request = event_instant{6},
+                       .next_window = open_window{event_instant{7}, event_instant{8}},
+                       .has_record_events = true,
+                       .is_shared = true,
+                       .source_reached = wall_instant{9},
+                       .held_since = wall_instant{10},
+                       .committed_at = wall_instant{11},
+                       .dropped_late_records = 12,
+                       .dropped_epoch = 13,
+                       .is_direct = true};
+  const std::string words =
+      " starts=1 seen=2 leap=3 events=1 closed=5 shared=1 reached=9 close=6 open_start=7 open_end=8"
+      " dropped=12 dropped_epoch=13 lone=4 held=10 held_at=11 direct=1";
+  for (const auto& stored : {time, time_mark_of(parse_crash_mark(words))}) {
+    crash_mark mark{.starts = 1};
+    store_time_mark(stored, mark);
+    CAF_CHECK_EQUAL(to_words(mark), words);
+    store_time_mark({}, mark);
+    CAF_CHECK_EQUAL(to_words(mark), " starts=1");
+  }
+}
+
+CAF_TEST(the latest time of a commit by an earlier release counts) {
+  CAF_CHECK(!latest_event_time({}));
+  CAF_CHECK(latest_event_time(parse_crash_mark(" time=7 seen=5")) == event_instant{7});
+}
