@@ -55,9 +55,15 @@ namespace {
 
 constexpr std::size_t waiting_turns_max = 100'000;
 
+template <class Type>
+void reply_if_it_is(const caf::message& response, context& in) {
+  if (response.match_elements<Type>())
+    in.reply(response.get_as<Type>(0));
+}
+
 template <class... Types>
 void reply_with_any(const caf::message& response, context& in) {
-  ((response.match_elements<Types>() ? in.reply(response.get_as<Types>(0)) : void()), ...);
+  (reply_if_it_is<Types>(response, in), ...);
 }
 
 } // namespace

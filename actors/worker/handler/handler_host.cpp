@@ -284,8 +284,10 @@ private:
 
   /// A record that leaves the handler intact costs neither a restart nor a commit.
   bool route(const message& input) override {
-    if (settings_.has_own_thread && input.value().size() > large_record_bytes)
-      memory_timer_.set(release_at_ms_ = memory_timer_.now_ms() + large_record_pause_ms);
+    if (settings_.has_own_thread && input.value().size() > large_record_bytes) {
+      release_at_ms_ = memory_timer_.now_ms() + large_record_pause_ms;
+      memory_timer_.set(release_at_ms_);
+    }
     try {
       return record_steps::route(input);
     } catch (const decode_error& thrown) {

@@ -212,8 +212,11 @@ private:
     if (lacks_offsets && !actor_.node) // only the offsets of a job expire
       return check_input_is_new(self_, settings_, changed_ms_.value_or(actor_.wall_ms()), [this](const auto& checked) {
         if (checked)
-          return start_with_state();
-        checked.error() == errc::not_found ? fail_for_good(checked.error()) : quit(checked.error().detail);
+          start_with_state();
+        else if (checked.error() == errc::not_found)
+          fail_for_good(checked.error());
+        else
+          quit(checked.error().detail);
       });
     if (lacks_offsets || (has_inputs && is_state_ahead_)) {
       auto text = std::string{has_commit_ ? "its state is newer than its committed offsets"
@@ -270,8 +273,11 @@ private:
   }
 
   void on_batch(client::handed_batch& batch) {
-    if (!is_changelog(batch.records.topic()))
-      return is_frozen_ ? void() : processor_.on_batch(batch);
+    if (!is_changelog(batch.records.topic())) {
+      if (!is_frozen_)
+        processor_.on_batch(batch);
+      return;
+    }
     if (restore_reader_ == 0)
       return;
     if (auto applied = restorer_.on_batch(batch.records); !applied)

@@ -200,14 +200,15 @@ bool stream_machine::run_records() {
     if (verdict.what != verdict_kind::run
         && !enter_record_trial(verdict, {input.topic, input.partition.value(), first}))
       return false;
-    if (is_trying_alone_ = is_alone; is_alone) {
+    if (is_alone) {
+      is_trying_alone_ = true;
       crashes_.try_alone(input, first);
       prefer_records();
       return commit_crash_marks();
     }
   }
-  if (full = history().failures.next_without_room(input, first + 1); full)
-    verdict.end_offset = std::min(verdict.end_offset, full->first);
+  if (const auto next_full = history().failures.next_without_room(input, first + 1))
+    verdict.end_offset = std::min(verdict.end_offset, next_full->first);
   handler_step step{.what = handler_step::kind::records,
                     .cursor = *cursor,
                     .dead_letters = std::move(dead),

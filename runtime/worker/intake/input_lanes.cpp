@@ -142,7 +142,8 @@ void input_lane::handled(offset next) {
 void input_lane::drop() {
   if (size() > 0)
     read = offset{items_[taken_].offset};
-  items_.resize(timed_ = taken_);
+  items_.resize(taken_);
+  timed_ = taken_;
   pieces_.clear();
   pinned_bytes_ = 0;
 }
