@@ -309,9 +309,14 @@ void sync_round::write_changes() {
   if (!completes_failover_)
     write_topics();
   groups_ = plan_groups(context(), closed_, ports_.memory.offsets);
-  for (auto& plan : groups_)
-    if (!plan.writes.empty())
-      plan.report.is_share_group ? write_share_offsets(plan) : write_offsets(plan, plan.writes.begin()->first);
+  for (auto& plan : groups_) {
+    if (plan.writes.empty())
+      continue;
+    if (plan.report.is_share_group)
+      write_share_offsets(plan);
+    else
+      write_offsets(plan, plan.writes.begin()->first);
+  }
   then(&sync_round::complete_promotions);
 }
 

@@ -45,7 +45,9 @@ result<std::int32_t> allowed_operations(admin_client& admin, acl_resource resour
   if (resource == acl_resource::topic) {
     using response = wire::metadata_response;
     const std::vector<wire::metadata_request::metadata_request_topic> topics{{{}, name}};
-    return admin.call_any<response>(wire::metadata_request{topics, false, false, true}).and_then([](const auto& found) {
+    const wire::metadata_request request{
+        .topics = topics, .allow_auto_topic_creation = false, .include_topic_authorized_operations = true};
+    return admin.call_any<response>(request).and_then([](const auto& found) {
       return operations_in(found.topics, &response::metadata_response_topic::topic_authorized_operations);
     });
   }

@@ -44,7 +44,12 @@ void door::on_greeting(attempt& one) {
     say(one, verdict_code::later, "the two nodes dialed each other; the other connection takes precedence");
   } else {
     one.at = phase::deciding;
-    tell_({door_event::kind::greeted, one.id, one.node, one.who, nullptr, false, false, {}, false});
+    tell_({.what = door_event::kind::greeted,
+           .attempt = one.id,
+           .node = one.node,
+           .who = one.who,
+           .connection = nullptr,
+           .why = {}});
   }
 }
 
@@ -76,7 +81,13 @@ void door::on_verdict(attempt& one) {
     one.who.channel = one.channel;
     one.node = one.who.node;
     one.at = phase::deciding;
-    tell_({door_event::kind::welcomed, one.id, one.node, one.who, nullptr, false, false, {}, false, one.by_seed});
+    tell_({.what = door_event::kind::welcomed,
+           .attempt = one.id,
+           .node = one.node,
+           .who = one.who,
+           .connection = nullptr,
+           .why = {},
+           .by_seed = one.by_seed});
   }
 }
 

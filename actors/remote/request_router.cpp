@@ -74,7 +74,10 @@ public:
     self_->set_down_handler([this](caf::down_msg& down) { close(down.source.id(), "the connection was closed"); });
     return {
         [this](routed_request& m) {
-          m.closes_channel ? close_all(m.request->options.channel) : add(std::move(m.request));
+          if (m.closes_channel)
+            close_all(m.request->options.channel);
+          else
+            add(std::move(m.request));
         },
         [this](routed_response& m) { complete(m.id, std::move(m.response)); },
         [this](const link_up& m) { on_up(m.link.id()); },

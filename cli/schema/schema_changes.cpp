@@ -109,7 +109,8 @@ int check_schema(const schema_arguments& arguments, const streams& to, const reg
 int delete_schema(const schema_arguments& arguments, const streams& to, const registry_client& registry) {
   const auto& subject = arguments.chosen.subject;
   auto discards = [&] {
-    return arguments.is_permanent && delete_schemas({arguments.chosen, true, true}, registry)
+    const schema_deletion trial{.chosen = arguments.chosen, .is_permanent = true, .is_dry_run = true};
+    return arguments.is_permanent && delete_schemas(trial, registry)
                ? discard_list{"Records that use these schemas of " + subject
                               + " may become unreadable. This changes the registry " + registry.server_name() + '.'}
                : discard_list{};

@@ -24,7 +24,7 @@ std::string as_identifier(std::string_view text) {
 /// Avro schemas are often in .json files too.
 std::optional<schema::format> format_of_content(const std::string& text) {
   static const RE2 protobuf{R"((?m)^\s*(syntax\s*=|(message|enum)\s+\w+\s*\{))"};
-  auto document = nlohmann::json::parse(text, nullptr, false, true);
+  auto document = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false, /*ignore_comments=*/true);
   if (document.is_discarded())
     return RE2::PartialMatch(text, protobuf) ? std::optional{schema::format::protobuf} : std::nullopt;
   if (document.is_string() || document.is_array())

@@ -121,7 +121,7 @@ void deletion_scan::take_gap(offset until, bool is_in_batch) {
     if (marker)
       take_marker(free_end, time, *marker);
     else
-      apply(key, {free_end, time, true, true});
+      apply(key, {.at = free_end, .time = time, .is_tombstone = true, .is_at_source = true});
     ++taken_end_;
   }
 }

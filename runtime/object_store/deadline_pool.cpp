@@ -86,7 +86,10 @@ deadline_pool::deadline_pool(const char* name, std::size_t threads, std::chrono:
       sigset_t signals;
       sigfillset(&signals);
       pthread_sigmask(SIG_BLOCK, &signals, nullptr);
-      index < state->running.size() ? state->serve(state->running[index]) : state->watch();
+      if (index < state->running.size())
+        state->serve(state->running[index]);
+      else // the extra thread ends the jobs that have missed their deadline
+        state->watch();
     });
 }
 
@@ -114,8 +117,12 @@ void deadline_pool::stop() {
   state_->stopping.wait_for(lock, std::chrono::seconds{1}, [&] { return state_->busy <= hung; });
   auto is_idle = state_->busy == 0;
   lock.unlock();
-  for (auto& thread : state_->threads)
-    is_idle ? thread.join() : thread.detach();
+  for (auto& thread : state_->threads) {
+    if (is_idle)
+      thread.join();
+    else // a job hangs, and its thread keeps the shared state alive
+      thread.detach();
+  }
 }
 
 } // namespace troupe::objects

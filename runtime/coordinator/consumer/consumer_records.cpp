@@ -91,13 +91,19 @@ private:
   void put(const member_protocol& what) { fields(what.name, what.metadata.view(), no_tags); }
   void put(const wire::streams_key_value& what) { fields(what.key, what.value); }
   void put(const std::optional<wire::streams_endpoint>& what) {
-    what ? fields(std::int8_t{1}, what->host, what->port) : put(std::int8_t{0});
+    if (what)
+      fields(std::int8_t{1}, what->host, what->port);
+    else
+      put(std::int8_t{0});
   }
   void put(const topic_entry& what) {
     for (auto byte : what.id.bytes)
       put(byte);
     put(what.partitions);
-    what.epochs.empty() ? put(no_tags) : tagged(what.epochs);
+    if (what.epochs.empty())
+      put(no_tags);
+    else
+      tagged(what.epochs);
   }
   void put(const owned_partitions& what) {
     std::vector<topic_entry> topics;

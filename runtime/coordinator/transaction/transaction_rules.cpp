@@ -15,6 +15,9 @@ void prepare(transaction_state& state, bool commits, bool bumps_epoch) {
   state.producer.epoch = std::min(state.producer.epoch, last_producer_epoch) + 1;
 }
 
+/// The coordinator ends the transaction itself, and the new epoch fences its producer.
+void abort_and_fence(transaction_state& state) { prepare(state, /*commits=*/false, /*bumps_epoch=*/true); }
+
 bool is_previous(const transaction_state& state, producer_identity producer) {
   return producer.id != no_producer_id && producer == state.previous;
 }
@@ -34,7 +37,7 @@ transition apply_init(std::optional<transaction_state>& known, const init_produc
   if (state.status == transaction_status::empty && is_previous(state, command.producer))
     return {.writes = true}; // a retry
   if (state.status == transaction_status::ongoing) {
-    prepare(state, false, true);
+    abort_and_fence(state);
     state.previous = command.producer;
     return {.writes = true, .repeats = true};
   }
@@ -114,7 +117,7 @@ transition apply_command(std::optional<transaction_state>& state, const transact
   return apply_end(*state, std::get<end_transaction>(command), now);
 }
 
-void time_out(transaction_state& state) { prepare(state, false, true); }
+void time_out(transaction_state& state) { abort_and_fence(state); }
 
 void retire_producer(transaction_state& state) {
   state.producer.epoch = last_producer_epoch + 1;

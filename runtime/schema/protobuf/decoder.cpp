@@ -18,6 +18,7 @@ namespace {
 namespace pb = google::protobuf;
 using value_list = std::span<const wire_value>;
 
+/// By Protobuf's own library, like from_base64(), so that schemas do not depend on runtime/security and OpenSSL.
 std::string base64_of(std::string_view data) {
   std::string text;
   pb::Base64Escape({data.data(), data.size()}, &text);

@@ -159,7 +159,7 @@ private:
   watched_place place_of(std::string_view path) const {
     for (const auto& disk : disks_) {
       if (disk->is_on_journal_volume(path))
-        return {disk.get(), true, false};
+        return {.disk = disk.get(), .holds_records = true, .has_reserve = false};
       const auto& directory = disk->options().directory;
       if (!path.starts_with(directory))
         continue;
