@@ -7,6 +7,7 @@
 #include "runtime/wire/list_offsets.hpp"
 #include "runtime/wire/read_actor.hpp"
 #include "runtime/worker/asks/state_read.hpp"
+#include "runtime/worker/intake/input_lanes.hpp"
 
 namespace troupe::worker {
 

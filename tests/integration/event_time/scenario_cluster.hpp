@@ -102,7 +102,7 @@ private:
     admin_client::new_topic topic{line[0], std::stoi(line[1])};
     for (const auto& broker : line.subspan(2)) {
       topic.partitions = -1;
-      topic.replicas.push_back({node_id{std::stoi(broker)}});
+      topic.replicas.push_back({std::stoi(broker)});
     }
     require(admin_.create_topic(topic));
     topics_.insert(topic.name);
