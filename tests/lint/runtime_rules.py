@@ -29,7 +29,9 @@ UNDER_TEST = re.compile(
     r"|\bgetenv\s*\(\s*\"\w*(?:TEST|SIMULAT)|(?:->|\.)run_until\b(?!\s*\(|[^;]*run_until\s*\()",
     re.M,
 )
-SETS_WATERMARK = re.compile(r"\b(?:set_watermark|start_watermark|advance_idle)\s*\(|\btimes_?\.(?:observe|set_progress)\b")
+SETS_WATERMARK = re.compile(
+    r"\b(?:set_watermark|start_watermark|advance_idle)\s*\(|\btimes_?\.(?:observe|set_progress)\b"
+)
 WATERMARK_OWNERS = tuple(
     f"runtime/worker/time/{name}." for name in ("watermark", "time_tables", "stored_time", "released_time")
 )
