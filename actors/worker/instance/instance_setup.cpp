@@ -2,6 +2,7 @@
 
 #include "actors/worker/any_thread/actor_topics.hpp"
 #include "actors/worker/any_thread/input_progress.hpp"
+#include "runtime/worker/intake/intake.hpp"
 
 namespace troupe::worker {
 

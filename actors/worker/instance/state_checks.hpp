@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/worker/any_thread/placed_settings.hpp"
+#include "runtime/worker/state/state_store.hpp"
 
 namespace troupe::worker {
 

@@ -1,6 +1,8 @@
 #include "actors/worker/instance/task_runner.hpp"
 
 #include "actors/scheduler/blocking_pool.hpp"
+#include "actors/supervision/supervisor.hpp"
+#include "actors/worker/any_thread/crash_guard.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/worker/calls/call_ids.hpp"
