@@ -3,6 +3,7 @@
 #include "actors/scheduler/blocking_pool.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "actors/worker/any_thread/crash_guard.hpp"
+#include "actors/worker/handler/handler_host.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/worker/calls/call_ids.hpp"
