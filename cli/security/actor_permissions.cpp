@@ -2,7 +2,7 @@
 
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/builtin/builtin_actors.hpp"
-#include "actors/worker/placement/actor_topics.hpp"
+#include "actors/worker/any_thread/actor_topics.hpp"
 #include "cli/program.hpp"
 #include "runtime/metadata/own_type.hpp"
 #include "runtime/metadata/records.hpp"

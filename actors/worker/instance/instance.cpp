@@ -1,18 +1,19 @@
 #include "actors/worker/instance/instance.hpp"
 
 #include "actors/supervision/tree.hpp"
-#include "actors/worker/asks/instance_reads.hpp"
-#include "actors/worker/calls/task_runner.hpp"
+#include "actors/worker/any_thread/state_actor.hpp"
 #include "actors/worker/handler/caf_handler.hpp"
+#include "actors/worker/instance/instance_reads.hpp"
 #include "actors/worker/instance/instance_setup.hpp"
-#include "actors/worker/instance/state_actor.hpp"
-#include "actors/worker/intake/repartition.hpp"
-#include "actors/worker/intake/rescale_gate.hpp"
-#include "actors/worker/state/state_checks.hpp"
-#include "actors/worker/time/progress_tracker.hpp"
+#include "actors/worker/instance/progress_tracker.hpp"
+#include "actors/worker/instance/repartition_purger.hpp"
+#include "actors/worker/instance/rescale_gate.hpp"
+#include "actors/worker/instance/state_checks.hpp"
+#include "actors/worker/instance/task_runner.hpp"
 #include "runtime/worker/commit/changelog_mark.hpp"
-#include "runtime/worker/commit/instance_offsets.hpp"
+#include "runtime/worker/instance/instance_offsets.hpp"
 #include "runtime/worker/state/state_version.hpp"
+#include "runtime/worker/time/invariants.hpp"
 
 #include <troupe/transactional_producer.hpp>
 
@@ -47,6 +48,7 @@ public:
       if (std::ranges::find(readers_, exit.source) == readers_.end()) // a consumer that ends sends one to its handler
         self_->quit(exit.reason);
     });
+    self_->set_exception_handler([this](std::exception_ptr& thrown) { return on_exception(thrown); });
     settings_.history->status->set_state(instance_state::starting);
     fence();
     return {
@@ -210,8 +212,11 @@ private:
     if (lacks_offsets && !actor_.node) // only the offsets of a job expire
       return check_input_is_new(self_, settings_, changed_ms_.value_or(actor_.wall_ms()), [this](const auto& checked) {
         if (checked)
-          return start_with_state();
-        checked.error() == errc::not_found ? fail_for_good(checked.error()) : quit(checked.error().detail);
+          start_with_state();
+        else if (checked.error() == errc::not_found)
+          fail_for_good(checked.error());
+        else
+          quit(checked.error().detail);
       });
     if (lacks_offsets || (has_inputs && is_state_ahead_)) {
       auto text = std::string{has_commit_ ? "its state is newer than its committed offsets"
@@ -234,6 +239,8 @@ private:
   }
 
   void on_step(handler_step& step) {
+    if (!step.broken_invariant.empty())
+      throw broken_invariant{step.broken_invariant};
     if (!check_local_state())
       return;
     if (step.needs_newer_node && settings_.step_aside)
@@ -266,8 +273,11 @@ private:
   }
 
   void on_batch(client::handed_batch& batch) {
-    if (!is_changelog(batch.records.topic()))
-      return is_frozen_ ? void() : processor_.on_batch(batch);
+    if (!is_changelog(batch.records.topic())) {
+      if (!is_frozen_)
+        processor_.on_batch(batch);
+      return;
+    }
     if (restore_reader_ == 0)
       return;
     if (auto applied = restorer_.on_batch(batch.records); !applied)
@@ -449,6 +459,23 @@ private:
     processor_.abandon();
     children_.remove(transactions_id_); // an open transaction would hold up read_committed consumers
     self_->quit(caf::make_error(caf::sec::runtime_error, why));
+  }
+
+  /// CAF then terminates the instance. Unlike quit(), this does not run the processor again on a state that is wrong.
+  caf::error on_exception(std::exception_ptr& thrown) {
+    try {
+      std::rethrow_exception(thrown);
+    } catch (const broken_invariant& broken) {
+      const auto why =
+          std::string{"an internal check has failed, so the instance restarts from its last commit: "} + broken.what();
+      spdlog::error("actor {}: instance {}: {}", actor_.definition.name, settings_.number, why);
+      settings_.history->exit_reason = why;
+      tasks_.stop();
+      children_.remove(transactions_id_);
+      return caf::make_error(caf::sec::runtime_error, why);
+    } catch (...) {
+      return caf::scheduled_actor::default_exception_handler(self_, thrown);
+    }
   }
 
   caf::event_based_actor* self_;

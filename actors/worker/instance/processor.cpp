@@ -1,17 +1,11 @@
 #include "actors/worker/instance/processor.hpp"
 
+#include "actors/worker/handler/instance_time.hpp"
+
 namespace troupe::worker {
 
 client::producer_options processor_producer_options() {
   return output_writer::suitable({.max_request_size_bytes = call_output_max_bytes}); // the topic's own limit applies
-}
-
-client::consumer_options processor_consumer_options(client::consumer_options options) {
-  options.max_poll_interval_ms = std::chrono::milliseconds{std::chrono::weeks{1}}.count(); // the maximum
-  // Records that arrive singly are a batch each, and must still fill the window of prepare() and share commits.
-  if (options.max_unanswered_batches == client::consumer_options{}.max_unanswered_batches)
-    options.max_unanswered_batches = prepare_window_factor * handler_concurrency_max;
-  return options;
 }
 
 processor::processor(caf::event_based_actor* self, supervision::supervisor& children, output_writer& writer,
@@ -19,6 +13,8 @@ processor::processor(caf::event_based_actor* self, supervision::supervisor& chil
     : self_(self), writer_(writer), owner_(owner), history_(settings.handler.history), trials_(settings.handler.trials),
       machine_(step_settings_of(settings.handler), std::move(settings.stream)),
       driver_(self, children, writer, settings.handler, machine_, [this](step_effect& next) { carry_out(next); }) {}
+
+std::int64_t processor::input_time_ms() { return state().event_time().latest().value_or(event_epoch).value(); }
 
 void processor::carry_out(step_effect& next) {
   if (const auto* batch = std::get_if<effect::release_batch>(&next)) {
