@@ -8,8 +8,8 @@
 //     delayed   -> available   the release is stored and the back-off is over
 //     rejected, exhausted -> finished   copied to the dead-letter topic; at once without one
 //
-// No fetch or acknowledgement scans the waiting records. For the same reason, the stored state refers to an occasional
-// snapshot for the runs that have not changed since. Locks are not stored. docs/formats.md has the grammar.
+// This class has the transitions. The run_table holds the runs, the retry_scheduler chooses among the available ones,
+// and run_snapshots stores them in the form of run_codec.hpp.
 #pragma once
 
 #include "runtime/base/cursor.hpp"
@@ -18,8 +18,7 @@
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/share/request.hpp"
 
-#include <map>
-#include <set>
+#include <memory>
 #include <span>
 #include <utility>
 
@@ -80,9 +79,17 @@ struct offset_run {
   retry_history retries = {};
 };
 
+struct run_status;
+
 class delivery_window {
 public:
-  explicit delivery_window(offset start) : start_(start), end_(start) {}
+  explicit delivery_window(offset start);
+  delivery_window(const delivery_window& other);
+  delivery_window(delivery_window&&) noexcept;
+  delivery_window& operator=(const delivery_window& other);
+  delivery_window& operator=(delivery_window&&) noexcept;
+  ~delivery_window();
+
   /// Error: malformed.
   static result<delivery_window> restore(const coordinator::share_state& state, const window_context& context);
   /// Call it before store(), and store both together. Nothing: the last one still serves. Empty: none is needed.
@@ -91,8 +98,8 @@ public:
   /// Whether something that must be stored has happened since the last call.
   bool take_change() { return std::exchange(has_changed_, false); }
 
-  offset start() const { return start_; }
-  offset end() const { return end_; }
+  offset start() const;
+  offset end() const;
   /// No first delivery begins at or above it. Finished offsets, and those that wait for a retry, move it forward.
   offset limit(const metadata::share_config& config) const;
   /// Decides whether postponed records or the others are delivered next, and returns the first run to deliver. The log
@@ -127,72 +134,22 @@ public:
   /// Ends locks and delays. Returns when the next one ends.
   std::int64_t advance(const window_context& context);
 
+  /// Aborts if the indexes do not match the runs. It reads all of them.
+  void check_invariants() const;
+
 private:
-  struct status {
-    record_state state = record_state::available;
-    std::int16_t deliveries = 0; ///< since it was last postponed
-    retry_history retries = {};
-    std::int64_t due_ms = 0; ///< the end of the lock or the back-off
-    std::uint64_t write = 0; ///< must be committed before the run is delivered or copied
-    std::string holder = {};
-    bool is_in_snapshot = false;
-    bool is_dead() const { return state == record_state::rejected || state == record_state::exhausted; }
-    /// For a transition that leaves the stored form as it is.
-    void make(record_state next, int more_deliveries) {
-      *this = {next, static_cast<std::int16_t>(deliveries + more_deliveries), retries, 0, 0, {}, is_in_snapshot};
-    }
-    std::int64_t pause_ms(const metadata::share_config& config) const;
-    friend bool operator==(const status&, const status&) = default;
-  };
-  struct run {
-    offset first;
-    status is;
-  };
-  using run_map = std::map<offset, run>; ///< by end offset
+  struct parts;
 
-  /// Visits each stored run with its status. Error: malformed.
-  template <class Visit>
-  static result<void> read_runs(read_cursor from, offset start, const window_context& context, Visit visit);
-  std::string write_runs(bool is_snapshot) const;
-  /// Adds the run to the counters and indexes, or with a `sign` of -1 removes it.
-  void tally(const run_map::value_type& entry, std::int64_t sign);
   std::vector<offset_run> held_by(const std::string& member) const;
-  void split(offset at);
-  template <class Change>
-  void change(offset first, offset end, Change apply);
   result<void> check(const std::string& member, const acknowledgement& one, const window_context& context) const;
-  void settle(status& one, std::uint64_t size, acknowledge_type type, const window_context& context);
-  void retry(status& one, std::uint64_t size, const window_context& context);
-  void give_up(status& one, std::uint64_t size, record_state why, const window_context& context);
-  void discard(status& one, std::uint64_t size, const window_context& context);
-  void finish(status& one);
+  void settle(run_status& one, std::uint64_t size, acknowledge_type type, const window_context& context);
+  void retry(run_status& one, std::uint64_t size, const window_context& context);
+  void give_up(run_status& one, std::uint64_t size, record_state why, const window_context& context);
+  void discard(run_status& one, std::uint64_t size, const window_context& context);
+  void finish(run_status& one);
 
-  offset start_;
-  offset end_;
-  run_map runs_; ///< cover [start_, end_)
-
-  // Indexes of `runs_`.
-  std::set<offset> available_; ///< and not postponed
-  std::set<offset> due_;       ///< available and postponed
-  std::set<offset> dead_;
-  std::set<offset> changed_; ///< since the snapshot
-  std::set<std::pair<std::int64_t, offset>> deadlines_;
-  std::set<std::pair<timestamp_ms, offset>> first_failures_;
-
-  // Numbers of offsets in `runs_`.
-  std::int64_t finished_count_ = 0;
-  std::int64_t retry_count_ = 0;
-  std::int64_t debt_per_ms_ = 0; ///< of the acquired ones, weighted as for `retry_debt_ms_`
-
-  /// How much work on other records must come before a postponed one gets a turn among them.
-  std::int64_t retry_debt_ms_ = 1;
-  std::int64_t chosen_at_ms_ = 0;
-  std::int64_t chosen_debt_per_ms_ = 0;
-  offset next_retry_{0}; ///< postponed records take turns by offset
-  bool is_retry_turn_ = false;
-
-  failure_totals failures_;
-  bool has_snapshot_ = false;
+  std::unique_ptr<parts> parts_; ///< behind a pointer, because this header is installed and theirs are not
+  failure_totals failures_;      ///< except for the waiting records, which the table counts
   bool awaits_commit_ = false;
   bool awaits_start_ = false;
   bool has_changed_ = false;
@@ -204,3 +161,8 @@ failure_totals failures_of(const coordinator::share_state& state);
 bool has_dead_records(const coordinator::share_state& state);
 
 } // namespace troupe::share
+
+#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
+#include <map>
+#include <set>
+#endif

@@ -23,6 +23,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     share::delivery_window::restore(first, context).value().store(second);
     CHECK(first == second || given.snapshot); // without its snapshot, the state has other totals
     first.snapshot = window->take_snapshot();
+    window->check_invariants();
     window->store(first);
     CHECK(share::delivery_window::restore(first, context).has_value() || first.snapshot == "");
   }
