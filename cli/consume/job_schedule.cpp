@@ -37,6 +37,11 @@ bool job_schedule::runs_alone(const entry& one) const {
 
 // --- inputs ---
 
+void job_schedule::set_rules(const metadata::share_config& rules) {
+  rules_ = rules;
+  knows_rules_ = true;
+}
+
 void job_schedule::add(queue_job job) {
   const auto id = job.record.id;
   auto& one = jobs_.emplace(id, entry{std::move(job)}).first->second;

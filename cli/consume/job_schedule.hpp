@@ -51,7 +51,7 @@ public:
 
   explicit job_schedule(const job_options& options) : options_(options) {}
 
-  void set_rules(const metadata::share_config& rules) { rules_ = rules, knows_rules_ = true; }
+  void set_rules(const metadata::share_config& rules);
   void enter(phase next) { phase_ = std::max(phase_, next); }
   void add(queue_job job);
   /// `cause` continues "the command ".
