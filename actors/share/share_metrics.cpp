@@ -23,7 +23,8 @@ constexpr record_metric record_metrics[] = {
     {&delivery_counts::expired, "troupe_share_records_expired_total", "Deliveries whose lock expired."},
     {&delivery_counts::exhausted, "troupe_share_records_exhausted_total", "Records that reached the delivery limit."},
     {&delivery_counts::dead_lettered, "troupe_share_dead_letters_total", "Records copied to dead-letter topics."},
-    {&delivery_counts::lost, "troupe_share_records_lost_total", "Offsets that were deleted before they were finished."},
+    {&delivery_counts::lost, "troupe_share_records_lost_total",
+     "Offsets that retention or compaction removed before they were finished."},
 };
 
 } // namespace

@@ -3,6 +3,7 @@
 #include "runtime/record/batch_view.hpp"
 #include "runtime/record/record_view.hpp"
 #include "runtime/record/replay_header.hpp"
+#include "runtime/record/thin_batch.hpp"
 
 #include <set>
 
@@ -12,6 +13,8 @@ namespace {
 
 /// How far the rest of a batch may exceed the window's limit. It bounds the size of the stored state.
 constexpr std::int64_t batch_overshoot_max = 10'000;
+/// A smaller batch costs about as much as the request for it, so it is always sent whole.
+constexpr std::size_t thinned_batch_min_bytes = 1024;
 
 /// How many records of a run may go out together. A record that crashes its worker fails its neighbors too, so the
 /// later attempts take fewer records, and the last takes one. Nothing: no such limit.
@@ -41,6 +44,41 @@ bool has_replayed_letters(const record::batch_view& batch) {
   return first && std::ranges::count(first->headers(), record::replay_header, &record::header_view::key) > 0;
 }
 
+/// A batch of one response, and how many of its offsets the member has acquired.
+struct used_batch {
+  const data_batch* batch;
+  std::int64_t acquired = 0;
+};
+
+/// The batch as compaction would leave it if it kept only the acquired records, which every client can read. It stays
+/// whole if that would save less than half of its records.
+bytes thinned_to(const used_batch& used, std::span<const acquired_range> acquired) {
+  const auto& whole = used.batch->data;
+  const auto view = *record::batch_view::parse(whole.view());
+  if (whole.size() < thinned_batch_min_bytes || 2 * used.acquired > view.record_count())
+    return whole;
+  if (!view.crc_ok()) // a new checksum would hide the corruption from the client
+    return whole;
+  auto thinned = record::thin_batch(view, [acquired](const record::record_view&, offset at) {
+    const auto range = std::ranges::lower_bound(acquired, at, {}, &acquired_range::last);
+    return range != acquired.end() && range->first <= at;
+  });
+  const auto is_smaller = thinned && !thinned->data.empty() && thinned->data.size() < whole.size();
+  return is_smaller ? std::move(thinned->data) : whole;
+}
+
+/// Returns the bytes that thinning has saved.
+std::int64_t add_batches(std::span<const used_batch> all, outcome& into) {
+  std::int64_t saved_bytes = 0;
+  for (const auto& used : all) {
+    auto data = thinned_to(used, into.acquired);
+    saved_bytes += std::ssize(used.batch->data) - std::ssize(data);
+    if (into.batches.empty() || !into.batches.back().extend(data))
+      into.batches.push_back(std::move(data));
+  }
+  return saved_bytes;
+}
+
 } // namespace
 
 std::vector<data_batch> admit_batches(delivery_window& window, offset from, const log_read& read,
@@ -51,7 +89,7 @@ std::vector<data_batch> admit_batches(delivery_window& window, offset from, cons
   for (const auto& slice : read.slices) {
     record::batch_cursor cursor{slice.view()};
     while (auto batch = cursor.next()) {
-      window.skip(from, batch->base_offset());
+      window.lose(from, batch->base_offset());
       auto first = std::max(from, batch->base_offset());
       if (first >= std::max(window.end(), window.limit(config)))
         return batches;
@@ -69,9 +107,11 @@ std::vector<data_batch> admit_batches(delivery_window& window, offset from, cons
       if (batch->is_control())
         aborting.erase(batch->producer_id());
       window.extend(from);
-      if (batch->is_control() || batch->record_count() == 0
+      if (batch->is_control()
           || (skips_aborted && batch->is_transactional() && aborting.contains(batch->producer_id())))
         window.skip(first, from);
+      else if (batch->record_count() == 0)
+        window.lose(first, from);
       else
         batches.push_back({first, from, slice.slice(cursor.position() - batch->size(), batch->size())});
     }
@@ -84,32 +124,34 @@ void acquire_records(delivery_window& window, std::span<const data_batch> batche
   auto& budget = *asked.fetch;
   const auto postpones = budget.postpones && context.config.stores_retries;
   auto left = budget.records.exchange(0);
-  const data_batch* sent = nullptr;
+  std::vector<used_batch> used;
   for (auto from = batches.front().first; left > 0;) {
     auto run = window.next_available(from, context.config);
     auto batch = run ? std::ranges::upper_bound(batches, run->first, {}, &data_batch::end) : batches.end();
     if (batch == batches.end())
       break;
     auto suspects = suspects_max(*run, context.config.delivery_limit, postpones);
-    auto size_bytes = &*batch == sent ? 0 : std::ssize(batch->data);
-    if (sent && (suspects || size_bytes > std::max<std::int64_t>(budget.size_bytes, 0)))
+    const auto is_new_batch = used.empty() || used.back().batch != &*batch;
+    auto size_bytes = is_new_batch ? std::ssize(batch->data) : 0;
+    if (!used.empty() && (suspects || size_bytes > std::max<std::int64_t>(budget.size_bytes, 0)))
       break;
     auto end = std::min(run->end, batch->end);
     if (run->deliveries + run->retries.postponed == 0)
       end = std::min(end, window.limit(context.config) + (budget.is_exact ? 0 : batch_overshoot_max));
     if (budget.is_exact || suspects)
       end = std::min(end, run->first + std::min(left, suspects.value_or(left)));
-    window.acquire(run->first, end, asked.member, context);
+    window.acquire(run->first, end, asked.member, context, postpones && budget.runs_in_parallel);
     add_range(into.acquired, {run->first, offset{end.value() - 1}, static_cast<std::int16_t>(run->deliveries + 1),
                               postpones ? run->retries.postponed : -1,
                               postpones && run->retries.postponed > 0 ? context.wall - run->retries.first : 0});
-    if (size_bytes > 0 && (!sent || !into.batches.back().extend(batch->data)))
-      into.batches.push_back(batch->data);
+    if (is_new_batch)
+      used.push_back({&*batch});
+    used.back().acquired += end - run->first;
     budget.size_bytes -= size_bytes;
     left = suspects ? 0 : left - (end.value() - run->first.value());
-    sent = &*batch;
     from = end;
   }
+  budget.size_bytes += add_batches(used, into);
   if (left > 0 && budget.size_bytes > 0)
     budget.records = left;
 }

@@ -32,7 +32,8 @@ struct data_batch {
 std::vector<data_batch> admit_batches(delivery_window& window, offset from, const log_read& read,
                                       const metadata::share_config& config);
 
-/// Locks the available records of `batches` for the member, within its budget.
+/// Locks the records of `batches` whose turn it is for the member, within its budget. Of a batch that mostly has other
+/// records, the member gets only its own.
 void acquire_records(delivery_window& window, std::span<const data_batch> batches, const request& asked,
                      const window_context& context, outcome& into);
 

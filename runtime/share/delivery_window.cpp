@@ -10,6 +10,9 @@ struct delivery_window::parts {
   run_table table;
   run_snapshots snapshots = {};
   retry_scheduler scheduler = {};
+  std::pair<std::int64_t, std::int64_t> backoff_ms = {}; ///< the first and the longest, as the delays have them
+  std::uint64_t uncounted_losses = 0;
+  std::optional<spent_records> spent = {}; ///< as of the last advance()
 };
 
 delivery_window::delivery_window(offset start) : parts_(std::make_unique<parts>(parts{run_table{start}})) {}
@@ -33,6 +36,9 @@ result<delivery_window> delivery_window::restore(const coordinator::share_state&
   window.awaits_start_ = totals.awaits_start;
   if (auto restored = window.parts_->snapshots.restore(window.parts_->table, from, state.snapshot, context); !restored)
     return fail(std::move(restored));
+  window.parts_->backoff_ms = {context.config.backoff_ms, context.config.backoff_max_ms};
+  window.parts_->spent = totals.spent;
+  window.sum_up_spent(context.config);
   window.check_invariants();
   return window;
 }
@@ -40,6 +46,11 @@ result<delivery_window> delivery_window::restore(const coordinator::share_state&
 failure_totals failures_of(const coordinator::share_state& state) {
   read_cursor from{state.runs};
   return decode_totals(from).failures;
+}
+
+std::optional<spent_records> spent_records_of(const coordinator::share_state& state) {
+  read_cursor from{state.runs};
+  return decode_totals(from).spent;
 }
 
 bool has_dead_records(const coordinator::share_state& state) {
@@ -55,7 +66,7 @@ std::optional<std::string> delivery_window::take_snapshot() { return parts_->sna
 void delivery_window::store(coordinator::share_state& into, bool stores_retries) const {
   const auto& index = parts_->table.index();
   const auto has_waiting = stores_retries && !index.first_failures.empty();
-  stored_totals totals{.failures = failures_, .awaits_start = stores_retries && awaits_start_};
+  stored_totals totals{.failures = failures_, .awaits_start = stores_retries && awaits_start_, .spent = parts_->spent};
   totals.failures.waiting = index.failing;
   totals.failures.waiting_since = has_waiting ? index.first_failures.begin()->first : no_timestamp;
   into.start = start();
@@ -76,9 +87,13 @@ offset delivery_window::limit(const metadata::share_config& config) const {
   return std::min(start() + exempt, offset{INT64_MAX - config.record_locks_max}) + config.record_locks_max;
 }
 
-std::optional<offset_run> delivery_window::choose_next(offset log_end, const window_context& context) {
-  return parts_->scheduler.choose_next(parts_->table, limit(context.config), log_end, context.now_ms);
+std::optional<offset_run> delivery_window::choose_next(offset log_end, const window_context& context,
+                                                       const fetch_budget* fetch) {
+  return parts_->scheduler.choose_next(parts_->table, limit(context.config), log_end, context.now_ms, fetch);
 }
+
+delivery_turn delivery_window::turn() const { return parts_->scheduler.turn(); }
+void delivery_window::resume(const delivery_turn& turn) { parts_->scheduler.resume(turn); }
 
 std::optional<offset_run> delivery_window::next_available(offset from, const metadata::share_config& config) const {
   return parts_->scheduler.next_available(parts_->table, limit(config), from);
@@ -92,7 +107,15 @@ std::optional<offset_run> delivery_window::next_dead(offset from, const window_c
   return std::nullopt;
 }
 
+std::optional<offset_run> delivery_window::choose_dead(const window_context& context) {
+  return parts_->scheduler.choose_dead(parts_->table, context);
+}
+
 // --- the log ---
+
+void delivery_window::defer(const offset_run& run, read_delay why, const window_context& context) {
+  parts_->scheduler.defer(run, why, context.now_ms);
+}
 
 void delivery_window::extend(offset end) {
   if (end > parts_->table.end())
@@ -112,6 +135,8 @@ std::uint64_t delivery_window::skip(offset first, offset end) {
   });
   return skipped;
 }
+
+void delivery_window::lose(offset first, offset end) { parts_->uncounted_losses += skip(first, end); }
 
 void delivery_window::truncate(offset end) {
   parts_->table.truncate(end);
@@ -148,7 +173,22 @@ void delivery_window::give_up(run_status& one, std::uint64_t size, record_state 
 void delivery_window::retry(run_status& one, std::uint64_t size, const window_context& context) {
   const auto& config = context.config;
   if (one.deliveries + (config.has_own_limit ? one.retries.postponed : 0) >= config.delivery_limit)
-    return give_up(one, size, record_state::exhausted, context);
+    give_up(one, size, record_state::exhausted, context);
+  else
+    delay(one, context);
+}
+
+/// The holder has gone without a verdict. If it held other records too, one of those may have killed it, so this record
+/// gets at least one more delivery. A worker runs the last deliveries of such a record alone.
+void delivery_window::interrupt(run_status& one, std::uint64_t size, const window_context& context) {
+  if (one.shares_worker && one.deliveries == 1)
+    delay(one, context);
+  else
+    retry(one, size, context);
+}
+
+void delivery_window::delay(run_status& one, const window_context& context) {
+  const auto& config = context.config;
   one = {.state = record_state::delayed,
          .deliveries = one.deliveries,
          .retries = one.retries,
@@ -158,17 +198,25 @@ void delivery_window::retry(run_status& one, std::uint64_t size, const window_co
       one.retries.first = context.wall;
     one.retries.last = context.wall;
   }
-  one.due_ms = context.now_ms + one.pause_ms(config);
+  one.delayed_at_ms = context.now_ms;
+  one.due_ms = one.delayed_at_ms + one.pause_ms(config);
   has_changed_ = true;
 }
 
-void delivery_window::acquire(offset first, offset end, const std::string& member, const window_context& context) {
+void delivery_window::acquire(offset first, offset end, const std::string& member, const window_context& context,
+                              bool shares_worker) {
+  const auto found = parts_->table.runs().upper_bound(first);
+  if (first >= end || found == parts_->table.runs().end())
+    return;
+  auto acquired = parts_->table.part_of(found->first, first);
+  acquired.end = end;
+  parts_->scheduler.acquired(acquired);
   context.counts.delivered += static_cast<std::uint64_t>(end - first);
-  parts_->scheduler.acquired(end);
   parts_->table.change(first, end, [&](run_status& one, std::uint64_t) {
     CHECK(one.state == record_state::available, "no record has two holders");
     one.move_to(record_state::acquired, 1);
     one.holder = member;
+    one.shares_worker = shares_worker;
     one.due_ms = context.now_ms + context.config.lock_ms;
   });
 }
@@ -196,8 +244,10 @@ void delivery_window::settle(run_status& one, std::uint64_t size, acknowledge_ty
   switch (type) {
   case acknowledge_type::accept:
     context.counts.accepted += size;
-    [[fallthrough]];
-  case acknowledge_type::gap:
+    finish(one);
+    break;
+  case acknowledge_type::gap: // compaction has removed the record from its batch
+    parts_->uncounted_losses += size;
     finish(one);
     break;
   case acknowledge_type::postpone:
@@ -244,7 +294,8 @@ std::vector<offset_run> delivery_window::held_by(const std::string& member) cons
 void delivery_window::release(const std::string& member, const window_context& context) {
   for (const auto& held : held_by(member))
     parts_->table.change(held.first, held.end, [&](run_status& one, std::uint64_t size) {
-      settle(one, size, acknowledge_type::release, context);
+      context.counts.released += size;
+      interrupt(one, size, context);
     });
 }
 
@@ -254,7 +305,45 @@ void delivery_window::undo_deliveries(const std::string& member) {
                          [](run_status& one, std::uint64_t) { one.move_to(record_state::available, -1); });
 }
 
+// --- time and configs ---
+
+/// A change of the back-off also applies to the records that are already waiting.
+void delivery_window::follow_backoff(const metadata::share_config& config) {
+  const std::pair backoff_ms{config.backoff_ms, config.backoff_max_ms};
+  if (backoff_ms == parts_->backoff_ms)
+    return;
+  parts_->backoff_ms = backoff_ms;
+  parts_->table.change(start(), end(), [&](run_status& one, std::uint64_t) {
+    if (one.state == record_state::delayed)
+      one.due_ms = one.delayed_at_ms + one.pause_ms(config);
+  });
+}
+
+void delivery_window::count_losses(const window_context& context) {
+  const auto lost = std::exchange(parts_->uncounted_losses, 0);
+  context.counts.lost += lost;
+  if (lost > 0 && context.config.stores_spent_and_lost) {
+    failures_.lost = wrapping_sum(failures_.lost, lost);
+    failures_.lost_at = context.wall;
+  }
+}
+
+void delivery_window::sum_up_spent(const metadata::share_config& config) {
+  auto& table = parts_->table;
+  table.set_delivery_limit(config.delivery_limit);
+  std::optional<spent_records> spent;
+  if (config.stores_spent_and_lost && !table.index().spent.empty()) {
+    const auto first_unspent = table.find_first_unspent();
+    const auto holds_up_the_rest = first_unspent >= limit(config);
+    spent = {holds_up_the_rest ? offset{INT64_MAX} : first_unspent, table.index().spent.begin()->first};
+  }
+  has_changed_ |= spent != parts_->spent;
+  parts_->spent = spent;
+}
+
 std::int64_t delivery_window::advance(const window_context& context) {
+  follow_backoff(context.config);
+  count_losses(context);
   auto& table = parts_->table;
   const auto& deadlines = table.index().deadlines;
   const auto& dead = table.index().dead;
@@ -262,7 +351,7 @@ std::int64_t delivery_window::advance(const window_context& context) {
   auto end_lock_or_delay = [&](run_status& one, std::uint64_t size) {
     if (one.state == record_state::acquired) {
       context.counts.expired += size;
-      retry(one, size, context);
+      interrupt(one, size, context);
     } else if (one.write <= context.stored) {
       one.move_to(record_state::available, 0);
     }
@@ -273,8 +362,10 @@ std::int64_t delivery_window::advance(const window_context& context) {
   while (!dead.empty() && context.config.dead_letter_topic.empty())
     table.change(table.runs().at(*dead.begin()).first, *dead.begin(),
                  [&](run_status& one, std::uint64_t size) { discard(one, size, context); });
+  sum_up_spent(context.config);
   const auto next = deadlines.upper_bound(now);
-  return next == deadlines.end() ? coordinator::no_deadline_ms : next->first;
+  return std::min(next == deadlines.end() ? coordinator::no_deadline_ms : next->first,
+                  parts_->scheduler.due_ms(context.now_ms));
 }
 
 } // namespace troupe::share

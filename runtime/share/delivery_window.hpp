@@ -36,7 +36,7 @@ struct delivery_counts {
   std::uint64_t expired = 0;
   std::uint64_t exhausted = 0;
   std::uint64_t dead_lettered = 0;
-  std::uint64_t lost = 0; ///< deleted from the log before they were finished
+  std::uint64_t lost = 0; ///< removed by retention or compaction before they were finished
 };
 
 /// This many records may wait for a retry, without counting against the lock limit.
@@ -51,6 +51,16 @@ struct failure_totals {
   timestamp_ms discarded_at = no_timestamp; ///< of the latest
   std::int64_t waiting = 0;                 ///< have had a failed delivery, and get another
   timestamp_ms waiting_since = no_timestamp;
+  std::int64_t lost = 0;               ///< as in delivery_counts
+  timestamp_ms lost_at = no_timestamp; ///< when the latest was noticed
+};
+
+/// A postponed record is spent once it has had as many deliveries as the delivery limit. It is still retried, but a
+/// worker that must end leaves it in the queue.
+struct spent_records {
+  offset below = no_offset;              ///< every lower offset is finished, spent, or held up by spent ones
+  timestamp_ms failed_at = no_timestamp; ///< every spent record has failed at this time or later
+  friend bool operator==(const spent_records&, const spent_records&) = default;
 };
 
 /// The failed deliveries of a record. It stays empty without share_config::stores_retries.
@@ -79,6 +89,16 @@ struct offset_run {
   retry_history retries = {};
 };
 
+/// The records that one fetch may acquire next.
+struct delivery_turn {
+  bool is_for_postponed = false; ///< otherwise for those that were released or never delivered
+  offset from{0};
+  std::optional<timestamp_ms> skips_spent_since = {}; ///< as in fetch_budget
+};
+
+/// Why a read has returned no records although the log has them.
+enum class read_delay : std::uint8_t { pending, failed };
+
 struct run_status;
 
 class delivery_window {
@@ -102,13 +122,21 @@ public:
   offset end() const;
   /// No first delivery begins at or above it. Finished offsets, and those that wait for a retry, move it forward.
   offset limit(const metadata::share_config& config) const;
-  /// Decides whether postponed records or the others are delivered next, and returns the first run to deliver. The log
-  /// has nothing from `log_end` on. Call it after every change.
-  std::optional<offset_run> choose_next(offset log_end, const window_context& context);
-  /// The first run of the chosen kind at or after `from`; an empty one at end() if the window may grow.
+  /// Decides whose turn it is in that fetch, or in one without preferences, and returns the first run to deliver. The
+  /// log has nothing from `log_end` on. Call it after every change.
+  std::optional<offset_run> choose_next(offset log_end, const window_context& context,
+                                        const fetch_budget* fetch = nullptr);
+  /// The latest choice. resume() returns to it after those for other fetches.
+  delivery_turn turn() const;
+  void resume(const delivery_turn& turn);
+  /// The first run of the chosen turn at or after `from`; an empty one at end() if the window may grow.
   std::optional<offset_run> next_available(offset from, const metadata::share_config& config) const;
   /// The first stored run at or after `from` that waits for the dead-letter topic.
   std::optional<offset_run> next_dead(offset from, const window_context& context) const;
+  /// The one of those runs to read next.
+  std::optional<offset_run> choose_dead(const window_context& context);
+  /// The chosen run cannot be read now, so it gives up its turn.
+  void defer(const offset_run& run, read_delay why, const window_context& context);
 
   /// The next batch has replayed dead letters, so only a read_committed read may extend the window.
   bool awaits_commit() const { return awaits_commit_; }
@@ -121,17 +149,20 @@ public:
   void extend(offset end);
   /// The log has nothing to deliver in [first, end). Locks stay. Returns how many offsets that finishes.
   std::uint64_t skip(offset first, offset end);
+  /// As skip(), for records that retention or compaction has removed. The next advance() counts them as lost.
+  void lose(offset first, offset end);
   /// The log has lost the offsets from `end` on.
   void truncate(offset end);
-  /// Locks [first, end), which is available.
-  void acquire(offset first, offset end, const std::string& member, const window_context& context);
+  /// Locks [first, end), which is available and lies in one run. `shares_worker` is fetch_budget::runs_in_parallel.
+  void acquire(offset first, offset end, const std::string& member, const window_context& context,
+               bool shares_worker = false);
   /// Errors: invalid_record_state, invalid_request.
   result<void> acknowledge(const std::string& member, std::span<const acknowledgement> all,
                            const window_context& context);
   void release(const std::string& member, const window_context& context);
   /// As release(), but the deliveries do not count.
   void undo_deliveries(const std::string& member);
-  /// Ends locks and delays. Returns when the next one ends.
+  /// Applies changes of the config, and ends locks and delays. Returns when to call it again.
   std::int64_t advance(const window_context& context);
 
   /// Aborts if the indexes do not match the runs. It reads all of them.
@@ -144,9 +175,14 @@ private:
   result<void> check(const std::string& member, const acknowledgement& one, const window_context& context) const;
   void settle(run_status& one, std::uint64_t size, acknowledge_type type, const window_context& context);
   void retry(run_status& one, std::uint64_t size, const window_context& context);
+  void interrupt(run_status& one, std::uint64_t size, const window_context& context);
+  void delay(run_status& one, const window_context& context);
   void give_up(run_status& one, std::uint64_t size, record_state why, const window_context& context);
   void discard(run_status& one, std::uint64_t size, const window_context& context);
   void finish(run_status& one);
+  void follow_backoff(const metadata::share_config& config);
+  void count_losses(const window_context& context);
+  void sum_up_spent(const metadata::share_config& config);
 
   std::unique_ptr<parts> parts_; ///< behind a pointer, because this header is installed and theirs are not
   failure_totals failures_;      ///< except for the waiting records, which the table counts
@@ -156,6 +192,8 @@ private:
 };
 
 failure_totals failures_of(const coordinator::share_state& state);
+/// Nothing if no record is spent, or if metadata.version did not allow storing that.
+std::optional<spent_records> spent_records_of(const coordinator::share_state& state);
 
 /// Whether a stored state has records that wait for the dead-letter topic.
 bool has_dead_records(const coordinator::share_state& state);

@@ -4,9 +4,11 @@ namespace troupe::share {
 
 namespace {
 
-// No stored run is empty, so these lengths mark the parts of the totals. Three numbers follow each.
+// No stored run is empty, so these lengths mark the parts of the totals.
 constexpr std::int64_t failed_totals_mark = 0;
 constexpr std::int64_t waiting_totals_mark = -1;
+constexpr std::int64_t lost_totals_mark = -2;
+constexpr std::int64_t spent_totals_mark = -3;
 /// In place of a stored record_state.
 constexpr std::int8_t same_as_snapshot = 4;
 /// Added to a stored record_state.
@@ -49,6 +51,10 @@ std::string encode_totals(const stored_totals& totals) {
   if (failures.waiting_since != no_timestamp || totals.awaits_start)
     encoded += as_varlongs(
         {waiting_totals_mark, failures.waiting, failures.waiting_since.value(), totals.awaits_start ? 1 : 0});
+  if (failures.lost > 0)
+    encoded += as_varlongs({lost_totals_mark, failures.lost, failures.lost_at.value()});
+  if (totals.spent)
+    encoded += as_varlongs({spent_totals_mark, totals.spent->below.value(), totals.spent->failed_at.value()});
   return encoded;
 }
 
@@ -64,6 +70,15 @@ stored_totals decode_totals(read_cursor& from) {
     failures.waiting = from.varlong();
     failures.waiting_since = timestamp_ms{from.varlong()};
     totals.awaits_start = from.varlong() != 0;
+  }
+  if (take_mark(from, lost_totals_mark)) {
+    failures.lost = from.varlong();
+    failures.lost_at = timestamp_ms{from.varlong()};
+  }
+  if (take_mark(from, spent_totals_mark)) {
+    totals.spent.emplace();
+    totals.spent->below = offset{from.varlong()};
+    totals.spent->failed_at = timestamp_ms{from.varlong()};
   }
   return totals;
 }

@@ -13,6 +13,7 @@ constexpr std::int32_t postponed_max = 1 << 30;
 struct stored_totals {
   failure_totals failures = {};
   bool awaits_start = false;
+  std::optional<spent_records> spent = {};
 };
 
 /// Parts that say nothing are left out, so that a release that does not know them can read the rest.

@@ -28,7 +28,8 @@ run_status restored_form_of(const stored_status& stored, const window_context& c
     const auto passed_ms = has_times ? context.wall.value() - status.retries.last.value() : 0;
     const auto pause_ms = status.pause_ms(context.config);
     status.state = record_state::delayed;
-    status.due_ms = context.now_ms + pause_ms - std::clamp<std::int64_t>(passed_ms, 0, pause_ms);
+    status.delayed_at_ms = context.now_ms - std::clamp<std::int64_t>(passed_ms, 0, pause_ms);
+    status.due_ms = status.delayed_at_ms + pause_ms;
   }
   return status;
 }

@@ -20,7 +20,7 @@ offset_run run_table::part_of(offset end, offset from) const {
   return {std::max(from, first), end, status.deliveries, status.state, status.retries};
 }
 
-void run_table::update(run_index& index, const run_map::value_type& entry, tally how) {
+void run_table::update(run_index& index, const run_map::value_type& entry, tally how) const {
   const auto end = entry.first;
   const auto& status = entry.second.status;
   const auto count = static_cast<std::int64_t>(how) * (end - entry.second.first);
@@ -35,10 +35,12 @@ void run_table::update(run_index& index, const run_map::value_type& entry, tally
     list(index.dead, end);
   else if (status.state != record_state::available)
     list(index.deadlines, std::pair{status.due_ms, end});
-  else if (status.was_postponed() && status.deliveries == 0)
+  else if (status.deliveries > 0)
+    list(index.released, end);
+  else if (status.was_postponed())
     list(index.due, end);
   else
-    list(index.available, end);
+    list(index.fresh, end);
 
   if (status.state == record_state::acquired && status.was_postponed())
     index.held_retries += count;
@@ -51,8 +53,38 @@ void run_table::update(run_index& index, const run_map::value_type& entry, tally
     list(index.first_failures, std::pair{status.retries.first, end});
     index.failing += count;
   }
+  if (is_spent(status.retries) && !status.is_dead()) {
+    list(index.spent, std::pair{status.retries.last, end});
+    if (status.state == record_state::available && status.deliveries == 0)
+      index.due_spent_runs += static_cast<std::int64_t>(how);
+  }
   if (!status.is_in_snapshot)
     list(index.changed, end);
+}
+
+run_index run_table::build_index() const {
+  run_index index;
+  for (const auto& entry : runs_)
+    update(index, entry, tally::add);
+  return index;
+}
+
+void run_table::set_delivery_limit(std::int64_t limit) {
+  if (limit == delivery_limit_)
+    return;
+  delivery_limit_ = limit;
+  spent_below_ = start_;
+  index_ = build_index();
+}
+
+offset run_table::find_first_unspent() {
+  spent_below_ = std::max(spent_below_, start_);
+  for (auto at = runs_.upper_bound(spent_below_); at != runs_.end(); ++at) {
+    if (const auto& status = at->second.status; status.state != record_state::finished && !is_spent(status.retries))
+      break;
+    spent_below_ = at->first;
+  }
+  return spent_below_;
 }
 
 void run_table::append(offset end, const run_status& status) {
@@ -98,20 +130,21 @@ void run_table::truncate(offset end) {
     update(index_, *at, tally::remove);
   start_ = std::min(start_, end);
   end_ = std::min(end_, end);
+  spent_below_ = std::min(spent_below_, end);
 }
 
 void run_table::check_invariants() const {
-  run_index expected;
   auto next = start_;
   for (const auto& entry : runs_) {
     const auto& [first, status] = entry.second;
     CHECK(first == next && first < entry.first, "the runs follow each other, and none is empty");
     CHECK(status.holder.empty() || status.state == record_state::acquired, "only a lock has a holder");
-    update(expected, entry, tally::add);
+    CHECK(first >= spent_below_ || status.state == record_state::finished || is_spent(status.retries),
+          "no record stops being spent");
     next = entry.first;
   }
   CHECK(next == end_, "the runs reach the end of the window");
-  CHECK(expected == index_, "the index follows from the runs");
+  CHECK(build_index() == index_, "the index follows from the runs");
 }
 
 } // namespace troupe::share

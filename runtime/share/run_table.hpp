@@ -14,10 +14,12 @@ struct run_status {
   record_state state = record_state::available;
   std::int16_t deliveries = 0; ///< since it was last postponed
   retry_history retries = {};
-  std::int64_t due_ms = 0;     ///< the end of the lock or the back-off
-  std::uint64_t write = 0;     ///< must be committed before the run is delivered or copied
-  std::string holder = {};     ///< of the lock
-  bool is_in_snapshot = false; ///< the last snapshot has its stored form
+  std::int64_t due_ms = 0;        ///< the end of the lock or the back-off
+  std::uint64_t write = 0;        ///< must be committed before the run is delivered or copied
+  std::string holder = {};        ///< of the lock
+  bool is_in_snapshot = false;    ///< the last snapshot has its stored form
+  bool shares_worker = false;     ///< the holder handles other records at the same time
+  std::int64_t delayed_at_ms = 0; ///< the start of the back-off
 
   bool is_dead() const { return state == record_state::rejected || state == record_state::exhausted; }
   bool was_postponed() const { return retries.postponed > 0; }
@@ -28,14 +30,17 @@ struct run_status {
   friend bool operator==(const run_status&, const run_status&) = default;
 };
 
-/// Follows from the runs alone. A run is named by its end offset, and is in at most one of the first four sets.
+/// Follows from the runs alone. A run is named by its end offset, and is in at most one of the first five sets.
 struct run_index {
-  std::set<offset> available;                               ///< unless it is in `due`
-  std::set<offset> due;                                     ///< available, and its latest delivery was postponed
-  std::set<offset> dead;                                    ///< rejected or exhausted
+  std::set<offset> fresh;    ///< available, and never delivered
+  std::set<offset> released; ///< available, and its latest delivery was released or has expired
+  std::set<offset> due;      ///< available, and its latest delivery was postponed
+  std::set<offset> dead;     ///< rejected or exhausted
   std::set<std::pair<std::int64_t, offset>> deadlines;      ///< acquired or delayed, by `due_ms`
   std::set<offset> changed;                                 ///< not in the snapshot
   std::set<std::pair<timestamp_ms, offset>> first_failures; ///< has a history, and is not dead
+  std::set<std::pair<timestamp_ms, offset>> spent;          ///< unless it is dead, by its last failure
+  std::int64_t due_spent_runs = 0;                          ///< are both in `due` and in `spent`
 
   // Numbers of offsets.
   std::int64_t finished = 0;
@@ -65,6 +70,13 @@ public:
   /// The part from `from` on of the run that ends at `end`.
   offset_run part_of(offset end, offset from) const;
 
+  /// Whether the record has been postponed after as many deliveries as the delivery limit.
+  bool is_spent(const retry_history& history) const { return history.postponed >= delivery_limit_; }
+  /// A change of the limit reads all runs.
+  void set_delivery_limit(std::int64_t limit);
+  /// The first offset that is neither finished nor spent, or end().
+  offset find_first_unspent();
+
   /// Adds the run [end(), end).
   void append(offset end, const run_status& status);
   /// Calls `apply(status, size)` for each run within [first, end). Then it merges equal neighbors, and drops the
@@ -80,7 +92,8 @@ public:
 private:
   enum class tally : std::int8_t { remove = -1, add = 1 };
 
-  static void update(run_index& index, const run_map::value_type& entry, tally how);
+  void update(run_index& index, const run_map::value_type& entry, tally how) const;
+  run_index build_index() const;
   void split(offset at);
   /// The run at `at` is not in the index.
   void merge_with_previous(run_map::iterator at);
@@ -90,6 +103,8 @@ private:
   offset end_;
   run_map runs_;
   run_index index_;
+  std::int64_t delivery_limit_ = metadata::share_config{}.delivery_limit;
+  offset spent_below_{0}; ///< all lower offsets are finished or spent, and they stay so
 };
 
 template <class Change>

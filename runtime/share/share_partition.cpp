@@ -40,6 +40,7 @@ void share_partition::ask(coordinator::ticket who, request what, coordinator::mo
       if (one.what.member == what.member)
         one.what.fetch = nullptr;
   must_load_ = must_load_ || (what.resumes && owner_ == 0);
+  starts_at_earliest_ = !window_ && (starts_at_earliest_ || (what.fetch && what.fetch->starts_at_earliest));
   auto until_ms = now.ms + (what.fetch ? what.fetch->wait_ms : 0);
   auto needs_write = what.fetch && (what.is_first || !window_ || now.ms >= stored_ms_ + ownership_check_ms);
   auto& one = waiters_.emplace_back(waiter{who, std::move(what), issued_ + 1, now.ms, until_ms, needs_write});
@@ -69,12 +70,15 @@ void share_partition::stop_waiting(const fetch_budget* fetch, coordinator::momen
       one.until_ms = std::min(one.until_ms, now.ms);
 }
 
+void share_partition::fail_fetch(waiter& one, errc why) {
+  one.reply.code = why;
+  one.what.fetch = nullptr;
+  one.needs_write = one.needs_write && window_;
+}
+
 void share_partition::fail_waiters(errc why) {
-  for (auto& one : waiters_) {
-    one.reply.code = why;
-    one.what.fetch = nullptr;
-    one.needs_write = one.needs_write && window_;
-  }
+  for (auto& one : waiters_)
+    fail_fetch(one, why);
 }
 
 // --- the stored state ---
@@ -118,6 +122,7 @@ void share_partition::unload(errc why) {
     if (one.write > stored_ && !one.what.acknowledgements.empty())
       one.reply.acknowledged = {why, "the state of the share-partition was reset or has moved"};
     one.what.acknowledgements.clear();
+    one.next.reset();
     one.write = issued_ + 1;
     one.needs_write = one.what.fetch != nullptr;
   }
@@ -127,7 +132,7 @@ void share_partition::looked_up(errc code, offset found, coordinator::moment now
   read_ = {false, code == errc::none ? 0 : now.ms + retry_delay_ms};
   if (code != errc::none)
     return;
-  if (config_.start_age_ms && latest_ == no_offset)
+  if (is_looking_up_age_ && latest_ == no_offset)
     latest_ = found;
   else
     window_.emplace(found == no_offset ? latest_ : found);
@@ -140,12 +145,14 @@ void share_partition::was_read(const log_read& read, coordinator::moment now) {
   read_ = {};
   if (!window_ || read_from_ > window_->end())
     return;
+  if (read.code == errc::io_error || read.code == errc::corrupt || read.code == errc::checksum_mismatch)
+    return on_unreadable(read.code);
   if (read.code != errc::none && read.code != errc::offset_out_of_range) {
     read_.retry_ms = now.ms + retry_delay_ms;
     fail_waiters(read.code);
     return;
   }
-  context().counts.lost += window_->skip(window_->start(), read.log_start);
+  window_->lose(window_->start(), read.log_start);
   window_->set_awaits_start(window_->awaits_start() && read.high_watermark < window_->start());
   short_log_end_ = window_->awaits_start() ? read.high_watermark : no_offset;
   if (read.code == errc::offset_out_of_range && read_from_ > read.high_watermark && !window_->awaits_start())
@@ -154,8 +161,13 @@ void share_partition::was_read(const log_read& read, coordinator::moment now) {
   if (read.is_committed && !config_.reads_committed && read.slices.empty()) // a replay's transaction is still open
     readable_end_ = std::min(readable_end_, read_from_);
   is_watching_ = read.code == errc::none && !read.has_more;
-  if (read.slices.empty() && read_from_ >= read.log_start && (read_from_ < readable_end_ || !is_watching_))
+  const auto is_empty = read.slices.empty() && read_from_ >= read.log_start;
+  if (is_empty && read_from_ < readable_end_) { // as while the records are being downloaded
+    window_->defer(reading_, read_delay::pending, context());
+    is_watching_ = false; // such a reply does not say whether the log will report new records
+  } else if (is_empty && !is_watching_) {
     read_.retry_ms = now.ms + retry_delay_ms;
+  }
   auto batches = admit_batches(*window_, read_from_, read, config_);
   if (auto dead = window_->next_dead(read_from_, context()); dead && dead->first >= readable_end_)
     copy_.retry_ms = now.ms + letter_retry_delay_ms; // a new leader's high watermark is still behind
@@ -169,15 +181,26 @@ void share_partition::was_read(const log_read& read, coordinator::moment now) {
     copy(batches);
 }
 
+/// Other records may still be readable, so only the fetches that have no others to acquire get the error.
+void share_partition::on_unreadable(errc why) {
+  window_->defer(reading_, read_delay::failed, context());
+  if (reading_.state != record_state::available) // no fetch waits for a dead letter
+    return;
+  for (auto& one : waiters_)
+    if (one.next && one.what.fetch && !window_->choose_next(known_log_end(), context(), one.what.fetch.get()))
+      fail_fetch(one, why);
+}
+
 void share_partition::deliver(std::span<const data_batch> batches, bool has_more) {
   auto end = batches.back().end;
   for (auto& one : waiters_) {
     auto& fetch = one.what.fetch;
-    if (!fetch || one.write > stored_)
+    if (!fetch || !one.next || one.write > stored_)
       continue;
+    window_->resume(one.turn);
     auto next = window_->next_available(window_->start(), config_);
     if (!next || next->first >= end || next->first < batches.front().first)
-      return;
+      continue;
     if (fetch->min_bytes > 1 && !has_more && now_.ms < one.until_ms && next->first + fetch->records > end
         && bytes_from(next->first, batches) < fetch->min_bytes) {
       one.too_few_at = readable_end_;
@@ -222,20 +245,18 @@ bool share_partition::is_free(const channel& one) {
 
 partition_output share_partition::poll(coordinator::moment now) {
   now_ = now;
-  std::optional<offset_run> next;
   if (window_) {
     wake_at(window_->advance(context()));
-    next = window_->choose_next(is_watching_ ? readable_end_ : offset{INT64_MAX}, context());
-    out_.is_drained = !next;
+    choose_turns();
   }
   for (auto at = waiters_.begin(); at != waiters_.end();)
-    if (auto one = at++; is_done(*one, next.has_value())) {
+    if (auto one = at++; is_done(*one)) {
       one->reply.lock_ms = config_.lock_ms;
       out_.replies.emplace_back(one->who, std::move(one->reply));
       waiters_.erase(one);
     }
   if (window_) {
-    plan_read(next);
+    plan_read();
     plan_write();
   } else if (!waiters_.empty() || must_load_) {
     plan_start();
@@ -243,14 +264,29 @@ partition_output share_partition::poll(coordinator::moment now) {
   return std::exchange(out_, {});
 }
 
-bool share_partition::is_done(waiter& one, bool may_find_records) {
+void share_partition::choose_turns() {
+  const auto usual = window_->choose_next(known_log_end(), context());
+  const auto usual_turn = window_->turn();
+  out_.is_drained = !usual;
+  for (auto& one : waiters_) {
+    const auto* fetch = one.what.fetch.get();
+    one.next = usual;
+    one.turn = usual_turn;
+    if (usual && fetch && (fetch->order != retry_order::by_partition || fetch->skips_spent_since)) {
+      one.next = window_->choose_next(known_log_end(), context(), fetch);
+      one.turn = window_->turn();
+    }
+  }
+}
+
+bool share_partition::is_done(waiter& one) {
   auto awaits_write = one.needs_write && one.write > stored_;
   if (!awaits_write && (!one.what.fetch || one.what.fetch->records <= 0))
     return true;
   auto deadline_ms = one.until_ms;
   if (awaits_write)
     deadline_ms = one.arrived_ms + stall_max_ms;
-  else if (may_find_records && now_.ms >= one.until_ms)
+  else if (one.next && now_.ms >= one.until_ms)
     deadline_ms += stall_max_ms;
   if (now_.ms < deadline_ms)
     wake_at(deadline_ms);
@@ -265,34 +301,47 @@ void share_partition::plan_start() {
     out_.update = {epoch_};
   } else if (owner_ != 0 && is_free(read_)) {
     read_.is_in_flight = true;
-    out_.lookup = config_.starts_at_earliest ? list_offset::earliest : list_offset::latest;
-    if (config_.start_age_ms && latest_ != no_offset)
+    is_looking_up_age_ = config_.start_age_ms && !starts_at_earliest_;
+    out_.lookup = config_.starts_at_earliest || starts_at_earliest_ ? list_offset::earliest : list_offset::latest;
+    if (is_looking_up_age_ && latest_ != no_offset)
       out_.lookup = std::max<std::int64_t>(now_.wall.value() - *config_.start_age_ms, 0);
   }
 }
 
-void share_partition::plan_read(const std::optional<offset_run>& next) {
+/// How many bytes to read for the waiter now. One that is not yet confirmed gets its write instead.
+std::int64_t share_partition::read_demand_of(const waiter& one) {
+  const auto& fetch = one.what.fetch;
+  if (!one.next || !fetch || (is_watching_ && one.too_few_at == readable_end_ && now_.ms < one.until_ms))
+    return 0;
+  if (one.write <= stored_) {
+    const auto records = std::clamp<std::int64_t>(fetch->records, 1, config_.record_locks_max);
+    return std::max(std::min<std::int64_t>(records * record_bytes_, fetch->size_bytes), fetch->min_bytes)
+           + read_min_bytes;
+  }
+  if (one.next->first >= readable_end_)
+    return 1; // only to learn where the log ends
+  require_write(one.write);
+  return 0;
+}
+
+/// Dead letters go first. Otherwise the read serves the oldest fetch, and those that want the same records.
+void share_partition::plan_read() {
+  std::optional<offset_run> next;
   std::int64_t demand_bytes = 0;
   for (const auto& one : waiters_) {
-    const auto& fetch = one.what.fetch;
-    if (!next || !fetch || (is_watching_ && one.too_few_at == readable_end_ && now_.ms < one.until_ms))
-      continue;
-    if (one.write <= stored_) {
-      auto records = std::clamp<std::int64_t>(fetch->records, 1, config_.record_locks_max);
-      demand_bytes += std::max(std::min<std::int64_t>(records * record_bytes_, fetch->size_bytes), fetch->min_bytes)
-                      + read_min_bytes;
-    } else if (next->first < readable_end_) {
-      require_write(one.write);
-    } else {
-      ++demand_bytes; // only to learn where the log ends
+    const auto wanted_bytes = read_demand_of(one);
+    if (wanted_bytes > 0 && (!next || next->first == one.next->first)) {
+      next = one.next;
+      demand_bytes += wanted_bytes;
     }
   }
-  auto dead = window_->next_dead(window_->start(), context());
-  auto copies = dead && is_free(copy_);
-  if ((!copies && demand_bytes == 0) || !is_free(read_))
+  const auto dead = window_->choose_dead(context());
+  const auto copies = dead && is_free(copy_);
+  if ((!copies && !next) || !is_free(read_))
     return;
   read_.is_in_flight = true;
-  read_from_ = copies ? dead->first : short_log_end_ != no_offset ? short_log_end_ : next->first;
+  reading_ = copies ? *dead : *next;
+  read_from_ = !copies && short_log_end_ != no_offset ? short_log_end_ : reading_.first;
   out_.read = {read_from_,
                copies ? letters_max_bytes : static_cast<std::uint32_t>(std::min(demand_bytes, read_max_bytes)),
                config_.reads_committed || (window_->awaits_commit() && read_from_ == window_->end())};

@@ -64,6 +64,8 @@ private:
     bool needs_write = false;      ///< even if it acquires nothing
     offset too_few_at = no_offset; ///< the readable end at which it found less than min_bytes
     outcome reply = {};
+    std::optional<offset_run> next = {}; ///< the first run that it could acquire, as of the last poll()
+    delivery_turn turn = {};             ///< of that run
   };
   /// One kind of request to another actor.
   struct channel {
@@ -78,11 +80,16 @@ private:
   void acknowledge(waiter& one);
   void unload(errc why);
   void fail_waiters(errc why);
+  void fail_fetch(waiter& one, errc why);
+  void on_unreadable(errc why);
+  offset known_log_end() const { return is_watching_ ? readable_end_ : offset{INT64_MAX}; }
+  void choose_turns();
   void deliver(std::span<const data_batch> batches, bool has_more);
   void copy(std::span<const data_batch> batches);
-  bool is_done(waiter& one, bool may_find_records);
+  bool is_done(waiter& one);
   void plan_start();
-  void plan_read(const std::optional<offset_run>& next);
+  std::int64_t read_demand_of(const waiter& one);
+  void plan_read();
   void plan_write();
 
   letter_origin origin_;
@@ -102,8 +109,11 @@ private:
   std::int64_t stored_ms_ = 0;
   std::optional<std::string> snapshot_; ///< is part of each write until one is confirmed
 
-  offset latest_ = no_offset; ///< the start if no record is recent enough for by_duration
+  offset latest_ = no_offset;       ///< the start if no record is recent enough for by_duration
+  bool starts_at_earliest_ = false; ///< a fetch has asked for that, and the start is not yet known
+  bool is_looking_up_age_ = false;  ///< the lookup in flight is one of the two for by_duration
   offset read_from_;
+  offset_run reading_ = {}; ///< the run for which the last read was sent
   offset readable_end_{0};
   offset short_log_end_ = no_offset; ///< is watched while the log has not reached the start
   bool is_watching_ = false;         ///< log_grew() follows when readable_end_ is outdated

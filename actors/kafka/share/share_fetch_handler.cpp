@@ -40,6 +40,8 @@ result<void> check_share_request(const wire::share_fetch_request& request) {
     return fail(errc::invalid_request, "IsRenewAck requires MaxBytes, MinBytes, MaxRecords and MaxWaitMs to be 0");
   if (request.share_acquire_mode != 0 && request.share_acquire_mode != 1)
     return fail(errc::invalid_request, "ShareAcquireMode must be 0 or 1");
+  if (request.retry_order < 0 || share::retry_order{request.retry_order} > share::retry_order::new_only)
+    return fail(errc::invalid_request, "RetryOrder must be 0 to 3");
   for (const auto& topic : request.topics)
     for (const auto& partition : topic.partitions)
       if (request.share_session_epoch == opening_share_epoch && !partition.acknowledgement_batches.empty())
@@ -67,6 +69,11 @@ std::shared_ptr<share::fetch_budget> budget_of(const wire::share_fetch_request& 
   budget->wait_ms = std::clamp(request.max_wait_ms, 0, share_wait_max_ms);
   budget->is_exact = request.share_acquire_mode == 1;
   budget->postpones = request.postpones;
+  budget->order = share::retry_order{request.retry_order};
+  if (request.skips_spent_since_ms >= 0)
+    budget->skips_spent_since = timestamp_ms{request.skips_spent_since_ms};
+  budget->starts_at_earliest = request.starts_at_earliest;
+  budget->runs_in_parallel = request.runs_in_parallel;
   return budget;
 }
 

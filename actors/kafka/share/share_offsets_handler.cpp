@@ -23,6 +23,8 @@ public:
       if (!seen.insert(query.group_id).second)
         continue;
       response_.groups.emplace_back().group_id = query.group_id;
+      if (wants_failures_ && context.view.image->level() >= metadata::metadata_level::release_0_9)
+        response_.groups.back().time_ms = context.environment.clock->wall().value();
       if (require_share_groups(context, response_.groups.back()))
         ask(context, query.group_id, coordinator::describe_share_offsets{});
       queries_.push_back(std::move(query));
@@ -91,6 +93,11 @@ private:
       entry.discarded_at_ms = totals.discarded_at.value();
       entry.waiting = totals.waiting;
       entry.waiting_since_ms = totals.waiting_since.value();
+      entry.lost = totals.lost;
+      entry.lost_at_ms = totals.lost_at.value();
+      const auto spent = share::spent_records_of(state).value_or(share::spent_records{});
+      entry.spent_below = spent.below.value();
+      entry.spent_failed_at_ms = spent.failed_at.value();
     }
     if (!wants_lag_ || state.start == no_offset)
       return;

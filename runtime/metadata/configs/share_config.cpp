@@ -10,6 +10,21 @@
 
 namespace troupe::metadata {
 
+namespace {
+
+/// Without a back-off of the group, the pauses of a postponed record begin with this one.
+constexpr std::int64_t first_pause_ms = 1'000;
+/// Jitter shortens each of those pauses by less than this.
+constexpr std::int64_t pause_jitter_percent = 20;
+
+std::int64_t shortened_pause(const share_config& config, std::int64_t failures, std::int64_t jitter_percent) {
+  if (config.backoff_ms > 0)
+    return config.backoff_after(failures);
+  return doubled_backoff(failures - 1, first_pause_ms, config.backoff_max_ms) * (100 - jitter_percent) / 100;
+}
+
+} // namespace
+
 share_config share_config_of(const metadata_image& image, const std::string& group, const broker_settings& node) {
   const auto all = describe_group_configs(image, group, node).value();
   auto value = [&](std::string_view name) {
@@ -28,7 +43,8 @@ share_config share_config_of(const metadata_image& image, const std::string& gro
           .dead_letter_topic = std::string{value(dead_letter_topic_config)},
           .counts_failures = image.level() >= metadata_level::release_0_7,
           .stores_retries = image.level() >= metadata_level::release_0_8,
-          .has_own_limit = group_overrides(image, group).contains(share_delivery_limit_config)};
+          .has_own_limit = group_overrides(image, group).contains(share_delivery_limit_config),
+          .stores_spent_and_lost = image.level() >= metadata_level::release_0_9};
 }
 
 std::int64_t share_config::backoff_after(std::int64_t failures) const {
@@ -36,9 +52,17 @@ std::int64_t share_config::backoff_after(std::int64_t failures) const {
 }
 
 std::int64_t share_config::pause_after(std::int64_t failures, std::int64_t seed) const {
-  const auto percent = 100 - static_cast<std::int64_t>(random_source{static_cast<std::uint64_t>(seed)}.below(20));
-  return backoff_ms > 0 ? backoff_after(failures)
-                        : doubled_backoff(failures - 1, 1'000, backoff_max_ms) * percent / 100;
+  const auto jitter_percent = random_source{static_cast<std::uint64_t>(seed)}.below(pause_jitter_percent);
+  return shortened_pause(*this, failures, static_cast<std::int64_t>(jitter_percent));
+}
+
+std::int64_t share_config::shortest_pauses_after(std::int64_t failures) const {
+  constexpr std::int64_t doublings_max = 32; // by then, every pause has reached its int32 maximum
+  auto pause_ms = [this](std::int64_t failure) { return shortened_pause(*this, failure, pause_jitter_percent - 1); };
+  std::int64_t sum_ms = 0;
+  for (std::int64_t failure = 1; failure <= std::min(failures, doublings_max); ++failure)
+    sum_ms += pause_ms(failure);
+  return sum_ms + std::max<std::int64_t>(failures - doublings_max, 0) * pause_ms(doublings_max);
 }
 
 std::optional<std::int64_t> parse_start_age(std::string_view input) {

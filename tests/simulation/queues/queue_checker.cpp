@@ -52,8 +52,15 @@ void queue_checker::stored(const coordinator::share_state& state) {
   std::int64_t unfinished = 0;
   std::int64_t in_snapshot = 0;
   std::int64_t histories = 0;
+  std::int64_t totals_bytes = 0;
   for (read_cursor from{state.runs}; from.ok() && from.remaining() > 0;) {
     const auto length = from.varlong();
+    if (length < -1) { // the lost and the spent records have two numbers each
+      from.varlong();
+      from.varlong();
+      totals_bytes += 20;
+      continue;
+    }
     const auto code = length > 0 ? from.number<std::int8_t>() : history_follows; // totals have three numbers too
     if (length > 0) {
       const auto is_finished = share::record_state{code} == share::record_state::finished;
@@ -67,7 +74,8 @@ void queue_checker::stored(const coordinator::share_state& state) {
   const auto waiting_max =
       histories > 0 ? share::waiting_records_max : share::retry_limit_factor * simulated_lock_limit;
   constexpr auto recent_changes_bytes = 400; // of finished runs between those that a snapshot has
-  const auto bytes_max = 16 + 8 * unfinished + 12 * histories + (in_snapshot > 0 ? recent_changes_bytes : 0);
+  const auto bytes_max =
+      16 + totals_bytes + 8 * unfinished + 12 * histories + (in_snapshot > 0 ? recent_changes_bytes : 0);
   if (state.finished < finished || state.finished > finished + in_snapshot
       || unfinished > waiting_max + simulated_lock_limit + simulated_batch_records_max
       || std::ssize(state.runs) > bytes_max)

@@ -1,6 +1,7 @@
 #define CAF_SUITE share_deliveries
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/record/thin_batch.hpp"
 #include "tests/unit/runtime/share/share_rig.hpp"
 
 using namespace troupe;
@@ -184,7 +185,100 @@ CAF_TEST(deleted and compacted offsets are skipped) {
   append(1);
   CAF_CHECK_EQUAL(fetch(), "3-3#2 1000000-1000000#1");
   CAF_CHECK(acknowledge(0, 0, accepted) == errc::none && acknowledge(3, 3, accepted) == errc::none);
-  CAF_CHECK_EQUAL(lost, 2u); // neither the locked offset nor the compacted ones
+  CAF_CHECK_EQUAL(lost, 2u + 999'996u); // the deleted and the compacted ones, but not the locked one
+}
+
+CAF_TEST(lost records are counted once and survive a failover) {
+  append(2);
+  config.stores_spent_and_lost = false;
+  log.log_start = offset{1};
+  fetch();
+  CAF_CHECK(lost == 1 && stored_state().runs.empty()); // as release 0.8.0 reads it
+  config.stores_spent_and_lost = true;
+  acknowledge(1, 1, gap); // compaction has left the batch, but not this record
+  append(record::empty_batch(offset{0}, offset{2}, leader_epoch{0}));
+  append(record::build_marker({producer_id{7}, producer_epoch{0}, true, 0}, now.wall));
+  fetch();
+  fail_over();
+  fetch();
+  const auto totals = share::failures_of(stored_state());
+  CAF_CHECK(lost == 5 && totals.lost == 4 && totals.lost_at == now.wall);
+}
+
+CAF_TEST(a member gets a valid batch with only its own records) {
+  for (const auto codec : {record::compression::none, record::compression::gzip, record::compression::zstd}) {
+    record::batch_builder builder;
+    builder.options().compression = codec;
+    std::map<offset, std::string> values;
+    for (auto at = log.high_watermark; at < log.high_watermark + 100; ++at) {
+      while (values[at].size() < 1'000)
+        values[at] += std::to_string(random.next());
+      CAF_REQUIRE(builder.add(now.wall, "key", values[at]));
+    }
+    append(builder.build());
+    for (const auto count : {1, 3, 96}) {
+      max_records = count;
+      fetch();
+      const auto& sent = replies[last].batches.at(0);
+      const auto batch = record::batch_view::parse(sent.view()).value();
+      CAF_CHECK(batch.crc_ok() && batch.size() == sent.size() && batch.compression() == codec);
+      CAF_CHECK_EQUAL(batch.record_count(), count == 96 ? 100 : count);
+      CAF_CHECK_LESS(std::ssize(sent), 1'150 * count);
+      record::decompression_budget budget;
+      auto records = record::batch_records::open(batch, budget);
+      auto expected = count == 96 ? batch.base_offset() : replies[last].acquired.at(0).first;
+      for (; const auto one = records->next(); ++expected)
+        CAF_REQUIRE(records->offset_of(*one) == expected && one->value == values.at(expected));
+    }
+  }
+}
+
+CAF_TEST(a corrupt batch gets no new checksum) {
+  append(200);
+  log.slices[0].mutable_data()[log.slices[0].size() - 2] ^= 1;
+  max_records = 1;
+  fetch();
+  CAF_CHECK(!record::batch_view::parse(replies[last].batches.at(0).view())->crc_ok());
+}
+
+CAF_TEST(a released or dead record that cannot be read holds up no other) {
+  config.dead_letter_topic = "dead";
+  for (const auto verdict : {release, reject})
+    for (const auto error : {errc::none, errc::io_error}) {
+      const auto at = log.high_watermark.value();
+      append(1);
+      fetch();
+      local_start = log.high_watermark;
+      store_error = error;
+      acknowledge(at, at, verdict);
+      CAF_CHECK_EQUAL(fetch("a", 500).empty() ? "" : acquired(),
+                      verdict == release && error != errc::none ? "" : "waits");
+      append(1);
+      run(100);
+      if (acquired().empty())
+        fetch();
+      CAF_CHECK_EQUAL(acquired(), std::to_string(at + 1) + "-" + std::to_string(at + 1) + "#1");
+      reads = 0;
+      fetch("a", 1'000);
+      run(1'000);
+      CAF_CHECK_LESS(reads, 50);
+      local_start = offset{0};
+      run(100);
+      CAF_CHECK_EQUAL(fetch(), verdict == release ? std::to_string(at) + "-" + std::to_string(at) + "#2" : "");
+      acknowledge(at, at + 1, accepted);
+      CAF_CHECK(stored_state().start == log.high_watermark);
+    }
+  CAF_CHECK_EQUAL(letters, 2);
+}
+
+CAF_TEST(a fetch can make a partition without a start begin at its first record) {
+  append(2);
+  for (const auto asks : {true, false}) {
+    CAF_REQUIRE(serve(coordinator::alter_share_offsets{{{partition, no_offset}}}).has_value());
+    fail_over();
+    starts_at_earliest = asks;
+    CAF_CHECK_EQUAL(fetch(), asks ? "0-1#1" : "");
+  }
 }
 
 CAF_TEST(a start that was set beyond the log stays until the log reaches it) {

@@ -140,6 +140,128 @@ CAF_TEST(new records go first and retries take turns in a tenth of the time) {
   CAF_CHECK_EQUAL(take(), 6);
 }
 
+CAF_TEST(a fetch can choose the order of retries and new records) {
+  using enum share::retry_order;
+  make_waiting(250);
+  run(1'000);
+  append(2);
+  const std::vector<std::pair<share::retry_order, std::int64_t>> steps{
+      {retries_first, 0}, {new_first, 500}, {retries_first, 2}, {new_only, 501}, {new_only, -1}, {new_first, 4}};
+  for (const auto& [asked, expected] : steps) {
+    order = asked;
+    CAF_CHECK_EQUAL(take(), expected);
+  }
+}
+
+CAF_TEST(a change of the backoff applies to the records that wait) {
+  config.backoff_ms = 3'600'000;
+  append(2);
+  fetch();
+  acknowledge(0, 0, verdict::postpone);
+  acknowledge(1, 1, verdict::release);
+  run(600);
+  config.backoff_ms = 1'000;
+  run(399);
+  CAF_CHECK_EQUAL(take(), -1);
+  run(1);
+  CAF_CHECK_EQUAL(take() + take(), 0 + 1);
+}
+
+CAF_TEST(retries between corrupt ones are delivered) {
+  append(9);
+  fetch();
+  for (int at = 0; at < 9; ++at) {
+    acknowledge(at, at, verdict::postpone);
+    run(1);
+  }
+  run(1'000);
+  corrupt = {offset{0}, offset{4}, offset{8}};
+  std::set<std::int64_t> taken;
+  for (int i = 0; i < 12; ++i, run(100))
+    taken.insert(take());
+  CAF_CHECK(taken == (std::set<std::int64_t>{-1, 1, 2, 3, 5, 6, 7}));
+}
+
+CAF_TEST(retries are delivered while the new records cannot be read) {
+  append(1);
+  take();
+  acknowledge(0, 0, verdict::postpone);
+  run(1'000);
+  append(1);
+  corrupt = {offset{1}};
+  order = share::retry_order::new_first;
+  CAF_CHECK_EQUAL(take(), 0);
+  run(100);
+  CAF_CHECK(take() == -1 && replies[last].code == errc::corrupt);
+}
+
+CAF_TEST(the stored state tells how far the records are spent) {
+  config.delivery_limit = 2;
+  config.backoff_ms = config.backoff_max_ms = 1;
+  append(3);
+  fetch();
+  acknowledge(0, 1, verdict::postpone);
+  run(1);
+  CAF_CHECK(take() == 0 && !share::spent_records_of(stored_state()));
+  acknowledge(0, 0, verdict::postpone);
+  const auto failed_at = now.wall;
+  CAF_CHECK(share::spent_records_of(stored_state()) == (share::spent_records{offset{1}, failed_at}));
+  run(1);
+  skips_spent_since = failed_at;
+  CAF_CHECK(take() == 1 && take() == -1);
+  acknowledge(1, 2, verdict::accept);
+  CAF_CHECK(share::spent_records_of(stored_state()) == (share::spent_records{offset{3}, failed_at}));
+  config.stores_spent_and_lost = false;
+  run();
+  CAF_CHECK(!share::spent_records_of(stored_state()));
+  config.stores_spent_and_lost = true;
+  config.delivery_limit = 3;
+  CAF_CHECK(take() == 0 && !share::spent_records_of(stored_state()));
+}
+
+CAF_TEST(the shortest pauses are no longer than the real ones) {
+  for (const auto backoff_ms : {0, 7}) {
+    config.backoff_ms = backoff_ms;
+    std::int64_t real_ms = 0;
+    for (std::int64_t failures = 1; failures < 100; ++failures) {
+      real_ms += config.pause_after(failures, failures);
+      const auto shortest_ms = config.shortest_pauses_after(failures);
+      CAF_REQUIRE(shortest_ms <= real_ms && shortest_ms >= (backoff_ms > 0 ? real_ms : real_ms * 8 / 10));
+    }
+  }
+}
+
+CAF_TEST(in a random run the indexes of a window follow from its runs) {
+  share::delivery_window window{offset{0}};
+  share::delivery_counts counts;
+  for (std::int64_t now_ms = 0; now_ms < 600'000; now_ms += 300) {
+    const share::window_context context{config, now_ms, 0, 0, counts, timestamp_ms{now_ms}};
+    const auto at = window.start() + static_cast<std::int64_t>(random.below(40));
+    window.extend(window.end() + static_cast<std::int64_t>(random.below(2)));
+    for (int i = 0; i < 5; ++i)
+      if (const auto run = window.choose_next(window.end(), context))
+        window.acquire(run->first, run->first + 1, "a", context, random.one_in(2));
+    for (auto each = window.start(); each < std::min(window.end(), window.start() + 60); ++each) {
+      const std::array types{verdict::postpone, verdict::postpone, verdict::release, verdict::renew};
+      const share::acknowledgement one{each, each, random.one_in(9) ? verdict::accept : types[random.below(4)]};
+      (void)window.acknowledge("a", {&one, 1}, context);
+    }
+    if (random.one_in(20))
+      window.lose(at, at + 2);
+    if (random.one_in(100))
+      window.truncate(std::min(at, window.end()));
+    if (random.one_in(50)) {
+      config.delivery_limit = 2 + static_cast<std::int64_t>(random.below(4));
+      config.backoff_ms = static_cast<std::int64_t>(random.below(500));
+      window.release("a", context);
+    }
+    window.advance(context);
+    window.take_snapshot();
+    window.check_invariants();
+  }
+  CAF_CHECK(counts.accepted > 100 && counts.exhausted > 0 && counts.lost > 0);
+}
+
 CAF_TEST(waiting records neither hold up the others nor add much to their writes) {
   make_waiting(20'000);
   stored_bytes = 0;

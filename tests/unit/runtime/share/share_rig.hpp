@@ -1,10 +1,13 @@
 // A share-partition with a real group core, a log in memory and a manual clock.
 #pragma once
 
+#include "runtime/base/list_offset.hpp"
 #include "runtime/coordinator/share/share_group.hpp"
 #include "runtime/record/builder.hpp"
 #include "runtime/share/share_partition.hpp"
 #include "tests/unit/runtime/coordinator/test_catalog.hpp"
+
+#include <set>
 
 namespace troupe::share {
 
@@ -37,10 +40,16 @@ struct share_rig {
       found.aborted.clear();
     if (from < log.log_start || from > log.high_watermark)
       found.code = errc::offset_out_of_range;
+    const auto is_in_store = found.code == errc::none && from < local_start;
+    if (is_in_store)
+      found.code = store_error;
+    if (corrupt.contains(from))
+      found.code = errc::corrupt;
     std::erase_if(found.slices, [&](const bytes& one) {
       auto end = record::batch_view::parse(one.view())->next_offset();
-      return found.code != errc::none || end <= from || (is_committed && end > log.last_stable);
+      return found.code != errc::none || is_in_store || end <= from || (is_committed && end > log.last_stable);
     });
+    ++reads;
     core.was_read(found, now);
   }
 
@@ -68,9 +77,11 @@ struct share_rig {
         store(*out.update);
       if (out.read)
         read(out.read->from, out.read->is_committed);
+      if (out.lookup)
+        core.looked_up(errc::none, *out.lookup == list_offset::earliest ? log.log_start : log.high_watermark, now);
       if (!out.letters.empty())
         copy(out.letters);
-      if (out.update || out.read || !out.letters.empty())
+      if (out.update || out.lookup || out.read || !out.letters.empty())
         continue;
       now.wall = now.wall + (std::min(out.due_ms, end_ms) - now.ms);
       now.ms = std::min(out.due_ms, end_ms);
@@ -104,6 +115,10 @@ struct share_rig {
     budget->wait_ms = wait_ms;
     budget->is_exact = true;
     budget->postpones = postpones;
+    budget->order = order;
+    budget->skips_spent_since = skips_spent_since;
+    budget->starts_at_earliest = starts_at_earliest;
+    budget->runs_in_parallel = runs_in_parallel;
     ask({member, {}, budget});
     return acquired();
   }
@@ -140,6 +155,14 @@ struct share_rig {
   std::int64_t max_bytes = 1 << 20;
   std::int64_t min_bytes = 0;
   bool postpones = false;
+  retry_order order = retry_order::by_partition;
+  std::optional<timestamp_ms> skips_spent_since;
+  bool starts_at_earliest = false;
+  bool runs_in_parallel = false;
+  offset local_start{0};         ///< the records below it are in an object store that does not deliver them
+  errc store_error = errc::none; ///< none: it hangs
+  std::set<offset> corrupt;      ///< a read that begins at one of these fails
+  int reads = 0;
   bool is_coordinator_up = true;
   std::size_t stored_bytes = 0;
   int letters = 0;
