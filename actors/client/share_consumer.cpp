@@ -64,7 +64,8 @@ public:
         [this](const acquire_records& request) {
           core_->acknowledge(request.acknowledgements);
           if (request.total_after)
-            core_->acquire_in_total(request.max_records, *request.total_after);
+            core_->acquire_in_total(request.max_records, *request.total_after, request.order,
+                                    request.skips_spent_since);
           else
             core_->acquire(request.max_records);
           step();

@@ -60,13 +60,23 @@ void share_core::on_image(metadata::image_ptr image) {
 
 void share_core::acquire(std::int32_t max_records) {
   member_.demand = max_records;
-  if (max_records > 0 && std::exchange(takes_turns_, false))
+  if (max_records > 0 && std::exchange(takes_turns_, false)) {
+    member_.order = retry_order::by_partition;
+    member_.skips_spent_since.reset();
+    member_.takes_only_new = false;
     route_partitions();
+  }
 }
 
-void share_core::acquire_in_total(std::int32_t max_records, std::uint64_t last_received) {
+void share_core::acquire_in_total(std::int32_t max_records, std::uint64_t last_received, retry_order order,
+                                  std::optional<timestamp_ms> skips_spent_since) {
   const auto unseen = member_.last_delivery - std::min(last_received, member_.last_delivery);
   member_.demand = std::cmp_less(unseen, max_records) ? max_records - static_cast<std::int32_t>(unseen) : 0;
+  // Such a record may have killed a worker. This one must see it first, in case it is to run alone.
+  if (member_.options.runs_in_parallel && member_.last_redelivery > last_received)
+    member_.demand = 0;
+  member_.order = order;
+  member_.skips_spent_since = skips_spent_since;
   if (!std::exchange(takes_turns_, true))
     route_partitions();
 }
@@ -162,9 +172,24 @@ void share_core::leave(std::int64_t now_ms) {
     out.unacknowledged = {errc::timed_out, "the consumer was closed before the broker responded"};
 }
 
+/// With new_first, each broker is asked once for only new records, before any may return a postponed one. A broker
+/// that fails or hangs is left out.
+bool share_core::must_ask_for_new(node_id broker, std::int64_t now_ms) const {
+  const auto& session = sessions_.at(broker);
+  if (member_.order != retry_order::new_first || !session.has_partitions() || asked_for_new_.contains(broker))
+    return false;
+  return session.can_fetch(now_ms) || (session.is_in_flight() && now_ms < session.sent_ms() + turn_timeout_ms);
+}
+
 void share_core::fetch_in_turn(std::int64_t now_ms) {
-  auto can_fetch = [now_ms](const auto& one) { return one.second.can_fetch(now_ms); };
   const auto had_records = delivery_at_turn_ != member_.last_delivery;
+  if (had_records)
+    asked_for_new_.clear();
+  auto is_unasked = [&](const auto& one) { return must_ask_for_new(one.first, now_ms); };
+  member_.takes_only_new = std::ranges::any_of(sessions_, is_unasked);
+  auto can_fetch = [&](const auto& one) {
+    return one.second.can_fetch(now_ms) && (!member_.takes_only_new || is_unasked(one));
+  };
   const auto stays = had_records && now_ms < may_stay_until_ms_;
   auto next =
       std::find_if(stays ? sessions_.lower_bound(turn_) : sessions_.upper_bound(turn_), sessions_.end(), can_fetch);
@@ -176,12 +201,17 @@ void share_core::fetch_in_turn(std::int64_t now_ms) {
   delivery_at_turn_ = member_.last_delivery;
   if (had_records)
     quick_turns_ = stays ? brokers : brokers - 1;
-  const auto wait_ms =
-      quick_turns_-- > 0 ? 0 : static_cast<std::int32_t>((options().fetch_max_wait_ms - 1) / brokers + 1);
+  const auto is_quick = member_.takes_only_new || quick_turns_ > 0;
+  const auto wait_ms = is_quick ? 0 : static_cast<std::int32_t>((options().fetch_max_wait_ms - 1) / brokers + 1);
+  if (!member_.takes_only_new)
+    --quick_turns_;
   if (std::exchange(turn_, next->first) != next->first)
     may_stay_until_ms_ = now_ms + turn_length_ms;
   turn_ends_ms_ = now_ms + wait_ms + turn_timeout_ms;
-  member_.out.requests.push_back({turn_, next->second.next_request(now_ms, wait_ms).value()});
+  auto request = next->second.next_request(now_ms, wait_ms).value();
+  if (member_.takes_only_new && std::holds_alternative<wire::share_fetch_request>(request))
+    asked_for_new_.insert(turn_);
+  member_.out.requests.push_back({turn_, std::move(request)});
 }
 
 share_effects share_core::advance(std::int64_t now_ms) {
@@ -211,8 +241,11 @@ std::optional<std::int64_t> share_core::due_at_ms(std::int64_t now_ms) const {
   for (auto at_ms : {heartbeat_at_ms_, turn_ends_ms_})
     if (at_ms > now_ms)
       keep_earliest(due, at_ms);
-  for (const auto& [broker, session] : sessions_)
+  for (const auto& [broker, session] : sessions_) {
     keep_earliest(due, session.due_at_ms(now_ms));
+    if (session.is_in_flight() && must_ask_for_new(broker, now_ms))
+      keep_earliest(due, session.sent_ms() + turn_timeout_ms);
+  }
   return due;
 }
 

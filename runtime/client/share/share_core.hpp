@@ -20,8 +20,10 @@ public:
   void on_image(metadata::image_ptr image);
   /// Fetches until some records are acquired; 0 cancels that.
   void acquire(std::int32_t max_records);
-  /// See acquire_records::total_after.
-  void acquire_in_total(std::int32_t max_records, std::uint64_t last_received);
+  /// See acquire_records::total_after and the members that follow it.
+  void acquire_in_total(std::int32_t max_records, std::uint64_t last_received,
+                        retry_order order = retry_order::by_partition,
+                        std::optional<timestamp_ms> skips_spent_since = {});
   void acknowledge(std::span<const acknowledgement> all);
   void on_response(std::optional<node_id> broker, const result<share_member_response>& response, std::int64_t now_ms);
   void stop(error why) { member_.stop(std::move(why)); }
@@ -38,6 +40,7 @@ private:
   void send_heartbeat(wire::share_group_heartbeat_request request);
   error on_heartbeat(const wire::share_group_heartbeat_response& response, std::int64_t now_ms);
   void route_partitions();
+  bool must_ask_for_new(node_id broker, std::int64_t now_ms) const;
   void fetch_in_turn(std::int64_t now_ms);
   void leave(std::int64_t now_ms);
 
@@ -59,6 +62,7 @@ private:
   std::int64_t quick_turns_ = 0;          ///< fetches that do not wait, because another broker may have more records
   std::int64_t may_stay_until_ms_ = INT64_MIN;
   std::uint64_t delivery_at_turn_ = 0;
+  std::set<node_id> asked_for_new_; ///< with retry_order::new_first, since the last record
 };
 
 } // namespace troupe::client

@@ -40,7 +40,11 @@ struct share_member {
   std::uint64_t last_delivery = 0;
   bool is_closing = false;
   bool has_failed = false;
-  bool undoes_deliveries = false; ///< when it closes
+  bool undoes_deliveries = false;                ///< when it closes
+  std::uint64_t last_redelivery = 0;             ///< the last delivery with a count above 1
+  retry_order order = retry_order::by_partition; ///< this and the next are as in acquire_records
+  std::optional<timestamp_ms> skips_spent_since{};
+  bool takes_only_new = false; ///< in the next fetch
 
   bool wants_records() const { return demand > 0 && !is_closing && !has_failed; }
   void stop(error why) {

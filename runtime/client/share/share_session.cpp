@@ -11,6 +11,8 @@ namespace {
 constexpr std::int32_t session_opening_epoch = 0;
 constexpr std::int32_t session_closing_epoch = -1;
 constexpr std::int8_t record_limit_mode = 1;
+/// Follows the values of retry_order.
+constexpr std::int8_t new_only_order = 3;
 /// For an acquired offset that has no record.
 constexpr acknowledge_type gap_acknowledgement{0};
 constexpr std::int64_t renew_interval_min_ms = 100;
@@ -96,6 +98,10 @@ wire::share_fetch_request share_session::fetch_request(std::int32_t wait_ms) {
   request.max_records = request.batch_size = member_.demand;
   request.share_acquire_mode = record_limit_mode;
   request.postpones = member_.options.postpones;
+  request.retry_order = member_.takes_only_new ? new_only_order : static_cast<std::int8_t>(member_.order);
+  request.skips_spent_since_ms = member_.skips_spent_since.value_or(no_timestamp).value();
+  request.starts_at_earliest = member_.options.starts_at_earliest;
+  request.runs_in_parallel = member_.options.runs_in_parallel;
   for (const auto& one : forgotten)
     share_partitions_of(request.forgotten_topics_data, one.topic).push_back(one.partition.value());
   return request;
@@ -299,6 +305,8 @@ void share_session::take_records(const topic_partition& where, const wire::share
         continue;
       add(finished_, where, std::exchange(range->first_offset, at + 1), {at - 1, gap_acknowledgement, locks});
       held_[++member_.last_delivery] = {where, at, locks};
+      if (range->delivery_count > 1)
+        member_.last_redelivery = member_.last_delivery;
       member_.out.records.push_back(
           {member_.last_delivery, range->delivery_count, batch, record, is_lost, range->postponed, range->failing_ms});
     }

@@ -44,6 +44,8 @@ public:
   std::optional<std::int64_t> due_at_ms(std::int64_t now_ms) const;
 
   bool is_in_flight() const { return retries_->is_in_flight(); }
+  /// When the request in flight was sent.
+  std::int64_t sent_ms() const { return sent_ms_; }
   bool has_unconfirmed() const { return is_acknowledging_ || !finished_.empty() || !repeats_.empty(); }
 
 private:

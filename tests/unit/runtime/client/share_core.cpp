@@ -218,6 +218,33 @@ CAF_TEST(a broker with records keeps its turn for a short time) {
   CAF_CHECK_EQUAL(sent(), "fetch@3 0;");
 }
 
+CAF_TEST(new records come first only if every broker that works is asked for them before a retry) {
+  auto next_fetch = [&] {
+    const auto text = sent();
+    const auto* fetch = text.empty() ? nullptr : std::get_if<wire::share_fetch_request>(&last.requests[0].body);
+    return fetch ? text.substr(5, 2) + " order " + std::to_string(fetch->retry_order) : "";
+  };
+  auto is_empty_at = [&](std::int32_t broker) {
+    core.on_response(node_id{broker}, wire::share_fetch_response{}, now_ms);
+  };
+  core.acquire_in_total(1, fetch_offset(0).id, retry_order::new_first);
+  CAF_CHECK_EQUAL(next_fetch(), "@1 order 3");
+  is_empty_at(1);
+  CAF_CHECK_EQUAL(next_fetch(), "@3 order 3");
+  is_empty_at(3);
+  CAF_CHECK_EQUAL(next_fetch(), "@1 order 2");
+  fetched({three_records(0)}, {{1, 1, 1}});
+
+  acknowledge({{1}}); // broker 1 is busy with this when the next search begins
+  CAF_CHECK_EQUAL(sent(), "ack@1 3 A0-0;");
+  core.acquire_in_total(1, 2, retry_order::new_first);
+  CAF_CHECK_EQUAL(next_fetch(), "@3 order 3");
+  is_empty_at(3);
+  CAF_CHECK_EQUAL(next_fetch(), "");
+  now_ms = core.due_at_ms(now_ms).value(); // it hangs
+  CAF_CHECK_EQUAL(next_fetch(), "@3 order 2");
+}
+
 CAF_TEST(a broken session is closed before the next one opens) {
   fetched();
   acknowledge({{1}});
