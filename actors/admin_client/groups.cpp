@@ -2,6 +2,7 @@
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/admin_client/routing.hpp"
 #include "actors/admin_client/share_failures.hpp"
+#include "actors/admin_client/share_progress.hpp"
 #include "runtime/client/consumer_protocol.hpp"
 #include "runtime/client/fetched_offsets.hpp"
 #include "runtime/client/request_topics.hpp"
@@ -228,19 +229,33 @@ result<void> admin_client::delete_offsets(const std::string& group, const partit
       });
 }
 
-result<admin_client::share_positions> admin_client::share_offsets(const std::string& group) {
+result<share_progress> read_share_progress(admin_client& admin, const std::string& group) {
   using response_type = wire::describe_share_group_offsets_response;
-  share_positions found;
+  share_progress found;
   auto take = [&](const response_type& response) -> result<void> {
     if (auto described = only_entry_error(response.groups); !described)
       return described.error() == errc::not_found ? result<void>{} : described;
-    for (const auto& topic : response.groups.front().topics)
+    const auto& entry = response.groups.front();
+    if (entry.time_ms >= 0)
+      found.now = timestamp_ms{entry.time_ms};
+    for (const auto& topic : entry.topics)
       for (const auto& one : topic.partitions)
-        found[topic.topic_name][partition_id{one.partition_index}] = {offset{one.start_offset}, one.lag};
-    return first_partition_error(response.groups.front().topics);
+        found.topics[topic.topic_name][partition_id{one.partition_index}] = {
+            offset{one.start_offset}, one.lag, offset{one.spent_below}, timestamp_ms{one.spent_failed_at_ms}};
+    return first_partition_error(entry.topics);
   };
-  const wire::describe_share_group_offsets_request request{{{group, std::nullopt}}};
-  return call_group<response_type>(*this, group, request, take).map([&] { return std::move(found); });
+  const wire::describe_share_group_offsets_request request{{{group, std::nullopt}}, true};
+  return call_group<response_type>(admin, group, request, take).map([&] { return std::move(found); });
+}
+
+result<admin_client::share_positions> admin_client::share_offsets(const std::string& group) {
+  return read_share_progress(*this, group).map([](const share_progress& progress) {
+    share_positions found;
+    for (const auto& [topic, partitions] : progress.topics)
+      for (const auto& [partition, one] : partitions)
+        found[topic][partition] = {one.start, one.lag};
+    return found;
+  });
 }
 
 result<share_failures> count_share_failures(admin_client& admin, const std::string& group) {
@@ -254,9 +269,14 @@ result<share_failures> count_share_failures(admin_client& admin, const std::stri
       for (const auto& one : topic.partitions) {
         if (one.failed < 0)
           return fail(errc::unsupported_version, "the cluster does not count failed records");
-        sum = {sum.failed + one.failed, sum.discarded + one.discarded,
-               std::max(sum.discarded_at_ms, one.discarded_at_ms), sum.waiting + one.waiting,
-               std::min(sum.waiting_since_ms, one.waiting > 0 ? one.waiting_since_ms : INT64_MAX)};
+        sum.failed += one.failed;
+        sum.discarded += one.discarded;
+        sum.discarded_at_ms = std::max(sum.discarded_at_ms, one.discarded_at_ms);
+        sum.waiting += one.waiting;
+        if (one.waiting > 0)
+          sum.waiting_since_ms = std::min(sum.waiting_since_ms, one.waiting_since_ms);
+        sum.lost += one.lost;
+        sum.lost_at_ms = std::max(sum.lost_at_ms, one.lost_at_ms);
       }
     return {};
   };

@@ -14,6 +14,7 @@
 #include <algorithm>
 #include <iostream>
 #include <re2/re2.h>
+#include <sysexits.h>
 #include <unistd.h>
 
 namespace troupe::command {
@@ -165,6 +166,15 @@ int report_output(const streams& to, const record_printer& printer) {
   return to.out ? exit_done : report(to, "cannot write to standard output");
 }
 
+int report_queue(const streams& to, const record_printer& printer, const result<queue_end>& end) {
+  if (!end)
+    return report(to, end.error());
+  if (const auto code = report_output(to, printer); code != exit_done || *end == queue_end::normal)
+    return code;
+  report(to, "no job was finished, and jobs are left in the queue; run the command again once their cause is fixed");
+  return EX_TEMPFAIL;
+}
+
 int run_consume(const consume_arguments& arguments, const streams& to, session& connected) {
   auto& client = connected.admin();
   auto options = to_read_options(arguments, to);
@@ -209,9 +219,9 @@ int run_consume(const consume_arguments& arguments, const streams& to, session& 
         jobs->schedule().enter(job_schedule::phase::stopping);
       return printer.wants_more() && !interrupted->has_come() ? arguments.count - printer.printed : 0;
     };
-    auto read = read_queue(
-        client, {*options, arguments.from.has_value(), arguments.verdict, wanted, std::ref(printer), warn, jobs.get()});
-    return !read ? report(to, read.error()) : report_output(to, printer);
+    return report_queue(to, printer,
+                        read_queue(client, {*options, arguments.from.has_value(), arguments.verdict, wanted,
+                                            std::ref(printer), warn, jobs.get(), job_settings.parallel > 1}));
   }
   record_reader reader{client, *options, std::ref(printer), warn};
   result<void> login;
@@ -278,7 +288,8 @@ void add_queue_options(CLI::App& consume, consume_arguments& arguments) {
   };
   auto* exec = consume.add_flag("--exec")
                    ->description("Run the command after -- for each record, with the value or --format as its input. "
-                                 "Exit status 0 accepts the record, 65 rejects it, and any other retries it")
+                                 "Exit status 0 accepts the record, 65 rejects it, and any other retries it. "
+                                 "With --until-end, troupe exits with 75 if it finishes no job and leaves some")
                    ->take_all()
                    ->each(add_word)
                    ->needs(queue)
@@ -300,7 +311,8 @@ void add_queue_options(CLI::App& consume, consume_arguments& arguments) {
                "Stop a command after this time, as a failure; 0 is no limit")
       ->needs(exec);
   add_duration(consume, "--retry-for", arguments.jobs.retry_for_ms,
-               "How long a job is retried, unless the group sets max_attempts; with 0, up to the delivery limit")
+               "Retry a job until its pauses add up to this, unless the group sets max_attempts; with 0, up to the "
+               "delivery limit")
       ->each([&arguments](const std::string&) { arguments.has_retry_time = true; })
       ->needs(exec);
 }

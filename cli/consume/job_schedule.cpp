@@ -4,6 +4,7 @@
 #include "config/text/quantity.hpp"
 
 #include <ranges>
+#include <set>
 
 namespace troupe::command {
 
@@ -35,6 +36,28 @@ bool job_schedule::runs_alone(const entry& one) const {
          && (rules_.has_own_limit ? one.job.attempt : deliveries) + 1 >= rules_.delivery_limit;
 }
 
+/// Its pauses follow from the number of its runs, so time that it has waited for a worker does not count. They count at
+/// their shortest, so that the job outlasts every outage that is shorter than `retry_for_ms`.
+bool job_schedule::has_had_its_runs(const entry& one) const {
+  if (has_limit() || options_.must_end)
+    return one.job.attempt >= rules_.delivery_limit;
+  const auto pauses = one.job.attempt - 1;
+  const auto paused_ms = std::max(rules_.shortest_pauses_after(pauses), pauses); // also pauses of 0 come to an end
+  // The real pauses were shorter if the back-off has been raised since, or if this worker may not read it.
+  const auto failing_ms = now_ms_ - *one.failing_since_ms;
+  return std::min(paused_ms, failing_ms) >= options_.retry_for_ms;
+}
+
+/// When a job that has failed and waits here runs again, or is released.
+std::int64_t job_schedule::retry_ms(const entry& one) const {
+  if (one.is_left)
+    return INT64_MAX;
+  if (one.is_new())
+    return 0;
+  const auto waits_in_broker = releases(one) && rules_.backoff_ms > 0;
+  return one.failed_at_ms + (waits_in_broker ? 0 : rules_.pause_after(one.job.attempt, one.failed_at_ms));
+}
+
 // --- inputs ---
 
 void job_schedule::set_rules(const metadata::share_config& rules) {
@@ -44,13 +67,16 @@ void job_schedule::set_rules(const metadata::share_config& rules) {
 
 void job_schedule::add(queue_job job) {
   const auto id = job.record.id;
-  auto& one = jobs_.emplace(id, entry{std::move(job)}).first->second;
+  const auto& one = jobs_.emplace(id, entry{std::move(job)}).first->second;
+  if (one.job.record.postponed > 0 && debt_.is_paid())
+    debt_.start_retry();
+  else if (one.job.record.postponed > 0) // it was not their turn, so no new job is queued
+    debt_.forgive();
   if (!options_.must_end)
     return;
   auto& seen = progress_[{one.job.topic, one.job.partition}];
   seen.highest = std::max(seen.highest, one.job.at);
-  if (seen.is_left[one.job.at])
-    put_back(one, INT64_MAX);
+  seen.is_left.try_emplace(one.job.at, false);
 }
 
 void job_schedule::ended(std::uint64_t id, outcome how, const std::string& cause, std::int64_t now_ms) {
@@ -77,17 +103,16 @@ void job_schedule::on_failure(entry& one, const std::string& cause) {
   if (phase_ == phase::stopping) // the signal that stops the worker may have reached the command too
     return say(job, cause);
   one.failing_since_ms = one.failing_since_ms.value_or(now_ms_ - job.record.failing_ms);
-  const auto is_last = has_limit() || options_.must_end ? job.attempt >= rules_.delivery_limit
-                                                        : now_ms_ - *one.failing_since_ms >= options_.retry_for_ms;
+  one.failed_at_ms = now_ms_;
+  const auto is_last = has_had_its_runs(one);
   say(job, is_last ? cause : cause + "; the job is retried");
   if (!is_last || (releases(one) && !knows_rules_)) {
-    const auto waits_in_broker = releases(one) && rules_.backoff_ms > 0;
-    put_back(one, now_ms_ + (waits_in_broker ? 0 : rules_.pause_after(job.attempt, now_ms_)));
-  } else if (options_.must_end && !has_limit()) {
+    put_back(one);
+  } else if (leaves_jobs()) {
     say(job, "the job is left in the queue for a later worker");
     progress_[{job.topic, job.partition}].is_left[job.at] = true;
-    left_ += job.record.postponed < 0 ? 0U : 1U;
-    put_back(one, INT64_MAX);
+    one.is_left = true;
+    put_back(one);
   } else {
     give_up(one,
             has_limit() ? "the job has reached the delivery limit"
@@ -98,10 +123,8 @@ void job_schedule::on_failure(entry& one, const std::string& cause) {
   }
 }
 
-/// `retry_ms` applies only if the job has to wait here.
-void job_schedule::put_back(entry& one, std::int64_t retry_ms) {
-  one.failing_since_ms = one.failing_since_ms.value_or(now_ms_);
-  one.retry_ms = retry_ms;
+/// A job that the broker cannot postpone waits here.
+void job_schedule::put_back(const entry& one) {
   if (one.job.record.postponed >= 0 && !releases(one))
     settle(one, verdict_type::postpone);
 }
@@ -125,7 +148,7 @@ void job_schedule::supervise(entry& one) {
   if (!one.started_ms) {
     if (has_lost_lock)
       jobs_.erase(std::uint64_t{one.job.record.id});
-    else if (one.failing_since_ms && releases(one) && (phase_ != phase::working || is_due(one.retry_ms)))
+    else if (one.failing_since_ms && releases(one) && (phase_ != phase::working || is_due(retry_ms(one))))
       settle(one, verdict_type::release);
   } else if (!one.is_stopped
              && (has_lost_lock || (options_.timeout_ms > 0 && is_due(*one.started_ms + options_.timeout_ms)))) {
@@ -159,10 +182,10 @@ job_schedule::entry* job_schedule::next_to_start() {
       running.push_back(&one);
   if (phase_ == phase::stopping || std::ssize(running) >= options_.parallel)
     return nullptr;
-  auto rank = [this](const entry& one) { return std::tuple{!one.is_new(), runs_alone(one), one.retry_ms}; };
+  auto rank = [this](const entry& one) { return std::tuple{!one.is_new(), runs_alone(one), retry_ms(one)}; };
   entry* next = nullptr;
   for (auto& one : jobs_ | std::views::values)
-    if (!one.started_ms && (one.is_new() || (phase_ == phase::working && !releases(one) && is_due(one.retry_ms)))
+    if (!one.started_ms && (one.is_new() || (phase_ == phase::working && !releases(one) && is_due(retry_ms(one))))
         && (!next || rank(one) < rank(*next)))
       next = &one;
   auto excludes_next = [&](const entry* other) { // a job that has lost its lock may still be ending
@@ -172,6 +195,18 @@ job_schedule::entry* job_schedule::next_to_start() {
                   == std::tie(next->job.at, next->job.partition, next->job.topic);
   };
   return next && std::ranges::none_of(running, excludes_next) ? next : nullptr;
+}
+
+void job_schedule::count_time() {
+  std::int64_t retries = 0;
+  std::int64_t others = 0;
+  for (const auto& one : jobs_ | std::views::values) {
+    if (one.started_ms && one.job.record.postponed > 0)
+      ++retries;
+    else if (one.started_ms)
+      ++others;
+  }
+  debt_.set_load(retries, others, now_ms_);
 }
 
 job_effects job_schedule::advance(std::int64_t now_ms) {
@@ -185,13 +220,14 @@ job_effects job_schedule::advance(std::int64_t now_ms) {
     one->started_ms = now_ms;
     out_.starts.push_back(one->job);
   }
+  count_time();
+  out_.order = debt_.is_paid() ? client::retry_order::retries_first : client::retry_order::new_first;
   return std::exchange(out_, {});
 }
 
 bool job_schedule::is_idle() const {
   return std::ranges::none_of(jobs_ | std::views::values, [this](const entry& one) {
-    return one.started_ms
-           || (one.is_new() ? phase_ != phase::stopping : phase_ == phase::working && one.retry_ms < INT64_MAX);
+    return one.started_ms || (one.is_new() ? phase_ != phase::stopping : phase_ == phase::working && !one.is_left);
   });
 }
 
@@ -225,10 +261,21 @@ void job_schedule::give_up(const entry& one, const std::string& why, verdict_typ
   settle(one, verdict);
 }
 
+std::size_t job_schedule::returned() const {
+  std::set<std::tuple<std::string_view, partition_id, offset>> jobs;
+  for (const auto& one : jobs_ | std::views::values)
+    jobs.emplace(one.job.topic, one.job.partition, one.job.at);
+  for (const auto& [where, seen] : progress_)
+    for (const auto& [at, is_left] : seen.is_left)
+      if (is_left)
+        jobs.emplace(where.first, where.second, at);
+  return jobs.size();
+}
+
 std::string job_schedule::summary() const {
   return "jobs: " + with_commas(succeeded_) + " succeeded, " + with_commas(failed_)
          + (knows_rules_ ? " failed (" + with_commas(discarded_) + " discarded), " : " failed, ")
-         + with_commas(jobs_.size() + left_) + " returned to the queue; " + counted(failed_runs_, "failed run");
+         + with_commas(returned()) + " returned to the queue; " + counted(failed_runs_, "failed run");
 }
 
 } // namespace troupe::command

@@ -2,9 +2,11 @@
 //
 // That depends only on the job's own failures and on the settings. A failed job is postponed, so it waits in the
 // broker. Where the broker cannot do that, the job waits here: it keeps its lock, but not its place.
+// While new jobs are queued, retries get a tenth of this worker's time, whichever partitions they are in.
 #pragma once
 
 #include "runtime/metadata/configs/share_config.hpp"
+#include "runtime/share/retry_debt.hpp"
 #include "runtime/worker/calls/rate_limiter.hpp"
 
 #include <troupe/share_types.hpp>
@@ -17,7 +19,7 @@ struct job_options {
   int parallel = 1;
   double rate_per_s = 0;                   ///< 0: unlimited
   std::int64_t timeout_ms = 0;             ///< of one run; 0: unlimited
-  std::int64_t retry_for_ms = 30 * 60'000; ///< 0: the group's delivery limit applies instead
+  std::int64_t retry_for_ms = 30 * 60'000; ///< of a job's own pauses; 0: the delivery limit applies instead
   bool must_end = false;                   ///< likewise, but a job is left in the queue rather than discarded
 };
 
@@ -35,7 +37,8 @@ struct job_effects {
   std::vector<std::uint64_t> stops;
   std::vector<client::acknowledgement> verdicts;
   std::vector<std::string> messages;
-  int demand = 0; ///< how many more jobs could start now
+  int demand = 0;                                             ///< how many more jobs could start now
+  client::retry_order order = client::retry_order::new_first; ///< in which to acquire them
   std::int64_t due_ms = INT64_MAX;
 };
 
@@ -59,8 +62,15 @@ public:
   job_effects advance(std::int64_t now_ms);
 
   bool is_idle() const;
-  /// Whether all unfinished jobs below `end` are left in the queue. `start` and `lag` are the group's.
+  /// Whether a job that has had its runs stays in the queue, without failing.
+  bool leaves_jobs() const { return options_.must_end && !has_limit(); }
+  /// Whether this worker itself has left all unfinished jobs below `end`. `start` and `lag` are the group's. It is for
+  /// brokers that do not report spent records.
   bool has_left_the_rest(const std::string& topic, partition_id partition, offset start, offset end, std::int64_t lag);
+  /// Whether a job has succeeded, or failed for good.
+  bool has_finished_a_job() const { return succeeded_ + failed_ > 0; }
+  /// The jobs that it has left in the queue, and those that it still holds.
+  std::size_t returned() const;
   std::string summary() const;
 
 private:
@@ -68,8 +78,9 @@ private:
     queue_job job;
     std::optional<std::int64_t> started_ms{};       ///< while it runs
     std::optional<std::int64_t> failing_since_ms{}; ///< once it has failed in this delivery
-    std::int64_t retry_ms = 0;
+    std::int64_t failed_at_ms = 0;                  ///< the last time
     bool is_stopped = false;
+    bool is_left = false; ///< it does not run again
 
     bool is_new() const { return !started_ms && !failing_since_ms; }
   };
@@ -83,19 +94,23 @@ private:
   bool has_limit() const;
   bool releases(const entry& one) const;
   bool runs_alone(const entry& one) const;
+  bool has_had_its_runs(const entry& one) const;
+  std::int64_t retry_ms(const entry& one) const;
   void say(const queue_job& job, const std::string& text);
   void settle(const entry& one, client::acknowledge_type verdict);
   void give_up(const entry& one, const std::string& why, client::acknowledge_type verdict);
   void on_failure(entry& one, const std::string& cause);
-  void put_back(entry& one, std::int64_t retry_ms);
+  void put_back(const entry& one);
   void supervise(entry& one);
   int demand() const;
   entry* next_to_start();
+  void count_time();
 
   job_options options_;
   metadata::share_config rules_;
   bool knows_rules_ = false;
   worker::rate_limiter rate_;
+  share::retry_debt debt_;
   phase phase_ = phase::working;
   std::map<std::uint64_t, entry> jobs_; ///< by the id of the delivery
   std::map<std::pair<std::string, partition_id>, progress> progress_;
@@ -104,7 +119,6 @@ private:
   std::uint64_t succeeded_ = 0;
   std::uint64_t failed_ = 0;
   std::uint64_t discarded_ = 0;
-  std::uint64_t left_ = 0; ///< in the broker
   std::uint64_t failed_runs_ = 0;
 };
 

@@ -1,5 +1,6 @@
 #include "cli/consume/queue_reader.hpp"
 
+#include "actors/admin_client/share_progress.hpp"
 #include "cli/consume/job_pool.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
@@ -39,7 +40,7 @@ public:
   queue_reader(admin_client& admin, const queue_read_options& options)
       : admin_(admin), options_(options), reading_(options.reading), self_(admin.access().system()) {}
 
-  result<void> run() {
+  result<queue_end> run() {
     auto consumer = plan().and_then([this] {
       return client::spawn_share_consumer(self_->system(), admin_.access(),
                                           {.group_id = *reading_.group,
@@ -47,7 +48,9 @@ public:
                                            .topic_pattern = reading_.pattern,
                                            .renew_locks = true, // the output may be a pager, and a job may be slow
                                            .fetch_max_wait_ms = queue_poll_ms,
-                                           .postpones = options_.jobs != nullptr},
+                                           .postpones = options_.jobs != nullptr,
+                                           .starts_at_earliest = starts_at_earliest(),
+                                           .runs_in_parallel = options_.runs_in_parallel},
                                           caf::actor_cast<client::share_worker>(self_));
     });
     if (!consumer)
@@ -61,10 +64,18 @@ public:
     }
     if (options_.jobs)
       options_.on_warning(options_.jobs->schedule().summary());
-    return status_;
+    if (!status_)
+      return fail(std::move(status_));
+    return has_made_no_progress() ? queue_end::without_progress : queue_end::normal;
   }
 
 private:
+  bool runs_jobs_to_end() const { return options_.jobs && !reading_.until.empty(); }
+
+  /// plan() sets the start of every topic that exists. All records of one that is created later, even under the same
+  /// name, come after that start.
+  bool starts_at_earliest() const { return options_.sets_start && reading_.from.where != start_point::kind::end; }
+
   result<void> plan() {
     admin_client::topic_offsets starts;
     for (const auto& name : reading_.topics) {
@@ -78,6 +89,8 @@ private:
         starts[name][partition] = std::min(first, (*ends)[partition]);
       ends_[name] = std::move(*ends);
     }
+    if (runs_jobs_to_end())
+      began_at_ = read_share_progress(admin_, *reading_.group).value_or(share_progress{}).now;
     // The second attempt finds the offsets that another member has set meanwhile.
     return !options_.sets_start || set_missing_starts(starts) ? result<void>{} : set_missing_starts(starts);
   }
@@ -178,6 +191,9 @@ private:
     status_ = status_ ? jobs.status() : status_;
     next.max_records = status_ ? std::min(next.max_records, effects.demand) : 0;
     next.total_after = last_received_;
+    next.order = effects.order;
+    if (jobs.schedule().leaves_jobs())
+      next.skips_spent_since = began_at_;
     jobs_due_ms_ = effects.due_ms;
   }
 
@@ -207,7 +223,7 @@ private:
     if (is_draining_ || !status_ || monotonic_ms() - checked_at_ms_ < interval_ms)
       return;
     admin_client impatient{admin_.access(), {.timeout_ms = queue_check_ms, .bootstrap_wait_ms = 0}};
-    auto positions = impatient.share_offsets(*reading_.group);
+    auto positions = read_share_progress(impatient, *reading_.group);
     checked_at_ms_ = monotonic_ms();
     if (positions) {
       served_at_ms_ = checked_at_ms_;
@@ -218,15 +234,43 @@ private:
     }
   }
 
-  bool has_finished(admin_client::share_positions& positions) const {
+  bool has_finished(share_progress& progress) const {
     for (const auto& [topic, partitions] : ends_)
-      for (auto [partition, end] : partitions) {
-        auto [start, lag] = positions[topic][partition];
-        if (start == no_offset ? checked_at_ms_ - received_at_ms_ < unstarted_patience_ms : start < end && lag != 0)
-          if (!options_.jobs || !options_.jobs->schedule().has_left_the_rest(topic, partition, start, end, lag))
-            return false;
-      }
+      for (auto [partition, end] : partitions)
+        if (!is_finished(topic, partition, end, progress.topics[topic][partition]))
+          return false;
     return true;
+  }
+
+  /// Whether each record below `end` is finished, or has had its runs and stays in the queue.
+  bool is_finished(const std::string& topic, partition_id partition, offset end,
+                   const share_progress::partition& seen) const {
+    if (seen.start == no_offset)
+      return checked_at_ms_ - received_at_ms_ >= unstarted_patience_ms;
+    if (!seen.has_unfinished_below(end))
+      return true;
+    if (!options_.jobs)
+      return false;
+    auto& schedule = options_.jobs->schedule();
+    if (schedule.leaves_jobs() && began_at_ && seen.is_spent_below(end, *began_at_))
+      return true;
+    return schedule.has_left_the_rest(topic, partition, seen.start, end, seen.lag);
+  }
+
+  bool has_made_no_progress() {
+    if (!runs_jobs_to_end() || options_.jobs->schedule().has_finished_a_job())
+      return false;
+    if (options_.jobs->schedule().returned() > 0)
+      return true;
+    admin_client impatient{admin_.access(), {.timeout_ms = queue_check_ms, .bootstrap_wait_ms = 0}};
+    auto progress = read_share_progress(impatient, *reading_.group);
+    if (!progress)
+      return !is_at_end_;
+    for (const auto& [topic, partitions] : ends_)
+      for (auto [partition, end] : partitions)
+        if (progress->topics[topic][partition].has_unfinished_below(end))
+          return true;
+    return false;
   }
 
   admin_client& admin_;
@@ -235,6 +279,7 @@ private:
   caf::scoped_actor self_;
   client::share_consumer_actor consumer_;
   admin_client::topic_offsets ends_;
+  std::optional<timestamp_ms> began_at_; ///< by the broker's clock, if it reports spent records
   result<void> status_;
   std::int64_t received_at_ms_ = monotonic_ms();
   std::int64_t served_at_ms_ = received_at_ms_;
@@ -250,7 +295,7 @@ private:
 
 } // namespace
 
-result<void> read_queue(admin_client& admin, const queue_read_options& options) {
+result<queue_end> read_queue(admin_client& admin, const queue_read_options& options) {
   return queue_reader{admin, options}.run();
 }
 

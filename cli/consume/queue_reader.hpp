@@ -18,9 +18,15 @@ struct queue_read_options {
   /// Returns how many of the records it has written. Only those get the verdict.
   std::function<std::size_t(const std::vector<client::acquired_record>&)> on_records;
   record_reader::warning_sink on_warning;
-  job_pool* jobs = nullptr; ///< if on_records adds them to a pool, which then gives the verdicts
+  job_pool* jobs = nullptr;      ///< if on_records adds them to a pool, which then gives the verdicts
+  bool runs_in_parallel = false; ///< that pool may run several jobs at a time
 };
 
-result<void> read_queue(admin_client& admin, const queue_read_options& options);
+enum class queue_end : std::uint8_t {
+  normal,
+  without_progress, ///< it was to run the jobs up to the end, has finished none, and some are still in the queue
+};
+
+result<queue_end> read_queue(admin_client& admin, const queue_read_options& options);
 
 } // namespace troupe::command

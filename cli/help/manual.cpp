@@ -124,6 +124,7 @@ std::string manual_page(const CLI::App& program, const std::string& version) {
   text += heading("EXIT STATUS") + term("0", "Success; for status and config check, no problem was found.")
           + term("1", "The command failed or found a problem; standard error gives the reason.")
           + term("2", "Usage error or invalid node configuration; nothing was done.")
+          + term("75", "consume --exec --until-end finished no job, and jobs are left in the queue.")
           + term("130", "The node received a second stop signal and exited without finishing its shutdown.");
   text += heading("ENVIRONMENT")
           + term("TROUPE_SERVER", "Bootstrap servers as comma-separated HOST:PORT, used when --server is not given.")

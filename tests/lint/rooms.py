@@ -110,7 +110,7 @@ ROOMS = {
             "actors/worker", "actors/node", "actors/admin_client", "actors/client:public", "actors/remote:public", "runtime/client:public", "runtime/base",
                             "runtime/security", "runtime/record", "runtime/storage", "runtime/wire", "runtime/metadata",
                             "runtime/metrics", "config", "actors/builtin", "runtime/recovery", "runtime/topology", "runtime/worker",
-                            "runtime/memory", "runtime/net",
+                            "runtime/memory", "runtime/net", "runtime/share:retry_debt",
                             "runtime/mirror", "runtime/schema", "runtime/schema_client", "actors/interface:public"],
 }
 

@@ -127,7 +127,8 @@ def leaders_die_under_each_client(*_):
 def judged_with_quick_groups(argv):
     settings = {"group_consumer_heartbeat_interval_ms": 200, "group_share_heartbeat_interval_ms": 200, "group_initial_rebalance_delay_ms": 0}
     with cluster.Cluster(process.workdir("consumer-protocol"), settings=settings) as brokers:
-        return judged_at(brokers.address, argv, 300, PIDS=",".join(str(m.pid) for m in brokers.members))
+        pids = ",".join(str(m.pid) for m in brokers.members)
+        return judged_at(brokers.address, argv, 300, PIDS=pids, TROUPE=str(node.BINARY))
 
 
 @cases.case

@@ -101,7 +101,7 @@ CAF_TEST(a job that keeps failing ends as the settings say whatever the others d
     job_options options;
     std::int64_t max_attempts;
     std::string dead_letter_topic;
-    std::int64_t runs; ///< 0: any number
+    std::int64_t runs;
     std::int64_t seconds;
     std::int64_t failed;
   };
@@ -110,7 +110,7 @@ CAF_TEST(a job that keeps failing ends as the settings say whatever the others d
                                           {{.retry_for_ms = 0}, 0, "", 5, 15, 1},
                                           {{.must_end = true}, 0, "dead", 5, 15, 1},
                                           {{.must_end = true}, 0, "", 5, 15, 0},
-                                          {{}, 0, "dead", 0, 1'830, 1}})
+                                          {{}, 0, "dead", 43, 2'020, 1}})
     for (const auto can_postpone : {true, false})
       for (const auto count : {1, 3}) {
         simulated_queue queue{count, one.options, can_postpone};
@@ -118,8 +118,8 @@ CAF_TEST(a job that keeps failing ends as the settings say whatever the others d
         queue.config.delivery_limit = one.max_attempts > 0 ? one.max_attempts : 5;
         queue.config.dead_letter_topic = one.dead_letter_topic;
         const auto took_ms = queue.drain([](auto job) { return job > 0; });
-        CAF_CHECK_LESS(std::abs(took_ms - 1'000 * one.seconds), one.runs == 0 ? 31'000 : 4'000);
-        CAF_CHECK(queue.failed() == one.failed && (one.runs == 0 || queue.runs[0] == one.runs));
+        CAF_CHECK_LESS(std::abs(took_ms - 1'000 * one.seconds), one.runs > 5 ? 31'000 : 4'000);
+        CAF_CHECK(queue.failed() == one.failed && queue.runs[0] == one.runs);
       }
 }
 
@@ -133,6 +133,27 @@ CAF_TEST(a worker that cannot read the configs still keeps to the limit of the g
       queue.drain(never);
       CAF_CHECK_EQUAL(queue.runs[0], limit);
     }
+}
+
+CAF_TEST(a job is retried for at least its time whatever backoff the worker assumes) {
+  for (const auto backoff_max_ms : {0, 10}) {
+    simulated_queue queue{1, {.retry_for_ms = backoff_max_ms == 0 ? 100 : minute_ms}, true};
+    queue.may_describe = backoff_max_ms == 0;
+    queue.config.backoff_max_ms = backoff_max_ms;
+    CAF_CHECK_GREATER_OR_EQUAL(queue.drain(never), queue.options.retry_for_ms);
+    CAF_CHECK_EQUAL(queue.failed(), 1);
+  }
+}
+
+CAF_TEST(a lower backoff frees a job that waits in its worker) {
+  job_schedule schedule{{}};
+  schedule.set_rules({.backoff_ms = 60 * minute_ms});
+  schedule.add({{.id = 1, .delivery_count = 1, .batch = {}, .record = {}}, "t", partition_id{0}, offset{0}});
+  schedule.advance(0);
+  schedule.ended(1, job_schedule::outcome::failed, "failed", 0);
+  CAF_CHECK(schedule.advance(5'000).starts.empty());
+  schedule.set_rules({.backoff_ms = 1'000});
+  CAF_CHECK_EQUAL(schedule.advance(5'000).starts.size(), 1U);
 }
 
 CAF_TEST(each later command gives a job that was left one more run) {

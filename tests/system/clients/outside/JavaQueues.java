@@ -1,4 +1,5 @@
 // KafkaShareConsumer and Kafka's share group tools: JavaQueues BROKERS. PIDS lists the processes of brokers 1 to 3; one is killed.
+// TROUPE is the path of the troupe program.
 import java.io.*;
 import java.time.Duration;
 import java.util.*;
@@ -133,6 +134,39 @@ public class JavaQueues {
     expect("read_committed", seen, ".first, last.");
   }
 
+  /** A worker of the command line and a Java consumer take single jobs out of the same large batches. */
+  static void besideCommandWorker(String codec) throws Exception {
+    var name = "mixed-" + codec;
+    queue(name, 2, 0, "share.delivery.backoff.ms=200");
+    var padding = new Random(1).ints(100, 0, 1_000_000).mapToObj(Integer::toString).collect(Collectors.joining());
+    try (var producer = producer("linger.ms=1000 batch.size=500000 compression.type=" + codec)) {
+      IntStream.range(0, 200).forEach(i -> producer.send(new ProducerRecord<>(name, i % 2, "key", i + " " + i + padding)));
+    }
+    // It fails the first run of every odd job, which either member may then get.
+    var worker = new ProcessBuilder(System.getenv("TROUPE"), "consume", name, "--queue", "--group", name, "--server", brokers,
+                                    "--parallel", "2", "--exec", "--", "sh", "-c",
+                                    "read job rest; sleep 0.1; [ $((job % 2)) = 0 -o $TROUPE_JOB_DELIVERY != 1 ] && echo $job")
+        .redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    var byCommand = new ConcurrentLinkedQueue<String>();
+    var reader = new Thread(() -> worker.inputReader().lines().forEach(byCommand::add));
+    reader.start();
+    var byJava = new ArrayList<String>();
+    try (var member = join(name, "share.acquire.mode=record_limit max.poll.records=2")) {
+      work(member, record -> {
+        var job = "" + (2 * record.offset() + record.partition());
+        byJava.add(record.value().equals(job + " " + job + padding) ? job : "wrong");
+        java.util.concurrent.locks.LockSupport.parkNanos(30_000_000);
+      }, () -> byJava.size() + byCommand.size() >= 200);
+    } finally {
+      worker.toHandle().destroy();
+      reader.join();
+    }
+    var all = Stream.concat(byJava.stream(), byCommand.stream()).toList();
+    expect("beside a command's worker, with " + codec + ": jobs, distinct, wrong, both had some",
+           all.size() + " " + Set.copyOf(all).size() + " " + all.contains("wrong") + " " + !(byJava.isEmpty() || byCommand.isEmpty()),
+           "200 200 false true");
+  }
+
   static void failover() throws Exception {
     queue("failover", 3, 3000);
     var seen = new HashSet<String>();
@@ -165,6 +199,8 @@ public class JavaQueues {
     explicitAcknowledgements();
     tools();
     isolation();
+    for (var codec : List.of("none", "lz4", "zstd"))
+      besideCommandWorker(codec);
     failover();
   }
 }

@@ -100,6 +100,26 @@ def failed_records_become_dead_letters():
     )
 
 
+def released_records_come_out_of_a_large_batch():
+    """The broker then sends the batch without its other records."""
+    queue("thinned", 1, 0)
+    jobs = [os.urandom(200).hex().encode() for _ in range(100)]
+    producer = kafka.Producer({**SERVERS, "linger.ms": 1000, "compression.type": "lz4"})
+    for job in jobs:
+        producer.produce("thinned", job)
+    same(producer.flush(60), 0, "unsent records")
+    accepted = {}
+    with join("thinned") as member:
+        while len(accepted) < len(jobs):
+            for record in take(member):
+                fails = record.offset() % 9 == 4 and record.delivery_count() == 1
+                member.acknowledge(record, AcknowledgeType.RELEASE if fails else AcknowledgeType.ACCEPT)
+                if not fails:
+                    accepted[record.offset()] = record.value()
+            member.commit_sync(10)
+    same(accepted == dict(enumerate(jobs)), True, "the values")
+
+
 def confirmed_records_stay_finished_after_a_failover():
     queue("failover", 3, 900)
     seen, confirmed = set(), set()
@@ -123,6 +143,7 @@ checks = Checks()
 for case in (
     members_share_a_partition,
     failed_records_become_dead_letters,
+    released_records_come_out_of_a_large_batch,
     confirmed_records_stay_finished_after_a_failover,
 ):
     checks.run(case.__name__, case)
