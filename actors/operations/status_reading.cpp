@@ -102,8 +102,23 @@ void check_dead_letters(admin_client& client, cluster_status& status) {
                                 + "'; once their cause is fixed, run `troupe actor replay " + actor.name + "`");
 }
 
+/// A partition notices deleted jobs only when a worker fetches from it. Until then, the group's start lies below the
+/// log.
+bool has_start_below_log(admin_client& client, const std::string& group) {
+  for (const auto& [topic, partitions] : client.share_offsets(group).value_or(admin_client::share_positions{})) {
+    if (std::ranges::none_of(partitions, [](const auto& one) { return one.second.lag > 0; }))
+      continue;
+    for (const auto& [partition, first] :
+         client.list_offsets(topic, admin_client::earliest).value_or(admin_client::partition_offsets{}))
+      if (const auto found = partitions.find(partition);
+          found != partitions.end() && found->second.lag > 0 && found->second.start < first)
+        return true;
+  }
+  return false;
+}
+
 void check_queues(admin_client& client, cluster_status& status) {
-  constexpr std::int64_t discard_warning_ms = 24 * 3'600'000;
+  constexpr std::int64_t loss_warning_ms = 24 * 3'600'000;
   for (const auto& group : client.list_groups().value_or(std::vector<admin_client::group_listing>{})) {
     const auto name = printable(group.name);
     const auto failures = group.is_share() ? count_share_failures(client, group.name) : share_failures{};
@@ -113,9 +128,17 @@ void check_queues(admin_client& client, cluster_status& status) {
       status.warnings.push_back("share group " + name + " has " + counted(failures->waiting, "job")
                                 + " waiting for a retry, the oldest since "
                                 + utc_text(timestamp_ms{failures->waiting_since_ms}));
-    if (failures->discarded > 0 && wall_ms_of(client) - failures->discarded_at_ms < discard_warning_ms)
+    if (failures->discarded > 0 && wall_ms_of(client) - failures->discarded_at_ms < loss_warning_ms)
       status.warnings.push_back("share group " + name + " has discarded " + counted(failures->discarded, "failed job")
                                 + ", the latest within a day; a dead-letter topic keeps such jobs");
+    if (failures->lost > 0 && wall_ms_of(client) - failures->lost_at_ms < loss_warning_ms)
+      status.warnings.push_back("share group " + name + " has lost " + counted(failures->lost, "unfinished job")
+                                + " to retention or compaction, the latest within a day; check retention.ms and "
+                                  "cleanup.policy of its topics");
+    else if (group.is_share() && group.state == "Empty" && has_start_below_log(client, group.name))
+      status.warnings.push_back(
+          "share group " + name
+          + " has no worker, and retention has deleted unfinished jobs of it; start a worker, or delete the group");
     if (failures->failed > failures->discarded && has_waiting_letters(client, group.name).value_or(false))
       status.warnings.push_back("share group " + name + " has dead letters, and "
                                 + counted(failures->failed, "failed job")

@@ -121,6 +121,8 @@ std::string to_text(const group_picture& seen) {
   if (seen.failures && seen.failures->failed + seen.failures->discarded > 0)
     text +=
         "  failed " + std::to_string(seen.failures->failed) + "  discarded " + std::to_string(seen.failures->discarded);
+  if (seen.failures && seen.failures->lost > 0)
+    text += "  lost " + std::to_string(seen.failures->lost);
   if (seen.failures && seen.failures->waiting > 0)
     text += "\n  " + counted(seen.failures->waiting, "job") + " waiting for a retry, the oldest since "
             + utc_text(timestamp_ms{seen.failures->waiting_since_ms});
@@ -179,6 +181,7 @@ json group_as_json(const group_picture& seen) {
   if (seen.failures)
     line.update({{"failed", seen.failures->failed},
                  {"discarded", seen.failures->discarded},
+                 {"lost", seen.failures->lost},
                  {"waiting", seen.failures->waiting}});
   if (seen.failures && seen.failures->waiting > 0)
     line["waiting_since_ms"] = seen.failures->waiting_since_ms;

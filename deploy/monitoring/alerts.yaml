@@ -190,6 +190,35 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} has members and lag, but makes no progress on {{ $labels.topic }}."
+      - record: group_topic:troupe_share_group_failed_records_total:max
+        expr: max by (job, group, topic) (troupe_share_group_failed_records_total{group!="_other"})
+      - record: group_topic:troupe_share_group_discarded_records_total:max
+        expr: max by (job, group, topic) (troupe_share_group_discarded_records_total{group!="_other"})
+      # Unlike increase(), these two also see the failures that a new group has in its first sample.
+      - alert: TroupeQueueJobsFailed
+        expr: >-
+          group_topic:troupe_share_group_failed_records_total:max > 0
+          unless group_topic:troupe_share_group_failed_records_total:max
+          == last_over_time(group_topic:troupe_share_group_failed_records_total:max[1h] offset 15m)
+        labels: {severity: warning}
+        annotations:
+          summary: "Jobs of share group {{ $labels.group }} on {{ $labels.topic }} have failed. Run `troupe group describe`."
+      - alert: TroupeQueueJobsDiscarded
+        expr: >-
+          group_topic:troupe_share_group_discarded_records_total:max > 0
+          unless group_topic:troupe_share_group_discarded_records_total:max
+          == last_over_time(group_topic:troupe_share_group_discarded_records_total:max[1h] offset 1h)
+        labels: {severity: critical}
+        annotations:
+          summary: "Share group {{ $labels.group }} has discarded failed jobs of {{ $labels.topic }}. A dead-letter topic keeps such jobs."
+      - alert: TroupeQueueWithoutWorker
+        expr: >-
+          group_topic:troupe_group_lag:max > 0
+          and on (job, group) troupe_group_info{type="share", state="Empty"}
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Share group {{ $labels.group }} has jobs on {{ $labels.topic }}, but no worker."
       - alert: TroupeFrequentRebalances
         expr: sum by (job, group) (increase(troupe_group_rebalances_total{group!="_other"}[10m])) > 5
         for: 15m

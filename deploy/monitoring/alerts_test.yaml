@@ -335,6 +335,54 @@ tests:
             exp_annotations: {summary: "Input of copier was deleted before it was read."}
   - interval: 1m
     input_series:
+      # The coordinator of "moved" changes, with a gap. The offsets of "reset" are reset. "young" fails from its start.
+      - {series: 'troupe_share_group_failed_records_total{job="troupe",instance="n1",group="mailers",topic="mail"}', values: 3x50 7x70}
+      - {series: 'troupe_share_group_failed_records_total{job="troupe",instance="n1",group="moved",topic="mail"}', values: 3x40 stale}
+      - {series: 'troupe_share_group_failed_records_total{job="troupe",instance="n2",group="moved",topic="mail"}', values: _x50 3x70}
+      - {series: 'troupe_share_group_failed_records_total{job="troupe",instance="n1",group="reset",topic="mail"}', values: 3x50 0x70}
+      - {series: 'troupe_share_group_failed_records_total{job="troupe",instance="n1",group="young",topic="mail"}', values: _x50 4x70}
+      - {series: 'troupe_share_group_failed_records_total{job="troupe",instance="n1",group="_other",topic="_other"}', values: 0+1x120}
+    alert_rule_test:
+      - {alertname: TroupeQueueJobsFailed, eval_time: 30m}
+      - alertname: TroupeQueueJobsFailed
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, group: mailers, topic: mail}
+            exp_annotations: {summary: "Jobs of share group mailers on mail have failed. Run `troupe group describe`."}
+          - exp_labels: {severity: warning, job: troupe, group: young, topic: mail}
+            exp_annotations: {summary: "Jobs of share group young on mail have failed. Run `troupe group describe`."}
+      - {alertname: TroupeQueueJobsFailed, eval_time: 70m}
+  - interval: 1m
+    input_series:
+      - {series: 'troupe_share_group_discarded_records_total{job="troupe",instance="n1",group="mailers",topic="mail"}', values: 0x30 1x90}
+    alert_rule_test:
+      - {alertname: TroupeQueueJobsDiscarded, eval_time: 30m}
+      - alertname: TroupeQueueJobsDiscarded
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: troupe, group: mailers, topic: mail}
+            exp_annotations: {summary: "Share group mailers has discarded failed jobs of mail. A dead-letter topic keeps such jobs."}
+      - {alertname: TroupeQueueJobsDiscarded, eval_time: 100m}
+  - interval: 1m
+    input_series:
+      # Only "mailers" is a share group with jobs and without a member.
+      - {series: 'troupe_group_lag{job="troupe",instance="n1",group="mailers",topic="mail"}', values: 0x20 500x60}
+      - {series: 'troupe_group_info{job="troupe",instance="n1",group="mailers",type="share",state="Empty"}', values: 1x80}
+      - {series: 'troupe_group_lag{job="troupe",instance="n1",group="drained",topic="mail"}', values: 0x80}
+      - {series: 'troupe_group_info{job="troupe",instance="n1",group="drained",type="share",state="Empty"}', values: 1x80}
+      - {series: 'troupe_group_lag{job="troupe",instance="n1",group="working",topic="mail"}', values: 500x80}
+      - {series: 'troupe_group_info{job="troupe",instance="n1",group="working",type="share",state="Stable"}', values: 1x80}
+      - {series: 'troupe_group_lag{job="troupe",instance="n1",group="readers",topic="mail"}', values: 500x80}
+      - {series: 'troupe_group_info{job="troupe",instance="n1",group="readers",type="classic",state="Empty"}', values: 1x80}
+    alert_rule_test:
+      - {alertname: TroupeQueueWithoutWorker, eval_time: 30m}
+      - alertname: TroupeQueueWithoutWorker
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: troupe, group: mailers, topic: mail}
+            exp_annotations: {summary: "Share group mailers has jobs on mail, but no worker."}
+  - interval: 1m
+    input_series:
       - {series: 'troupe_share_records_lost_total{job="troupe",instance="n1"}', values: 0x30 1x60}
     alert_rule_test:
       - {alertname: TroupeQueueRecordsLost, eval_time: 30m}

@@ -24,12 +24,49 @@ std::int64_t capped_sum(std::int64_t a, std::int64_t b) {
   return a + std::min(b, std::numeric_limits<std::int64_t>::max() - a);
 }
 
+struct share_family {
+  const char* name;
+  family_kind kind;
+  const char* help;
+  std::int64_t topic_lag::*value;
+};
+
+constexpr share_family share_families[] = {
+    {"troupe_share_group_new_records", family_kind::gauge, "Unfinished records that have had no failed delivery.",
+     &topic_lag::fresh},
+    {"troupe_share_group_waiting_records", family_kind::gauge,
+     "Unfinished records that wait for a retry, or are in one.", &topic_lag::waiting},
+    {"troupe_share_group_failed_records_total", family_kind::counter,
+     "Records that were rejected or ran out of deliveries, since the group's offsets were reset.", &topic_lag::failed},
+    {"troupe_share_group_discarded_records_total", family_kind::counter,
+     "Failed records that got no dead letter, since the group's offsets were reset.", &topic_lag::discarded},
+    {"troupe_share_group_lost_records_total", family_kind::counter,
+     "Offsets that retention or compaction removed before they were finished, since the group's offsets were reset.",
+     &topic_lag::lost},
+};
+
+void collect_share_groups(const group_samples& samples, sink& to) {
+  for (const auto& [name, kind, help, value] : share_families) {
+    if (!to.family(name, kind, help))
+      continue;
+    for (const auto& [group, sample] : samples.groups)
+      if (sample.type == "share" || group == overflow_label)
+        for (const auto& [topic, position] : sample.topics)
+          to.sample({{"group", group}, {"topic", topic}}, static_cast<double>(position.*value));
+  }
+}
+
 } // namespace
 
 void topic_lag::add(const topic_lag& other) noexcept {
   lag = capped_sum(lag, other.lag);
   max_lag = std::max(max_lag, other.max_lag);
   committed = capped_sum(committed, other.committed);
+  fresh = capped_sum(fresh, other.fresh);
+  waiting = capped_sum(waiting, other.waiting);
+  failed = capped_sum(failed, other.failed);
+  discarded = capped_sum(discarded, other.discarded);
+  lost = capped_sum(lost, other.lost);
 }
 
 void group_table::count_rebalance(const std::string& group) {
@@ -89,6 +126,7 @@ void group_table::collect(sink& to) const {
   by_topic("troupe_group_lag", "Offsets between the group's commits and the high watermarks.", &topic_lag::lag);
   by_topic("troupe_group_max_lag", "The largest lag of one partition.", &topic_lag::max_lag);
   by_topic("troupe_group_committed_offset", "The sum of the group's committed offsets.", &topic_lag::committed);
+  collect_share_groups(shown_, to);
   if (to.family("troupe_group_info", family_kind::gauge, "Always 1; its labels are the group's type and state."))
     for (const auto& [group, sample] : shown_.groups)
       if (group != overflow_label)

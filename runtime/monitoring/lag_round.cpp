@@ -19,6 +19,19 @@ std::optional<Request> request_for_some(std::vector<std::string>& groups) {
   return request;
 }
 
+/// An unknown number counts as 0.
+metrics::topic_lag position_of(const wire::share_partition_offset& partition) {
+  auto known = [](std::int64_t number) { return std::max<std::int64_t>(number, 0); };
+  return {.lag = known(partition.lag),
+          .max_lag = known(partition.lag),
+          .committed = partition.start_offset,
+          .fresh = known(known(partition.lag) - known(partition.waiting)),
+          .waiting = known(partition.waiting),
+          .failed = known(partition.failed),
+          .discarded = known(partition.discarded),
+          .lost = known(partition.lost)};
+}
+
 } // namespace
 
 lag_round::lag_round(const wire::list_groups_response& listed) {
@@ -33,7 +46,10 @@ std::optional<wire::offset_fetch_request> lag_round::next_offset_fetch() {
 }
 
 std::optional<wire::describe_share_group_offsets_request> lag_round::next_share_query() {
-  return request_for_some<wire::describe_share_group_offsets_request>(share_groups_);
+  auto request = request_for_some<wire::describe_share_group_offsets_request>(share_groups_);
+  if (request)
+    request->include_failures = true;
+  return request;
 }
 
 std::map<node_id, wire::list_offsets_request>
@@ -87,8 +103,8 @@ void lag_round::add(const wire::describe_share_group_offsets_response& response)
       for (const auto& partition : topic.partitions) {
         if (partition.error_code != 0 || (partition.start_offset >= 0 && partition.lag < 0))
           ++samples_->unknown_partitions;
-        if (auto lag = std::max<std::int64_t>(partition.lag, 0); partition.start_offset >= 0)
-          samples_->groups[group.group_id].topics[topic.topic_name].add({lag, lag, partition.start_offset});
+        if (partition.start_offset >= 0)
+          samples_->groups[group.group_id].topics[topic.topic_name].add(position_of(partition));
       }
 }
 

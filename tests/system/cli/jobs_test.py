@@ -72,6 +72,53 @@ def until_end_leaves_a_failing_job_in_the_queue(broker):
 
 
 @cases.case
+def until_end_exits_with_75_if_it_finishes_no_job_and_leaves_some(broker):
+    worker = queue(broker, "nightly", range(3))
+    without_pauses(broker, "nightly")
+    check_contains(broker.run(*worker, *shell("exit 1"), code=75).err, "no job was finished", "3 returned")
+    check_equal(broker.run(*worker, *shell("echo $TROUPE_JOB_DELIVERY; [ $(cat) = 0 ]")).out.split(), ["6"] * 3, "runs")
+    broker.run(*worker, *shell("exit 1"), code=75)
+    for _ in ("the last jobs", "an empty queue"):
+        broker.run(*worker, *shell("true"))
+
+
+@cases.case
+def several_until_end_workers_end_together(broker):
+    worker, runs = queue(broker, "crew", range(12)), broker.folder / "crew.runs"
+    broker.run(*worker, "-c", 1, *shell("true"))
+    broker.run("group", "config", "crew", "-c", "share.delivery.backoff.ms=300")  # time for all to begin
+    command = [node.BINARY, *worker, "-b", broker.address, *shell(f"echo $(cat) >> {runs}; exit 1")]
+    crew = [process.launch(command, broker.folder / f"crew{i}.log") for i in range(3)]
+    check_equal([one.wait(60) for one in crew], [75] * 3, "the exit codes")
+    check_equal(sorted(map(int, runs.read_text().split())), sorted([*range(1, 12)] * 5), "the runs")
+
+
+@cases.case
+def from_beginning_also_holds_for_a_topic_that_is_created_again(broker):
+    worker, log = queue(broker, "reborn", ["old"])[:-1], broker.folder / "reborn.log"
+    running = process.launch([node.BINARY, *worker, "-b", broker.address, *shell('echo "ran $(cat)"')], log)
+    process.wait_until(lambda: "ran old" in log.read_text(), 30, "the first job")
+    running.send_signal(signal.SIGSTOP)  # so that the new jobs come before its first fetch
+    broker.run("topic", "delete", "reborn", "--yes")
+    queue(broker, "reborn", ["new"] * 5)
+    running.send_signal(signal.SIGCONT)
+    process.wait_until(lambda: log.read_text().count("ran new") == 5, 60, "the jobs of the new topic")
+    running.terminate()
+    check_equal(running.wait(30), 0, "the exit code")
+
+
+@cases.case
+def status_warns_of_jobs_that_were_deleted(broker):
+    worker = queue(broker, "expired", range(10))
+    broker.run(*worker, "-c", 1)
+    broker.run("topic", "delete-records", "expired", "--before", 7, "--yes")
+    check_contains(status(broker), "share group expired has no worker, and retention has deleted")
+    check_equal(broker.run(*worker).out.split(), ["7", "8", "9"], "the other jobs")
+    check_contains(status(broker), "share group expired has lost 6 unfinished jobs")
+    check_equal(broker.run("group", "describe", "expired", "--json").rows[0]["lost"], 6, "the lost jobs")
+
+
+@cases.case
 def max_attempts_can_be_one(broker):
     worker = queue(broker, "once", range(3), True)
     broker.run("group", "config", "once", "-c", "share.delivery.count.limit=1")
@@ -81,12 +128,15 @@ def max_attempts_can_be_one(broker):
 
 @cases.case
 def a_job_that_kills_its_worker_fails_alone(broker):
-    worker, pid = queue(broker, "killer", range(4), True), broker.folder / "killer.pid"
-    command = [node.BINARY, *worker, "-b", broker.address, "--parallel", "4"]
-    command += shell(f"[ $(cat) != 2 ] || kill -9 $(cat {pid}); sleep 0.5")
-    ends = [process.run(["sh", "-c", f'echo $$ > {pid}; exec "$@"', "sh", *command], 60).returncode for _ in range(6)]
-    check_equal(ends, [-9] * 5 + [0], "the ends of the workers")
-    check_equal(broker.run("consume", "killer-dead", "--from-beginning", "-e").out, "2\n", "the dead letters")
+    for name, max_attempts, deaths in ("killer", None, 5), ("killer-once", 1, 2):
+        worker, pid = queue(broker, name, range(4), True), broker.folder / "killer.pid"
+        if max_attempts:
+            broker.run("group", "config", name, "-c", f"share.delivery.count.limit={max_attempts}")
+        command = ["sh", "-c", f'echo $$ > {pid}; exec "$@"', "sh", node.BINARY, *worker, "-b", broker.address]
+        command += ["--parallel", "4", *shell(f"[ $(cat) != 2 ] || kill -9 $(cat {pid}); sleep 0.5")]
+        ends = [process.run(command, 60).returncode for _ in range(deaths + 1)]
+        check_equal(ends, [-9] * deaths + [0], "the ends of the workers")
+        check_equal(broker.run("consume", f"{name}-dead", "--from-beginning", "-e").out, "2\n", "the dead letters")
 
 
 @cases.case
@@ -139,7 +189,7 @@ def only_a_job_that_is_stopped_loses_its_processes(broker):
     survivor = broker.run(*worker, "-c", 1, *shell("setsid sleep 30 > /dev/null 2>&1 & echo $!")).out
     check(not is_gone(survivor), "the background process of a job that has succeeded was killed")
     os.kill(int(survivor), signal.SIGKILL)
-    late = broker.run(*worker, "-c", 1, "--job-timeout", "2s", *shell(start + "wait"))
+    late = broker.run(*worker, "-c", 1, "--job-timeout", "2s", *shell(start + "wait"), code=75)
     check(is_gone(late.out) and "timed out after 2s" in late.err, late.err)
     running = process.launch([node.BINARY, *worker, "-b", broker.address, *shell(start + "wait")], log)
     process.wait_until(log.read_text, 30, "the job")

@@ -103,6 +103,31 @@ CAF_TEST(lag leaves out unknown end offsets and is never negative) {
   CAF_CHECK_EQUAL(samples.unknown_partitions, 2u);
 }
 
+CAF_TEST(a share group tells its waiting retries from its new records and counts the failed ones) {
+  monitoring::lag_round round{{0, 0, {{"q", "share", "Empty", "share"}, {"g", "consumer", "Stable", "classic"}}}};
+  CAF_CHECK(round.next_share_query().value().include_failures);
+  wire::share_partition_offset counted;
+  counted.start_offset = 0;
+  counted.lag = 10;
+  auto uncounted = counted; // as below metadata.version 13
+  counted.waiting = 3;
+  counted.failed = 4;
+  counted.discarded = 1;
+  counted.lost = 2;
+  round.add(wire::describe_share_group_offsets_response{0, {{"q", {{"jobs", {}, {counted, uncounted}}}, 0, {}}}});
+  auto samples = std::move(round).finish(timestamp_ms{1});
+  samples.groups["g"].topics["jobs"].lag = 5;
+  metrics::group_table table;
+  table.publish(std::move(samples), 10);
+  const std::map<std::string, std::string> expected{{"new_records", "17"},
+                                                    {"waiting_records", "3"},
+                                                    {"failed_records_total", "4"},
+                                                    {"discarded_records_total", "1"},
+                                                    {"lost_records_total", "2"}};
+  for (const auto& [name, value] : expected)
+    CAF_CHECK_EQUAL(series(table, "troupe_share_group_" + name), "_other/_other/0 q/jobs/" + value);
+}
+
 CAF_TEST(only the new leader counts a change of the ISR) {
   auto before = cluster_image();
   std::vector<metadata::record> change{metadata::partition_change_record{
