@@ -52,7 +52,9 @@ adaptive_window::ticket adaptive_window::start(std::int64_t now_ms, bool is_repe
   }
   ++latest_start_;
   ++in_flight_;
-  return {latest_start_, now_ms, in_flight_, is_repeat, failures_ > 0};
+  // Repeats of bad records run among the good ones, so one that fails alone says nothing about the destination.
+  const auto follows_failure = first_failures_ > 0 || failures_ > 1;
+  return {latest_start_, now_ms, in_flight_, is_repeat, follows_failure};
 }
 
 void adaptive_window::answered(const ticket& attempt) {

@@ -104,6 +104,8 @@ void call_schedule::enter(entry& call, stage next, std::int64_t until_ms) {
   auto& [key, one] = call;
   due_.erase({one.due_ms, key});
   one.task->slots.change(key, one.row.made_ms, use_in(one.now), use_in(next));
+  if (one.row.failed_attempts > 0 && one.task->options.is_adaptive)
+    one.task->slots.change_repeat(key, one.row.next_attempt_ms, use_in(one.now), use_in(next));
   if (one.now == stage::queued)
     one.task->probes.erase(one.serial, one.row.failed_attempts);
   if (next == stage::queued && one.task->options.is_adaptive)

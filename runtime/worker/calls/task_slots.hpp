@@ -3,6 +3,7 @@
 // A free slot goes to the key with the fewest running attempts, and keys with equally many take turns. Keys whose last
 // attempt has failed leave a quarter of the slots to the others, which therefore need not wait for a timeout.
 // In turn, repeats have the first claim to a quarter of the slots, so that they need not wait behind a backlog.
+// That claim rests while attempts fail: it may then be a run of bad records, and their repeats would keep out the good.
 #pragma once
 
 #include <cstdint>
@@ -54,6 +55,7 @@ private:
   std::set<std::pair<std::int64_t, std::string>> queued_repeats_; ///< the one that has been due longest comes first
   int running_repeats_ = 0;
   std::uint64_t repeat_turn_ = 0; ///< the latest in which a repeat started
+  std::int64_t successes_ = 0;    ///< attempts that have ended their call since the last one failed
 };
 
 } // namespace troupe::worker

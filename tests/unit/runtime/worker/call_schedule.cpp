@@ -49,6 +49,36 @@ CAF_TEST(keys take turns whatever their backlogs) {
   }
 }
 
+CAF_TEST(while attempts succeed repeats have the first claim to a quarter of the slots) {
+  using use = task_slots::use;
+  constexpr int first_repeat = 200;
+  for (const auto end : {use::ended, use::idle})
+    for (const auto concurrency : {1, 2, 4, 16}) {
+      task_slots slots;
+      auto repeats = 0;
+      auto move = [&](const std::string& row_key, use from, use to) {
+        const auto number = std::stoi(std::string{split_sized(row_key).text});
+        slots.change(row_key, number, from, to);
+        if (number >= first_repeat)
+          slots.change_repeat(row_key, number, from, to);
+        repeats += number >= first_repeat && to == use::running ? 1 : 0;
+      };
+      for (int number = 0; number < first_repeat + 100; ++number)
+        move(sized(std::to_string(number), "id"), use::ended, use::queued);
+      for (int started = -16; started < 64; started += concurrency) {
+        if (started == 0) // the earlier ones have shown how attempts end
+          repeats = 0;
+        std::vector<std::string> running;
+        while (const auto next = slots.next(concurrency))
+          move(running.emplace_back(*next), use::queued, use::running);
+        for (const auto& row_key : running)
+          move(row_key, use::running, end);
+      }
+      const auto claimed = concurrency >= 4 ? 64 / 4 : 64 / 32; // fewer slots have no quarter
+      CAF_CHECK_EQUAL(repeats, end == use::ended ? claimed : 0);
+    }
+}
+
 CAF_TEST(a restored key gets all slots only after an attempt has succeeded) {
   call_schedule schedule{{{"t", {{}, "", "done", {.concurrency = 4}}}}};
   for (int id = 0; id < 9; ++id)

@@ -351,6 +351,32 @@ CAF_TEST(repeats that keep failing do not delay a new record) {
   }
 }
 
+CAF_TEST(a repeat does not wait behind a backlog) {
+  for (const auto workers : {1, 8}) {
+    model service;
+    service.workers = workers;
+    service.latency_ms = 500;
+    service.add("404");
+    service.add("good", 400 * workers); // 200 s of work
+    service.run(40'000);
+    CAF_CHECK_EQUAL(service.failures.size(), 1U); // by a repeat at the end of its 30 s of grace
+  }
+}
+
+CAF_TEST(a record that has met a backend that is down does not wait behind a backlog) {
+  model service;
+  service.latency_ms = 500;
+  service.deadline_ms = minute_ms;
+  service.backends_down = 1;
+  service.backend_failure = service_failure::error;
+  service.add("early", 50);
+  service.deadline_ms = 10'000 * minute_ms;
+  service.run(1); // so that they are the oldest
+  service.add("good", 3'200);
+  service.run(2 * minute_ms);
+  CAF_CHECK(service.failures.empty() && service.done < 3'250);
+}
+
 CAF_TEST(a single active key gets past a failing backend and an unknown record) {
   model service;
   service.workers = 1;
