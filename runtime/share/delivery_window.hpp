@@ -8,8 +8,8 @@
 //     delayed   -> available   the release is stored and the back-off is over
 //     rejected, exhausted -> finished   copied to the dead-letter topic; at once without one
 //
-// No fetch or acknowledgement scans the waiting records. For the same reason, the stored state refers to an occasional
-// snapshot for the runs that have not changed since. Locks are not stored. docs/formats.md has the grammar.
+// This class has the transitions. The run_table holds the runs, the retry_scheduler chooses among the available ones,
+// and run_snapshots stores them in the form of run_codec.hpp.
 #pragma once
 
 #include "runtime/base/cursor.hpp"
@@ -18,8 +18,7 @@
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/share/request.hpp"
 
-#include <map>
-#include <set>
+#include <memory>
 #include <span>
 #include <utility>
 
@@ -37,7 +36,7 @@ struct delivery_counts {
   std::uint64_t expired = 0;
   std::uint64_t exhausted = 0;
   std::uint64_t dead_lettered = 0;
-  std::uint64_t lost = 0; ///< deleted from the log before they were finished
+  std::uint64_t lost = 0; ///< removed by retention or compaction before they were finished
 };
 
 /// This many records may wait for a retry, without counting against the lock limit.
@@ -52,6 +51,16 @@ struct failure_totals {
   timestamp_ms discarded_at = no_timestamp; ///< of the latest
   std::int64_t waiting = 0;                 ///< have had a failed delivery, and get another
   timestamp_ms waiting_since = no_timestamp;
+  std::int64_t lost = 0;               ///< as in delivery_counts
+  timestamp_ms lost_at = no_timestamp; ///< when the latest was noticed
+};
+
+/// A postponed record is spent once it has had as many deliveries as the delivery limit. It is still retried, but a
+/// worker that must end leaves it in the queue.
+struct spent_records {
+  offset below = no_offset;              ///< every lower offset is finished, spent, or held up by spent ones
+  timestamp_ms failed_at = no_timestamp; ///< every spent record has failed at this time or later
+  friend bool operator==(const spent_records&, const spent_records&) = default;
 };
 
 /// The failed deliveries of a record. It stays empty without share_config::stores_retries.
@@ -80,9 +89,27 @@ struct offset_run {
   retry_history retries = {};
 };
 
+/// The records that one fetch may acquire next.
+struct delivery_turn {
+  bool is_for_postponed = false; ///< otherwise for those that were released or never delivered
+  offset from{0};
+  std::optional<timestamp_ms> skips_spent_since = {}; ///< as in fetch_budget
+};
+
+/// Why a read has returned no records although the log has them.
+enum class read_delay : std::uint8_t { pending, failed };
+
+struct run_status;
+
 class delivery_window {
 public:
-  explicit delivery_window(offset start) : start_(start), end_(start) {}
+  explicit delivery_window(offset start);
+  delivery_window(const delivery_window& other);
+  delivery_window(delivery_window&&) noexcept;
+  delivery_window& operator=(const delivery_window& other);
+  delivery_window& operator=(delivery_window&&) noexcept;
+  ~delivery_window();
+
   /// Error: malformed.
   static result<delivery_window> restore(const coordinator::share_state& state, const window_context& context);
   /// Call it before store(), and store both together. Nothing: the last one still serves. Empty: none is needed.
@@ -91,17 +118,25 @@ public:
   /// Whether something that must be stored has happened since the last call.
   bool take_change() { return std::exchange(has_changed_, false); }
 
-  offset start() const { return start_; }
-  offset end() const { return end_; }
+  offset start() const;
+  offset end() const;
   /// No first delivery begins at or above it. Finished offsets, and those that wait for a retry, move it forward.
   offset limit(const metadata::share_config& config) const;
-  /// Decides whether postponed records or the others are delivered next, and returns the first run to deliver. The log
-  /// has nothing from `log_end` on. Call it after every change.
-  std::optional<offset_run> choose_next(offset log_end, const window_context& context);
-  /// The first run of the chosen kind at or after `from`; an empty one at end() if the window may grow.
+  /// Decides whose turn it is in that fetch, or in one without preferences, and returns the first run to deliver. The
+  /// log has nothing from `log_end` on. Call it after every change.
+  std::optional<offset_run> choose_next(offset log_end, const window_context& context,
+                                        const fetch_budget* fetch = nullptr);
+  /// The latest choice. resume() returns to it after those for other fetches.
+  delivery_turn turn() const;
+  void resume(const delivery_turn& turn);
+  /// The first run of the chosen turn at or after `from`; an empty one at end() if the window may grow.
   std::optional<offset_run> next_available(offset from, const metadata::share_config& config) const;
   /// The first stored run at or after `from` that waits for the dead-letter topic.
   std::optional<offset_run> next_dead(offset from, const window_context& context) const;
+  /// The one of those runs to read next.
+  std::optional<offset_run> choose_dead(const window_context& context);
+  /// The chosen run cannot be read now, so it gives up its turn.
+  void defer(const offset_run& run, read_delay why, const window_context& context);
 
   /// The next batch has replayed dead letters, so only a read_committed read may extend the window.
   bool awaits_commit() const { return awaits_commit_; }
@@ -114,93 +149,58 @@ public:
   void extend(offset end);
   /// The log has nothing to deliver in [first, end). Locks stay. Returns how many offsets that finishes.
   std::uint64_t skip(offset first, offset end);
+  /// As skip(), for records that retention or compaction has removed. The next advance() counts them as lost.
+  void lose(offset first, offset end);
   /// The log has lost the offsets from `end` on.
   void truncate(offset end);
-  /// Locks [first, end), which is available.
-  void acquire(offset first, offset end, const std::string& member, const window_context& context);
+  /// Locks [first, end), which is available and lies in one run. `shares_worker` is fetch_budget::runs_in_parallel.
+  void acquire(offset first, offset end, const std::string& member, const window_context& context,
+               bool shares_worker = false);
   /// Errors: invalid_record_state, invalid_request.
   result<void> acknowledge(const std::string& member, std::span<const acknowledgement> all,
                            const window_context& context);
   void release(const std::string& member, const window_context& context);
   /// As release(), but the deliveries do not count.
   void undo_deliveries(const std::string& member);
-  /// Ends locks and delays. Returns when the next one ends.
+  /// Applies changes of the config, and ends locks and delays. Returns when to call it again.
   std::int64_t advance(const window_context& context);
 
+  /// Aborts if the indexes do not match the runs. It reads all of them.
+  void check_invariants() const;
+
 private:
-  struct status {
-    record_state state = record_state::available;
-    std::int16_t deliveries = 0; ///< since it was last postponed
-    retry_history retries = {};
-    std::int64_t due_ms = 0; ///< the end of the lock or the back-off
-    std::uint64_t write = 0; ///< must be committed before the run is delivered or copied
-    std::string holder = {};
-    bool is_in_snapshot = false;
-    bool is_dead() const { return state == record_state::rejected || state == record_state::exhausted; }
-    /// For a transition that leaves the stored form as it is.
-    void make(record_state next, int more_deliveries) {
-      *this = {next, static_cast<std::int16_t>(deliveries + more_deliveries), retries, 0, 0, {}, is_in_snapshot};
-    }
-    std::int64_t pause_ms(const metadata::share_config& config) const;
-    friend bool operator==(const status&, const status&) = default;
-  };
-  struct run {
-    offset first;
-    status is;
-  };
-  using run_map = std::map<offset, run>; ///< by end offset
+  struct parts;
 
-  /// Visits each stored run with its status. Error: malformed.
-  template <class Visit>
-  static result<void> read_runs(read_cursor from, offset start, const window_context& context, Visit visit);
-  std::string write_runs(bool is_snapshot) const;
-  /// Adds the run to the counters and indexes, or with a `sign` of -1 removes it.
-  void tally(const run_map::value_type& entry, std::int64_t sign);
   std::vector<offset_run> held_by(const std::string& member) const;
-  void split(offset at);
-  template <class Change>
-  void change(offset first, offset end, Change apply);
   result<void> check(const std::string& member, const acknowledgement& one, const window_context& context) const;
-  void settle(status& one, std::uint64_t size, acknowledge_type type, const window_context& context);
-  void retry(status& one, std::uint64_t size, const window_context& context);
-  void give_up(status& one, std::uint64_t size, record_state why, const window_context& context);
-  void discard(status& one, std::uint64_t size, const window_context& context);
-  void finish(status& one);
+  void settle(run_status& one, std::uint64_t size, acknowledge_type type, const window_context& context);
+  void retry(run_status& one, std::uint64_t size, const window_context& context);
+  void interrupt(run_status& one, std::uint64_t size, const window_context& context);
+  void delay(run_status& one, const window_context& context);
+  void give_up(run_status& one, std::uint64_t size, record_state why, const window_context& context);
+  void discard(run_status& one, std::uint64_t size, const window_context& context);
+  void finish(run_status& one);
+  void follow_backoff(const metadata::share_config& config);
+  void count_losses(const window_context& context);
+  void sum_up_spent(const metadata::share_config& config);
 
-  offset start_;
-  offset end_;
-  run_map runs_; ///< cover [start_, end_)
-
-  // Indexes of `runs_`.
-  std::set<offset> available_; ///< and not postponed
-  std::set<offset> due_;       ///< available and postponed
-  std::set<offset> dead_;
-  std::set<offset> changed_; ///< since the snapshot
-  std::set<std::pair<std::int64_t, offset>> deadlines_;
-  std::set<std::pair<timestamp_ms, offset>> first_failures_;
-
-  // Numbers of offsets in `runs_`.
-  std::int64_t finished_count_ = 0;
-  std::int64_t retry_count_ = 0;
-  std::int64_t debt_per_ms_ = 0; ///< of the acquired ones, weighted as for `retry_debt_ms_`
-
-  /// How much work on other records must come before a postponed one gets a turn among them.
-  std::int64_t retry_debt_ms_ = 1;
-  std::int64_t chosen_at_ms_ = 0;
-  std::int64_t chosen_debt_per_ms_ = 0;
-  offset next_retry_{0}; ///< postponed records take turns by offset
-  bool is_retry_turn_ = false;
-
-  failure_totals failures_;
-  bool has_snapshot_ = false;
+  std::unique_ptr<parts> parts_; ///< behind a pointer, because this header is installed and theirs are not
+  failure_totals failures_;      ///< except for the waiting records, which the table counts
   bool awaits_commit_ = false;
   bool awaits_start_ = false;
   bool has_changed_ = false;
 };
 
 failure_totals failures_of(const coordinator::share_state& state);
+/// Nothing if no record is spent, or if metadata.version did not allow storing that.
+std::optional<spent_records> spent_records_of(const coordinator::share_state& state);
 
 /// Whether a stored state has records that wait for the dead-letter topic.
 bool has_dead_records(const coordinator::share_state& state);
 
 } // namespace troupe::share
+
+#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
+#include <map>
+#include <set>
+#endif
