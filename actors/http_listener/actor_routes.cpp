@@ -9,7 +9,7 @@
 
 #include <nlohmann/json.hpp>
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 namespace {
 
@@ -78,4 +78,4 @@ void read_actor(route_context& /*context*/, route_call call) {
   caf::anon_send(call.clients->caller(), detail::actor_query{std::move(request), call_timeout_ms, std::move(done)});
 }
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 namespace {
 
@@ -40,4 +40,4 @@ http::header_fields browser_rules::headers_for(const http::http_request& request
   return headers;
 }
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

@@ -3,7 +3,7 @@
 
 #include "actors/http/message.hpp"
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 struct browser_rules {
   std::vector<std::string> origins; ///< whose pages may use the listener, besides its own
@@ -16,4 +16,4 @@ struct browser_rules {
   http::header_fields headers_for(const http::http_request& request) const;
 };
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

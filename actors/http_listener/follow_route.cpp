@@ -8,7 +8,7 @@
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/wire/list_offsets.hpp"
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 namespace {
 
@@ -192,4 +192,4 @@ void follow_topic(route_context& context, route_call call) {
   std::make_shared<start_lookup>(context, std::move(call), *topic, *start)->request();
 }
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

@@ -16,7 +16,7 @@
 
 #include <spdlog/spdlog.h>
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 /// INTERNAL: a request for a route, from a connection, and again from the login_checker if that had to wait.
 struct received_request {
@@ -25,11 +25,11 @@ struct received_request {
   std::optional<admin::login_outcome> login{};
 };
 
-} // namespace troupe::web
+} // namespace troupe::http_listener
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::web::received_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::http_listener::received_request)
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 namespace {
 
@@ -37,16 +37,16 @@ using http::http_request;
 using http::http_response;
 using metadata::quota_type;
 
-constexpr admin::listener_names web_names{"http_listener", "http"};
+constexpr admin::listener_names log_names{"http_listener", "http"};
 /// For load balancers, which may not reach the admin listener.
 constexpr std::string_view ready_path = "/health/ready";
 /// A header has room for cookies and the id of an event. Every route answers by its own timeout.
-constexpr http::http_limits web_limits{.header_max_bytes = 32 * limits::kib,
-                                       .body_max_bytes = body_max_bytes,
-                                       .request_ms = 30'000,
-                                       .idle_ms = 120'000,
-                                       .handler_ms = ask_timeout_max_ms + call_timeout_ms,
-                                       .stall_ms = 60'000};
+constexpr http::http_limits request_limits{.header_max_bytes = 32 * limits::kib,
+                                           .body_max_bytes = body_max_bytes,
+                                           .request_ms = 30'000,
+                                           .idle_ms = 120'000,
+                                           .handler_ms = ask_timeout_max_ms + call_timeout_ms,
+                                           .stall_ms = 60'000};
 constexpr std::int64_t balance_interval_ms = 100;
 /// As on a Kafka listener, a shorter throttle time lets a connection in.
 constexpr std::int32_t connection_throttle_max_ms = 1'000;
@@ -102,9 +102,9 @@ std::size_t cost_bytes_of(const http_request& request) {
 }
 
 /// Runs in the connections' actors, which share the listener's thread.
-class web_site final : public http::site {
+class listener_site final : public http::site {
 public:
-  web_site(listener_settings settings, caf::actor_addr listener)
+  listener_site(listener_settings settings, caf::actor_addr listener)
       : settings_(std::move(settings)),
         listener_(std::move(listener)), browsers_{settings_.allowed_origins,
                                                   settings_.requires_login ? std::nullopt
@@ -139,7 +139,7 @@ public:
   }
 
   void tls_failed(const std::string& host, const std::string& cause) override {
-    admin::report_failed_login(settings_.node, host, {}, "SSL", cause, web_names);
+    admin::report_failed_login(settings_.node, host, {}, "SSL", cause, log_names);
   }
 
   std::string connection_refusal(const std::string& host, std::size_t open) override {
@@ -161,11 +161,11 @@ private:
   const browser_rules browsers_;
 };
 
-class web_listener_state {
+class listener_state {
 public:
-  web_listener_state(caf::event_based_actor* self, loop_ptr loop, const listener_settings& settings)
-      : self_(self), settings_(settings), site_(std::make_shared<web_site>(settings, self->address())),
-        logins_(std::make_shared<admin::login_checker>(self->home_system(), settings.node, web_names,
+  listener_state(caf::event_based_actor* self, loop_ptr loop, const listener_settings& settings)
+      : self_(self), settings_(settings), site_(std::make_shared<listener_site>(settings, self->address())),
+        logins_(std::make_shared<admin::login_checker>(self->home_system(), settings.node, log_names,
                                                        settings.requires_login)),
         waiting_(std::make_shared<waiting_requests>(settings.pool_bytes)),
         clients_(self, settings.native_listener, settings.pool_bytes),
@@ -173,7 +173,7 @@ public:
                  std::make_shared<stream_hub>(settings.pool_bytes)},
         server_(self, std::move(loop),
                 {"http_listener", "http_connection", settings.address, settings.node.clock, settings.connections_max,
-                 settings.tls, web_limits, settings.spare_connections, settings.pool_bytes},
+                 settings.tls, request_limits, settings.spare_connections, settings.pool_bytes},
                 site_) {}
 
   caf::behavior start() {
@@ -303,7 +303,7 @@ private:
 
   caf::event_based_actor* self_;
   const listener_settings settings_;
-  std::shared_ptr<web_site> site_;
+  std::shared_ptr<listener_site> site_;
   std::shared_ptr<admin::login_checker> logins_;
   std::shared_ptr<waiting_requests> waiting_;
   client_pool clients_;
@@ -331,8 +331,8 @@ void listener_metrics::collect(metrics::sink& to) const {
 
 result<caf::actor> spawn_http_listener(caf::actor_system& system, const listener_settings& settings) {
   return http::start_loop(system, "web").map([&](const loop_ptr& loop) {
-    return http::spawn_on_loop<web_listener_state>(system, "http_listener", loop, settings);
+    return http::spawn_on_loop<listener_state>(system, "http_listener", loop, settings);
   });
 }
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

@@ -6,7 +6,7 @@
 #include "runtime/net/address.hpp"
 #include "runtime/net/tls.hpp"
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 struct listener_metrics {
   metrics::gauge connections;
@@ -45,7 +45,7 @@ struct drain_listener {};
 /// Starts the listener on a thread of its own. Errors: io_error if the thread cannot start.
 result<caf::actor> spawn_http_listener(caf::actor_system& system, const listener_settings& settings);
 
-} // namespace troupe::web
+} // namespace troupe::http_listener
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::web::open_listener)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::web::drain_listener)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::http_listener::open_listener)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::http_listener::drain_listener)

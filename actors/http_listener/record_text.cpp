@@ -8,7 +8,7 @@
 
 #include <nlohmann/json.hpp>
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 namespace {
 
@@ -106,4 +106,4 @@ std::vector<std::string_view> record_lines(std::string_view body, std::size_t ma
   return lines;
 }
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

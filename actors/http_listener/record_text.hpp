@@ -5,7 +5,7 @@
 
 #include <troupe/record_batch.hpp>
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 constexpr std::size_t stream_partitions_max = 1'000;
 
@@ -31,4 +31,4 @@ std::string_view content_type_of(std::string_view value);
 /// The lines that are not blank, without their line ends or a byte order mark. It stops after `max` + 1 of them.
 std::vector<std::string_view> record_lines(std::string_view body, std::size_t max);
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

@@ -4,7 +4,7 @@
 
 #include <troupe/actor_calls.hpp>
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 bool has_lines(const http::http_request& request) {
   const auto type = request.media_type();
@@ -64,4 +64,4 @@ unsigned status_of(errc code, unsigned otherwise) {
   }
 }
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

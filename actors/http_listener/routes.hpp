@@ -13,7 +13,7 @@
 
 #include <variant>
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 constexpr std::int64_t ask_timeout_max_ms = 60'000;
 constexpr std::size_t lines_max = 50'000;
@@ -61,6 +61,6 @@ struct consumed {
   std::variant<client::handed_batch, client::partition_notice> item;
 };
 
-} // namespace troupe::web
+} // namespace troupe::http_listener
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::web::consumed)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::http_listener::consumed)

@@ -7,7 +7,7 @@
 
 #include <nlohmann/json.hpp>
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 namespace {
 
@@ -250,4 +250,4 @@ void stream_hub::tick() {
   }
 }
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

@@ -13,7 +13,7 @@
 #include <map>
 #include <set>
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 using reader_id = std::uint64_t;
 
@@ -108,4 +108,4 @@ private:
   std::uint64_t last_id_ = 0;
 };
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

@@ -4,7 +4,7 @@
 #include "actors/worker/commit/output_writer.hpp"
 #include "actors/worker/instance/state_actor.hpp"
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 namespace {
 
@@ -75,4 +75,4 @@ void client_pool::tick() {
   }
 }
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

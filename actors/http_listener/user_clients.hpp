@@ -8,7 +8,7 @@
 
 #include <map>
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 constexpr auto http_client_id = "troupe-http";
 constexpr std::size_t body_max_bytes = 4 * limits::mib;
@@ -63,4 +63,4 @@ private:
   std::map<std::tuple<std::string, std::string, std::string, bool>, entry> users_; ///< by the fields of the principal
 };
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

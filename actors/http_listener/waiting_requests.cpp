@@ -3,7 +3,7 @@
 #include "actors/admin/http.hpp"
 #include "runtime/base/limits.hpp"
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 namespace {
 
@@ -50,4 +50,4 @@ std::size_t waiting_requests::used_bytes() const {
   return total_.bytes[0] + total_.bytes[1];
 }
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

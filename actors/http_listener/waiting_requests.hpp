@@ -8,7 +8,7 @@
 #include <memory>
 #include <mutex>
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 /// Thread-safe. Create it with std::make_shared.
 class waiting_requests : public std::enable_shared_from_this<waiting_requests> {
@@ -38,4 +38,4 @@ private:
   std::map<std::string, usage> by_target_;
 };
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

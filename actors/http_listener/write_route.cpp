@@ -7,7 +7,7 @@
 
 #include <nlohmann/json.hpp>
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 namespace {
 
@@ -105,4 +105,4 @@ void write_topic(route_context& context, route_call call) {
   std::make_shared<topic_write>(context, std::move(call), std::move(records))->send();
 }
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

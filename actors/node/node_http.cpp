@@ -14,9 +14,9 @@ std::size_t http_pool_bytes(const memory::memory_plan& plan) {
   return std::clamp(static_cast<std::size_t>(plan.budget_bytes) / 32, 8 * limits::mib, 128 * limits::mib);
 }
 
-web::listener_settings http_settings_of(const node_parts& parts, const config::admin_address& where) {
+http_listener::listener_settings http_settings_of(const node_parts& parts, const config::admin_address& where) {
   const auto& options = parts.options;
-  web::listener_settings settings;
+  http_listener::listener_settings settings;
   settings.address = {host_to_bind({where.host, where.port}, options), where.port};
   settings.tls = admin_tls_of(where, options);
   if (settings.tls)
@@ -55,12 +55,13 @@ supervision::child_options http_child_of(node_supervisor_actor::pointer root, co
       fail("http_listener cannot listen at " + address + ": the port is in use or the address is not this machine's");
   };
   auto start = [root, settings, on_error] {
-    auto listener = web::spawn_http_listener(root->system(), settings);
+    auto listener = http_listener::spawn_http_listener(root->system(), settings);
     if (listener)
-      root->request(*listener, caf::infinite, web::open_listener{}).then([](std::uint16_t) {}, on_error);
+      root->request(*listener, caf::infinite, http_listener::open_listener{}).then([](std::uint16_t) {}, on_error);
     return listener;
   };
-  return {.start = start, .stop = [](const caf::actor& listener) { caf::anon_send(listener, web::drain_listener{}); }};
+  return {.start = start,
+          .stop = [](const caf::actor& listener) { caf::anon_send(listener, http_listener::drain_listener{}); }};
 }
 
 } // namespace troupe

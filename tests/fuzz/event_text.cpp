@@ -10,12 +10,12 @@ using namespace troupe;
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string input(data, data + size);
-  if (const auto position = web::parse_event_id(input)) {
+  if (const auto position = http_listener::parse_event_id(input)) {
     std::string id;
-    web::append_event_id(*position, id);
-    CHECK(web::parse_event_id(id) == position);
+    http_listener::append_event_id(*position, id);
+    CHECK(http_listener::parse_event_id(id) == position);
   }
-  const auto lines = web::record_lines(input, 10);
+  const auto lines = http_listener::record_lines(input, 10);
   CHECK(lines.size() <= 11);
   for (const auto line : lines)
     CHECK(!line.empty() && line.find('\n') == line.npos);
@@ -25,7 +25,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   record.headers.push_back({is_utf8(input) ? input : "name", bytes::copy_of(input)});
   const auto batch = client::make_batch("t", partition_id{0}, offset{0}, {record}).value();
   std::string event;
-  web::append_record_event({{}, {1}}, partition_id{0}, *batch.begin(), event);
+  http_listener::append_record_event({{}, {1}}, partition_id{0}, *batch.begin(), event);
   const auto parts = strings::split(event, '\n');
   CHECK(parts.size() == 4 && parts[1].starts_with("data: ") && event.find('\r') == event.npos && is_utf8(event));
   const auto object = nlohmann::json::parse(parts[1].substr(6));

@@ -6,7 +6,7 @@
 #include "actors/http_listener/waiting_requests.hpp"
 
 using namespace troupe;
-using namespace troupe::web;
+using namespace troupe::http_listener;
 
 namespace {
 

@@ -5,7 +5,7 @@
 #include "actors/http_listener/record_text.hpp"
 
 using namespace troupe;
-using namespace troupe::web;
+using namespace troupe::http_listener;
 using namespace std::string_literals;
 
 namespace {

@@ -8,7 +8,7 @@
 #include "runtime/base/strings.hpp"
 
 using namespace troupe;
-using namespace troupe::web;
+using namespace troupe::http_listener;
 
 namespace {
 
