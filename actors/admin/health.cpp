@@ -36,7 +36,7 @@ std::optional<http_response> health_response(const admin_environment& environmen
   // Whoever can say so lives: what could not be repaired would have ended the process.
   auto phase = environment.phase->load();
   auto runs = phase == node_phase::ready;
-  auto ready = runs && !environment.health->is_stale && !environment.health->isolated();
+  auto ready = is_node_ready(environment);
   auto waiting = environment.supervision->count().waiting;
   nlohmann::json body{{"live", true}};
   if (asks_for_ready)
@@ -86,6 +86,11 @@ std::string_view name(node_phase phase) noexcept {
     return "stopping";
   }
   return {};
+}
+
+bool is_node_ready(const admin_environment& environment) {
+  return environment.phase->load() == node_phase::ready && !environment.health->is_stale
+         && !environment.health->isolated();
 }
 
 std::optional<http_response> health_page(const admin_environment& environment, const http_request& request,

@@ -8,6 +8,9 @@
 
 namespace troupe::admin {
 
+/// What /health/ready reports: the node runs, and its view of the cluster is current.
+bool is_node_ready(const admin_environment& environment);
+
 /// /health, /health/live and /health/ready; nothing for any other path. 503 if what is asked for is not so.
 std::optional<http_response> health_page(const admin_environment& environment, const http_request& request,
                                          bool with_actors = true);

@@ -6,6 +6,8 @@
 #include "runtime/net/address.hpp"
 #include "runtime/net/tls.hpp"
 
+#include <set>
+
 namespace troupe::http_listener {
 
 struct listener_metrics {
@@ -27,10 +29,13 @@ struct listener_settings {
   std::size_t connections_max = 0;
   std::size_t spare_connections = 0;
   std::function<std::size_t(const std::string& host)> connections_max_from;
-  /// Of each pool: partial requests, small and large waiting requests, unsent responses, the records of streams, and
-  /// the clients of users.
+  /// Of each pool: partial requests, small and large waiting requests, unsent responses, the records of streams, the
+  /// large events that they are sending, and the clients of users and of streams.
   std::size_t pool_bytes = 0;
   std::chrono::milliseconds drain_time{};
+  /// In the node's file. While one of them does not exist, a request for it gets 503 instead of 404.
+  std::set<std::string> declared_topics;
+  std::set<std::string> declared_actors;
   admin::admin_environment node;
   metadata_cache_actor cache;
   caf::actor native_listener;

@@ -1,6 +1,7 @@
 #include "actors/node/node_http.hpp"
 
 #include "actors/http_listener/http_listener.hpp"
+#include "actors/node/declared_names.hpp"
 #include "actors/node/node_listeners.hpp"
 #include "actors/node/node_memory.hpp"
 #include "config/node/http_listener.hpp"
@@ -32,6 +33,10 @@ http_listener::listener_settings http_settings_of(const node_parts& parts, const
   settings.pool_bytes = http_pool_bytes(parts.ports.pools->plan);
   settings.drain_time = stage_timeout_of(options) / 2;
   settings.node = parts.watch;
+  if (const auto& declared = parts.ports.declared) {
+    settings.declared_topics = declared->topics;
+    settings.declared_actors = declared->actors;
+  }
   return settings;
 }
 

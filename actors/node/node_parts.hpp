@@ -30,6 +30,7 @@ namespace troupe {
 class admin_handover;
 class application;
 class port_reservation;
+struct declared_names;
 struct node_memory;
 namespace detail {
 class registry_link;
@@ -83,6 +84,7 @@ struct node_ports {
   monitoring::checked_clock* checked_clock = nullptr;
   std::shared_ptr<security::declared_acls> declared_acls{}; ///< of the node's file; may be null
   std::string storage_warning{};                            ///< from check_temporary_storage()
+  std::shared_ptr<const declared_names> declared{};         ///< of the node's file; may be null
 };
 
 /// A data directory besides the first. One that had failed at the start has only its path.

@@ -204,7 +204,8 @@ int wait_for_end(const stop_signals& signals, const ending& end, std::int64_t li
 } // namespace
 
 int run_node_process(const config::node_options& options, const application* types,
-                     const std::function<void()>& when_ready, std::shared_ptr<security::declared_acls> acls) {
+                     const std::function<void()>& when_ready, std::shared_ptr<security::declared_acls> acls,
+                     std::shared_ptr<const declared_names> declared) {
   end_at_signals();
   const hangup_signal hangup;
   appoint_memory_heir();
@@ -217,6 +218,7 @@ int run_node_process(const config::node_options& options, const application* typ
     return refuse(storage_warning.error().detail, exit_misconfigured);
   ports.storage_warning = *storage_warning;
   ports.declared_acls = std::move(acls);
+  ports.declared = std::move(declared);
   ports.runs_actors = types != nullptr;
   if (types)
     ports.actor_types = std::make_shared<application>(*types);

@@ -9,6 +9,7 @@
 namespace troupe {
 
 class application;
+struct declared_names;
 namespace security {
 class declared_acls;
 }
@@ -21,8 +22,9 @@ int run_node(const config::node_options& options, const std::function<void()>& w
 int run_node(const config::node_options& options, const application& types, const std::function<void()>& when_ready);
 /// The node has no actor types at all, so it runs no placed actor.
 int run_node_without_actors(const config::node_options& options, const std::function<void()>& when_ready);
-/// With the ACLs of the node's file. Without `types` it runs no actors.
+/// With the ACLs, topics and actors of the node's file. Without `types` it runs no actors.
 int run_node_process(const config::node_options& options, const application* types,
-                     const std::function<void()>& when_ready, std::shared_ptr<security::declared_acls> acls = nullptr);
+                     const std::function<void()>& when_ready, std::shared_ptr<security::declared_acls> acls = nullptr,
+                     std::shared_ptr<const declared_names> declared = nullptr);
 
 } // namespace troupe

@@ -1,4 +1,5 @@
 // troupe node: reads the configuration and runs a node.
+#include "actors/node/declared_names.hpp"
 #include "actors/node/node_check.hpp"
 #include "actors/node/run_node.hpp"
 #include "actors/security/declared_acls.hpp"
@@ -45,6 +46,15 @@ void limit_acl_startup(const std::shared_ptr<security::declared_acls>& acls) {
   }}.detach();
 }
 
+std::shared_ptr<const declared_names> names_declared_in(const config::topology& file) {
+  auto names = std::make_shared<declared_names>();
+  for (const auto& topic : file.topics)
+    names->topics.insert(topic.name);
+  for (const auto& actor : file.actors)
+    names->actors.insert(actor.definition.name);
+  return names;
+}
+
 int run_node_command(const node_arguments& arguments, const streams& to) {
   auto request = arguments.request;
   if (arguments.is_json)
@@ -80,7 +90,8 @@ int run_node_command(const node_arguments& arguments, const streams& to) {
     if (file->declares_resources && !arguments.without_topics)
       apply_in_background(*file, arguments.file, *options, [acls] { acls->end_startup(); });
   };
-  return run_node_process(*options, arguments.without_actors ? nullptr : &program_types(), when_ready, acls);
+  return run_node_process(*options, arguments.without_actors ? nullptr : &program_types(), when_ready, acls,
+                          names_declared_in(*file));
 }
 
 } // namespace

@@ -9,7 +9,7 @@ std::optional<troupe::config::node_options> latest_node_options;
 namespace troupe {
 
 int run_node_process(const config::node_options& options, const application* types, const std::function<void()>&,
-                     std::shared_ptr<security::declared_acls>) {
+                     std::shared_ptr<security::declared_acls>, std::shared_ptr<const declared_names>) {
   latest_node_options = options;
   return types != nullptr ? 7 : 8;
 }
