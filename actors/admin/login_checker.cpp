@@ -1,6 +1,7 @@
 #include "actors/admin/login_checker.hpp"
 
 #include "actors/security/node_security.hpp"
+#include "runtime/net/address.hpp"
 #include "runtime/security/crypto.hpp"
 
 namespace troupe::admin {
@@ -12,8 +13,9 @@ constexpr std::int64_t login_lifetime_ms = 60'000;
 constexpr std::size_t logins_max = 10'000;
 constexpr std::size_t login_threads = 2;
 
+/// Without the address, so that the visitors of a site who share a login also share the check of its password.
 std::string login_key(const http_request& request) {
-  return security::digest(security::scram_hash::sha_256, request.header("authorization")) + request.client.host;
+  return security::digest(security::scram_hash::sha_256, request.header("authorization"));
 }
 
 } // namespace
@@ -61,6 +63,8 @@ login_outcome login_checker::verify(const http_request& request, const metadata:
 }
 
 std::optional<verified_client> login_checker::find(const http_request& request, const metadata::image_ptr& image) {
+  if (!request.client.uses_tls && !net::is_loopback(request.client.host))
+    return std::nullopt; // verify() refuses credentials that anybody could have read
   auto key = login_key(request);
   std::unique_lock lock{mutex_};
   if (&image->security() != &image_->security()) {
@@ -72,6 +76,7 @@ std::optional<verified_client> login_checker::find(const http_request& request, 
     return std::nullopt;
   auto client = found->second.client;
   lock.unlock();
+  client.user.host = request.client.host;
   if (request.client.has_new_credentials)
     environment_.security->audit_login(client.user, names_.audited, "HTTP");
   return client;

@@ -8,12 +8,14 @@
 
 namespace troupe::http {
 
+constexpr unsigned status_continue = 100;
+
 struct http_limits {
   std::size_t header_max_bytes = 8 * limits::kib; ///< without the Authorization field
   /// A bearer token grows with the user's groups. Both limits stay below 64 KiB, the most that Boost.Beast holds.
   std::size_t authorization_max_bytes = 60 * limits::kib;
   std::size_t body_max_bytes = limits::mib;
-  /// What a client may send while its previous request is in flight; more ends the connection.
+  /// What is read ahead while a request is in flight. Anything more waits in the socket.
   std::size_t ahead_max_bytes = 16 * limits::kib;
   std::int64_t request_ms = 10'000;     ///< from the first to the last byte of a header, and again of a body
   std::int64_t idle_ms = 60'000;        ///< between requests
@@ -45,6 +47,11 @@ public:
 
   /// Sees a request before its body is read and before `client` is set. A response refuses it and ends the connection.
   virtual std::optional<http_response> screen(const http_request&) const { return std::nullopt; }
+  /// Whether admit() must accept this header before a body that has not arrived with it is read.
+  virtual bool needs_admission(const http_request&) const { return false; }
+  /// For a check of the header that may take time, such as a login. `decide` gets the status 100 to have the body read.
+  /// Any other response refuses the request and ends the connection.
+  virtual void admit(const http_request& /*header*/, const responder& decide) { decide({status_continue}); }
   /// Gets each complete request of a connection once the previous one has been answered.
   virtual void handle(http_request request, responder respond) = 0;
   /// The response to a request that is malformed, too large or too slow, in the site's format.
