@@ -8,4 +8,5 @@
 #include <troupe/application.hpp>
 #include <troupe/cluster.hpp>
 #include <troupe/join.hpp>
+#include <troupe/refusal.hpp>
 #include <troupe/windows.hpp>

@@ -125,7 +125,7 @@ PUBLIC = {
     "actors/node": ["embedded_node"],
     "actors/worker": ["actor_handler", "application", "boost_codec", "context", "entity", "handler", "join", "json_codec", "json_numbers", "store", "table", "timer",
                       "windows"],
-    "runtime/worker": ["codec", "entity_ref", "message", "messages", "task"],
+    "runtime/worker": ["codec", "entity_ref", "message", "messages", "refusal", "task"],
     "actors/application": ["actor_calls", "cluster", "entity_request", "test_handler", "troupe"],
     "actors/typed_records": ["avro_codec", "json_optional", "json_schema_codec", "protobuf_codec", "schema_codec"],
     "actors/testing": ["test_cluster", "test_node"],
