@@ -43,7 +43,9 @@ void ask_actor(route_context& context, route_call call) {
   const auto timeout = call.parameter("timeout");
   const auto timeout_ms = timeout ? config::parse_duration_ms(*timeout).value_or(0) : call_timeout_ms;
   if (timeout_ms < 1 || timeout_ms > ask_timeout_max_ms)
-    return call.respond(admin::refusal(400, "timeout must be a duration of at most 60s, such as 500ms or 30s"));
+    return call.respond(admin::refusal(400, "timeout must be a duration of at most "
+                                                + std::to_string(ask_timeout_max_ms / 1000)
+                                                + "s, such as 500ms or 30s"));
   if (lacks_write_on_input(context, call))
     return call.respond(
         admin::refusal(403, "actor '" + call.name() + "': permission denied: it needs "

@@ -86,7 +86,8 @@ std::optional<http_response> check_request(const http_request& request) {
   if (const auto coding = request.header("content-encoding"); !coding.empty() && http::lower_case(coding) != "identity")
     return admin::refusal(415, "Content-Encoding is not supported: send the body uncompressed");
   if (request.header("idempotency-key").size() > worker::idempotency_key_max_bytes)
-    return admin::refusal(400, "Idempotency-Key has at most 255 bytes");
+    return admin::refusal(400, "Idempotency-Key has at most " + std::to_string(worker::idempotency_key_max_bytes)
+                                   + " bytes");
   return std::nullopt;
 }
 
