@@ -48,7 +48,7 @@ void read_actor(route_context& context, route_call call);
 void write_topic(route_context& context, route_call call);
 void follow_topic(route_context& context, route_call call);
 
-/// The call's topic. Null if the user lacks the permission or there is no such topic, which has been responded then.
+/// The call's topic. If the user lacks the permission or there is no such topic, it sends the error and returns null.
 const metadata::topic* permitted_topic(const route_context& context, const route_call& call,
                                        metadata::acl_operation operation);
 
