@@ -18,8 +18,16 @@
 
 namespace troupe::http_listener {
 
+struct route {
+  void (*handle)(route_context&, route_call);
+  std::vector<std::string> parameters;
+  /// A user who has exceeded one is refused. A stream is only slowed down, since browsers give up after a refusal.
+  std::vector<metadata::quota_type> quotas;
+};
+
 /// INTERNAL: a request for a route, from a connection, and again from the login_checker if that had to wait.
 struct received_request {
+  const route* target = nullptr;
   http::http_request request;
   http::responder respond;
   std::optional<admin::login_outcome> login{};
@@ -51,13 +59,6 @@ constexpr std::int64_t balance_interval_ms = 100;
 /// As on a Kafka listener, a shorter throttle time lets a connection in.
 constexpr std::int32_t connection_throttle_max_ms = 1'000;
 
-struct route {
-  void (*handle)(route_context&, route_call);
-  std::vector<std::string> parameters;
-  /// A user who has exceeded one is refused. A stream is only slowed down, since browsers give up after a refusal.
-  std::vector<quota_type> quotas;
-};
-
 http::router<route>::match route_of(const http_request& request) {
   static const auto routes = [] {
     using enum quota_type;
@@ -73,8 +74,7 @@ http::router<route>::match route_of(const http_request& request) {
   return routes.find(request);
 }
 
-std::optional<http_response> check_request(const http_request& request) {
-  const auto found = route_of(request);
+std::optional<http_response> check_request(const http_request& request, const http::router<route>::match& found) {
   if (!found.allow.empty())
     return admin::method_refusal(found.allow, "this route needs GET or POST");
   if (!found.target)
@@ -119,13 +119,14 @@ public:
 
   void handle(http_request request, http::responder respond) override {
     if (is_probe(request))
-      respond(admin::public_health_page(settings_.node, request).value());
-    else if (request.method == "OPTIONS")
-      respond({204});
-    else if (auto refused = check_request(request))
-      respond(std::move(*refused));
-    else
-      caf::anon_send(caf::actor_cast<caf::actor>(listener_), received_request{std::move(request), std::move(respond)});
+      return respond(admin::public_health_page(settings_.node, request).value());
+    if (request.method == "OPTIONS")
+      return respond({204});
+    const auto found = route_of(request);
+    if (auto refused = check_request(request, found))
+      return respond(std::move(*refused));
+    caf::anon_send(caf::actor_cast<caf::actor>(listener_),
+                   received_request{found.target, std::move(request), std::move(respond)});
   }
 
   http_response error(unsigned status, std::string_view why) const override { return admin::refusal(status, why); }
@@ -216,7 +217,7 @@ private:
   }
 
   void on_request(received_request received) {
-    auto& [request, respond, login] = received;
+    auto& [target, request, respond, login] = received;
     if (login)
       return serve(std::move(received));
     if (context_.image->cluster_id().empty())
@@ -227,12 +228,12 @@ private:
     respond = holding(std::move(respond), std::move(*ticket));
     if ((login = logins_->check_at_once(request, context_.image)))
       return serve(std::move(received));
-    logins_->check_later(
-        std::move(request), context_.image,
-        [to = self_->address(), respond = respond](http_request checked, admin::login_outcome outcome) {
-          caf::anon_send(caf::actor_cast<caf::actor>(to),
-                         received_request{std::move(checked), respond, std::move(outcome)});
-        });
+    logins_->check_later(std::move(request), context_.image,
+                         [to = self_->address(), target = target, respond = respond](http_request checked,
+                                                                                     admin::login_outcome outcome) {
+                           caf::anon_send(caf::actor_cast<caf::actor>(to),
+                                          received_request{target, std::move(checked), respond, std::move(outcome)});
+                         });
   }
 
   static http::responder holding(http::responder respond, std::shared_ptr<void> held) {
@@ -242,12 +243,11 @@ private:
   }
 
   void serve(received_request received) {
-    auto& [request, respond, login] = received;
+    auto& [target, request, respond, login] = received;
     if (!*login)
       return respond(admin::refusal(login->error().status, login->error().why), login->error().delay);
     auto& client = **login;
-    const auto& target = *route_of(request).target;
-    if (auto refused = check_quotas(client.user, target))
+    if (auto refused = check_quotas(client.user, *target))
       return respond(std::move(*refused));
     auto user = client.user;
     if (!settings_.node.security->acls() && context_.image->security().acl_count() == 0)
@@ -256,7 +256,7 @@ private:
     if (!clients)
       return respond(admin::refusal(503, std::to_string(clients_.users_max())
                                              + " other users and addresses have requests in flight; retry later"));
-    target.handle(context_, {std::move(request), std::move(client), clients, holding(std::move(respond), clients)});
+    target->handle(context_, {std::move(request), std::move(client), clients, holding(std::move(respond), clients)});
   }
 
   /// The brokers enforce quotas by delaying a user's requests. Where this one does, refusing at once is more useful.
