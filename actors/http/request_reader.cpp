@@ -31,6 +31,25 @@ bool header_fits(std::string_view input, const http_limits& limits) {
   return others <= limits.header_max_bytes && authorization <= limits.authorization_max_bytes;
 }
 
+/// For a target in absolute form, "http://host/path": its host replaces the Host header (RFC 9112, section 3.2.2), and
+/// the rest is returned. Any other target is returned as it is.
+std::string to_origin_form(std::string_view target, http_request& request) {
+  constexpr std::string_view separator = "://";
+  const auto scheme_end = target.starts_with('/') ? std::string_view::npos : target.find(separator);
+  if (scheme_end == std::string_view::npos)
+    return std::string{target};
+  const auto scheme = lower_case(target.substr(0, scheme_end));
+  auto rest = target.substr(scheme_end + separator.size());
+  const auto host = rest.substr(0, rest.find_first_of("/?"));
+  const auto has_credentials = host.find('@') != std::string_view::npos; // which can disguise the host
+  if ((scheme != "http" && scheme != "https") || host.empty() || has_credentials)
+    return std::string{target};
+  std::erase_if(request.headers, [](const auto& field) { return field.first == "host"; });
+  request.headers.emplace_back("host", host);
+  rest.remove_prefix(host.size());
+  return std::string{rest.starts_with('/') ? "" : "/"}.append(rest);
+}
+
 } // namespace
 
 struct request_reader::parser : beast::request_parser<beast::string_body> {};
@@ -67,7 +86,7 @@ read_result<request_head> request_reader::read_head(std::string& input) {
   if (auto hosts = request.header_count("host"); hosts > 1 || (hosts == 0 && head.is_http_1_1))
     return refused(400, "the request must have exactly one Host header");
   auto needs_no_path = request.method == "OPTIONS" || request.method == "CONNECT";
-  if (auto target = to_std(header.target());
+  if (auto target = to_origin_form(to_std(header.target()), request);
       (target.starts_with('/') || !needs_no_path) && !parse_target(target, request))
     return refused(400, "malformed request path");
   return head;

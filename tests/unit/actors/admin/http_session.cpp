@@ -114,7 +114,8 @@ CAF_TEST(garbage is refused) {
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/9.9\r\nHost: localhost\r\n\r\n"), 400u);
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/1.1\r\nHost localhost\r\n\r\n"), 400u);
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/1.1\r\nHo st: localhost\r\n\r\n"), 400u);
-  CAF_CHECK_EQUAL(answer_to("GET http://localhost/ HTTP/1.1\r\nHost: localhost\r\n\r\n"), 400u);
+  for (const std::string target : {"ftp://localhost/", "http:///", "http://ada@localhost/", "localhost/"})
+    CAF_CHECK_EQUAL(answer_to("GET " + target + " HTTP/1.1\r\nHost: localhost\r\n\r\n"), 400u);
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/1.1\r\nHost: localhost\r\nContent-Length: x\r\n\r\n"), 400u);
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n"),
                   400u);
@@ -125,6 +126,7 @@ CAF_TEST(one host is named and it is this one) {
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/1.1\r\nHost: localhost\r\nHost: localhost\r\n\r\n"), 400u);
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/1.1\r\nHost: evil.example\r\n\r\n"), 403u);
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/1.0\r\nHost: evil.example\r\n\r\n"), 403u);
+  CAF_CHECK_EQUAL(answer_to("GET http://evil.example/ HTTP/1.1\r\nHost: localhost\r\n\r\n"), 403u);
 }
 
 CAF_TEST(a header has a largest size) {

@@ -110,4 +110,17 @@ CAF_TEST(a partial request counts until it is refused) {
   CAF_CHECK_EQUAL(status(), 503u);
 }
 
+CAF_TEST(a target in absolute form names the host) {
+  for (const auto& [target, path] : header_fields{{"HTTP://shop.example:8080/a/b?key=c://d", "/a/b"},
+                                                  {"https://shop.example:8080?key=c://d", "/"}}) {
+    send(get(target));
+    const auto request = session.take_request().value();
+    CAF_CHECK_EQUAL(request.path, path);
+    CAF_CHECK(request.text("key") == "c://d");
+    CAF_CHECK(request.header("host") == "shop.example:8080" && request.header_count("host") == 1);
+    session.respond({});
+    CAF_CHECK_EQUAL(status(), 200u);
+  }
+}
+
 CAF_TEST_FIXTURE_SCOPE_END()
