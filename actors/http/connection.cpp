@@ -32,6 +32,7 @@ constexpr std::size_t live_turn_bytes = 64 * limits::kib;
 /// Closing a socket with unread input resets it, and the client could lose the last response.
 constexpr std::int64_t linger_ms = 2'000;
 constexpr std::int64_t handshake_timeout_ms = 10'000;
+constexpr std::string_view input_refusal = "the listener's memory for incoming requests is used up; retry later";
 
 class connection {
 public:
@@ -68,6 +69,10 @@ public:
         },
         [this](response_ready& m) { on_response(m); },
         [this](connection_tick m) { on_tick(m); },
+        [this](input_evicted) {
+          session_.refuse_input(input_refusal);
+          pump();
+        },
     };
   }
 
@@ -80,13 +85,22 @@ private:
       has_input_ended_ = true; // the client may still read
       return pump();
     }
-    watch_->wait(net::socket_event::readable);
-    if (!tracker_->set_input(self_->id(), session_.input_bytes()))
-      session_.refuse_input("the listener's memory for incoming requests is used up; retry later");
+    is_input_paused_ = true; // until pump() or linger() finds that more is wanted
+    if (!count_input())
+      session_.refuse_input(input_refusal);
     if (size)
       return pump();
     site_->tls_failed(host_, size.error().detail);
     linger();
+  }
+
+  bool count_input() {
+    return tracker_->set_input(self_->id(), session_.input_bytes(), clock_.monotonic_ns() / ns_per_ms);
+  }
+
+  void resume_input() {
+    if (std::exchange(is_input_paused_, false))
+      watch_->wait(net::socket_event::readable);
   }
 
   void discard_input() {
@@ -136,12 +150,16 @@ private:
     auto was_blocked = awaits_writable_;
     if (!write() || session_.is_aborted() || (has_input_ended_ && (!session_.is_in_flight() || session_.is_live())))
       return self_->quit();
-    tracker_->set_input(self_->id(), session_.input_bytes());
+    if (session_.wants_input())
+      resume_input();
+    count_input();
     tracker_->set_output(self_->id(), session_.output_bytes(), !was_blocked);
     if (session_.is_finished())
       linger();
     else if (auto request = session_.take_request())
-      handle(std::move(*request));
+      site_->handle(with_client(std::move(*request)), next_responder());
+    else if (auto header = session_.take_header())
+      site_->admit(with_client(std::move(*header)), next_responder());
   }
 
   /// False if the connection is lost.
@@ -168,18 +186,23 @@ private:
     return true;
   }
 
-  void handle(http_request request) {
+  http_request with_client(http_request request) {
     const auto* tls = stream_.tls();
     std::string authorization{request.header("authorization")};
     request.client = {host_, tls != nullptr, tls ? tls->peer_subject() : std::nullopt, authorization_ != authorization};
     authorization_ = std::move(authorization);
+    return request;
+  }
+
+  responder next_responder() {
     auto send = [to = self_->address(), number = ++requests_](http_response response, std::chrono::milliseconds delay) {
       caf::anon_send(caf::actor_cast<caf::actor>(to), response_ready{number, std::move(response), delay});
     };
-    site_->handle(std::move(request), responder{std::move(send)});
+    return responder{std::move(send)};
   }
 
   void linger() {
+    resume_input();
     stream_.close_output();
     tracker_->set_finished(self_->id());
     linger_until_ns_ = clock_.monotonic_ns() + linger_ms * ns_per_ms;
@@ -201,6 +224,7 @@ private:
   /// Of the session's output, taken by TLS but not by the socket yet. The session's time limits still apply to them.
   std::size_t encrypted_bytes_ = 0;
   bool awaits_writable_ = false;
+  bool is_input_paused_ = false;
   bool has_input_ended_ = false;
 };
 

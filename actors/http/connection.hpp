@@ -16,6 +16,9 @@ struct connection_tick {
   bool is_draining = false; ///< the server is about to stop
 };
 
+/// INTERNAL: from the tracker. The request that is being read must give its memory to a newer one.
+struct input_evicted {};
+
 struct connection_setup {
   net::accepted_socket client;
   net::tls_context_ptr tls; ///< null: plain HTTP
@@ -32,3 +35,4 @@ caf::actor spawn_connection(caf::actor_system& system, const char* name, const l
 } // namespace troupe::http
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::http::connection_tick)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::http::input_evicted)

@@ -9,14 +9,15 @@ namespace {
 
 /// For a probe to arrive after its connection. Under a flood of silent clients, it also paces the accepting.
 constexpr std::int64_t spare_grace_ms = 50;
+/// A younger request is not evicted. Otherwise, in a burst of uploads, each would displace one that is nearly complete.
+constexpr std::int64_t input_grace_ms = 1'000;
 
 } // namespace
 
-void connection_tracker::add(id connection, const std::string& host, bool is_spare, std::int64_t now_ms,
-                             std::function<void()> close) {
+void connection_tracker::add(id connection, const std::string& host, bool is_spare, std::int64_t now_ms, actions on) {
   if (is_spare && !spare_.empty() && spare_.size() >= spare_max_)
     this->close(spare_to_close());
-  all_.emplace(connection, entry{host, now_ms, std::move(close)});
+  all_.emplace(connection, entry{host, now_ms, std::move(on)});
   if (is_spare)
     spare_.insert(connection);
   else
@@ -31,12 +32,13 @@ void connection_tracker::remove(id connection) {
   input_bytes_ -= gone.input_bytes;
   output_bytes_ -= gone.output_bytes;
   blocked_.erase(gone.blocked_turn);
+  partial_.erase({gone.input_since_ms, connection});
   if (spare_.erase(connection) == 0 && --by_host_.at(gone.host) == 0)
     by_host_.erase(gone.host);
 }
 
 void connection_tracker::close(id connection) {
-  auto action = std::move(all_.at(connection).close);
+  auto action = std::move(all_.at(connection).on.close);
   remove(connection);
   action();
 }
@@ -58,13 +60,32 @@ bool connection_tracker::has_spare_room(std::int64_t now_ms) const {
   return next.is_finished || now_ms - next.accepted_ms >= spare_grace_ms;
 }
 
-bool connection_tracker::set_input(id connection, std::size_t size_bytes) {
+void connection_tracker::count_input(id connection, entry& of, std::size_t size_bytes, std::int64_t now_ms) {
+  if (of.input_bytes == 0 && size_bytes > 0) {
+    of.input_since_ms = now_ms;
+    partial_.emplace(now_ms, connection);
+  } else if (of.input_bytes > 0 && size_bytes == 0) {
+    partial_.erase({of.input_since_ms, connection});
+  }
+  input_bytes_ = input_bytes_ - of.input_bytes + size_bytes;
+  of.input_bytes = size_bytes;
+}
+
+bool connection_tracker::set_input(id connection, std::size_t size_bytes, std::int64_t now_ms) {
   auto found = all_.find(connection);
   if (found == all_.end())
     return true;
-  auto before = std::exchange(found->second.input_bytes, size_bytes);
-  input_bytes_ = input_bytes_ - before + size_bytes;
-  return size_bytes <= before || input_bytes_ <= buffer_max_bytes_;
+  const auto has_grown = size_bytes > found->second.input_bytes;
+  count_input(connection, found->second, size_bytes, now_ms);
+  while (has_grown && input_bytes_ > buffer_max_bytes_) {
+    const auto [since_ms, oldest] = *partial_.begin();
+    if (oldest == connection || now_ms - since_ms < input_grace_ms)
+      return false;
+    auto& evicted = all_.at(oldest);
+    count_input(oldest, evicted, 0, now_ms);
+    evicted.on.evict_input();
+  }
+  return true;
 }
 
 void connection_tracker::set_output(id connection, std::size_t size_bytes, bool has_moved) {

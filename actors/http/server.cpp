@@ -115,8 +115,10 @@ void server::accept(net::accepted_socket client) {
     return;
   auto child = spawn_connection(listener_->system(), settings_.connection_name, loop_,
                                 {std::move(client), tls_, site_, settings_.clock, settings_.limits, tracker_, refusal});
-  tracker_->add(child.id(), host, !refusal.empty(), settings_.clock->monotonic_ns() / ns_per_ms,
-                [to = child.address()] { caf::anon_send_exit(to, caf::exit_reason::user_shutdown); });
+  tracker_->add(
+      child.id(), host, !refusal.empty(), settings_.clock->monotonic_ns() / ns_per_ms,
+      {.close = [to = child.address()] { caf::anon_send_exit(to, caf::exit_reason::user_shutdown); },
+       .evict_input = [to = child.address()] { caf::anon_send(caf::actor_cast<caf::actor>(to), input_evicted{}); }});
   listener_->monitor(child);
   connections_.insert(std::move(child));
 }

@@ -26,8 +26,12 @@ http_session::http_session(const clock_port& clock, const site& served, const ht
     : clock_(clock), site_(served), limits_(limits), wake_(std::move(wake)), reader_(limits),
       phase_since_ns_(clock.monotonic_ns()), progress_ns_(phase_since_ns_) {}
 
+bool http_session::wants_input() const noexcept {
+  return phase_ != phase::admission && (!is_in_flight() || in_.size() < limits_.ahead_max_bytes);
+}
+
 void http_session::receive(std::string_view data) {
-  if (is_aborted_ || (is_last_ && phase_ != phase::body))
+  if (is_aborted_ || (is_last_ && !is_reading()))
     return;
   in_ += data;
   if (phase_ == phase::idle && starts_request(in_))
@@ -36,8 +40,6 @@ void http_session::receive(std::string_view data) {
     read_head();
   else if (phase_ == phase::body)
     read_body();
-  else if (in_.size() > limits_.ahead_max_bytes)
-    is_aborted_ = true;
 }
 
 void http_session::read_head() {
@@ -55,12 +57,28 @@ void http_session::read_head() {
     return refuse_input(refusal_);
   if (auto refused = site_.screen(head.request))
     return refuse(std::move(*refused));
-  auto awaits_continue = is_http_1_1_ && lower_case(head.request.header("expect")) == "100-continue";
+  awaits_continue_ = is_http_1_1_ && lower_case(head.request.header("expect")) == "100-continue";
   request_ = std::move(head.request);
   enter(phase::body);
   read_body();
-  if (awaits_continue && phase_ == phase::body)
+  if (phase_ != phase::body)
+    return;
+  if (!site_.needs_admission(*request_))
+    return ask_for_body();
+  is_header_taken_ = false;
+  enter(phase::admission);
+}
+
+void http_session::ask_for_body() {
+  if (awaits_continue_)
     out_ += "HTTP/1.1 100 Continue\r\n\r\n";
+}
+
+std::optional<http_request> http_session::take_header() {
+  if (phase_ != phase::admission || is_header_taken_)
+    return std::nullopt;
+  is_header_taken_ = true;
+  return request_;
 }
 
 void http_session::read_body() {
@@ -79,16 +97,23 @@ std::optional<http_request> http_session::take_request() {
 
 void http_session::respond(http_response response) {
   if (phase_ == phase::handler)
-    send(std::move(response));
+    return send(std::move(response));
+  if (phase_ != phase::admission)
+    return;
+  if (response.status != status_continue)
+    return refuse(std::move(response));
+  enter(phase::body);
+  ask_for_body();
+  read_body();
 }
 
 void http_session::refuse_input(std::string_view why) {
-  if (phase_ == phase::header || phase_ == phase::body)
+  if (is_reading())
     refuse(site_.error(503, why));
 }
 
 std::size_t http_session::input_bytes() const {
-  if (phase_ != phase::header && phase_ != phase::body)
+  if (!is_reading())
     return 0;
   auto size = in_.size() + reader_.body_bytes();
   if (request_)
@@ -148,8 +173,11 @@ void http_session::pull_stream() {
   if (remaining)
     *remaining -= piece.size();
   out_ += !remaining && is_http_1_1_ ? chunk_of(piece) : piece;
-  if (piece.empty())
-    stream_.reset();
+  if (!piece.empty())
+    return;
+  // The client will resume a live stream. On a new connection, a load balancer can send it to another node.
+  is_last_ = is_last_ || is_live();
+  stream_.reset();
 }
 
 void http_session::consume(std::size_t size) {
@@ -186,6 +214,7 @@ void http_session::tick(bool is_crowded) {
     break;
   case phase::header:
   case phase::body:
+  case phase::admission:
     if (exceeds(limits_.request_ms, phase_since_ns_))
       refuse(site_.error(408, "timed out reading the request"));
     break;

@@ -13,11 +13,15 @@ public:
   http_session(const clock_port& clock, const site& served, const http_limits& limits = {},
                std::function<void()> wake = {});
 
+  /// False while the session holds all the input that it should. Further bytes must then wait in the socket.
+  bool wants_input() const noexcept;
   /// Bytes from the client. They may complete a request, or cause output.
   void receive(std::string_view data);
+  /// A header for site::admit(); each is returned once. respond() takes the decision.
+  std::optional<http_request> take_header();
   /// The request to answer now; each is returned once.
   std::optional<http_request> take_request();
-  /// Ignored unless a request is waiting for it.
+  /// Ignored unless a request or a header is waiting for it.
   void respond(http_response response);
   /// The bytes to send next; valid until the next call of a function that is not const.
   std::string_view output() const noexcept { return std::string_view{out_}.substr(sent_bytes_); }
@@ -49,9 +53,14 @@ public:
 
 private:
   /// idle -> header -> body -> handler -> response -> idle. A refusal leads to response from anywhere.
-  enum class phase : std::uint8_t { idle, header, body, handler, response };
+  /// If the site wants to admit a request whose body is incomplete: body -> admission -> body.
+  enum class phase : std::uint8_t { idle, header, body, admission, handler, response };
 
+  bool is_reading() const noexcept {
+    return phase_ == phase::header || phase_ == phase::body || phase_ == phase::admission;
+  }
   void read_head();
+  void ask_for_body();
   void read_body();
   void refuse(http_response response);
   void send(http_response response);
@@ -76,6 +85,8 @@ private:
   header_fields added_headers_;       ///< for the response to the current request
   std::string refusal_;
   bool is_draining_ = false;
+  bool awaits_continue_ = false; ///< the client sends the body only after the status 100
+  bool is_header_taken_ = false;
   bool is_head_ = false;
   bool is_http_1_1_ = true;
   bool is_last_ = false; ///< the current request ends the connection

@@ -1,6 +1,7 @@
 // Bytes from an HTTP client, through the session to the arguments of a console route. The input also goes to a
 // site that takes everything, in small pieces, which split chunked bodies at every place.
 #include "actors/admin/console/arguments.hpp"
+#include "actors/http/trace_context.hpp"
 #include "runtime/base/check.hpp"
 #include "tests/support/http_session_client.hpp"
 
@@ -35,6 +36,8 @@ void to_plain_site(std::string_view input) {
     client.send(input.substr(at, size));
     while (auto request = client.session.take_request()) {
       CHECK(request->body.size() < input.size() && (request->has_body || request->body.empty()));
+      const auto trace = troupe::http::trace_context_of(*request);
+      CHECK(trace.parent.empty() ? trace.state.empty() : trace.parent == request->header("traceparent"));
       client.session.respond({});
       CHECK(client.status() == 200);
     }

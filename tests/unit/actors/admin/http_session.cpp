@@ -220,13 +220,20 @@ CAF_TEST(a page that is never made is answered 504) {
   CAF_CHECK_EQUAL(one.status(), 0u);
 }
 
-CAF_TEST(who sends far ahead is cut off) {
+CAF_TEST(a client that sends far ahead is paused and gets every response) {
   client one;
-  one.send(simple);
-  CAF_REQUIRE(one.session.take_request().has_value());
-  for (int i = 0; i < 1'000 && !one.session.is_aborted(); ++i)
-    one.send(simple);
-  CAF_CHECK(one.session.is_aborted());
+  int sent = 0;
+  int answered = 0;
+  while (answered < 2'000) {
+    for (; sent < 2'000 && one.session.wants_input(); ++sent)
+      one.session.receive(simple);
+    CAF_REQUIRE((sent - answered) * std::ssize(simple) < 17'000);
+    CAF_REQUIRE(one.session.take_request().has_value());
+    one.session.respond({});
+    CAF_REQUIRE(one.status() == 200);
+    ++answered;
+  }
+  CAF_CHECK(!one.session.is_aborted());
 }
 
 CAF_TEST(random bytes never do more than end the connection) {

@@ -13,9 +13,11 @@ using ids = std::vector<connection_tracker::id>;
 struct fixture {
   connection_tracker tracker{2, 100};
   ids closed;
+  ids evicted;
 
   void add(connection_tracker::id id, bool is_spare = false, std::int64_t now_ms = 0, const std::string& host = "a") {
-    tracker.add(id, host, is_spare, now_ms, [this, id] { closed.push_back(id); });
+    tracker.add(id, host, is_spare, now_ms,
+                {[this, id] { closed.push_back(id); }, [this, id] { evicted.push_back(id); }});
   }
 };
 
@@ -52,12 +54,26 @@ CAF_TEST(a finished spare connection makes room at once and a silent one after i
 CAF_TEST(only a request that grows beyond the limit is refused) {
   add(1);
   add(2);
-  CAF_CHECK(tracker.set_input(1, 90));
-  CAF_CHECK(!tracker.set_input(2, 20));
-  CAF_CHECK(tracker.set_input(1, 90));
-  CAF_CHECK(tracker.set_input(2, 0));
+  CAF_CHECK(tracker.set_input(1, 90, 0));
+  CAF_CHECK(!tracker.set_input(2, 20, 999));
+  CAF_CHECK(tracker.set_input(1, 90, 999));
+  CAF_CHECK(tracker.set_input(2, 0, 999));
+  CAF_CHECK(evicted.empty());
   tracker.remove(1);
   CAF_CHECK_EQUAL(tracker.buffered_bytes(), 0u);
+}
+
+CAF_TEST(unfinished requests make room for a new one even if they trickle) {
+  for (connection_tracker::id id = 1; id <= 4; ++id)
+    add(id);
+  for (const connection_tracker::id id : {2U, 1U, 3U})
+    CAF_CHECK(tracker.set_input(id, 30, id == 2 ? 0 : 10));
+  CAF_CHECK(tracker.set_input(2, 31, 1'900));
+  CAF_CHECK(tracker.set_input(4, 60, 2'000));
+  CAF_CHECK_EQUAL(evicted, (ids{2, 1}));
+  CAF_CHECK(!tracker.set_input(3, 50, 2'000));
+  tracker.remove(3);
+  CAF_CHECK_EQUAL(tracker.buffered_bytes(), 60u);
 }
 
 CAF_TEST(unsent responses push out the client that has stalled longest) {

@@ -11,10 +11,13 @@ namespace {
 
 struct probed_site : test::plain_site {
   bool is_probe(const http_request& request) const override { return request.path == "/probe"; }
+  bool needs_admission(const http_request& request) const override { return request.path == "/guarded"; }
   header_fields headers_for(const http_request& request) const override { return {{"X-Path", request.path}}; }
 };
 
 std::string get(const std::string& path) { return "GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n"; }
+
+const std::string guarded_post = "POST /guarded HTTP/1.1\r\nHost: localhost\r\nContent-Length: 4\r\n";
 
 struct fixture : test::http_session_client<probed_site> {
   std::string ready;
@@ -40,7 +43,7 @@ struct fixture : test::http_session_client<probed_site> {
 
 CAF_TEST_FIXTURE_SCOPE(session_tests, fixture)
 
-CAF_TEST(a live stream may be silent for hours and its connection is used again) {
+CAF_TEST(a live stream may be silent for hours and its end closes the connection) {
   start_live_stream();
   tick(7'200'000);
   CAF_CHECK(!closes());
@@ -51,8 +54,7 @@ CAF_TEST(a live stream may be silent for hours and its connection is used again)
   is_open = false;
   session.resume();
   CAF_CHECK_EQUAL(take_output(), "0\r\n\r\n");
-  send(get("/next"));
-  CAF_CHECK_EQUAL(session.take_request().value().path, "/next");
+  CAF_CHECK(session.is_finished());
 }
 
 CAF_TEST(a live stream that is not read is closed) {
@@ -121,6 +123,38 @@ CAF_TEST(a target in absolute form names the host) {
     session.respond({});
     CAF_CHECK_EQUAL(status(), 200u);
   }
+}
+
+CAF_TEST(a body is read only once its header is admitted) {
+  CAF_CHECK_EQUAL(send(guarded_post + "Expect: 100-continue\r\nConnection: close\r\n\r\nab"), 0u);
+  CAF_CHECK(!session.wants_input());
+  CAF_CHECK_EQUAL(session.take_header().value().path, "/guarded");
+  CAF_CHECK(!session.take_header() && !session.take_request());
+  session.respond({status_continue});
+  CAF_CHECK_EQUAL(status(), 100u);
+  CAF_CHECK(session.wants_input());
+  send("cd");
+  CAF_CHECK_EQUAL(session.take_request().value().body, "abcd");
+}
+
+CAF_TEST(a header that is not admitted frees its memory and ends the connection) {
+  send(guarded_post + "\r\nab");
+  CAF_REQUIRE(session.take_header().has_value());
+  session.respond({401});
+  CAF_CHECK_EQUAL(session.input_bytes(), 0u);
+  CAF_CHECK_EQUAL(status(), 401u);
+  CAF_CHECK(session.is_finished());
+}
+
+CAF_TEST(an admission has a time limit) {
+  send(guarded_post + "\r\n");
+  CAF_CHECK_EQUAL(tick(http_limits{}.request_ms + 1), 408u);
+}
+
+CAF_TEST(a complete request needs no admission) {
+  send(guarded_post + "\r\nabcd");
+  CAF_CHECK(!session.take_header());
+  CAF_CHECK(session.take_request().has_value());
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
