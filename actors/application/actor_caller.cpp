@@ -286,6 +286,8 @@ private:
       outgoing_message record{.key = call.message->key, .value = call.message->value};
       for (const auto& [key, value] : call.message->headers)
         record.headers.push_back({key, value});
+      for (const auto& [key, value] : call.message->further_headers)
+        record.headers.push_back({key, value});
       const auto header = worker::ask_header_value(ask_id(id), actor);
       if (call.message->wants_reply)
         record.headers.push_back({worker::ask_header, header});

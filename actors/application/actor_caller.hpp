@@ -23,6 +23,7 @@ struct actor_message {
   header_list headers{};
   /// If it is set, it gets the errors after which the message may still take effect, instead of `done`.
   std::function<void(error)> on_unknown_outcome{};
+  std::vector<std::pair<std::string, std::string>> further_headers{}; ///< whose names are no constants
 };
 
 /// Retried while the instance starts or moves. A response with an error code becomes an error.

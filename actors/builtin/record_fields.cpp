@@ -2,6 +2,7 @@
 
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
+#include "runtime/schema_client/field_identity.hpp"
 #include "runtime/worker/asks/replies.hpp"
 
 #include <troupe/schema_codec.hpp>
@@ -19,14 +20,6 @@ void replace_null_spellings(json::value& node, const std::vector<std::string>& s
     node.type = json::kind::null;
     node.text = "null";
   }
-}
-
-/// Writers differ on 200 and 200.0, which must be one key.
-std::string normalized_json(const json::value& field) {
-  auto text = to_text(field, json::spelling::sorted);
-  if (field.is(json::kind::number) && text.find('.') != text.npos && text.find_first_of("eE") == text.npos)
-    text.erase(text.find_last_not_of('.', text.find_last_not_of('0')) + 1);
-  return text;
 }
 
 } // namespace
@@ -105,15 +98,14 @@ std::string record_fields::number(const field_path& field) {
   return text;
 }
 
-std::string record_fields::identity(const field_path& field) {
-  const auto& found = get(field);
-  return found.is(json::kind::string) ? found.text : normalized_json(found);
-}
+std::string record_fields::identity(const field_path& field) { return schema_client::identity_of(get(field)); }
 
 std::string record_fields::key_from(const std::vector<field_path>& fields) {
   if (fields.size() == 1)
     return identity(fields.front());
-  return '[' + strings::join(fields, ",", [this](const auto& field) { return normalized_json(get(field)); }) + ']';
+  return '['
+         + strings::join(fields, ",", [this](const auto& field) { return schema_client::normalized_json(get(field)); })
+         + ']';
 }
 
 bool record_fields::meets(const std::vector<field_condition>& conditions) {

@@ -1,11 +1,15 @@
 // POST and GET /actors/NAME/KEY. The responses are built in the user's actor_caller.
 #include "actors/application/actor_caller.hpp"
+#include "actors/http_listener/passed_headers.hpp"
+#include "actors/http_listener/record_text.hpp"
 #include "actors/http_listener/routes.hpp"
 #include "actors/security/node_security.hpp"
 #include "config/text/quantity.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/worker/asks/state_read.hpp"
+
+#include <troupe/refusal.hpp>
 
 #include <nlohmann/json.hpp>
 
@@ -18,9 +22,26 @@ http::http_response value_response(std::string value) {
   return {200, std::move(type), std::move(value)};
 }
 
-http::http_response ask_response(result<std::string> reply) {
-  return reply ? value_response(std::move(*reply))
-               : admin::refusal(status_of(reply.error().code, 503), reply.error().detail);
+/// Whether this node knows the actor, or its file declares it. If a broker then does not find it, a retry can succeed.
+bool is_expected(const route_context& context, const std::string& actor) {
+  return context.image->actors().contains(actor) || context.declared_actors.contains(actor);
+}
+
+bool is_not_found(const error& why) { return why == errc::not_found || why == errc::unknown_topic_or_partition; }
+
+http::http_response failure_response(const error& why, bool is_actor_expected) {
+  return admin::refusal(is_not_found(why) && !is_actor_expected ? 404 : status_of(why.code, 503), why.detail);
+}
+
+http::http_response ask_response(result<std::string> reply, bool is_actor_expected) {
+  if (reply)
+    return value_response(std::move(*reply));
+  const auto refused = refusal_in(reply.error());
+  if (!refused)
+    return failure_response(reply.error(), is_actor_expected);
+  auto response = value_response(refused->body());
+  response.status = static_cast<unsigned>(refused->status());
+  return response;
 }
 
 // The brokers check again, but the caller's producer would wait for an input that it may not describe, and write the
@@ -50,26 +71,29 @@ void ask_actor(route_context& context, route_call call) {
     return call.respond(
         admin::refusal(403, "actor '" + call.name() + "': permission denied: it needs "
                                 + worker::permissions_to_reach(metadata::changelog_topic(call.name()))));
-  auto done = [respond = call.respond](result<std::string> reply) { respond(ask_response(std::move(reply))); };
+  auto done = [respond = call.respond, expected = is_expected(context, call.name())](result<std::string> reply) {
+    respond(ask_response(std::move(reply), expected));
+  };
   auto on_unknown_outcome = [respond = call.respond](const error& why) {
-    const auto can_be_repeated = status_of(why.code, 504) == 504;
+    const auto can_be_repeated = !is_not_found(why) && status_of(why.code, 504) == 504;
     respond(admin::json_response({{"error", why.detail}, {"outcome", "unknown"}}, can_be_repeated ? 504 : 409));
   };
-  caf::anon_send(call.clients->caller(),
+  caf::anon_send(call.held->clients->caller(),
                  detail::actor_message{call.name(), std::move(call.request.segments[2]), std::move(call.request.body),
                                        true, timeout_ms, std::move(done), call.message_headers(),
-                                       std::move(on_unknown_outcome)});
+                                       std::move(on_unknown_outcome), passed_headers(call.request)});
 }
 
-void read_actor(route_context& /*context*/, route_call call) {
+void read_actor(route_context& context, route_call call) {
   const auto instance = strings::to_number<std::int32_t>(call.parameter("instance").value_or("-1"));
   if (!instance)
     return call.respond(admin::refusal(400, "instance must be a number"));
   const auto& key = call.request.segments[2];
   const std::string store{call.request.text("store")};
-  auto done = [respond = call.respond, name = call.name(), key, store](result<wire::read_actor_response> found) {
+  auto done = [respond = call.respond, expected = is_expected(context, call.name()), name = call.name(), key,
+               store](result<wire::read_actor_response> found) {
     if (!found)
-      respond(admin::refusal(status_of(found.error().code, 503), found.error().detail));
+      respond(failure_response(found.error(), expected));
     else if (found->rows.empty())
       respond(admin::refusal(404, "actor '" + name + "' has no key '" + key + "'"
                                       + (store.empty() ? "" : " in a store '" + store + "'")));
@@ -77,7 +101,8 @@ void read_actor(route_context& /*context*/, route_call call) {
       respond(value_response(std::string{found->rows.front().value.view()}));
   };
   wire::read_actor_request request{call.name(), wire::actor_read::get, *instance, store, {bytes::copy_of(key)}};
-  caf::anon_send(call.clients->caller(), detail::actor_query{std::move(request), call_timeout_ms, std::move(done)});
+  caf::anon_send(call.held->clients->caller(),
+                 detail::actor_query{std::move(request), call_timeout_ms, std::move(done)});
 }
 
 } // namespace troupe::http_listener

@@ -1,4 +1,5 @@
 // GET /topics/NAME: finds where the stream starts, and connects it to the stream_hub and to consumers.
+#include "actors/admin/health.hpp"
 #include "actors/http_listener/routes.hpp"
 #include "actors/operations/moment.hpp"
 #include "actors/security/node_security.hpp"
@@ -15,8 +16,9 @@ namespace {
 constexpr std::size_t stream_fetch_bytes = 256 * limits::kib;
 constexpr std::chrono::milliseconds lookup_retry_time{100};
 
-std::shared_ptr<void> start_consumer(caf::event_based_actor* listener, const user_clients& clients,
-                                     const std::string& topic, reader_id reader, const stream_position& position) {
+std::shared_ptr<void> start_consumer(caf::event_based_actor* listener, const stream_source& source, consumer_id id,
+                                     const stream_position& position) {
+  const auto& topic = source.name;
   client::consumer_options options;
   for (std::size_t i = 0; i < position.offsets.size(); ++i)
     options.assignments.push_back(
@@ -28,8 +30,8 @@ std::shared_ptr<void> start_consumer(caf::event_based_actor* listener, const use
   options.buffer_memory_bytes = 2 * stream_fetch_bytes;
   options.max_unanswered_batches = 1;
   options.max_poll_interval_ms = std::chrono::milliseconds{std::chrono::weeks{1}}.count(); // the client sets the pace
-  auto pass_on = [to = listener->address(), reader](auto& item) {
-    caf::anon_send(caf::actor_cast<caf::actor>(to), consumed{reader, std::move(item)});
+  auto pass_on = [to = listener->address(), id](auto& item) {
+    caf::anon_send(caf::actor_cast<caf::actor>(to), consumed{id, std::move(item)});
   };
   auto start_handler = [pass_on](caf::actor_system& system) {
     return system.spawn([pass_on]() -> client::batch_handler::behavior_type {
@@ -38,9 +40,11 @@ std::shared_ptr<void> start_consumer(caf::event_based_actor* listener, const use
     });
   };
   auto consumer =
-      client::spawn_consumer(listener->system(), clients.access(), std::move(options), start_handler).value();
+      client::spawn_consumer(listener->system(), source.clients->access(), std::move(options), start_handler).value();
   listener->monitor(consumer);
-  return {nullptr, [consumer](void*) { caf::anon_send_exit(consumer, caf::exit_reason::user_shutdown); }};
+  return {nullptr, [consumer, clients = source.clients](void*) {
+            caf::anon_send_exit(consumer, caf::exit_reason::user_shutdown);
+          }};
 }
 
 /// Removes the stream when its connection lets go of it. The listener, and with it the hub, may end first.
@@ -58,21 +62,37 @@ struct stream_handle {
   stream_hub::stream_id id;
 };
 
-void respond_with_stream(route_context& context, const route_call& call, stream_position position) {
-  auto is_allowed = [&context, client = call.client, name = call.name(), id = position.topic] {
-    const auto& security = context.image->security();
-    const auto* topic = context.image->find_topic(name);
-    return topic && topic->id == id && (!client.session || !is_revoked(*client.session, security))
-           && (client.expires == no_timestamp || context.node.clock->wall() < client.expires)
-           && context.node.security->authorize(security, client.user, metadata::acl_operation::read,
-                                               metadata::acl_resource::topic, name, "GET /topics");
+event_style style_for(const http::http_request& request) {
+  auto asks_for_events = [](const auto& field) {
+    return field.first == "accept" && http::lower_case(field.second).find("text/event-stream") != std::string::npos;
   };
-  auto open = [self = context.self, clients = call.clients, name = call.name()](reader_id reader, const auto& from) {
-    return start_consumer(self, *clients, name, reader, from);
+  return std::ranges::any_of(request.headers, asks_for_events) ? event_style::event_source : event_style::plain;
+}
+
+bool may_continue(const route_context& context, const stream_source& source, const admin::verified_client& client) {
+  const auto& security = context.image->security();
+  const auto is_revoked_login = client.session && is_revoked(*client.session, security);
+  const auto has_expired = client.expires != no_timestamp && context.node.clock->wall() >= client.expires;
+  if (is_revoked_login || has_expired || !admin::is_node_ready(context.node))
+    return false;
+  return context.sources.serves(*context.image, source, client.user)
+         && context.node.security->authorize(security, client.user, metadata::acl_operation::read,
+                                             metadata::acl_resource::topic, source.name, "GET /topics");
+}
+
+void respond_with_stream(route_context& context, const route_call& call, const std::shared_ptr<stream_source>& source,
+                         stream_position position) {
+  auto open = [&context, source, user = call.client.user](consumer_id id, const stream_position& from) {
+    context.sources.renew(*context.image, *source, user);
+    return start_consumer(context.self, *source, id, from);
   };
-  const auto handle =
-      std::make_shared<stream_handle>(context.streams, stream_request{call.clients->id(), std::move(position),
-                                                                      call.parameter("key"), open, is_allowed});
+  auto is_allowed = [&context, source, client = call.client] { return may_continue(context, *source, client); };
+  const auto handle = std::make_shared<stream_handle>(context.streams, stream_request{.source = source->id,
+                                                                                      .position = std::move(position),
+                                                                                      .key = call.parameter("key"),
+                                                                                      .style = style_for(call.request),
+                                                                                      .open = open,
+                                                                                      .is_allowed = is_allowed});
   auto next = [handle] {
     const auto hub = handle->hub.lock();
     return hub ? hub->next(handle->id) : std::string{};
@@ -89,15 +109,20 @@ void respond_with_stream(route_context& context, const route_call& call, stream_
 /// Resolves ?from= before the response starts, so that a client sees every record that is written after that.
 class start_lookup : public std::enable_shared_from_this<start_lookup> {
 public:
-  start_lookup(route_context& context, route_call call, const metadata::topic& topic, command::start_point start)
-      : context_(context), call_(std::move(call)), topic_(topic.id), start_(start), found_(topic.partitions.size()),
-        deadline_ms_(now_ms() + call_timeout_ms) {}
+  start_lookup(route_context& context, route_call call, std::shared_ptr<stream_source> source,
+               const metadata::topic& topic, command::start_point start)
+      : context_(context), call_(std::move(call)), source_(std::move(source)), start_(start),
+        found_(topic.partitions.size()), deadline_ms_(now_ms() + call_timeout_ms) {}
 
   /// Asks the leaders for the ends first, and then for the starts or the time.
   void request() {
     const auto* topic = context_.image->find_topic(call_.name());
-    if (!topic || topic->id != topic_)
-      return call_.respond(admin::refusal(404, "topic '" + call_.name() + "' has been deleted"));
+    if (!topic)
+      return call_.respond(missing_topic(context_, call_.name()));
+    if (topic->id != source_->topic)
+      return call_.respond(
+          admin::refusal(503, "topic '" + call_.name() + "' has just been created again; retry later"));
+    context_.sources.renew(*context_.image, *source_, call_.client.user);
     const auto wanted = ends_.empty()                   ? list_offset::latest
                         : start_.where == kind::at_time ? start_.number
                                                         : list_offset::earliest;
@@ -110,7 +135,7 @@ public:
     pending_ = by_leader.size();
     for (auto& [leader, partitions] : by_leader)
       worker::request_in<wire::list_offsets_response>(
-          context_.self, call_.clients->access(), client::destination::broker(leader),
+          context_.self, source_->clients->access(), client::destination::broker(leader),
           wire::list_offsets_request{.isolation_level = 1, .topics = {{call_.name(), std::move(partitions)}}},
           {.timeout_ms = call_timeout_ms / 2, .channel = context_.self->id()},
           std::bind_front(&start_lookup::on_response, shared_from_this()));
@@ -139,7 +164,7 @@ private:
     }
     for (std::size_t i = 0; i < ends_.size(); ++i)
       found_[i] = std::min(ends_[i], start_within(found_[i], ends_[i]));
-    respond_with_stream(context_, call_, {topic_, std::move(found_)});
+    respond_with_stream(context_, call_, source_, {source_->topic, std::move(found_)});
   }
 
   std::int64_t start_within(std::int64_t first, std::int64_t end) const {
@@ -158,7 +183,7 @@ private:
 
   route_context& context_;
   route_call call_;
-  topic_id topic_;
+  std::shared_ptr<stream_source> source_;
   command::start_point start_;
   std::vector<std::int64_t> found_;
   std::vector<std::int64_t> ends_;
@@ -167,29 +192,41 @@ private:
   error problem_;
 };
 
+/// Browsers send the header. The polyfills, with which a page can send a login, use the parameter.
+std::string last_event_id(const route_call& call) {
+  const auto header = call.request.header("last-event-id");
+  return std::string{header.empty() ? call.request.text("lastEventId") : header};
+}
+
 } // namespace
 
 void follow_topic(route_context& context, route_call call) {
+  if (!admin::is_node_ready(context.node))
+    return call.respond(admin::refusal(503, "the node is not ready; retry at another one"));
   const auto* topic = permitted_topic(context, call, metadata::acl_operation::read);
   if (!topic)
     return;
   if (topic->partitions.size() > stream_partitions_max)
     return call.respond(admin::refusal(400, "a stream reads at most " + std::to_string(stream_partitions_max)
                                                 + " partitions; use a Kafka client for this topic"));
-  // A browser resumes with the original URL, so the header goes first.
-  const std::string last_id{call.request.header("last-event-id")};
+  auto source = context.sources.of(*context.image, *topic, call.client.user);
+  if (!source)
+    return call.respond(admin::refusal(503, std::to_string(context.sources.users_max())
+                                                + " other users have consumers of their own for streams; retry later"));
+  // A browser resumes with the original URL, so the last id goes first.
+  const auto last_id = last_event_id(call);
   const auto from = last_id.empty() ? call.parameter("from").value_or("end") : last_id;
   const auto position = parse_event_id(from);
   if (position && position->topic != topic->id)
     return call.respond(admin::refusal(410, "the event id is of another topic, or of a deleted one with this name"));
   if (position && position->offsets.size() <= topic->partitions.size())
-    return respond_with_stream(context, call, *position);
+    return respond_with_stream(context, call, source, *position);
   if (position || !last_id.empty())
     return call.respond(admin::refusal(400, "'" + from + "' is not the id of an event of this topic"));
   const auto start = command::parse_start(from);
   if (!start)
     return call.respond(admin::refusal(400, start.error().detail + "; or the id of an event"));
-  std::make_shared<start_lookup>(context, std::move(call), *topic, *start)->request();
+  std::make_shared<start_lookup>(context, std::move(call), std::move(source), *topic, *start)->request();
 }
 
 } // namespace troupe::http_listener

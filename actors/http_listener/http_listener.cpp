@@ -5,8 +5,9 @@
 #include "actors/http/router.hpp"
 #include "actors/http/server.hpp"
 #include "actors/http_listener/browser_rules.hpp"
+#include "actors/http_listener/passed_headers.hpp"
+#include "actors/http_listener/request_body.hpp"
 #include "actors/http_listener/routes.hpp"
-#include "actors/http_listener/waiting_requests.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
 #include "actors/security/node_security.hpp"
 #include "actors/supervision/supervisor.hpp"
@@ -23,6 +24,7 @@ struct route {
   std::vector<std::string> parameters;
   /// A user who has exceeded one is refused. A stream is only slowed down, since browsers give up after a refusal.
   std::vector<metadata::quota_type> quotas;
+  bool needs_user_clients = true;
 };
 
 /// INTERNAL: a request for a route, from a connection, and again from the login_checker if that had to wait.
@@ -30,6 +32,7 @@ struct received_request {
   const route* target = nullptr;
   http::http_request request;
   http::responder respond;
+  std::shared_ptr<request_holdings> held{};
   std::optional<admin::login_outcome> login{};
 };
 
@@ -64,14 +67,31 @@ http::router<route>::match route_of(const http_request& request) {
     using enum quota_type;
     http::router<route> all;
     all.add("POST", "/actors/{name}/{key}",
-            {ask_actor, {"type", "timeout"}, {request_percentage, producer_byte_rate, consumer_byte_rate}});
+            {ask_actor, {"type", "timeout", "headers"}, {request_percentage, producer_byte_rate, consumer_byte_rate}});
     all.add("GET", "/actors/{name}/{key}",
             {read_actor, {"store", "instance"}, {request_percentage, consumer_byte_rate}});
-    all.add("POST", "/topics/{name}", {write_topic, {"key", "type"}, {request_percentage, producer_byte_rate}});
-    all.add("GET", "/topics/{name}", {follow_topic, {"from", "key"}, {}});
+    all.add("POST", "/topics/{name}",
+            {write_topic, {"key", "type", "headers", "split", "key_field"}, {request_percentage, producer_byte_rate}});
+    all.add("GET", "/topics/{name}",
+            {.handle = follow_topic,
+             .parameters = {"from", "key", "lastEventId"},
+             .quotas = {},
+             .needs_user_clients = false});
     return all;
   }();
   return routes.find(request);
+}
+
+enum class content_coding : std::uint8_t { identity, gzip };
+
+/// Nothing if it is not supported.
+std::optional<content_coding> coding_of(const http_request& request) {
+  const auto name = http::lower_case(request.header("content-encoding"));
+  if (name.empty() || name == "identity")
+    return content_coding::identity;
+  if ((name == "gzip" || name == "x-gzip") && request.header_count("content-encoding") == 1)
+    return content_coding::gzip;
+  return std::nullopt;
 }
 
 std::optional<http_response> check_request(const http_request& request, const http::router<route>::match& found) {
@@ -82,31 +102,47 @@ std::optional<http_response> check_request(const http_request& request, const ht
   const auto& known = found.target->parameters;
   for (const auto& [name, value] : request.query)
     if (std::ranges::count(known, name) == 0)
-      return admin::refusal(400, "unknown parameter '" + name + "': this route takes " + strings::join(known, " and "));
-  if (const auto coding = request.header("content-encoding"); !coding.empty() && http::lower_case(coding) != "identity")
-    return admin::refusal(415, "Content-Encoding is not supported: send the body uncompressed");
+      return admin::refusal(400, "unknown parameter '" + name + "': this route takes " + strings::join(known, ", "));
+  if (request.query.contains("headers"))
+    if (const auto problem = header_list_problem(request.text("headers")); !problem.empty())
+      return admin::refusal(400, problem);
+  if (!coding_of(request)) {
+    auto response = admin::refusal(415, "the only supported Content-Encoding is gzip");
+    response.headers.emplace_back("Accept-Encoding", "gzip");
+    return response;
+  }
   if (request.header("idempotency-key").size() > worker::idempotency_key_max_bytes)
     return admin::refusal(400, "Idempotency-Key has at most " + std::to_string(worker::idempotency_key_max_bytes)
                                    + " bytes");
   return std::nullopt;
 }
 
-/// Each record repeats the key and the headers, and exists twice: in the producer's queue and in its batch.
-std::size_t cost_bytes_of(const http_request& request) {
-  constexpr std::size_t request_bytes = limits::kib;
-  constexpr std::size_t record_bytes = 256;
-  auto repeated = request.path.size() + request.header("idempotency-key").size() + request.header("traceparent").size();
-  for (const auto& [name, value] : request.query)
-    repeated += value.size();
-  const auto lines = has_lines(request) ? record_lines(request.body, lines_max).size() : 1;
-  return request_bytes + 2 * (request.body.size() + lines * (record_bytes + repeated));
+void refuse_login(const admin::login_refusal& why, const http::responder& respond) {
+  respond(admin::refusal(why.status, why.why), why.delay);
+}
+
+/// Decompresses the body. If it cannot, it sends the error and returns false.
+bool decode_body(const route_context& context, route_call& call) {
+  if (coding_of(call.request) != content_coding::gzip || call.request.body.empty())
+    return true;
+  auto content = gunzip(call.request.body, body_max_bytes);
+  if (content) {
+    call.request.body = std::move(*content);
+    return reserve_memory(context, call.request, request_cost_bytes(call.request, 1), *call.held, call.respond);
+  }
+  if (content.error() == errc::too_large)
+    call.respond(
+        admin::refusal(413, "the decompressed body is larger than " + std::to_string(body_max_bytes) + " bytes"));
+  else
+    call.respond(admin::refusal(400, "the body is not one complete gzip stream (" + content.error().detail + ")"));
+  return false;
 }
 
 /// Runs in the connections' actors, which share the listener's thread.
 class listener_site final : public http::site {
 public:
-  listener_site(listener_settings settings, caf::actor_addr listener)
-      : settings_(std::move(settings)),
+  listener_site(listener_settings settings, std::shared_ptr<admin::login_checker> logins, caf::actor_addr listener)
+      : settings_(std::move(settings)), logins_(std::move(logins)),
         listener_(std::move(listener)), browsers_{settings_.allowed_origins,
                                                   settings_.requires_login ? std::nullopt
                                                                            : std::optional{settings_.allowed_hosts}} {}
@@ -115,6 +151,24 @@ public:
 
   std::optional<http_response> screen(const http_request& request) const override {
     return is_probe(request) ? std::nullopt : browsers_.screen(request);
+  }
+
+  bool needs_admission(const http_request& request) const override {
+    return settings_.requires_login || request.header_count("authorization") > 0;
+  }
+
+  /// The complete request is checked again, and then finds its login remembered.
+  void admit(const http_request& header, const http::responder& decide) override {
+    auto on_outcome = [decide](const http_request&, const admin::login_outcome& login) {
+      if (login)
+        decide({http::status_continue});
+      else
+        refuse_login(login.error(), decide);
+    };
+    if (const auto login = logins_->check_at_once(header, image))
+      on_outcome(header, *login);
+    else
+      logins_->check_later(header, image, on_outcome);
   }
 
   void handle(http_request request, http::responder respond) override {
@@ -159,6 +213,7 @@ public:
 
 private:
   const listener_settings settings_;
+  const std::shared_ptr<admin::login_checker> logins_;
   const caf::actor_addr listener_;
   const browser_rules browsers_;
 };
@@ -166,13 +221,19 @@ private:
 class listener_state {
 public:
   listener_state(caf::event_based_actor* self, loop_ptr loop, const listener_settings& settings)
-      : self_(self), settings_(settings), site_(std::make_shared<listener_site>(settings, self->address())),
-        logins_(std::make_shared<admin::login_checker>(self->home_system(), settings.node, log_names,
-                                                       settings.requires_login)),
-        waiting_(std::make_shared<waiting_requests>(settings.pool_bytes)),
+      : self_(self), settings_(settings), logins_(std::make_shared<admin::login_checker>(
+                                              self->home_system(), settings.node, log_names, settings.requires_login)),
+        site_(std::make_shared<listener_site>(settings, logins_, self->address())),
         clients_(self, settings.native_listener, settings.pool_bytes),
-        context_{self, settings.node, site_->image, worker::output_writer::for_independent_writes(self),
-                 std::make_shared<stream_hub>(settings.pool_bytes)},
+        context_{.self = self,
+                 .node = settings.node,
+                 .declared_topics = settings_.declared_topics,
+                 .declared_actors = settings_.declared_actors,
+                 .image = site_->image,
+                 .writer = worker::output_writer::for_independent_writes(self),
+                 .waiting = std::make_shared<waiting_requests>(settings.pool_bytes),
+                 .sources = {*settings_.node.security, self, settings.native_listener, settings.pool_bytes},
+                 .streams = std::make_shared<stream_hub>(settings.pool_bytes)},
         server_(self, std::move(loop),
                 {"http_listener", "http_connection", settings.address, settings.node.clock, settings.connections_max,
                  settings.tls, request_limits, settings.spare_connections, settings.pool_bytes},
@@ -187,7 +248,7 @@ public:
         .or_else([this](received_request& received) { on_request(std::move(received)); },
                  [this](consumed& message) { on_consumed(message); },
                  [this](const client::delivery_report& report) { context_.writer.on_report(report); },
-                 [this](const metadata_update& update) { site_->image = context_.image = update.image; },
+                 [this](const metadata_update& update) { on_metadata(update.image); },
                  [this](open_listener) { return open(); }, [this](drain_listener) { drain(); });
   }
 
@@ -217,23 +278,24 @@ private:
   }
 
   void on_request(received_request received) {
-    auto& [target, request, respond, login] = received;
+    auto& [target, request, respond, held, login] = received;
     if (login)
       return serve(std::move(received));
     if (context_.image->cluster_id().empty())
       return respond(admin::refusal(503, "the node has not loaded its metadata yet"));
-    auto ticket = waiting_->admit('/' + request.segments[0] + '/' + request.segments[1], cost_bytes_of(request));
-    if (!ticket)
-      return respond(std::move(ticket.error()));
-    respond = holding(std::move(respond), std::move(*ticket));
-    if ((login = logins_->check_at_once(request, context_.image)))
+    held = std::make_shared<request_holdings>();
+    if (!reserve_memory(context_, request, request_cost_bytes(request, 1), *held, respond))
+      return;
+    respond = holding(std::move(respond), held);
+    login = logins_->check_at_once(request, context_.image);
+    if (login)
       return serve(std::move(received));
-    logins_->check_later(std::move(request), context_.image,
-                         [to = self_->address(), target = target, respond = respond](http_request checked,
-                                                                                     admin::login_outcome outcome) {
-                           caf::anon_send(caf::actor_cast<caf::actor>(to),
-                                          received_request{target, std::move(checked), respond, std::move(outcome)});
-                         });
+    auto on_outcome = [to = self_->address(), target = target, respond = respond,
+                       held = held](http_request checked, admin::login_outcome outcome) {
+      caf::anon_send(caf::actor_cast<caf::actor>(to),
+                     received_request{target, std::move(checked), respond, held, std::move(outcome)});
+    };
+    logins_->check_later(std::move(request), context_.image, on_outcome);
   }
 
   static http::responder holding(http::responder respond, std::shared_ptr<void> held) {
@@ -243,20 +305,27 @@ private:
   }
 
   void serve(received_request received) {
-    auto& [target, request, respond, login] = received;
+    auto& [target, request, respond, held, login] = received;
     if (!*login)
-      return respond(admin::refusal(login->error().status, login->error().why), login->error().delay);
+      return refuse_login(login->error(), respond);
     auto& client = **login;
     if (auto refused = check_quotas(client.user, *target))
       return respond(std::move(*refused));
-    auto user = client.user;
+    if (target->needs_user_clients) {
+      held->clients = clients_of(client.user);
+      if (!held->clients)
+        return respond(admin::refusal(503, std::to_string(clients_.users_max())
+                                               + " other users and addresses have requests in flight; retry later"));
+    }
+    route_call call{std::move(request), std::move(client), std::move(held), std::move(respond)};
+    if (decode_body(context_, call))
+      target->handle(context_, std::move(call));
+  }
+
+  std::shared_ptr<user_clients> clients_of(security::principal user) {
     if (!settings_.node.security->acls() && context_.image->security().acl_count() == 0)
-      user.host = "0.0.0.0"; // nothing depends on the address, so that all visitors of a site can share their clients
-    auto clients = clients_.of(user);
-    if (!clients)
-      return respond(admin::refusal(503, std::to_string(clients_.users_max())
-                                             + " other users and addresses have requests in flight; retry later"));
-    target->handle(context_, {std::move(request), std::move(client), clients, holding(std::move(respond), clients)});
+      user.host = any_address;
+    return clients_.of(user);
   }
 
   /// The brokers enforce quotas by delaying a user's requests. Where this one does, refusing at once is more useful.
@@ -271,12 +340,21 @@ private:
     return std::nullopt;
   }
 
+  /// A stream ends before it can get a record of its topic's successor, or one that its user may no longer read.
+  void on_metadata(const metadata::image_ptr& image) {
+    const auto has_new_rules = &image->security() != &context_.image->security();
+    context_.image = image;
+    site_->image = image;
+    if (has_new_rules || context_.sources.has_lost_topic(*image))
+      context_.streams->end_disallowed();
+  }
+
   void on_consumed(consumed& message) {
     if (auto* batch = std::get_if<client::handed_batch>(&message.item))
-      context_.streams->deliver(message.reader, std::move(batch->records),
+      context_.streams->deliver(message.from, std::move(batch->records),
                                 [to = batch->from, id = batch->id] { caf::anon_send(to, client::batch_done{id}); });
     else
-      context_.streams->deliver(message.reader, std::get<client::partition_notice>(message.item));
+      context_.streams->deliver(message.from, std::get<client::partition_notice>(message.item));
     balance_soon();
   }
 
@@ -292,21 +370,22 @@ private:
 
   void tick() {
     clients_.tick();
+    context_.sources.tick();
     context_.streams->tick();
     balance_timer_->set(balance_timer_->now_ms() + balance_interval_ms);
     auto set = [](metrics::gauge& gauge, std::size_t value) { gauge.set(static_cast<std::int64_t>(value)); };
     auto& metrics = *settings_.metrics;
     set(metrics.connections, server_.connections().size());
     set(metrics.streams, context_.streams->size());
-    set(metrics.waiting_requests, waiting_->size());
-    set(metrics.memory_bytes, server_.buffered_bytes() + waiting_->used_bytes() + context_.streams->used_bytes());
+    set(metrics.waiting_requests, context_.waiting->size());
+    set(metrics.memory_bytes,
+        server_.buffered_bytes() + context_.waiting->used_bytes() + context_.streams->used_bytes());
   }
 
   caf::event_based_actor* self_;
   const listener_settings settings_;
-  std::shared_ptr<listener_site> site_;
   std::shared_ptr<admin::login_checker> logins_;
-  std::shared_ptr<waiting_requests> waiting_;
+  std::shared_ptr<listener_site> site_;
   client_pool clients_;
   route_context context_;
   http::server server_;

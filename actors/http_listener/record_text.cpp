@@ -43,34 +43,8 @@ void append_value_member(std::optional<std::string_view> value, std::string& out
 
 } // namespace
 
-void stream_position::set(partition_id partition, offset next) {
-  const auto index = static_cast<std::size_t>(partition.value());
-  offsets.resize(std::max(offsets.size(), index + 1));
-  offsets[index] = next.value();
-}
-
-void append_event_id(const stream_position& position, std::string& out) {
-  out += position.topic.to_string();
-  for (const auto next : position.offsets)
-    out.append(1, '.').append(std::to_string(next));
-}
-
-std::optional<stream_position> parse_event_id(std::string_view text) {
-  const auto parts = strings::split(text, '.');
-  const auto topic = topic_id::parse(parts.front());
-  if (!topic || parts.size() < 2)
-    return std::nullopt;
-  stream_position position{*topic, {}};
-  for (std::size_t i = 1; i < parts.size(); ++i)
-    if (position.offsets.emplace_back(strings::to_number<std::int64_t>(parts[i]).value_or(-1)) < 0)
-      return std::nullopt;
-  return position;
-}
-
-void append_record_event(const stream_position& after, partition_id partition, const client::received_record& record,
-                         std::string& out) {
-  append_event_id(after, out.append("id: "));
-  out.append("\ndata: {\"partition\":").append(std::to_string(partition.value()));
+std::string record_event(partition_id partition, const client::received_record& record) {
+  auto out = "data: {\"partition\":" + std::to_string(partition.value());
   out.append(",\"offset\":").append(std::to_string(record.offset.value()));
   out.append(",\"timestamp\":").append(std::to_string(record.timestamp.value()));
   append_bytes_member("key", record.key, out.append(1, ','));
@@ -81,29 +55,14 @@ void append_record_event(const stream_position& after, partition_id partition, c
     append_bytes_member("value", header.value, out.append(1, ','));
     out += '}';
   }
-  out += "]}\n\n";
+  out += "]}\n";
+  return out;
 }
 
 std::string_view content_type_of(std::string_view value) {
   return is_json_structure(value) ? "application/json"
          : is_utf8(value)         ? "text/plain; charset=utf-8"
                                   : "application/octet-stream";
-}
-
-std::vector<std::string_view> record_lines(std::string_view body, std::size_t max) {
-  constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";
-  if (body.starts_with(byte_order_mark))
-    body.remove_prefix(byte_order_mark.size());
-  std::vector<std::string_view> lines;
-  while (!body.empty() && lines.size() <= max) {
-    auto line = body.substr(0, body.find('\n'));
-    body.remove_prefix(std::min(line.size() + 1, body.size()));
-    if (line.ends_with('\r'))
-      line.remove_suffix(1);
-    if (!strings::trim(line).empty())
-      lines.push_back(line);
-  }
-  return lines;
 }
 
 } // namespace troupe::http_listener

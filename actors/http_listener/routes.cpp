@@ -1,16 +1,11 @@
 #include "actors/http_listener/routes.hpp"
 
+#include "actors/http_listener/passed_headers.hpp"
 #include "actors/security/node_security.hpp"
 
 #include <troupe/actor_calls.hpp>
 
 namespace troupe::http_listener {
-
-bool has_lines(const http::http_request& request) {
-  const auto type = request.media_type();
-  return type == "application/x-ndjson" || type == "application/ndjson" || type == "application/jsonl"
-         || type == "application/jsonlines" || type == "application/x-jsonlines";
-}
 
 std::optional<std::string> route_call::parameter(const std::string& which) const {
   const auto found = request.query.find(which);
@@ -18,9 +13,38 @@ std::optional<std::string> route_call::parameter(const std::string& which) const
 }
 
 std::vector<std::pair<std::string_view, std::string>> route_call::message_headers() const {
-  return detail::headers_for({.idempotency_key = std::string{request.header("idempotency-key")},
-                              .traceparent = std::string{request.header("traceparent")}},
-                             request.text("type"));
+  return detail::headers_for({.idempotency_key = std::string{request.header("idempotency-key")}}, request.text("type"));
+}
+
+/// Each record repeats the key and the headers, and exists twice: in the producer's queue and in its batch.
+std::size_t request_cost_bytes(const http::http_request& request, std::size_t records) {
+  constexpr std::size_t request_bytes = limits::kib;
+  constexpr std::size_t record_bytes = 256;
+  auto repeated = request.path.size() + request.header("idempotency-key").size();
+  for (const auto& [name, value] : request.query)
+    repeated += value.size();
+  for (const auto& [name, value] : passed_headers(request))
+    repeated += value.size();
+  const auto copies_of_body = request.query.contains("key_field") ? 2U : 1U; // a key may be as large as its record
+  return request_bytes + 2 * (copies_of_body * request.body.size() + records * (record_bytes + repeated));
+}
+
+bool reserve_memory(const route_context& context, const http::http_request& request, std::size_t size_bytes,
+                    request_holdings& held, const http::responder& respond) {
+  held.ticket = nullptr;
+  auto ticket = context.waiting->admit('/' + request.segments[0] + '/' + request.segments[1], size_bytes);
+  if (ticket)
+    held.ticket = std::move(*ticket);
+  else
+    respond(std::move(ticket.error()));
+  return ticket.has_value();
+}
+
+http::http_response missing_topic(const route_context& context, const std::string& name) {
+  if (context.declared_topics.contains(name))
+    return admin::refusal(503,
+                          "there is no topic '" + name + "' yet, although the node's file declares it; retry later");
+  return admin::refusal(404, "there is no topic '" + name + "'");
 }
 
 // The brokers check again, but to a client a topic that it may not describe only looks like one that is slow to appear.
@@ -36,7 +60,7 @@ const metadata::topic* permitted_topic(const route_context& context, const route
   }
   const auto* topic = context.image->find_topic(call.name());
   if (!topic)
-    call.respond(admin::refusal(404, "there is no topic '" + call.name() + "'"));
+    call.respond(missing_topic(context, call.name()));
   return topic;
 }
 
@@ -50,9 +74,6 @@ unsigned status_of(errc code, unsigned otherwise) {
   case errc::permission_denied:
   case errc::topic_authorization_failed:
     return 403;
-  case errc::not_found:
-  case errc::unknown_topic_or_partition:
-    return 404;
   case errc::too_large:
   case errc::batch_beyond_segment:
     return 413;

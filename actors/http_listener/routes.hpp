@@ -6,7 +6,8 @@
 #include "actors/admin/access_control.hpp"
 #include "actors/http/site.hpp"
 #include "actors/http_listener/stream_hub.hpp"
-#include "actors/http_listener/user_clients.hpp"
+#include "actors/http_listener/stream_sources.hpp"
+#include "actors/http_listener/waiting_requests.hpp"
 #include "actors/worker/commit/output_writer.hpp"
 
 #include <troupe/consumer.hpp>
@@ -16,32 +17,45 @@
 namespace troupe::http_listener {
 
 constexpr std::int64_t ask_timeout_max_ms = 60'000;
-constexpr std::size_t lines_max = 50'000;
-
-/// Whether the body has a record on each line.
-bool has_lines(const http::http_request& request);
+constexpr std::size_t records_max = 50'000;
 
 /// The parts of the listener's state that routes use. It outlives whatever runs in `self`.
 struct route_context {
   caf::event_based_actor* self;
   admin::admin_environment node;
+  const std::set<std::string>& declared_topics;
+  const std::set<std::string>& declared_actors;
   metadata::image_ptr image;
   worker::output_writer writer;
+  std::shared_ptr<waiting_requests> waiting;
+  stream_sources sources;
   std::shared_ptr<stream_hub> streams;
+};
+
+/// What a request holds until its response has been sent, even if its client has gone.
+struct request_holdings {
+  std::shared_ptr<void> ticket;          ///< of waiting_requests
+  std::shared_ptr<user_clients> clients; ///< of its user; null for a stream
 };
 
 /// A request of an identified client. Its path is /actors/NAME/KEY or /topics/NAME.
 struct route_call {
   http::http_request request;
   admin::verified_client client;
-  std::shared_ptr<user_clients> clients;
-  http::responder respond; ///< holds `clients`
+  std::shared_ptr<request_holdings> held;
+  http::responder respond; ///< also owns `held`
 
   const std::string& name() const { return request.segments[1]; }
   std::optional<std::string> parameter(const std::string& which) const;
-  /// The record headers for Idempotency-Key, traceparent and ?type=.
+  /// The record headers for Idempotency-Key and ?type=. See also passed_headers().
   std::vector<std::pair<std::string_view, std::string>> message_headers() const;
 };
+
+/// The memory that a request takes until it is answered, if its body makes that many records.
+std::size_t request_cost_bytes(const http::http_request& request, std::size_t records);
+/// Replaces the request's ticket by one of that size. If there is none, it sends the error and returns false.
+bool reserve_memory(const route_context& context, const http::http_request& request, std::size_t size_bytes,
+                    request_holdings& held, const http::responder& respond);
 
 void ask_actor(route_context& context, route_call call);
 void read_actor(route_context& context, route_call call);
@@ -52,12 +66,16 @@ void follow_topic(route_context& context, route_call call);
 const metadata::topic* permitted_topic(const route_context& context, const route_call& call,
                                        metadata::acl_operation operation);
 
-/// The status for an error that is the request's own fault, or else `otherwise`.
+/// The response to a request for a topic that this node does not know.
+http::http_response missing_topic(const route_context& context, const std::string& name);
+
+/// The status for an error that is the request's own fault, or else `otherwise`. A topic or actor that is not found is
+/// no such error: each route first looks for it in the node's own metadata, which may be newer than a client's.
 unsigned status_of(errc code, unsigned otherwise);
 
 /// INTERNAL: to the listener, from the consumer of a stream.
 struct consumed {
-  reader_id reader = 0;
+  consumer_id from = 0;
   std::variant<client::handed_batch, client::partition_notice> item;
 };
 

@@ -3,75 +3,96 @@
 #include "runtime/base/limits.hpp"
 
 #include <algorithm>
-#include <unordered_set>
-
-#include <nlohmann/json.hpp>
 
 namespace troupe::http_listener {
 
 namespace {
 
-constexpr std::size_t piece_bytes = 16 * limits::kib;
+/// A reader makes up for this much in well under a second.
+constexpr double join_max_bytes = 16 * limits::mib;
+constexpr int held_up_ticks_max = 4;
+
 constexpr std::size_t window_max_bytes = limits::mib;
+/// Items that all streams have passed stay this long, so that a stream that is a moment behind can still join.
+constexpr std::int64_t history_rounds = 3;
 /// A consumer holds about twice as much as it has delivered.
 constexpr std::size_t window_cost_factor = 3;
 /// Stands for the first batch of a new reader, until that arrives or the reader is this old.
 constexpr std::size_t start_cost_bytes = limits::mib;
-constexpr int start_age = 10;
-/// A younger reader is not closed, so that each start makes some progress.
-constexpr int closable_age = 2;
+constexpr std::int64_t start_rounds = 10;
+/// A younger reader keeps its streams, so that each start makes some progress.
+constexpr std::int64_t protected_rounds = 2;
+/// A client that has taken nothing for this long is the first to lose its place in a window.
+constexpr std::int64_t stalled_rounds = 3;
+/// After this long, it may also lose its stream.
+constexpr std::int64_t abortable_rounds = 10;
+
+constexpr std::size_t full_piece_bytes = 16 * limits::kib;
+constexpr std::size_t piece_min_bytes = 256;
 /// Well below the idle timeouts of proxies.
 constexpr int heartbeat_ticks = 15;
 
-std::string named_event(const std::string& name, const nlohmann::ordered_json& data) {
-  return "event: " + name + "\ndata: " + data.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n';
-}
-
-/// An event without data only moves the client's Last-Event-ID.
-void append_with_id(const stream_position& position, std::string_view lines, std::string& out) {
-  append_event_id(position, out.append("id: "));
-  out.append(1, '\n').append(lines).append(1, '\n');
-}
-
 } // namespace
 
-std::size_t stream_hub::reader::cost_bytes() const noexcept {
-  return end_item() == 0 && age < start_age ? start_cost_bytes : window_cost_factor * window_bytes;
-}
+// --- clients ---
 
 stream_hub::stream_id stream_hub::add(stream_request request) {
-  streams_.emplace(++last_id_, stream{std::move(request)});
-  return last_id_;
+  const auto id = ++last_id_;
+  stream added{.id = id,
+               .source = request.source,
+               .events = {std::move(request.position), std::move(request.key), request.style},
+               .open = std::move(request.open),
+               .is_allowed = std::move(request.is_allowed),
+               .wait_max_bytes = join_max_bytes};
+  if (!added.is_allowed())
+    added.events.end();
+  streams_.emplace(id, std::move(added));
+  return id;
 }
 
 void stream_hub::remove(stream_id id) {
-  detach(streams_.at(id));
+  auto& one = streams_.at(id);
+  piece_bytes_ -= one.piece_bytes;
+  detach(one);
   streams_.erase(id);
 }
 
 std::string stream_hub::next(stream_id id) {
   auto& one = streams_.at(id);
-  std::string piece;
-  if (one.has_ended)
-    return piece;
-  if (one.ticks_to_heartbeat <= 0)
-    append_with_id(one.position, "retry: 1000\n", piece);
-  if (one.reader == 0 && !one.is_queued && !attach(one, queue_.empty())) {
+  piece_bytes_ -= one.piece_bytes;
+  seek_reader(one);
+  auto* reader = one.from != nullptr ? &one.from->reader : nullptr;
+  auto piece = one.events.next(reader, reader != nullptr && one.from->streams.size() > 1, piece_max_bytes());
+  if (one.events.is_ending()) {
+    detach(one);
+  } else if (reader != nullptr && one.events.is_beyond_stop(*reader)) {
+    one.wait_max_bytes = 0;
+    detach(one);
     one.is_queued = true;
-    queue_.insert(one.has_had_reader ? queue_.end() : queue_.begin(), id);
+    queue_.push_front(id);
+  } else if (reader != nullptr && one.events.item() == reader->end_item()) {
+    reader->ask_for_more();
   }
-  if (one.reader != 0)
-    read(one, piece);
-  one.is_waiting = piece.empty();
+  one.piece_bytes = piece.size();
+  one.read_round = round_;
+  piece_bytes_ += piece.size();
   if (!piece.empty())
     one.ticks_to_heartbeat = heartbeat_ticks;
   return piece;
 }
 
+/// Full pieces may take a quarter of the limit. Beyond that, each stream gets its share of another quarter.
+std::size_t stream_hub::piece_max_bytes() const {
+  const auto quarter_bytes = limit_bytes_ / 4;
+  if (piece_bytes_ < quarter_bytes)
+    return full_piece_bytes;
+  return std::clamp(quarter_bytes / streams_.size(), piece_min_bytes, full_piece_bytes);
+}
+
 bool stream_hub::await(stream_id id, std::function<void()> wake) {
   auto& one = streams_.at(id);
   one.wake = std::move(wake);
-  return !one.has_ended;
+  return !one.events.has_ended();
 }
 
 void stream_hub::wake(stream& one) {
@@ -79,175 +100,332 @@ void stream_hub::wake(stream& one) {
     std::exchange(one.wake, nullptr)();
 }
 
-bool stream_hub::attach(stream& one, bool may_start) {
-  auto found = std::ranges::find_if(readers_, [&](const auto& entry) {
-    return entry.second.user == one.user && entry.second.position == one.position && !entry.second.has_stopped;
-  });
-  if (found == readers_.end()) {
-    if (!may_start || used_bytes_ >= limit_bytes_)
-      return false;
-    const auto id = ++last_id_;
-    found = readers_.emplace(id, reader{one.user, one.position, one.open(id, one.position)}).first;
-    used_bytes_ += found->second.cost_bytes();
-  }
-  join(one, found->first);
-  return true;
+// --- consumers ---
+
+void stream_hub::deliver(consumer_id from, client::record_batch records, std::function<void()> acknowledge) {
+  const auto found = readers_.find(from);
+  if (found == readers_.end())
+    return;
+  auto& to = found->second;
+  if (const auto offsets = records.next_offset().value() - records.first_offset().value(); offsets > 0)
+    sources_.at(to.source).bytes_per_offset = static_cast<double>(records.size_bytes()) / static_cast<double>(offsets);
+  trim(to, history::keep);
+  if (to.reader.take(std::move(records), std::move(acknowledge), round_))
+    offer_last_item(to);
 }
 
-void stream_hub::join(stream& one, reader_id to) {
-  detach(one);
-  auto& joined = readers_.at(one.reader = to);
-  one.item = joined.end_item();
-  one.has_had_reader = true;
-  joined.streams.insert(&one);
-  wake(one);
+void stream_hub::deliver(consumer_id from, const client::partition_notice& notice) {
+  const auto found = readers_.find(from);
+  if (found != readers_.end() && found->second.reader.take(notice, round_))
+    offer_last_item(found->second);
 }
 
-void stream_hub::detach(stream& one) {
-  if (one.reader != 0)
-    readers_.at(std::exchange(one.reader, 0)).streams.erase(&one);
-  one.record.reset();
-}
-
-void stream_hub::read(stream& one, std::string& piece) {
-  auto& from = readers_.at(one.reader);
-  while (one.item < from.end_item() && !one.has_ended) {
-    const auto& item = from.window[one.item - from.first_item];
-    for (auto& record = one.record ? *one.record : one.record.emplace(item.records.begin());
-         record != item.records.end(); ++record) {
-      if (piece.size() >= piece_bytes)
-        return;
-      one.position.set(item.partition, record->offset + 1);
-      if (!one.key || record->key == *one.key)
-        append_record_event(one.position, item.partition, *record, piece);
-    }
-    one.record.reset();
-    ++one.item;
-    one.has_ended = item.next == no_offset;
-    if (!one.has_ended)
-      one.position.set(item.partition, item.next);
-    if (!item.event.empty())
-      append_with_id(one.position, item.event, piece);
-  }
-  if (from.acknowledge)
-    std::exchange(from.acknowledge, nullptr)();
-}
-
-void stream_hub::deliver(reader_id to, client::record_batch records, std::function<void()> acknowledge) {
-  if (auto found = readers_.find(to); found != readers_.end()) {
-    found->second.acknowledge = std::move(acknowledge);
-    append(found->second, {records.partition(), records.next_offset(), std::move(records)});
-  }
-}
-
-void stream_hub::deliver(reader_id to, const client::partition_notice& notice) {
-  using enum client::partition_notice::kind;
-  window_item item{notice.partition, notice.what == stopped ? no_offset : notice.next};
-  const auto partition = notice.partition.value();
-  if (notice.what == stopped)
-    item.event = named_event("stopped", {{"partition", partition}, {"error", notice.why.message()}});
-  else if (notice.what == reset || notice.what == truncated)
-    item.event =
-        named_event("reset", {{"partition", partition}, {"from", notice.from.value()}, {"to", notice.next.value()}});
-  if (auto found = readers_.find(to); found != readers_.end())
-    append(found->second, std::move(item));
-}
-
-void stream_hub::append(reader& to, window_item item) {
-  trim(to);
-  if (item.next == no_offset)
-    to.has_stopped = true;
-  else
-    to.position.set(item.partition, item.next);
-  to.window_bytes += to.window.emplace_back(std::move(item)).size_bytes();
-  offer_last_item(to);
-}
-
-/// A waiting stream whose key is not in the item passes it without reading its records.
-void stream_hub::offer_last_item(reader& from) {
-  const auto& item = from.window.back();
+/// A waiting stream for which the item has no event passes it without waking its client.
+void stream_hub::offer_last_item(shared_reader& from) {
+  const auto last = from.reader.end_item() - 1;
+  const auto& item = from.reader.item(last);
   std::unordered_set<std::string_view> keys;
-  if (std::ranges::any_of(from.streams, [](const auto* one) { return one->key.has_value(); }))
+  if (std::ranges::any_of(from.streams, [](const auto& entry) { return entry.second->events.has_key(); }))
     for (const auto& record : item.records)
       if (record.key)
         keys.insert(*record.key);
   auto is_passed = false;
-  for (auto* one : from.streams)
-    if (one->key && one->is_waiting && one->item + 1 == from.end_item() && item.event.empty()
-        && !keys.contains(*one->key)) {
-      ++one->item;
-      one->position.set(item.partition, item.next);
+  for (const auto& [id, one] : from.streams)
+    if (one->is_waiting() && one->events.item() == last && one->events.try_to_pass(item, keys))
       is_passed = true;
-    } else {
+    else
       wake(*one);
-    }
-  if (is_passed && from.acknowledge)
-    std::exchange(from.acknowledge, nullptr)();
+  if (is_passed)
+    from.reader.ask_for_more();
 }
 
-/// Drops what every stream has passed, and beyond the size of a window, also what only the slower ones need.
-void stream_hub::trim(reader& from) {
-  if (from.window.empty())
+/// Each consumer has a new id, so that nothing arrives from its predecessor.
+void stream_hub::restart_consumers() {
+  std::vector<consumer_id> closed;
+  for (const auto& [id, one] : readers_)
+    if (one.reader.needs_consumer() && !one.streams.empty())
+      closed.push_back(id);
+  for (const auto id : closed) {
+    auto entry = readers_.extract(id); // the reader keeps its address
+    auto& [reader, source, start_round, streams] = entry.mapped();
+    entry.key() = ++last_id_;
+    reader.set_consumer(streams.begin()->second->open(entry.key(), reader.position()));
+    readers_.insert(std::move(entry));
+  }
+}
+
+// --- finding a reader ---
+
+/// Only the first reader of a source starts at once. Further ones wait for the round, which serves many streams with
+/// one.
+void stream_hub::seek_reader(stream& one) {
+  if (one.from != nullptr || one.is_queued || one.events.is_ending() || join_nearest(one))
     return;
-  auto slowest = from.end_item();
+  if (!sources_.contains(one.source) && queue_.empty() && reader_bytes_ < limit_bytes_)
+    return start_reader(one, one.events.position());
+  one.is_queued = true;
+  queue_.insert(one.has_had_reader ? queue_.end() : queue_.begin(), one.id);
+}
+
+double stream_hub::bytes_ahead(std::uint64_t source, const stream_position& ahead,
+                               const stream_position& behind) const {
+  const auto found = sources_.find(source);
+  return offsets_ahead(ahead, behind) * (found != sources_.end() ? found->second : source_state{}).bytes_per_offset;
+}
+
+bool stream_hub::join_nearest(stream& one) {
+  const auto source = sources_.find(one.source);
+  if (source == sources_.end())
+    return false;
+  const auto& position = one.events.position();
+  shared_reader* nearest = nullptr;
+  double nearest_bytes = 0;
+  for (auto* candidate : source->second.readers) {
+    const auto& reader = candidate->reader;
+    const auto distance_bytes = bytes_ahead(one.source, position, reader.position());
+    // What a leader refuses to a reader, it would also refuse to any stream that is ahead of it.
+    const auto is_near = distance_bytes <= (reader.is_refused() ? join_max_bytes : one.wait_max_bytes);
+    if (is_near && reader.covers(position) && (nearest == nullptr || distance_bytes < nearest_bytes)) {
+      nearest = candidate;
+      nearest_bytes = distance_bytes;
+    }
+  }
+  if (nearest != nullptr)
+    join(one, *nearest);
+  return nearest != nullptr;
+}
+
+void stream_hub::start_reader(stream& one, const stream_position& start) {
+  const auto id = ++last_id_;
+  auto& added = readers_.emplace(id, shared_reader{stream_reader{start}, one.source, round_}).first->second;
+  sources_[one.source].readers.push_back(&added);
+  added.reader.set_consumer(one.open(id, start));
+  reader_bytes_ += cost_bytes_of(added);
+  join(one, added);
+}
+
+/// As far behind `one` as it can wait for, if that also serves some of the others.
+stream_position stream_hub::start_for(const stream& one, const std::deque<stream_id>& others) const {
+  auto start = one.events.position();
+  for (const auto id : others) {
+    const auto& other = streams_.at(id);
+    if (other.source != one.source || offsets_ahead(start, other.events.position()) == 0)
+      continue;
+    auto earlier = earliest_of(start, other.events.position());
+    auto can_wait = [&](const stream& each) {
+      return bytes_ahead(one.source, each.events.position(), earlier) <= each.wait_max_bytes;
+    };
+    if (can_wait(one) && can_wait(other))
+      start = std::move(earlier);
+  }
+  return start;
+}
+
+void stream_hub::serve_queue() {
+  for (auto waiting = std::exchange(queue_, {}); !waiting.empty(); waiting.pop_front()) {
+    auto& one = streams_.at(waiting.front());
+    if (!join_nearest(one) && reader_bytes_ < limit_bytes_)
+      start_reader(one, start_for(one, waiting));
+    one.is_queued = one.from == nullptr;
+    if (one.is_queued)
+      queue_.push_back(one.id);
+  }
+}
+
+/// A stream at the end of its window moves to a reader with more streams, if that is hardly behind.
+void stream_hub::merge_readers(source_state& source) {
+  auto& readers = source.readers;
+  std::ranges::stable_sort(readers, std::greater{}, [](const auto* one) { return one->streams.size(); });
+  for (auto from = readers.begin(); from != readers.end(); ++from) {
+    const auto& own = (*from)->reader;
+    for (auto to = readers.begin(); to != from && !(*from)->streams.empty() && !own.is_refused(); ++to) {
+      const auto& other = (*to)->reader;
+      if ((*to)->streams.empty() || other.is_refused() || !other.covers(own.position()))
+        continue;
+      for (const auto& [id, one] : std::map{(*from)->streams}) {
+        const auto distance_bytes = offsets_ahead(one->events.position(), other.position()) * source.bytes_per_offset;
+        if (one->events.item() == own.end_item()
+            && distance_bytes <= std::min(one->wait_max_bytes, static_cast<double>(window_max_bytes)))
+          join(*one, **to);
+      }
+    }
+  }
+}
+
+void stream_hub::leave_if_held_up(stream& one) {
+  const auto& reader = one.from->reader;
+  auto is_beyond_end = false;
+  auto is_stuck = false;
+  if (one.is_waiting() && !reader.is_refused())
+    for (const auto partition : partitions_ahead(one.events.position(), reader.position())) {
+      is_beyond_end = is_beyond_end || reader.has_reached_end_of(partition);
+      is_stuck = is_stuck || !reader.has_moved_in(partition);
+    }
+  one.ticks_held_up = is_beyond_end || is_stuck ? one.ticks_held_up + 1 : 0;
+  const auto distance_bytes = bytes_ahead(one.source, one.events.position(), reader.position());
+  const auto is_too_far = distance_bytes > 2 * join_max_bytes; // the records are larger than they were estimated to be
+  if (one.ticks_held_up < held_up_ticks_max && !is_too_far)
+    return;
+  // Only a reader at the stream's own position gets the leader's word on it. Otherwise a nearer one may get through.
+  if (!is_too_far)
+    one.wait_max_bytes = is_beyond_end ? 0 : std::min(one.wait_max_bytes, distance_bytes) / 2;
+  detach(one);
+  wake(one);
+}
+
+void stream_hub::join(stream& one, shared_reader& to) {
+  detach(one);
+  one.from = &to;
+  one.has_had_reader = true;
+  one.events.start_at(to.reader.entry_item());
+  to.streams.emplace(one.id, &one);
+  wake(one);
+}
+
+void stream_hub::detach(stream& one) {
+  if (one.from != nullptr)
+    one.from->streams.erase(one.id);
+  one.from = nullptr;
+  one.ticks_held_up = 0;
+}
+
+// --- memory ---
+
+/// Drops what every stream has passed, and beyond the size of a window, also what only the slower ones need.
+void stream_hub::trim(shared_reader& from, history passed) {
+  auto& reader = from.reader;
+  if (reader.first_item() == reader.end_item())
+    return;
+  auto slowest = reader.end_item();
   std::uint64_t fastest = 0;
-  for (const auto* one : from.streams) {
-    slowest = std::min(slowest, one->item);
-    fastest = std::max(fastest, one->item);
+  for (const auto& [id, one] : from.streams) {
+    slowest = std::min(slowest, one->events.item());
+    fastest = std::max(fastest, one->events.item());
   }
-  while (from.first_item < slowest || (from.first_item < fastest && from.window_bytes > window_max_bytes)) {
-    from.window_bytes -= from.window.front().size_bytes();
-    from.window.pop_front();
-    ++from.first_item;
+  for (auto first = reader.first_item(); first < reader.end_item(); ++first) {
+    const auto is_history = passed == history::keep && round_ - reader.item(first).round < history_rounds;
+    const auto is_unused = first < slowest && !is_history;
+    const auto is_too_much = first < fastest && reader.record_bytes() > window_max_bytes;
+    if (!is_unused && !is_too_much)
+      break;
+    reader.drop_first_item();
   }
-  if (slowest < from.first_item)
-    for (auto* one : std::set{from.streams})
-      if (one->item < from.first_item)
+  if (slowest < reader.first_item())
+    for (const auto& [id, one] : std::map{from.streams})
+      if (one->events.item() < reader.first_item())
         detach(*one);
 }
 
-void stream_hub::merge_readers() {
-  std::map<std::pair<std::uint64_t, stream_position>, reader_id> oldest;
-  for (auto& [id, from] : readers_) {
-    const auto to = from.has_stopped ? id : oldest.try_emplace({from.user, from.position}, id).first->second;
-    if (to != id)
-      for (auto* one : std::set{from.streams})
-        if (one->item == from.end_item())
-          join(*one, to);
+std::size_t stream_hub::cost_bytes_of(const shared_reader& one) const {
+  if (one.reader.end_item() == 0 && round_ - one.start_round < start_rounds)
+    return start_cost_bytes;
+  return window_cost_factor * one.reader.record_bytes() + one.reader.event_bytes();
+}
+
+/// Also counts the memory of the others.
+void stream_hub::close_unused_readers() {
+  for (auto& [id, source] : sources_)
+    std::erase_if(source.readers, [](const auto* one) { return one->streams.empty(); });
+  std::erase_if(sources_, [](const auto& entry) { return entry.second.readers.empty(); });
+  std::erase_if(readers_, [](const auto& entry) { return entry.second.streams.empty(); });
+  reader_bytes_ = 0;
+  for (const auto& [id, one] : readers_)
+    reader_bytes_ += cost_bytes_of(one);
+}
+
+/// Until the readers take less than `target_bytes`, largest first: detaches the streams that are not at the end of the
+/// window, and whose clients have taken nothing for that many rounds.
+void stream_hub::detach_lagging(std::int64_t idle_rounds_min, std::size_t target_bytes) {
+  if (reader_bytes_ < target_bytes)
+    return;
+  std::vector<shared_reader*> largest;
+  for (auto& [id, one] : readers_)
+    if (round_ - one.start_round >= protected_rounds)
+      largest.push_back(&one);
+  std::ranges::stable_sort(largest, std::greater{}, [this](const auto* one) { return cost_bytes_of(*one); });
+  for (auto* from : largest) {
+    if (reader_bytes_ < target_bytes)
+      break;
+    reader_bytes_ -= cost_bytes_of(*from);
+    for (const auto& [id, one] : std::map{from->streams}) {
+      const auto is_lagging = !one->is_waiting() && one->events.item() < from->reader.end_item();
+      if (is_lagging && round_ - one->read_round >= idle_rounds_min)
+        detach(*one);
+    }
+    trim(*from, history::drop);
+    reader_bytes_ += cost_bytes_of(*from);
+  }
+  close_unused_readers();
+}
+
+/// A stream keeps the event that it is sending even without a reader. If those take too much, the streams of the
+/// clients that have stalled for longest end. Above twice the limit, so do those of clients that merely read slowly.
+void stream_hub::limit_unsent_events() {
+  std::vector<stream*> senders;
+  std::map<const std::string*, std::size_t> senders_of;
+  unsent_event_bytes_ = 0;
+  for (auto& [id, one] : streams_)
+    if (const auto& event = one.events.unsent_event()) {
+      senders.push_back(&one);
+      if (++senders_of[event.get()] == 1)
+        unsent_event_bytes_ += event->size();
+    }
+  if (unsent_event_bytes_ <= limit_bytes_)
+    return;
+  std::ranges::stable_sort(senders, {}, &stream::read_round);
+  for (auto* one : senders) {
+    const auto is_stalled = round_ - one->read_round >= abortable_rounds;
+    if (senders_of.size() == 1 || unsent_event_bytes_ <= (is_stalled ? limit_bytes_ : 2 * limit_bytes_))
+      break;
+    const auto* event = one->events.unsent_event().get();
+    if (--senders_of.at(event) == 0) {
+      unsent_event_bytes_ -= event->size();
+      senders_of.erase(event);
+    }
+    one->events.abort();
+    detach(*one);
   }
 }
 
+// --- time ---
+
 void stream_hub::balance() {
-  merge_readers();
-  used_bytes_ = 0;
-  for (auto& [id, from] : readers_) {
-    ++from.age;
-    trim(from);
-    used_bytes_ += from.cost_bytes();
-  }
-  for (auto next = readers_.begin(); next != readers_.end();) {
-    auto& from = next->second;
-    if (used_bytes_ >= limit_bytes_ && from.age >= closable_age
-        && std::ranges::none_of(from.streams, &stream::is_waiting))
-      while (!from.streams.empty())
-        detach(**from.streams.begin());
-    used_bytes_ -= from.streams.empty() ? from.cost_bytes() : 0;
-    next = from.streams.empty() ? readers_.erase(next) : std::next(next);
-  }
-  for (const auto id : std::exchange(queue_, {}))
-    if (auto found = streams_.find(id); found != streams_.end()) {
-      found->second.is_queued = !attach(found->second, true);
-      if (found->second.is_queued)
-        queue_.push_back(id);
+  ++round_;
+  limit_unsent_events();
+  for (auto& [id, source] : sources_)
+    merge_readers(source);
+  for (auto& [id, one] : readers_)
+    trim(one, history::keep);
+  close_unused_readers();
+  std::erase_if(queue_, [this](stream_id id) { return !streams_.contains(id) || streams_.at(id).events.is_ending(); });
+  const auto wanted_bytes = std::min(queue_.size() * start_cost_bytes, limit_bytes_ / 2);
+  detach_lagging(stalled_rounds, limit_bytes_ - wanted_bytes);
+  detach_lagging(0, limit_bytes_);
+  serve_queue();
+}
+
+void stream_hub::end_disallowed() {
+  for (auto& [id, one] : streams_)
+    if (!one.events.is_ending() && !one.is_allowed()) {
+      one.events.end();
+      detach(one);
+      wake(one);
     }
 }
 
 void stream_hub::tick() {
+  end_disallowed();
   for (auto& [id, one] : streams_) {
-    one.has_ended = one.has_ended || !one.is_allowed();
-    if (--one.ticks_to_heartbeat <= 0 || one.has_ended)
+    if (one.from != nullptr)
+      leave_if_held_up(one);
+    if (--one.ticks_to_heartbeat <= 0 && one.is_waiting()) {
+      one.events.send_position();
       wake(one);
+    }
   }
+  for (auto& [id, one] : readers_)
+    one.reader.tick();
+  restart_consumers();
 }
 
 } // namespace troupe::http_listener

@@ -15,8 +15,7 @@ constexpr std::size_t user_cost_bytes = 128 * limits::kib;
 
 user_clients::user_clients(caf::event_based_actor* owner, const caf::actor& native_listener,
                            const security::principal& user)
-    : owner_(owner), connection_(remote::connect_in_node(owner->system(), native_listener, user, http_client_id)),
-      id_(access().requests.id()) {}
+    : owner_(owner), connection_(remote::connect_in_node(owner->system(), native_listener, user, http_client_id)) {}
 
 const caf::actor& user_clients::caller() {
   if (!caller_)

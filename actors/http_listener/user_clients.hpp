@@ -11,6 +11,8 @@
 namespace troupe::http_listener {
 
 constexpr auto http_client_id = "troupe-http";
+/// The address of a principal whose own address makes no difference, so that all visitors of a site share its clients.
+constexpr auto any_address = "0.0.0.0";
 constexpr std::size_t body_max_bytes = 4 * limits::mib;
 /// For whatever a request waits for, unless an ask has its own timeout.
 constexpr std::int64_t call_timeout_ms = 10'000;
@@ -20,7 +22,6 @@ class user_clients {
 public:
   user_clients(caf::event_based_actor* owner, const caf::actor& native_listener, const security::principal& user);
 
-  std::uint64_t id() const noexcept { return id_; }
   const cluster_access& access() const { return connection_->access(); }
   /// These two start at their first use.
   const caf::actor& caller();
@@ -31,12 +32,11 @@ public:
 private:
   caf::event_based_actor* owner_;
   std::optional<remote::cluster_connection> connection_;
-  std::uint64_t id_;
   caf::actor caller_;
   client::producer_actor producer_;
 };
 
-/// A user's clients are shared by all its requests, which hold them while they are in flight.
+/// A user's clients are shared by all its requests or streams, which hold them while they need them.
 class client_pool {
 public:
   /// Takes as many users as fit into `limit_bytes`.
@@ -46,7 +46,7 @@ public:
   ~client_pool();
 
   std::size_t users_max() const noexcept { return users_max_; }
-  /// Null if users_max() others have requests in flight.
+  /// Null if users_max() others are held.
   std::shared_ptr<user_clients> of(const security::principal& user);
   /// Once a second: closes those that have been idle for a minute.
   void tick();

@@ -1,7 +1,10 @@
 // POST /topics/NAME.
+#include "actors/http_listener/passed_headers.hpp"
+#include "actors/http_listener/request_body.hpp"
 #include "actors/http_listener/routes.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "runtime/base/file_format.hpp"
+#include "runtime/base/strings.hpp"
 
 #include <troupe/messages.hpp>
 
@@ -10,6 +13,11 @@
 namespace troupe::http_listener {
 
 namespace {
+
+/// Parsing a record takes up to fifty times its size. This is also the default of max.message.bytes.
+constexpr std::size_t keyed_record_max_bytes = limits::mib;
+/// Of one request's records together, each with its copy of the headers that ?headers= names.
+constexpr std::size_t expanded_request_max_bytes = 64 * limits::mib;
 
 class topic_write : public std::enable_shared_from_this<topic_write> {
 public:
@@ -20,7 +28,7 @@ public:
     unreported_ = records_.size();
     if (unreported_ == 0)
       return respond();
-    context_.writer.write(call_.clients->producer(), call_.name(), records_,
+    context_.writer.write(call_.held->clients->producer(), call_.name(), records_,
                           std::bind_front(&topic_write::on_delivery, shared_from_this()));
   }
 
@@ -50,6 +58,9 @@ private:
       body["error"] = why_;
     if (status_ == 504)
       body["outcome"] = "unknown";
+    if (const auto count = std::ranges::count_if(records_, [](const auto& one) { return !one.key; });
+        count > 0 && call_.parameter("key_field"))
+      body["without_key"] = count;
     auto& offsets = body["offsets"] = nlohmann::json::array();
     for (const auto& one : written_)
       offsets.push_back(one ? nlohmann::json{{"partition", one->first.value()}, {"offset", one->second.value()}}
@@ -67,20 +78,82 @@ private:
   std::string why_;
 };
 
-std::vector<client::new_record> records_of(const route_call& call, const std::vector<std::string_view>& values,
-                                           bool are_lines) {
+enum class body_format : std::uint8_t { whole, lines, array };
+
+/// How the body becomes records.
+struct record_plan {
+  body_format format = body_format::whole;
+  std::vector<std::string_view> values{};
+  std::optional<schema_client::field_path> key_field{};
+};
+
+tl::unexpected<http::http_response> bad_write(unsigned status, const std::string& why) {
+  return tl::unexpected{admin::refusal(status, why)};
+}
+
+body_format format_of(const http::http_request& request) {
+  if (request.query.contains("split"))
+    return body_format::array;
+  const auto type = request.media_type();
+  const auto has_lines = type == "application/x-ndjson" || type == "application/ndjson" || type == "application/jsonl"
+                         || type == "application/jsonlines" || type == "application/x-jsonlines";
+  return has_lines ? body_format::lines : body_format::whole;
+}
+
+tl::expected<record_plan, http::http_response> plan_of(const route_call& call) {
+  const auto& body = call.request.body;
+  record_plan plan{format_of(call.request)};
+  const std::string parts = plan.format == body_format::lines ? "lines" : "elements";
+  if (plan.format != body_format::whole && is_utf16(body))
+    return bad_write(415, "the " + parts + " are encoded as UTF-16: send them as UTF-8");
+  if (plan.format == body_format::whole) {
+    plan.values.emplace_back(body);
+  } else if (plan.format == body_format::lines) {
+    plan.values = record_lines(body, records_max);
+  } else {
+    if (!strings::equal_ignoring_case(call.request.text("split"), "array"))
+      return bad_write(400, "the only value of split is array");
+    auto elements = array_elements(body, records_max);
+    if (!elements)
+      return bad_write(400, "with split=array, the body must be a JSON array: " + elements.error().detail);
+    plan.values = std::move(*elements);
+  }
+  if (plan.values.size() > records_max)
+    return bad_write(413, "the body has more than " + std::to_string(records_max) + ' ' + parts);
+  if (const auto name = call.parameter("key_field")) {
+    auto field = schema_client::field_path::parse(*name);
+    if (!field)
+      return bad_write(400, "key_field is invalid: " + field.error().detail);
+    if (field->is_on_key)
+      return bad_write(400, "key_field must be in the value: write value." + *name);
+    if (std::ranges::any_of(plan.values, [](auto value) { return value.size() > keyed_record_max_bytes; }))
+      return bad_write(413,
+                       "with key_field, a record has at most " + std::to_string(keyed_record_max_bytes) + " bytes");
+    plan.key_field = std::move(*field);
+  }
+  return plan;
+}
+
+std::vector<client::new_record> records_of(const route_call& call, const record_plan& plan) {
   client::new_record common;
   if (const auto key = call.parameter("key"))
     common.key = bytes::copy_of(*key);
   for (const auto& [name, value] : call.message_headers())
     common.headers.push_back({std::string{name}, bytes::copy_of(value)});
+  for (const auto& [name, value] : passed_headers(call.request))
+    common.headers.push_back({name, bytes::copy_of(value)});
   const auto body = bytes::copy_of(call.request.body);
   std::vector<client::new_record> records;
-  for (const auto value : values) {
+  for (const auto value : plan.values) {
     auto& record = records.emplace_back(common);
-    record.value = body.slice(static_cast<std::size_t>(value.data() - call.request.body.data()), value.size());
-    for (auto& header : record.headers)
-      if (are_lines && header.key == idempotency_header) // or an actor would take the lines for repeats of each other
+    if (const auto text = plan.format == body_format::array ? string_content(value) : std::nullopt)
+      record.value = bytes::copy_of(*text);
+    else
+      record.value = body.slice(static_cast<std::size_t>(value.data() - call.request.body.data()), value.size());
+    if (const auto key = plan.key_field ? key_in(record.value->view(), *plan.key_field) : std::nullopt)
+      record.key = bytes::copy_of(*key);
+    for (auto& header : record.headers) // or an actor would take the records for repeats of each other
+      if (plan.format != body_format::whole && header.key == idempotency_header)
         header.value = bytes::copy_of(std::string{header.value->view()} + '/' + std::to_string(records.size()));
   }
   return records;
@@ -91,16 +164,20 @@ std::vector<client::new_record> records_of(const route_call& call, const std::ve
 void write_topic(route_context& context, route_call call) {
   if (!permitted_topic(context, call, metadata::acl_operation::write))
     return;
-  const auto are_lines = has_lines(call.request);
-  if (are_lines && is_utf16(call.request.body))
-    return call.respond(admin::refusal(415, "the lines are encoded as UTF-16: send them as UTF-8"));
-  const auto values =
-      are_lines ? record_lines(call.request.body, lines_max) : std::vector<std::string_view>{call.request.body};
-  if (values.size() > lines_max)
-    return call.respond(admin::refusal(413, "the body has more than " + std::to_string(lines_max) + " lines"));
+  auto plan = plan_of(call);
+  if (!plan)
+    return call.respond(std::move(plan.error()));
+  if (plan->values.size() > 1) {
+    const auto cost_bytes = request_cost_bytes(call.request, plan->values.size());
+    if (call.parameter("headers") && cost_bytes > 2 * expanded_request_max_bytes)
+      return call.respond(admin::refusal(413, "with their headers, the records have more than "
+                                                  + std::to_string(expanded_request_max_bytes) + " bytes"));
+    if (!reserve_memory(context, call.request, cost_bytes, *call.held, call.respond))
+      return;
+  }
   if (context.writer.is_backed_up())
     return call.respond(admin::refusal(503, "too many records are waiting for their partitions; retry later"));
-  auto records = records_of(call, values, are_lines);
+  auto records = records_of(call, *plan);
   std::string{}.swap(call.request.body);
   std::make_shared<topic_write>(context, std::move(call), std::move(records))->send();
 }

@@ -1,5 +1,9 @@
-// What http_listener parses and writes: Last-Event-ID, a body of lines, and any record as an event.
+// What http_listener parses and writes: Last-Event-ID, a body of lines or an array, a list of headers, and any record
+// as an event.
+#include "actors/http_listener/passed_headers.hpp"
 #include "actors/http_listener/record_text.hpp"
+#include "actors/http_listener/request_body.hpp"
+#include "actors/http_listener/stream_position.hpp"
 #include "runtime/base/check.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
@@ -8,6 +12,34 @@
 
 using namespace troupe;
 
+namespace {
+
+/// Whatever the JSON library takes for an array has the same elements here.
+void check_array(const std::string& input) {
+  const auto elements = http_listener::array_elements(input, SIZE_MAX - 1);
+  for (const auto element : elements.value_or(std::vector<std::string_view>{})) {
+    CHECK(http_listener::string_content(element).has_value() == element.starts_with('"'));
+    (void)http_listener::key_in(element, {.steps = "a.0"});
+  }
+  if (input.find('\0') != input.npos)
+    return;
+  const auto parsed = nlohmann::json::parse(input, nullptr, false);
+  if (!parsed.is_array())
+    return;
+  CHECK(elements && elements->size() == parsed.size());
+  for (std::size_t i = 0; i < parsed.size(); ++i)
+    CHECK(nlohmann::json::parse((*elements)[i]).type() == parsed[i].type());
+}
+
+void check_header_list(const std::string& input) {
+  if (!http_listener::header_list_problem(input).empty())
+    return;
+  const http::http_request request{.query = {{"headers", input}}, .headers = {{"cookie", "1"}, {"troupe.ask", "1"}}};
+  CHECK(http_listener::passed_headers(request).empty());
+}
+
+} // namespace
+
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string input(data, data + size);
   if (const auto position = http_listener::parse_event_id(input)) {
@@ -15,6 +47,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     http_listener::append_event_id(*position, id);
     CHECK(http_listener::parse_event_id(id) == position);
   }
+  check_array(input);
+  check_header_list(input);
   const auto lines = http_listener::record_lines(input, 10);
   CHECK(lines.size() <= 11);
   for (const auto line : lines)
@@ -24,11 +58,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   record.timestamp = timestamp_ms{1};
   record.headers.push_back({is_utf8(input) ? input : "name", bytes::copy_of(input)});
   const auto batch = client::make_batch("t", partition_id{0}, offset{0}, {record}).value();
-  std::string event;
-  http_listener::append_record_event({{}, {1}}, partition_id{0}, *batch.begin(), event);
+  const auto event = http_listener::record_event(partition_id{0}, *batch.begin());
   const auto parts = strings::split(event, '\n');
-  CHECK(parts.size() == 4 && parts[1].starts_with("data: ") && event.find('\r') == event.npos && is_utf8(event));
-  const auto object = nlohmann::json::parse(parts[1].substr(6));
+  CHECK(parts.size() == 2 && parts[0].starts_with("data: ") && event.find('\r') == event.npos && is_utf8(event));
+  const auto object = nlohmann::json::parse(parts[0].substr(6));
   CHECK(object.size() == 6 && (!is_utf8(input) || object["key"] == input));
   return 0;
 }

@@ -62,7 +62,7 @@ ROOMS = {
                                  "runtime/base", "runtime/metadata", "runtime/net", "runtime/registry", "runtime/security"],
     "actors/http_listener": ["actors/admin", "actors/admin_client:start_point", "actors/application:actor_caller",
                              "actors/application:public", "actors/client:public", "actors/http", "actors/interface",
-                             "actors/operations:moment", "actors/remote",
+                             "actors/operations:moment", "actors/remote", "runtime/record:compression", "runtime/schema_client:field_",
                              "actors/scheduler", "actors/security", "actors/supervision", "actors/worker", "config", "runtime/base",
                              "runtime/client", "runtime/metadata", "runtime/metrics", "runtime/net", "runtime/security",
                              "runtime/wire", "runtime/worker"],

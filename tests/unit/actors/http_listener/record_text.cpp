@@ -3,6 +3,8 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/http_listener/record_text.hpp"
+#include "actors/http_listener/request_body.hpp"
+#include "actors/http_listener/stream_position.hpp"
 
 using namespace troupe;
 using namespace troupe::http_listener;
@@ -16,11 +18,10 @@ const std::string zero_topic = topic_id{}.to_string();
 std::string members_of(client::new_record record) {
   record.timestamp = timestamp_ms{7};
   const auto batch = client::make_batch("t", partition_id{1}, offset{4}, {std::move(record)}).value();
-  std::string event;
-  append_record_event({{}, {2, 5}}, partition_id{1}, *batch.begin(), event);
-  const auto start = "id: " + zero_topic + ".2.5\ndata: {\"partition\":1,\"offset\":4,\"timestamp\":7,";
-  CAF_REQUIRE(event.starts_with(start) && event.ends_with("}\n\n"));
-  return event.substr(start.size(), event.size() - start.size() - 3);
+  const auto event = record_event(partition_id{1}, *batch.begin());
+  const std::string start = "data: {\"partition\":1,\"offset\":4,\"timestamp\":7,";
+  CAF_REQUIRE(event.starts_with(start) && event.ends_with("}\n"));
+  return event.substr(start.size(), event.size() - start.size() - 2);
 }
 
 std::string value_of(const std::string& value) {

@@ -1,0 +1,57 @@
+// The clients through which streams read. They are apart from those of requests, so an open stream locks nobody out.
+//
+// The listener authorizes each stream for its own user and address, for as long as it is open. So the streams of a
+// topic can share their consumers, which run as one of those users. The exceptions are a user with a quota, whose reads
+// the brokers must count, and a node without an authorizer, which must leave the decision to the other brokers.
+#pragma once
+
+#include "actors/http_listener/user_clients.hpp"
+#include "actors/security/node_security.hpp"
+#include "runtime/metadata/image.hpp"
+
+namespace troupe::http_listener {
+
+/// Shared by the streams that may share consumers.
+struct stream_source {
+  std::uint64_t id = 0;
+  std::string name; ///< of the topic
+  topic_id topic;
+  std::string owner;        ///< as of stream_sources::owner_of()
+  security::principal user; ///< as whom `clients` act
+  std::shared_ptr<user_clients> clients{};
+};
+
+class stream_sources {
+public:
+  /// `security` outlives it. The other arguments are as for client_pool.
+  stream_sources(const security::node_security& security, caf::event_based_actor* owner, caf::actor native_listener,
+                 std::size_t limit_bytes)
+      : security_(security), clients_(owner, std::move(native_listener), limit_bytes) {}
+
+  /// For a user who may read the topic. Null if that needs new clients, and users_max() others have some.
+  std::shared_ptr<stream_source> of(const metadata::metadata_image& image, const metadata::topic& topic,
+                                    const security::principal& user);
+  /// If the source's user may no longer read its topic, its next consumers run as this one.
+  void renew(const metadata::metadata_image& image, stream_source& source, const security::principal& user);
+  /// False once the topic is deleted, or the user must no longer share the source.
+  bool serves(const metadata::metadata_image& image, const stream_source& source,
+              const security::principal& user) const;
+  /// Whether the topic of any source has been deleted.
+  bool has_lost_topic(const metadata::metadata_image& image) const;
+
+  std::size_t users_max() const noexcept { return clients_.users_max(); }
+  /// Once a second.
+  void tick();
+
+private:
+  /// Empty if the user may share consumers with any other.
+  std::string owner_of(const metadata::metadata_image& image, const security::principal& user) const;
+  bool may_read(const metadata::metadata_image& image, const security::principal& user, const std::string& topic) const;
+
+  const security::node_security& security_;
+  client_pool clients_;
+  std::map<std::pair<topic_id, std::string>, std::weak_ptr<stream_source>> sources_; ///< by topic and owner
+  std::uint64_t last_id_ = 0;
+};
+
+} // namespace troupe::http_listener
