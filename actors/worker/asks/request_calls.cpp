@@ -6,6 +6,7 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/worker/asks/replies.hpp"
+#include "runtime/worker/asks/reply_errors.hpp"
 #include "runtime/worker/asks/requests.hpp"
 
 #include <troupe/handler.hpp>
@@ -161,7 +162,7 @@ std::string request_row_of(const call_settings& settings, const message& input) 
 
 void throw_overloaded(const call_state& state, const std::string& why) {
   if (state.progress.is_ask)
-    throw request_refused{why};
+    throw request_refused{std::string{overloaded_prefix} + why};
   throw retry_later{why};
 }
 

@@ -12,6 +12,7 @@
 #include "runtime/worker/state/state_version.hpp"
 
 #include <troupe/blocking.hpp>
+#include <troupe/refusal.hpp>
 
 #include <spdlog/spdlog.h>
 #include <sys/prctl.h>
@@ -118,6 +119,12 @@ private:
       state_.roll_back();
       state_.warn_once(std::string{"an ask was refused: "} + thrown.what());
       fail_ask(step_.cursor->current(), thrown.what());
+      record_handled();
+    } catch (const ask_refused& refused) {
+      if (!state_.progress.is_ask)
+        throw;
+      state_.roll_back();
+      fail_ask(step_.cursor->current(), refused.text());
       record_handled();
     }
   }
