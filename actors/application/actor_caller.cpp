@@ -8,8 +8,11 @@
 #include "runtime/base/text.hpp"
 #include "runtime/wire/error_code.hpp"
 #include "runtime/worker/asks/replies.hpp"
+#include "runtime/worker/asks/reply_errors.hpp"
 #include "runtime/worker/asks/requests.hpp"
 #include "runtime/worker/placement/homes.hpp"
+
+#include <troupe/refusal.hpp>
 
 #include <spdlog/spdlog.h>
 
@@ -68,6 +71,14 @@ std::string refusal_of(const actor_message& message, bool is_queue) {
   if (has_key && key->second.size() > worker::idempotency_key_max_bytes)
     return "an idempotency key has at most " + std::to_string(worker::idempotency_key_max_bytes) + " bytes";
   return {};
+}
+
+error error_of_failed_ask(std::string_view text) {
+  if (ask_refused::parse(text)) // its body stays exact, as a reply does
+    return {errc::invalid_record, std::string{text}};
+  if (text.starts_with(worker::overloaded_prefix))
+    return {errc::busy, printable(text)};
+  return {errc::invalid_record, "the handler failed: " + printable(text)};
 }
 
 class actor_caller {
@@ -402,7 +413,7 @@ private:
       if (row->key.view() != ask_id(*id))
         continue;
       if (row->is_error)
-        fail_call(*id, {errc::invalid_record, "the handler failed: " + printable(row->value.view())}, true);
+        fail_call(*id, error_of_failed_ask(row->value.view()), true);
       else
         succeed(*id, std::string{row->value.view()});
       ++row;
