@@ -109,7 +109,7 @@ const std::array<builtin_type, 7> builtin_types{{
     {"delay", topic_use::required, topic_use::required, [](auto& read, const auto&) { builtin::delay_options{read}; },
      [](const auto&) { return builtin::delay_type(); }, metadata::metadata_level::release_0_7},
     {script_type, topic_use::required, topic_use::optional, builtin::read_lua_options,
-     [](const auto&) { return builtin::script_type(); }, metadata::metadata_level::release_0_7},
+     [](const auto& node) { return builtin::script_type(node.directories); }, metadata::metadata_level::release_0_7},
     {"file_source", topic_use::none, topic_use::required, read_file_source_options, file_actor<builtin::file_source>},
     {"file_sink", topic_use::required, topic_use::none, read_file_sink_options, file_actor<file_sink>},
 }};

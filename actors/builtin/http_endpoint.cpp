@@ -1,13 +1,11 @@
 #include "actors/builtin/http_endpoint.hpp"
 
-#include "actors/builtin/user_file.hpp"
+#include "actors/builtin/credential_file.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/security/crypto.hpp"
 #include "runtime/security/http_client.hpp"
-
-#include <fcntl.h>
 
 namespace troupe::builtin {
 
@@ -16,19 +14,7 @@ namespace {
 /// A call's result has 900,000 bytes, and also holds the record's key and headers.
 constexpr std::size_t http_response_max_bytes = 800'000;
 constexpr std::size_t quoted_response_max_bytes = 200;
-constexpr std::int64_t credential_file_max_bytes = 1 << 20;
 constexpr std::int64_t retry_after_max_s = 86'400;
-
-std::string read_credential(const node_permissions& node, const std::string& path) {
-  // Kubernetes mounts each file of a Secret as a symbolic link. Its target must be allowed.
-  const std::filesystem::path base = node.directories.empty() ? "" : node.directories.front();
-  const file_location location{node.directories, weakly_canonical(absolute(base / path))};
-  const auto file = location.open(location.name(), O_RDONLY);
-  const std::int64_t size_bytes = file ? file->status().st_size : 0;
-  if (size_bytes == 0 || size_bytes > credential_file_max_bytes)
-    throw std::runtime_error{printable(path) + " is missing, empty or larger than 1 MiB"};
-  return std::string{strings::trim(file->read(0, size_bytes), " \t\r\n\xEF\xBB\xBF")};
-}
 
 /// A request without what comes from its record.
 struct permitted_request {
@@ -40,7 +26,7 @@ struct permitted_request {
                                + ": " + problem};
     request.method = to.method;
     if (!to.ca_file.empty())
-      request.security.ca_pem = read_credential(node, to.ca_file);
+      request.security.ca_pem = read_credential(node.directories, to.ca_file);
     if (!to.token_file.empty()) {
       const auto token = read_secret(node, to.token_file);
       if (token.empty() || printable(token) != token)
@@ -54,7 +40,7 @@ struct permitted_request {
   }
 
   std::string read_secret(const node_permissions& node, const std::string& path) {
-    return secrets.emplace_back(read_credential(node, path));
+    return secrets.emplace_back(read_credential(node.directories, path));
   }
 
   std::string url_problem(const http_endpoint& to, const node_permissions& node) const {
@@ -67,7 +53,7 @@ struct permitted_request {
   }
 
   void read_headers(const node_permissions& node, const std::string& path) {
-    const auto parsed = parse_header_lines(read_credential(node, path));
+    const auto parsed = parse_header_lines(read_credential(node.directories, path));
     if (!parsed)
       throw std::runtime_error{printable(path) + ": " + parsed.error().detail};
     for (const auto& header : *parsed)

@@ -3,7 +3,9 @@
 #include "actors/worker/commit/output_buffer.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/worker/asks/replies.hpp"
+
 #include "runtime/worker/intake/batch_cursor.hpp"
+#include <troupe/refusal.hpp>
 
 #include <spdlog/spdlog.h>
 
@@ -137,21 +139,32 @@ void local_topology::deliver(running_actor& actor, const std::string& topic, out
     record.timestamp = std::min(record.timestamp, real_ms_);
   try {
     actor.handler.handle(topic, record);
+  } catch (const ask_refused& refused) {
+    if (auto* ask = ask_behind(actor, record))
+      ask->reply.value = refused.text();
+    else
+      give_up(actor, record, refused.what());
   } catch (const std::exception& thrown) {
     give_up(actor, record, thrown.what());
   }
   collect(actor);
 }
 
+/// Null unless the record is an ask of the sample to this actor.
+local_topology::asked* local_topology::ask_behind(const running_actor& actor, const outgoing_message& input) {
+  for (const auto& header : input.headers)
+    if (const auto id = worker::ask_id_of(header.value.value_or(""), actor.definition.name);
+        id && header.key == worker::ask_header)
+      return find_ask(*id);
+  return nullptr;
+}
+
 void local_topology::add_failure(const running_actor& actor, const outgoing_message& input, std::string_view error) {
   const auto& definition = actor.definition;
-  auto stops_actor = definition.dead_letter_topic.empty();
-  for (const auto& header : input.headers)
-    if (const auto id = worker::ask_id_of(header.value.value_or(""), definition.name);
-        id && header.key == worker::ask_header && find_ask(*id) != nullptr) {
-      find_ask(*id)->has_failed = true;
-      stops_actor = false;
-    }
+  auto* ask = ask_behind(actor, input);
+  if (ask != nullptr)
+    ask->has_failed = true;
+  const auto stops_actor = definition.dead_letter_topic.empty() && ask == nullptr;
   failures_.push_back({definition.name, origin_, std::string{error}, local_entry_of(input), stops_actor});
 }
 

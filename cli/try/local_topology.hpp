@@ -70,6 +70,7 @@ private:
 
   void append_to(const std::string& topic, client::new_record record);
   asked* find_ask(std::string_view id);
+  asked* ask_behind(const running_actor& actor, const outgoing_message& input);
   void deliver_pending();
   void deliver(running_actor& actor, const std::string& topic, outgoing_message record);
   void fire_timers(const std::function<bool(std::int64_t due_ms)>& should_fire);

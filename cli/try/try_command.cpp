@@ -55,7 +55,7 @@ struct sample_record {
 
 application types_to_try(const config::topology& file, const std::shared_ptr<builtin::lua::trial_settings>& scripts) {
   application builtin_types;
-  builtin_types.add("lua", builtin::lua_trial_type(scripts));
+  builtin_types.add("lua", builtin::lua_trial_type(scripts, file.nodes.front()));
   add_builtin_actors(builtin_types, file.nodes.front());
   application chosen;
   for (const auto& [name, type] : builtin_types.types())

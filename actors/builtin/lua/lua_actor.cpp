@@ -1,5 +1,6 @@
 #include "actors/builtin/lua/lua_actor.hpp"
 
+#include "actors/builtin/http_endpoint.hpp"
 #include "actors/builtin/lua/script.hpp"
 #include "actors/builtin/record_fields.hpp"
 #include "config/text/quantity.hpp"
@@ -55,6 +56,7 @@ lua::script_options script_options_of(option_reader& read, const std::vector<std
                                                                   {"json", {detail::record_format::json_schema}},
                                                                   {"protobuf", {detail::record_format::protobuf}}};
   constexpr std::string_view setting_prefix = "settings.";
+  constexpr std::string_view secret_prefix = "secret_files.";
   lua::script_options options;
   if (!read.has("script"))
     read.reject("script", "or options.script_file is required");
@@ -68,6 +70,9 @@ lua::script_options script_options_of(option_reader& read, const std::vector<std
   for (const auto& [key, text] : read.stored())
     if (key.starts_with(setting_prefix)) {
       options.settings[key.substr(setting_prefix.size())] = read.text(key);
+    } else if (key.starts_with(secret_prefix)) {
+      options.secrets.paths[key.substr(secret_prefix.size())] = read.required_text(key);
+      read.since(metadata_level::release_0_9, {key});
     } else if (key.starts_with(module_prefix)) {
       modules[key.substr(module_prefix.size())] = read.text(key);
       read.since(metadata_level::release_0_8, {key});
@@ -91,7 +96,8 @@ class lua_actor {
 public:
   static constexpr bool survives_bad_records = true;
 
-  explicit lua_actor(std::shared_ptr<const lua::trial_settings> trial) : trial_(std::move(trial)) {}
+  lua_actor(std::shared_ptr<const lua::trial_settings> trial, std::vector<std::string> directories)
+      : trial_(std::move(trial)), directories_(std::move(directories)) {}
 
   void start(context& in) {
     option_reader read{in.options()};
@@ -100,11 +106,13 @@ public:
     read.require_valid();
     options.has_new_keys = !key_.empty();
     options.trial = trial_;
+    options.secrets.directories = directories_;
     options.seed = trial_ ? std::hash<std::string>{}(in.name()) : system_seed();
     if (trial_)
       options.schemas.clear();
     if (const auto failure = script_.emplace(std::move(options)).load())
       throw std::invalid_argument{failure->to_string()};
+    script_->check_secrets();
     if (script_->keeps_state() && !in.has_stores())
       throw std::invalid_argument{"the script has state, so its definition needs options.keeps_state = true"};
   }
@@ -123,13 +131,17 @@ public:
 
 private:
   std::shared_ptr<const lua::trial_settings> trial_;
+  std::vector<std::string> directories_;
   std::vector<field_path> key_;
   record_fields fields_{message{}};
   std::optional<lua::script> script_;
 };
 
-handler_type script_type_for(const std::shared_ptr<const lua::trial_settings>& trial) {
-  return handler_type::from([trial] { return lua_actor{trial}; })
+handler_type script_type_for(const std::shared_ptr<const lua::trial_settings>& trial,
+                             const std::vector<std::string>& directories) {
+  return handler_type::from([trial, directories] {
+           return lua_actor{trial, directories};
+         })
       .with_traits([](handler_traits& traits, const auto& options) {
         option_reader read{options};
         traits.is_entity = traits.keeps_time = script_flag(read, "keeps_state");
@@ -218,8 +230,11 @@ std::string check_script_argument(const metadata::actor_definition& actor, const
 
 } // namespace
 
-handler_type script_type() { return script_type_for(nullptr); }
-handler_type lua_trial_type(const std::shared_ptr<const lua::trial_settings>& trial) { return script_type_for(trial); }
+handler_type script_type(const std::vector<std::string>& directories) { return script_type_for(nullptr, directories); }
+
+handler_type lua_trial_type(const std::shared_ptr<const lua::trial_settings>& trial, const config::node_options& node) {
+  return script_type_for(trial, node_permissions{node}.directories);
+}
 
 void read_lua_options(option_reader& read, const metadata::actor_definition& actor) {
   script_options_of(read, actor.outputs);

@@ -8,9 +8,10 @@
 
 namespace troupe::builtin {
 
-handler_type script_type();
+/// `directories` are the node's file_directories, for options.secret_files.
+handler_type script_type(const std::vector<std::string>& directories = {});
 /// For `troupe try`, which has no schema registry, and gives the same results in each run.
-handler_type lua_trial_type(const std::shared_ptr<const lua::trial_settings>& trial);
+handler_type lua_trial_type(const std::shared_ptr<const lua::trial_settings>& trial, const config::node_options& node);
 
 /// Checks the options, but not the script's text.
 void read_lua_options(option_reader& read, const metadata::actor_definition& actor);

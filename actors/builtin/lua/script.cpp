@@ -10,6 +10,7 @@
 #include "runtime/worker/asks/replies.hpp"
 
 #include <troupe/entity.hpp>
+#include <troupe/refusal.hpp>
 
 /// The parts of context::send() and context::tell() that take at run time what C++ handlers give as types.
 class troupe::detail::script_access {
@@ -106,6 +107,7 @@ void script::add_libraries(lua_State* vm) {
   add_method<&script::log>(vm, "print", this);
   lua_newtable(vm);
   helpers_.add_to_table(vm);
+  secrets_.add_to_table(vm);
   if (options_.trial)
     make_next_repeatable(vm);
   add_method<&script::send>(vm, "send", this);
@@ -113,6 +115,7 @@ void script::add_libraries(lua_State* vm) {
   add_method<&script::tell_sender>(vm, "tell_sender", this);
   add_method<&script::reply_later>(vm, "reply_later", this);
   add_method<&script::reply>(vm, "reply", this);
+  add_method<&script::refuse>(vm, "refuse", this);
   add_method<&script::lookup>(vm, "lookup", this);
   add_method<&script::decoded_key>(vm, "decoded_key", this);
   add_method<&script::schedule>(vm, "schedule", this);
@@ -440,6 +443,20 @@ int script::reply(lua_State* vm) {
   const pending_reply waiting{std::string{text_at(vm, 1)}};
   lua_pushboolean(vm, entity(vm).reply(waiting, bytes_at(vm, 2, "reply").value_or("")));
   return 1;
+}
+
+int script::refuse(lua_State* vm) {
+  const auto& in = actor(vm);
+  const auto status = luaL_checkinteger(vm, 1);
+  luaL_argcheck(vm, status >= ask_refused::status_min && status <= ask_refused::status_max, 1, "expected a 4xx status");
+  lua_settop(vm, 2);
+  auto body = bytes_at(vm, 2, "body").value_or("");
+  if (body.size() > ask_refused::body_max_bytes)
+    raise_error(vm, "the body of a refusal has at most " + std::to_string(ask_refused::body_max_bytes) + " bytes");
+  const ask_refused refused{static_cast<int>(status), std::move(body)};
+  if (call_.input == nullptr || !is_ask(*call_.input, in))
+    raise_error(vm, refused.text());
+  sandbox::of(vm).abort_call(vm, std::make_exception_ptr(refused), refused.what());
 }
 
 int script::lookup(lua_State* vm) {

@@ -5,6 +5,7 @@
 #include "actors/builtin/lua/helpers.hpp"
 #include "actors/builtin/lua/modules.hpp"
 #include "actors/builtin/lua/script_check.hpp"
+#include "actors/builtin/lua/secrets.hpp"
 #include "actors/builtin/lua/trial_settings.hpp"
 
 #include <troupe/schema_codec.hpp>
@@ -20,17 +21,21 @@ struct script_options {
   std::shared_ptr<const trial_settings> trial{}; ///< null on a node
   module_source modules{};
   metadata::actor_configs settings{};
+  secret_files secrets{};
   std::map<std::string, const detail::record_type*, std::less<>> schemas{}; ///< by output topic
 };
 
 class script {
 public:
-  explicit script(script_options options) : options_(std::move(options)), sandbox_(options_.limits, options_.seed) {}
+  explicit script(script_options options)
+      : options_(std::move(options)), secrets_(options_.secrets), sandbox_(options_.limits, options_.seed) {}
 
   /// Must succeed before any other call.
   std::optional<script_failure> load();
   /// Whether handle() has a second parameter, or there is an expired().
   bool keeps_state() const { return keeps_state_; }
+  /// Throws std::runtime_error unless this node can read each of the secret files.
+  void check_secrets() const { secrets_.check_access(); }
   /// See check_source().
   std::vector<script_failure> check(const std::string& text, const argument_check& check_argument);
 
@@ -78,6 +83,7 @@ private:
   int tell_sender(lua_State* vm);
   int reply_later(lua_State* vm);
   int reply(lua_State* vm);
+  int refuse(lua_State* vm);
   int lookup(lua_State* vm);
   int decoded_key(lua_State* vm);
   int schedule(lua_State* vm);
@@ -89,6 +95,7 @@ private:
 
   script_options options_;
   helper_functions helpers_;
+  secret_functions secrets_;
   sandbox sandbox_;
   bool keeps_state_ = false;
   bool has_expired_ = false;
