@@ -192,7 +192,9 @@ CAF_TEST(with too many open calls an ask is refused and a record waits) {
   cluster.place();
   CHECK_CONTAINS(cluster.client().ask("a", "alone", 85).error().detail, "this record alone");
   CAF_REQUIRE(cluster.client().ask("a", "first", 84));
-  CHECK_CONTAINS(cluster.client().ask("a", "asked", 1).error().detail, "too many open calls");
+  const auto overloaded = cluster.client().ask("a", "asked", 1).error();
+  CHECK_CONTAINS(overloaded.detail, "too many open calls");
+  CAF_CHECK(overloaded == errc::busy);
   cluster.write("in", {{"told", "1"}});
   CAF_REQUIRE(cluster.reports("retrying later: the instance has too many open calls"));
   CAF_REQUIRE(cluster.commits(4));

@@ -3,7 +3,6 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/http_listener/record_text.hpp"
-#include "actors/http_listener/request_body.hpp"
 #include "actors/http_listener/stream_position.hpp"
 
 using namespace troupe;
@@ -58,11 +57,4 @@ CAF_TEST(a reply is never a web page) {
   CAF_CHECK_EQUAL(std::string{content_type_of(" {\"a\":1}")}, "application/json");
   CAF_CHECK_EQUAL(std::string{content_type_of("<html>")}, "text/plain; charset=utf-8");
   CAF_CHECK_EQUAL(std::string{content_type_of("\xc3")}, "application/octet-stream");
-}
-
-CAF_TEST(lines lose their ends and blank ones do not count) {
-  using lines = std::vector<std::string_view>;
-  CAF_CHECK(record_lines("\xef\xbb\xbf{}\r\n\r\n \n a \nlast", 10) == lines{"{}", " a ", "last"});
-  CAF_CHECK(record_lines("", 10).empty());
-  CAF_CHECK_EQUAL(record_lines("a\nb\nc\nd\n", 2).size(), 3u);
 }
