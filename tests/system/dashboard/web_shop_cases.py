@@ -63,7 +63,8 @@ def the_web_shop_shows_each_step_once(bench):
         )
         page.screenshot("web-shop")
         order(page, 0)
-        page.shows("order at least one", "[role=alert]")
+        alert = page.until("document.querySelector('[role=alert]').textContent")
+        check_equal((alert, shop.values("refused-orders")), ("Please order at least one.", []), "a refusal")
         shop.run("actor", "pause", "pricing")
         order(page, 1)
         page.shows("placed", "ol")
@@ -75,6 +76,20 @@ def the_web_shop_shows_each_step_once(bench):
             [step.split(": ")[1] for step in page.value(STEPS)], ["placed", "priced", "shipped"], "after kill -9"
         )
         check_equal(page.errors(), [], "the page's errors")
+        page.call("Page.navigate", url="about:blank")
+
+
+@cases.case
+def the_web_shop_opens_its_stream_again_after_an_error_status(bench):
+    with Shop() as shop, shop.service(shop.folder / "pricing.py", shop.pages.port):
+        shop.run("apply", shop.folder / "microservices.toml", deadline_s=90)
+        shop.run("topic", "delete", "progress", "--yes")
+        expect(lambda: shop.web.send("HEAD", "/topics/progress").status, 503, "a topic that the node's file declares")
+        page = ConsolePage(bench.browser, shop.pages.port)
+        order(page, 1)
+        page.shows("not responding", "[role=alert]")
+        shop.run("apply", shop.folder / "microservices.toml", deadline_s=90)
+        page.until(f"{STEPS}.length === 3")
         page.call("Page.navigate", url="about:blank")
 
 
