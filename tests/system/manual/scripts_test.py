@@ -17,13 +17,17 @@ def follow(text):
     check(len(topology.split("'''")[1].strip().splitlines()) <= 15, "a script has more than 15 lines")
     (folder / re.search(r"troupe try (\S+\.toml)", text)[1]).write_text(topology)
     terminal = manual.Terminal(folder, f"PATH='{pathlib.Path(node.BINARY).resolve().parent}':$PATH")
+    run_commands(terminal, text, "shop.toml")
+
+
+def run_commands(terminal, text, file):
     server = None
     try:
         for command in manual.commands_in(text):
             if command.line.startswith("troupe up"):
                 server = terminal.start(command)
                 server.await_output("all nodes are ready")
-                manual.repeat_until_right(terminal.run, manual.Command("troupe plan shop.toml --check"))
+                manual.repeat_until_right(terminal.run, manual.Command(f"troupe plan {file} --check"))
             else:
                 terminal.run(command)
     finally:
@@ -42,6 +46,15 @@ def recipes():
 @cases.case
 def a_trial_is_a_test():
     follow(manual.section("docs/try.md", "Testing a service"))
+
+
+@cases.case
+def a_signed_webhook():
+    folder = pathlib.Path(process.workdir("webhook-page"))
+    text = manual.section("docs/webhooks.md", "A signed webhook")
+    (folder / "hooks.toml").write_text(re.search(r"```toml\n(.*?)```", text, re.S)[1])
+    terminal = manual.Terminal(folder, f"PATH='{pathlib.Path(node.BINARY).resolve().parent}':$PATH")
+    run_commands(terminal, text, "hooks.toml")
 
 
 @cases.case
