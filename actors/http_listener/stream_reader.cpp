@@ -58,7 +58,7 @@ bool stream_reader::take(const client::partition_notice& notice, std::int64_t ro
     item.next = position_.at(notice.partition);
     item.error = notice.why.message();
     has_stopped_ = true;
-    consumer_ = nullptr;
+    consumer_.reset();
     break;
   }
   append(std::move(item));
@@ -70,7 +70,7 @@ bool stream_reader::believes_refusal() {
   if (refusals_ >= refusals_to_believe)
     return true;
   ++refusals_;
-  consumer_ = nullptr;
+  consumer_.reset();
   acknowledge_ = nullptr;
   return false;
 }
@@ -116,7 +116,10 @@ event_lines stream_reader::event_of(std::uint64_t number, std::size_t index, con
   auto& from = window_.at(number - first_item_);
   if (index < from.events.size() && from.events[index])
     return from.events[index];
-  auto lines = std::make_shared<const std::string>(record_event(from.partition, record));
+  auto text = record_event(from.partition, record);
+  if (is_shared)
+    text.shrink_to_fit();
+  auto lines = std::make_shared<const std::string>(std::move(text));
   if (is_shared) {
     const auto size_bytes = lines->capacity() + kept_event_overhead_bytes;
     from.events.resize(from.records.record_count());

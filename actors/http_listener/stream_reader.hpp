@@ -84,7 +84,7 @@ private:
   bool believes_refusal();
   void append(window_item item);
 
-  std::shared_ptr<void> consumer_;
+  std::optional<std::shared_ptr<void>> consumer_; ///< the pointer may be null, and own only a deleter
   std::function<void()> acknowledge_;
   std::deque<window_item> window_;
   std::uint64_t first_item_ = 0;

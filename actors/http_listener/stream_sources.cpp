@@ -45,7 +45,7 @@ std::shared_ptr<stream_source> stream_sources::of(const metadata::metadata_image
 
 void stream_sources::renew(const metadata::metadata_image& image, stream_source& source,
                            const security::principal& user) {
-  if (source.clients && may_read(image, source.user, source.name))
+  if (source.clients && serves(image, source, source.user) && may_read(image, source.user, source.name))
     return;
   // Without its address if possible, so that one user has the same clients for all topics.
   auto reader = user;
@@ -61,7 +61,8 @@ void stream_sources::renew(const metadata::metadata_image& image, stream_source&
 
 bool stream_sources::serves(const metadata::metadata_image& image, const stream_source& source,
                             const security::principal& user) const {
-  return has_topic_of(image, source) && owner_of(image, user) == source.owner;
+  return has_topic_of(image, source) && owner_of(image, user) == source.owner
+         && owner_of(image, source.user) == source.owner;
 }
 
 bool stream_sources::has_lost_topic(const metadata::metadata_image& image) const {

@@ -31,9 +31,9 @@ public:
   /// For a user who may read the topic. Null if that needs new clients, and users_max() others have some.
   std::shared_ptr<stream_source> of(const metadata::metadata_image& image, const metadata::topic& topic,
                                     const security::principal& user);
-  /// If the source's user may no longer read its topic, its next consumers run as this one.
+  /// If the source's user may no longer read its topic or share it, its next consumers run as this one.
   void renew(const metadata::metadata_image& image, stream_source& source, const security::principal& user);
-  /// False once the topic is deleted, or the user must no longer share the source.
+  /// False once the topic is deleted, or this user or the source's own must no longer share it, as after a new quota.
   bool serves(const metadata::metadata_image& image, const stream_source& source,
               const security::principal& user) const;
   /// Whether the topic of any source has been deleted.

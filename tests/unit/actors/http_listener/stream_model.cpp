@@ -20,6 +20,7 @@ constexpr int isolation_rounds = 5 * rounds_per_tick;
 constexpr int fault_rounds_max = 10 * rounds_per_tick;
 constexpr int faulty_rounds = 500;
 constexpr int recovery_rounds = 300;
+constexpr int prompt_pieces = 50;
 constexpr std::size_t clients_max = 12;
 
 class model_run {
@@ -41,10 +42,10 @@ public:
       change_clients();
       step();
     }
-    // Stalled clients stay so, and must not keep the others from getting everything.
-    recover([](const visitor& one) { return one.pieces_per_round > 0; });
+    // Slow and stalled clients stay so, and must not keep the others from getting everything.
+    recover([](const visitor& one) { return one.pieces_per_round == prompt_pieces; });
     for (auto& one : visitors_)
-      one.pieces_per_round = 50;
+      one.pieces_per_round = prompt_pieces;
     recover([](const visitor&) { return true; });
     finish();
   }
@@ -109,14 +110,14 @@ private:
       auto start = topic_.ends;
       for (auto& next : start)
         next = random_.one_in(2) ? next : below(next + 1);
-      auto& client = visitors_.emplace_back(visitor{{topic_, start}, 50}).client;
+      auto& client = visitors_.emplace_back(visitor{{topic_, start}, prompt_pieces}).client;
       client.source = 1 + random_.below(2);
       client.style = random_.one_in(2) ? http_listener::event_style::plain : http_listener::event_style::event_source;
       if (random_.one_in(3))
         client.key = model_topic::key_at(below(2));
     }
     for (auto& [client, pieces_per_round] : visitors_) {
-      constexpr std::array speeds{0, 1, 3, 50, 50};
+      constexpr std::array speeds{0, 1, 3, prompt_pieces, prompt_pieces};
       if (random_.one_in(60))
         pieces_per_round = speeds[random_.below(speeds.size())];
       if (random_.one_in(80))
@@ -134,7 +135,7 @@ private:
       for (auto& one : nodes_)
         one.node->fetch(random_.below(model_partitions));
       for (auto& [client, pieces_per_round] : visitors_)
-        if (turn == 0 || pieces_per_round > 3)
+        if (turn == 0 || pieces_per_round == prompt_pieces)
           client.read(pieces_per_round);
     }
     ++round_;
@@ -160,7 +161,7 @@ private:
       one.fault_rounds_left = std::min(one.fault_rounds_left, 1);
     auto is_done = [&](const visitor& one) { return !must_have_all(one) || one.client.has_all(); };
     for (int round = 0; round == 0 || !std::ranges::all_of(visitors_, is_done); ++round) {
-      require_rule(round < 3 * recovery_rounds, "a client that reads does not get all records");
+      require_rule(round < recovery_rounds, "a client that reads does not get all records");
       for (auto& node : nodes_)
         change_faults(node, false);
       step();
