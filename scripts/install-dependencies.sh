@@ -38,7 +38,7 @@ packages_of() {
     ecosystem) echo "${tests[@]}" kcat default-jdk-headless maven postgresql ;;
     migration) echo "${tests[@]}" kcat default-jdk-headless maven openssl python3-venv golang-go ;;
     clients-sample) echo "${tests[@]}" kcat openssl python3-venv nodejs npm golang-go ;;
-    clients) echo "$(packages_of clients-sample)" default-jdk-headless maven ;;
+    clients) echo "$(packages_of clients-sample)" default-jdk-headless maven syslog-ng-core syslog-ng-mod-http ;;
     tiering-sample) echo "${tests[@]}" kcat openssl libfaketime ;;
     tiering) echo "$(packages_of tiering-sample)" default-jdk-headless maven ;;
     upgrade) echo "${tests[@]}" git kcat python3-venv ;;

@@ -39,8 +39,10 @@ dead_letter_topic = "failed"
 options.script = '''
 function handle(record, state)
   if record.type == "echo" then return record.value end
+  if record.type == "headers" then return record.headers end
   state.cents = (state.cents or 0) + (tonumber(record.value) or error("not a number"))
   troupe.send("balances", record.key, state)
+  if state.cents < 0 then troupe.refuse(402, {missing = -state.cents}) end
   return state
 end
 '''
@@ -60,6 +62,7 @@ end
 '''
 """
 SETTINGS = {"allow_scripts": "true", "group_initial_rebalance_delay_ms": 0, **console_api.SMALL_INTERNAL_TOPICS}
+LOGIN = ("alice", "a-long-password-1")
 LINES = {"Content-Type": "application/x-ndjson"}
 
 
@@ -79,7 +82,7 @@ class Stream:
 
     def __init__(self, connection, response):
         self.connection, self.response, self.last_id = connection, response, None
-        self.read_block()
+        self.first_block = self.read_block()
 
     def __enter__(self):
         return self
@@ -160,7 +163,7 @@ class Web:
 
     def start_request(self, target, body=None, announced=None):
         """A socket on which the request has been sent, and whose response has not been read."""
-        connection = socket.create_connection(("127.0.0.1", self.port), 60)
+        connection = socket.create_connection(("127.0.0.1", self.port), 60, self.source)
         method = "GET" if body is None else "POST"
         head = (
             f"{method} {target} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {announced or len(body or b'')}\r\n\r\n"
@@ -217,11 +220,20 @@ class WebNode(node.Node):
 class WebCluster(cluster.Cluster):
     """Three nodes that run TOPOLOGY. Each member has a client, `web`."""
 
-    def __init__(self):
+    def __init__(self, authority=None):
+        """With an `authority`, the listeners use TLS and need the login LOGIN."""
         super().__init__(process.workdir("web"), settings=SETTINGS, admin=True)
+        if authority:
+            (self.folder / "password").write_text(LOGIN[1])
+            certificate = authority.issue("node", alternative_names="IP:127.0.0.1,DNS:troupe.example.com")
+            self.settings |= {
+                "ssl_certificate_file": f'"{certificate}"',
+                "bootstrap_user": f'"{LOGIN[0]}"',
+                "bootstrap_password_file": f'"{self.folder}/password"',
+            }
         for member in self.members:
-            member.web = Web(self.fresh_port())
-            member.lines = [f'http_listener = "127.0.0.1:{member.web.port}"']
+            member.web = Web(self.fresh_port(), authority and LOGIN, authority and authority.context())
+            member.lines = [f'http_listener = "127.0.0.1:{member.web.port}{",tls" if authority else ""}"']
         self.write()
 
     def __enter__(self):

@@ -22,13 +22,14 @@ import schemas  # noqa: E402
 import secure_clients  # noqa: E402
 import transactions  # noqa: E402
 import typed_records  # noqa: E402
+import web_clients  # noqa: E402
 import wire  # noqa: E402
 from libraries import HERE, LIBRARIES, fetch_kafka  # noqa: E402
 from report import Cases, check, check_equal  # noqa: E402
 
 SAMPLE = ("confluent_kafka_one_down", "kafka_go_single", "kcat_compacted", "kafka_go_compacted", "kafkajs_compacted",
           "kafka_python_2_0_2_compacted", "transactions_confluent_kafka", "schemas_confluent_kafka", "typed_records_confluent_kafka",
-          "quickstart_python")
+          "quickstart_python", "web_eventsource_3", "web_polyfill")
 cases = Cases("clients")
 
 
@@ -86,6 +87,7 @@ schemas.add_cases(cases)
 secure_clients.add_cases(cases)
 transactions.add_cases(cases)
 typed_records.add_cases(cases)
+web_clients.add_cases(cases)
 
 
 @cases.case

@@ -1,8 +1,11 @@
 """`make hosts`: the manual's cluster on three hosts, with names, TLS and logins, on a bad network."""
 
+import base64
+import http.client
 import json
 import pathlib
 import re
+import ssl
 import subprocess
 import time
 
@@ -134,6 +137,27 @@ def status_and_recover_do_not_believe_an_isolated_node():
         code, text = first.troupe("recover", "/etc/troupe/troupe.toml", "--yes")
         check_equal(code, 1, text)
         check_contains(text, "the cluster has a quorum")
+
+
+@cases.case
+def the_streams_of_an_isolated_node_end():
+    with Network(edit=lambda text: 'http_listener = "0.0.0.0:8080,tls"\n' + text) as network:
+        network.start()
+        check_round_trip(network)
+        first = network.hosts[0]
+        login = base64.b64encode(b"admin:" + (network.files / "admin.password").read_bytes().strip()).decode()
+        trust = ssl.create_default_context(cafile=network.files / "certs/ca.pem")
+
+        def follow():
+            connection = http.client.HTTPSConnection(first.name, 8080, timeout=30, context=trust)
+            connection.request("GET", "/topics/orders", headers={"Authorization": f"Basic {login}"})
+            return connection.getresponse()
+
+        stream = follow()
+        check_equal(stream.status, 200, "a stream")
+        first.discard(*PEER_TRAFFIC)
+        process.wait_until(lambda: not stream.readline(), 60, "the end of the stream")
+        check_equal(follow().status, 503, "a new stream")
 
 
 @cases.case

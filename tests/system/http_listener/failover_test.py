@@ -7,14 +7,16 @@ import itertools
 import pathlib
 import re
 import shutil
+import signal
 import threading
 import time
 
 import console_api
 import manual
 import process
+import tls_files
 from report import Cases, Skip, check, check_equal, expect, main
-from web_client import Web, WebCluster
+from web_client import LINES, LOGIN, Web, WebCluster
 
 cases = Cases("http-failover")
 CLIENTS = 100
@@ -23,15 +25,17 @@ LOST = (OSError, http.client.HTTPException)
 
 
 @contextlib.contextmanager
-def nginx(members):
+def nginx(members, authority):
     program = shutil.which("nginx") or shutil.which("nginx", path="/usr/sbin")
     if not program:
         raise Skip("nginx is missing: apt-get install nginx-light")
-    folder, front = pathlib.Path(process.workdir("nginx")), Web(process.free_port())
+    folder, front = pathlib.Path(process.workdir("nginx")), Web(process.free_port(), LOGIN, authority.context())
     site = re.search(r"^```nginx\n(.*?)^```", (manual.ROOT / "docs/http-listener.md").read_text(), re.S | re.M)[1]
     ports = (member.web.port for member in members)
     site = re.sub(r"10\.0\.0\.\d:8080", lambda _: f"127.0.0.1:{next(ports)}", site)
-    site = site.replace("listen 80;", f"listen 127.0.0.1:{front.port};")
+    site = site.replace("listen 443", f"listen 127.0.0.1:{front.port}")
+    site = re.sub(r"/etc/nginx/shop\.\w+", str(authority.issue("shop")), site)
+    site = site.replace("/etc/troupe/certs/ca.pem", str(authority.file))
     paths = "".join(
         f"{kind}_temp_path {folder}/{kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
     )
@@ -61,7 +65,10 @@ class Load:
             while time.monotonic() < deadline:
                 with contextlib.suppress(*LOST):
                     connection.request(
-                        "POST", f"/actors/accounts/{key}", "1", {"Idempotency-Key": f"{client}-{number}"}
+                        "POST",
+                        f"/actors/accounts/{key}",
+                        "1",
+                        {"Idempotency-Key": f"{client}-{number}", **self.fronts[0].headers},
                     )
                     response = connection.getresponse()
                     body = response.read()
@@ -130,8 +137,32 @@ def each_request_is_applied_once_directly():
 
 @cases.case
 def each_request_is_applied_once_behind_nginx():
-    with WebCluster() as brokers, nginx(brokers.members) as front:
+    authority = tls_files.Authority()
+    with WebCluster(authority) as brokers, nginx(brokers.members, authority) as front:
+        Web(front.port, tls=front.tls).refuses(401, "Authentication required", "/topics/failed", "1")
+        front.ok("/topics/failed", ("x" * 999 + "\n") * 4_000, LINES)
         return kill_each_node(brokers, [front])
+
+
+@cases.case
+def a_stream_resumes_at_a_leader_that_wakes_up_deposed():
+    with WebCluster() as brokers:
+        brokers.create_topic("orders")
+        old = brokers.member(brokers.leaders("orders")[0])
+        other = next(member.web for member in brokers.members if member is not old)
+        other.ok("/topics/orders", "old\n" * 100, LINES)
+        old.process.send_signal(signal.SIGSTOP)
+        expect(lambda: other.post("/topics/orders", "new").status, 200, "a write to the new leader")
+        with other.follow("/topics/orders") as stream:
+            last_id = stream.last_id
+        with old.web.start_request(f"/topics/orders?from={last_id}") as resumed:
+            old.process.send_signal(signal.SIGCONT)
+            brokers.await_settled("orders")
+            other.ok("/topics/orders", "last")
+            text = b""
+            while b'"last"' not in text and b" 503 " not in text and (more := resumed.recv(65_536)):
+                text += more
+        check(b'"old"' not in text and b"reset" not in text, f"the stream has moved backwards: {text[:600]}")
 
 
 @cases.case

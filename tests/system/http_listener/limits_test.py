@@ -1,6 +1,7 @@
 """The limits of http_listener. Beyond each, a client is refused at once, and other clients and probes are served."""
 
 import contextlib
+import gzip
 import select
 
 import process
@@ -42,6 +43,12 @@ def bodies_lines_and_headers():
         web.refuses(413, "accounts", "/actors/accounts/ada", b"1" * 2 * MIB)
         check_equal(len(web.ok("/topics/large", "1\n" * 50_000, LINES).json["offsets"]), 50_000, "offsets")
         web.refuses(413, "50000 lines", "/topics/large", "1\n" * 50_001, LINES)
+        web.refuses(413, "50000 elements", "/topics/large?split=array", str([1] * 50_001))
+        web.refuses(413, "their headers", "/topics/large?headers=X", "1\n" * 50_000, {**LINES, "X": "x" * 30_000})
+        compressed = {"Content-Encoding": "gzip"}
+        web.ok("/topics/large", gzip.compress(b"x" * 4 * MIB), compressed)
+        web.refuses(413, "decompressed", "/topics/large", gzip.compress(b"x" * (4 * MIB + 1)), compressed)
+        web.refuses(413, "decompressed", "/topics/large", gzip.compress(b"x" * 200 * MIB, 1), compressed)
         web.ok("/topics/large", "1", {"Cookie": "x" * 30_000})
         web.refuses(431, "header", "/topics/large", "1", {"Cookie": "x" * 33_000})
         node.create_topic("wide", 1_001)
@@ -113,6 +120,24 @@ def uploads_stay_within_the_memory_budget():
 
 
 @cases.case
+def unfinished_uploads_give_way_to_a_new_one():
+    with WebNode(memory_bytes="256MiB") as node, contextlib.ExitStack() as crowd:
+        first = crowd.enter_context(node.web.start_request("/topics/failed", b"x" * (4 * MIB - 9_000), 4 * MIB))
+        crowd.enter_context(node.web.start_request("/topics/failed", b"x" * (4 * MIB - 9_000), 4 * MIB))
+        expect(lambda: node.metric("troupe_http_memory_bytes") > 8 * MIB - 20_000, True, "the memory of the uploads")
+        expect(lambda: node.web.post("/topics/failed", b"x" * 500_000).status, 200, "a new upload", 20)
+        check_equal(response_on(first).status, 503, "the oldest upload")
+
+
+@cases.case
+def a_large_record_reaches_every_prompt_reader():
+    with WebNode(memory_bytes="256MiB") as node, contextlib.ExitStack() as crowd:
+        streams = [crowd.enter_context(node.web.follow("/topics/failed")) for _ in range(200)]
+        node.web.ok("/topics/failed", "x" * 900_000)
+        check_equal({len(one.values(1)[0]) for one in streams}, {900_000}, "the sizes")
+
+
+@cases.case
 def slow_readers_slow_only_themselves():
     with WebNode(memory_bytes="256MiB") as node, contextlib.ExitStack() as crowd:
         node.create_topic("bulk")
@@ -134,16 +159,20 @@ def users():
     acls = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true"}
     with WebNode(memory_bytes="256MiB", **acls) as node, contextlib.ExitStack() as crowd:
         for number in range(64):
-            crowd.enter_context(Web(node.web.port, source=f"127.0.1.{number + 1}").follow("/topics/failed"))
+            visitor = Web(node.web.port, source=f"127.0.1.{number + 1}")
+            crowd.enter_context(visitor.start_request("/actors/gate/k?timeout=60s", b"knock"))
+        expect(lambda: node.metric("troupe_http_waiting_requests"), 64, "waiting requests")
         node.web.refuses(503, "64 other users", "/actors/accounts/ada", "1")
-        crowd.close()
+        node.run("produce", "knocks", "-k", "|", input=b"k|open\n")
         expect(lambda: node.web.post("/actors/accounts/ada", "1").body, b'{"cents":1}', "in the place of an idle user")
 
 
 @cases.case
-def two_thousand_streams():
-    with WebNode() as node, contextlib.ExitStack() as crowd:
-        streams = [crowd.enter_context(node.web.follow(f"/topics/balances?key={n % 10}")) for n in range(2_000)]
+def two_thousand_streams_from_as_many_addresses():
+    acls = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true"}
+    with WebNode(memory_bytes="256MiB", **acls) as node, contextlib.ExitStack() as crowd:
+        visitors = [Web(node.web.port, source=f"127.1.{n // 250}.{n % 250 + 1}") for n in range(2_000)]
+        streams = [crowd.enter_context(one.follow(f"/topics/balances?key={n % 10}")) for n, one in enumerate(visitors)]
         for key in range(10):
             node.web.ok(f"/actors/accounts/{key}", str(key))
         check_equal([one.values(1)[0]["cents"] for one in streams], [n % 10 for n in range(2_000)], "the events")

@@ -1,14 +1,16 @@
 """The routes of http_listener on one node."""
 
 import concurrent.futures
+import gzip
 import json
+import socket
 import time
 import urllib.parse
 
 import console_api
 import transaction_wire
 from report import Cases, check, check_equal, expect, main
-from web_client import LINES, WebNode, response_on
+from web_client import LINES, Web, WebNode, response_on
 
 cases = Cases("http-routes")
 
@@ -66,7 +68,7 @@ def mistakes_are_named(node):
         web.refuses(404, "no such route", path)
     for timeout in ("soon", "0", "2m"):
         web.refuses(400, "timeout", f"/actors/accounts/eve?timeout={timeout}", "1")
-    web.refuses(415, "Content-Encoding", "/topics/payments", "1", {"Content-Encoding": "gzip"})
+    web.refuses(415, "Content-Encoding", "/topics/payments", "1", {"Content-Encoding": "br"})
     web.refuses(400, "__consumer_offsets", "/topics/__consumer_offsets", "1")
     response = web.send("DELETE", "/topics/payments")
     check_equal((response.status, response.headers["Allow"]), (405, "GET, HEAD, POST"), "another method")
@@ -126,6 +128,64 @@ def a_body_is_one_record_or_one_for_each_line(node):
         written = node.web.ok("/topics/written", "1\n2\n", {"Content-Type": f"application/{name}"})
         check_equal(len(written.json["offsets"]), 2, f"records of application/{name}")
     node.web.refuses(415, "UTF-16", "/topics/written", "1\n2\n".encode("utf-16"), LINES)
+
+
+@cases.case
+def a_body_may_be_an_array_compressed_and_keyed_by_a_field(node):
+    web = node.web
+    node.create_topic("shipped")
+    body = b'\xef\xbb\xbf[{"user": {"id": 7}, "n": 1.50},\r\n"a \\u00e9", {"user": {"id": "ada"}}]'
+    headers = {"Content-Encoding": "GZIP", "X-Source": "web1", "X-Other": "1", "Idempotency-Key": "k"}
+    target = "/topics/shipped?split=array&key_field=user.id&headers=X-Source"
+    check_equal(web.ok(target, gzip.compress(body), headers).json["without_key"], 1, "records without the field")
+    web.ok("/topics/shipped?key_field=id&key=other", '{"id":1}\n{}', LINES)
+    rows = node.consume("shipped", "--json").rows
+    check_equal([row["key"] for row in rows], ["7", None, "ada", "1", "other"], "the keys")
+    check_equal([row["value"] for row in rows[:2]], ['{"user": {"id": 7}, "n": 1.50}', "a é"], "the values")
+    wanted = [{"key": "troupe.idempotency-key", "value": "k/2"}, {"key": "X-Source", "value": "web1"}]
+    check_equal(rows[1]["headers"], wanted, "the headers")
+    check_equal(web.ok("/topics/shipped?split=array", "[]").json, {"offsets": []}, "no element")
+    check_equal(web.ok("/actors/accounts/zip?type=echo", gzip.compress(b"hi"), headers).body, b"hi", "an ask")
+    web.refuses(400, "at byte 3", "/topics/shipped?split=array", "[1 2]")
+    web.refuses(400, "array", "/topics/shipped?split=lines", "[1]")
+    web.refuses(400, "key_field", "/topics/shipped?key_field=items[0]", "{}")
+    web.refuses(400, "gzip", "/topics/shipped", gzip.compress(body)[:-4], headers)
+    web.refuses(400, "credentials", "/topics/shipped?headers=Cookie", "1")
+    check_equal(len(node.values("shipped")), 5, "the records after the errors")
+
+
+@cases.case
+def an_ask_passes_the_named_headers_and_a_valid_trace(node):
+    trace = {"traceparent": "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01", "tracestate": "a=1"}
+    target, fixed = "/actors/accounts/ada?type=headers&headers=X-Event", {"troupe.type": "headers", "X-Event": "push"}
+    for sent, passed in ((trace, trace), ({**trace, "traceparent": "00-a-b-01"}, {})):
+        check_equal(node.web.ok(target, "", {"x-event": "push", **sent}).json, fixed | passed, "the headers")
+
+
+@cases.case
+def a_refusal_has_its_own_status_and_leaves_no_trace(node):
+    def traces():
+        return len(node.values("failed")), len(node.values("balances")), node.log_text().count("actor accounts")
+
+    node.web.ok("/actors/accounts/dee", "5")
+    before = traces()
+    response = node.web.post("/actors/accounts/dee", "-7")
+    check_equal((response.status, response.body), (402, b'{"missing":2}'), "the refusal")
+    check_equal(response.headers["Content-Type"], "application/json", "its type")
+    check_equal((node.web.ok("/actors/accounts/dee").json, traces()), ({"cents": 5}, before), "afterwards")
+    node.web.ok("/topics/payments?key=dee", "-7")
+    expect(lambda: len(node.values("failed")), before[0] + 1, "the dead letter of a record that is no ask")
+
+
+@cases.case
+def pipelined_requests_in_absolute_form_are_all_answered(node):
+    node.create_topic("piped")
+    request = "POST http://localhost/topics/piped HTTP/1.1\r\nHost: ignored\r\nContent-Length: 1000\r\n\r\n{:01000}"
+    with socket.create_connection(("127.0.0.1", node.web.port), 60) as connection:
+        connection.sendall("".join(map(request.format, range(100))).encode())
+        connection.shutdown(socket.SHUT_WR)
+        check_equal(connection.makefile("rb").read().count(b"HTTP/1.1 200"), 100, "the responses")
+    check_equal(list(map(int, node.values("piped"))), list(range(100)), "the records")
 
 
 @cases.case
@@ -203,9 +263,30 @@ def a_stream_resumes_without_a_gap_or_a_repeat(node):
     with node.web.follow(f"/topics/resumed?from={last_id}") as stream:
         node.web.ok("/topics/resumed", "next")
         check_equal(stream.values(1), ["next"], "an id in the URL")
+    with node.web.follow(f"/topics/resumed?from=beginning&lastEventId={last_id}") as stream:
+        check_equal(stream.values(1), ["next"], "the parameter of the polyfills")
     for wrong in ("17", "beginning", last_id + ".0" * 5, last_id + ".-1"):
         node.web.refuses(400, "not the id of an event", "/topics/resumed", headers={"Last-Event-ID": wrong})
     node.web.refuses(410, "another topic", "/topics/payments", headers={"Last-Event-ID": last_id})
+
+
+@cases.case
+def the_position_has_data_only_for_a_client_that_asks_for_events(node):
+    for accept, wanted in (("*/*", {}), ("Text/Event-Stream, */*", {"event": "position", "data": "{}"})):
+        with Web(node.web.port, headers={"Accept": accept}).follow("/topics/knocks") as stream:
+            check_equal(stream.first_block, {"id": stream.last_id, **wanted, "retry": "1000"}, accept)
+
+
+@cases.case
+def a_stream_ends_before_the_records_of_its_topics_successor(node):
+    node.create_topic("reborn")
+    for _ in range(3):
+        with node.web.follow("/topics/reborn") as stream:
+            node.run("topic", "delete", "reborn", "--yes")
+            node.create_topic("reborn")
+            while (status := node.web.post("/topics/reborn", "new").status) != 200:
+                check_equal(status, 503, "a write to the new topic")
+            check_equal(stream.event(), None, "the stream")
 
 
 @cases.case

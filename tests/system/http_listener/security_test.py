@@ -113,6 +113,39 @@ def an_acl_sees_the_address_of_the_client():
 
 
 @cases.case
+def streams_that_share_a_consumer_keep_their_own_permissions():
+    with WebNode(authorizer_enable="true", allow_everyone_if_no_acl_found="true") as node:
+
+        def add_acl(host, *more):
+            node.run(
+                "acl",
+                "add",
+                "--principal",
+                "User:ANONYMOUS",
+                "--host",
+                host,
+                "--operation",
+                "all",
+                "--topic",
+                "t",
+                *more,
+            )
+
+        node.create_topic("t")
+        first, second = (Web(node.web.port, source=f"127.0.0.{n}") for n in (2, 3))
+        for host in ("127.0.0.2", "127.0.0.3"):
+            add_acl(host)
+        expect(lambda: second.post("/topics/t", "").status, 200, "the last ACL")
+        expect(lambda: node.web.send("HEAD", "/topics/t").status, 403, "another address")
+        with first.follow("/topics/t") as revoked, second.follow("/topics/t") as kept:
+            add_acl("127.0.0.2", "--deny")
+            check_equal(revoked.event(), None, "the stream of the first address")
+            for value in "abc":
+                second.ok("/topics/t", value)
+                check_equal(kept.values(1), [value], "the stream of the second address")
+
+
+@cases.case
 def it_needs_a_login_if_every_kafka_listener_does():
     folder = pathlib.Path(process.workdir("password"))
     (folder / "password").write_text(PASSWORD)
@@ -120,7 +153,11 @@ def it_needs_a_login_if_every_kafka_listener_does():
     try:
         node.launch().web.await_ready()
         node.web.refuses(401, "Authentication required", "/topics/t", "1")
-        Web(node.web.port, (USER, PASSWORD)).refuses(404, "no topic", "/topics/t", "1")
+        alice = Web(node.web.port, (USER, PASSWORD))
+        alice.refuses(404, "no topic", "/topics/t", "x" * 1_000_000)
+        Web(node.web.port, (USER, "incorrect-horse")).refuses(401, "failed", "/topics/t", "x" * 1_000_000)
+        with node.web.start_request("/topics/t", b"x", announced=4_000_000) as upload:
+            check_equal(web_client.response_on(upload).status, 401, "before the body has arrived")
     finally:
         node.kill()
 
