@@ -29,6 +29,8 @@ constexpr std::size_t read_bytes = 16 * limits::kib;
 constexpr std::size_t write_turn_bytes = limits::mib;
 /// The same for a live stream, whose pieces take time to produce. Also the most that the kernel holds of it unsent.
 constexpr std::size_t live_turn_bytes = 64 * limits::kib;
+/// A stream's pieces are small while many streams are sending, and a turn must not grow longer by that.
+constexpr std::size_t live_turn_writes = 4;
 /// Closing a socket with unread input resets it, and the client could lose the last response.
 constexpr std::int64_t linger_ms = 2'000;
 constexpr std::int64_t handshake_timeout_ms = 10'000;
@@ -164,7 +166,7 @@ private:
 
   /// False if the connection is lost.
   bool write() {
-    for (std::size_t total = 0; !awaits_writable_;) {
+    for (std::size_t total = 0, writes = 1; !awaits_writable_; ++writes) {
       auto buffered = stream_.buffered_bytes();
       auto output = session_.output();
       if (output.empty() && buffered == 0)
@@ -177,8 +179,9 @@ private:
       auto moved = *size > 0 || stream_.buffered_bytes() < buffered;
       if (moved)
         session_.consume(stream_.buffered_bytes() == 0 ? std::exchange(encrypted_bytes_, 0) : 0);
-      if (!moved || stream_.buffered_bytes() > 0
-          || total >= (session_.is_live() ? live_turn_bytes : write_turn_bytes)) {
+      const auto is_turn_over =
+          session_.is_live() ? total >= live_turn_bytes || writes >= live_turn_writes : total >= write_turn_bytes;
+      if (!moved || stream_.buffered_bytes() > 0 || is_turn_over) {
         awaits_writable_ = true;
         watch_->wait(net::socket_event::writable);
       }
