@@ -69,7 +69,8 @@ event_style style_for(const http::http_request& request) {
   return std::ranges::any_of(request.headers, asks_for_events) ? event_style::event_source : event_style::plain;
 }
 
-bool may_continue(const route_context& context, const stream_source& source, const admin::verified_client& client) {
+/// Also offers the user to the source, whose own may have lost its permission.
+bool may_continue(route_context& context, stream_source& source, const admin::verified_client& client) {
   const auto& security = context.image->security();
   const auto is_revoked_login = client.session && is_revoked(*client.session, security);
   const auto has_expired = client.expires != no_timestamp && context.node.clock->wall() >= client.expires;
@@ -77,14 +78,14 @@ bool may_continue(const route_context& context, const stream_source& source, con
     return false;
   return context.sources.serves(*context.image, source, client.user)
          && context.node.security->authorize(security, client.user, metadata::acl_operation::read,
-                                             metadata::acl_resource::topic, source.name, "GET /topics");
+                                             metadata::acl_resource::topic, source.name, "GET /topics")
+         && context.sources.renew(*context.image, source, client.user);
 }
 
 void respond_with_stream(route_context& context, const route_call& call, const std::shared_ptr<stream_source>& source,
                          stream_position position) {
-  auto open = [&context, source, user = call.client.user](consumer_id id, const stream_position& from) {
-    context.sources.renew(*context.image, *source, user);
-    return start_consumer(context.self, *source, id, from);
+  auto open = [self = context.self, source](consumer_id id, const stream_position& from) {
+    return start_consumer(self, *source, id, from);
   };
   auto is_allowed = [&context, source, client = call.client] { return may_continue(context, *source, client); };
   const auto handle = std::make_shared<stream_handle>(context.streams, stream_request{.source = source->id,
@@ -122,7 +123,6 @@ public:
     if (topic->id != source_->topic)
       return call_.respond(
           admin::refusal(503, "topic '" + call_.name() + "' has just been created again; retry later"));
-    context_.sources.renew(*context_.image, *source_, call_.client.user);
     const auto wanted = ends_.empty()                   ? list_offset::latest
                         : start_.where == kind::at_time ? start_.number
                                                         : list_offset::earliest;

@@ -347,6 +347,12 @@ private:
     site_->image = image;
     if (has_new_rules || context_.sources.has_lost_topic(*image))
       context_.streams->end_disallowed();
+    replace_consumers();
+  }
+
+  void replace_consumers() {
+    for (const auto source : context_.sources.take_renewed())
+      context_.streams->replace_consumers(source);
   }
 
   void on_consumed(consumed& message) {
@@ -372,6 +378,7 @@ private:
     clients_.tick();
     context_.sources.tick();
     context_.streams->tick();
+    replace_consumers();
     balance_timer_->set(balance_timer_->now_ms() + balance_interval_ms);
     auto set = [](metrics::gauge& gauge, std::size_t value) { gauge.set(static_cast<std::int64_t>(value)); };
     auto& metrics = *settings_.metrics;

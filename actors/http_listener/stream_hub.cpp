@@ -139,6 +139,13 @@ void stream_hub::offer_last_item(shared_reader& from) {
     from.reader.ask_for_more();
 }
 
+void stream_hub::replace_consumers(std::uint64_t source) {
+  if (const auto found = sources_.find(source); found != sources_.end())
+    for (auto* one : found->second.readers)
+      one->reader.close_consumer();
+  restart_consumers();
+}
+
 /// Each consumer has a new id, so that nothing arrives from its predecessor.
 void stream_hub::restart_consumers() {
   std::vector<consumer_id> closed;

@@ -52,6 +52,8 @@ public:
   /// Once a second: as end_disallowed(). It also keeps silent streams alive, and retries what leaders have refused.
   void tick();
   void end_disallowed();
+  /// Its readers continue with new consumers.
+  void replace_consumers(std::uint64_t source);
 
   std::size_t size() const noexcept { return streams_.size(); }
   /// An estimate, as of the last round.

@@ -58,7 +58,7 @@ bool stream_reader::take(const client::partition_notice& notice, std::int64_t ro
     item.next = position_.at(notice.partition);
     item.error = notice.why.message();
     has_stopped_ = true;
-    consumer_.reset();
+    close_consumer();
     break;
   }
   append(std::move(item));
@@ -70,9 +70,13 @@ bool stream_reader::believes_refusal() {
   if (refusals_ >= refusals_to_believe)
     return true;
   ++refusals_;
+  close_consumer();
+  return false;
+}
+
+void stream_reader::close_consumer() {
   consumer_.reset();
   acknowledge_ = nullptr;
-  return false;
 }
 
 void stream_reader::append(window_item item) {

@@ -46,6 +46,7 @@ public:
 
   /// It runs until it is destroyed, and must start at position().
   void set_consumer(std::shared_ptr<void> consumer) { consumer_ = std::move(consumer); }
+  void close_consumer();
   bool needs_consumer() const noexcept { return !consumer_ && !has_stopped_; }
 
   /// These return whether the window has a new last item. `acknowledge` asks the consumer for its next batch.

@@ -38,31 +38,33 @@ std::shared_ptr<stream_source> stream_sources::of(const metadata::metadata_image
   auto source = known.lock();
   if (!source)
     source = std::make_shared<stream_source>(stream_source{++last_id_, topic.name, topic.id, std::move(owner), user});
-  renew(image, *source, user);
   known = source;
-  return source->clients ? source : nullptr;
+  return renew(image, *source, user) ? source : nullptr;
 }
 
-void stream_sources::renew(const metadata::metadata_image& image, stream_source& source,
+bool stream_sources::renew(const metadata::metadata_image& image, stream_source& source,
                            const security::principal& user) {
   if (source.clients && serves(image, source, source.user) && may_read(image, source.user, source.name))
-    return;
+    return true;
   // Without its address if possible, so that one user has the same clients for all topics.
   auto reader = user;
   reader.host = any_address;
   const auto can_tell = security_.acls() != nullptr || image.security().acl_count() == 0;
   if (!can_tell || !may_read(image, reader, source.name))
     reader = user;
-  if (auto clients = clients_.of(reader)) {
-    source.clients = std::move(clients);
-    source.user = std::move(reader);
-  }
+  auto clients = clients_.of(reader);
+  if (!clients)
+    return false;
+  if (source.clients)
+    renewed_.push_back(source.id);
+  source.clients = std::move(clients);
+  source.user = std::move(reader);
+  return true;
 }
 
 bool stream_sources::serves(const metadata::metadata_image& image, const stream_source& source,
                             const security::principal& user) const {
-  return has_topic_of(image, source) && owner_of(image, user) == source.owner
-         && owner_of(image, source.user) == source.owner;
+  return has_topic_of(image, source) && owner_of(image, user) == source.owner;
 }
 
 bool stream_sources::has_lost_topic(const metadata::metadata_image& image) const {

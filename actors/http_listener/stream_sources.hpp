@@ -31,9 +31,13 @@ public:
   /// For a user who may read the topic. Null if that needs new clients, and users_max() others have some.
   std::shared_ptr<stream_source> of(const metadata::metadata_image& image, const metadata::topic& topic,
                                     const security::principal& user);
-  /// If the source's user may no longer read its topic or share it, its next consumers run as this one.
-  void renew(const metadata::metadata_image& image, stream_source& source, const security::principal& user);
-  /// False once the topic is deleted, or this user or the source's own must no longer share it, as after a new quota.
+  /// If the source's user may no longer read its topic or share it, this user takes over. False if there is no room for
+  /// that user's clients.
+  bool renew(const metadata::metadata_image& image, stream_source& source, const security::principal& user);
+  /// The sources that have got another user since the last call. Their consumers must be replaced: one that may no
+  /// longer describe its topic would wait in silence.
+  std::vector<std::uint64_t> take_renewed() { return std::exchange(renewed_, {}); }
+  /// False once the topic is deleted, or the user must no longer share the source, as after a new quota.
   bool serves(const metadata::metadata_image& image, const stream_source& source,
               const security::principal& user) const;
   /// Whether the topic of any source has been deleted.
@@ -51,6 +55,7 @@ private:
   const security::node_security& security_;
   client_pool clients_;
   std::map<std::pair<topic_id, std::string>, std::weak_ptr<stream_source>> sources_; ///< by topic and owner
+  std::vector<std::uint64_t> renewed_;
   std::uint64_t last_id_ = 0;
 };
 
