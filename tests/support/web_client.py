@@ -7,12 +7,13 @@ import http.client
 import json
 import resource
 import socket
+import time
 
 import cluster
 import console_api
 import node
 import process
-from report import check_equal
+from report import check, check_equal
 
 # `accounts` adds each number to a balance. `gate` holds its replies until it gets the message "open".
 TOPOLOGY = """
@@ -104,7 +105,9 @@ class Stream:
 
     def event(self):
         """(type, data); None at the end of the stream."""
+        deadline = time.monotonic() + 120  # heartbeats keep the socket from timing out
         while fields := self.read_block():
+            check(time.monotonic() < deadline, "the stream has neither an event nor an end")
             if "data" in fields:
                 return fields.get("event", "message"), json.loads(fields["data"])
         return None

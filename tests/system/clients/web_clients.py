@@ -37,7 +37,7 @@ FOLLOWERS = {
 
 @contextlib.contextmanager
 def running(argv, log):
-    child = process.launch(argv, log)
+    child = process.launch(argv, log, errors_path=log.with_suffix(".errors"))
     try:
         yield
     finally:

@@ -120,6 +120,22 @@ def uploads_stay_within_the_memory_budget():
 
 
 @cases.case
+def a_full_table_of_idempotency_keys_is_temporary():
+    with WebNode() as node:
+        file = node.folder / "small.toml"
+        file.write_text(
+            '[[topic]]\nname = "small"\n[[actor]]\nname = "small"\ntype = "lua"\ninputs = ["small"]\n'
+            'store_max_bytes = "1MiB"\noptions.script = "function handle(record, state) end"\n'
+        )
+        node.run("apply", file, deadline_s=90)
+        target, body = f"/actors/small/{'k' * 30_000}?timeout=60s", "1"  # each entry holds the key
+        responses = (node.web.post(target, body, {"Idempotency-Key": str(n)}) for n in range(1_000))
+        refused = next(one for one in responses if one.status != 200)
+        check_equal((refused.status, refused.headers["Retry-After"]), (503, "1"), refused.body)
+        node.web.ok(target, body, {"Idempotency-Key": "0"})
+
+
+@cases.case
 def unfinished_uploads_give_way_to_a_new_one():
     with WebNode(memory_bytes="256MiB") as node, contextlib.ExitStack() as crowd:
         first = crowd.enter_context(node.web.start_request("/topics/failed", b"x" * (4 * MIB - 9_000), 4 * MIB))

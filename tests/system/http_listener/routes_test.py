@@ -10,7 +10,7 @@ import urllib.parse
 import console_api
 import transaction_wire
 from report import Cases, check, check_equal, expect, main
-from web_client import LINES, Web, WebNode, response_on
+from web_client import LINES, TOPOLOGY, Web, WebNode, response_on
 
 cases = Cases("http-routes")
 
@@ -72,6 +72,23 @@ def mistakes_are_named(node):
     web.refuses(400, "__consumer_offsets", "/topics/__consumer_offsets", "1")
     response = web.send("DELETE", "/topics/payments")
     check_equal((response.status, response.headers["Allow"]), (405, "GET, HEAD, POST"), "another method")
+
+
+@cases.case
+def what_the_nodes_file_declares_is_never_404(_):
+    starting = WebNode()
+    file = starting.folder / "declared.toml"
+    file.write_text(TOPOLOGY)
+    plain_argv = starting.argv()
+    starting.argv = lambda: [*plain_argv, file, "--without-topics"]
+    try:
+        web = starting.launch().web.await_ready()
+        for body in (None, "1"):
+            web.refuses(503, "declares it", "/topics/payments", body)
+            web.refuses(503, "does not exist", "/actors/accounts/ada", body)
+            web.refuses(404, "no topic", "/topics/other", body)
+    finally:
+        starting.kill()
 
 
 @cases.case

@@ -5,6 +5,7 @@ import hmac
 import pathlib
 
 import process
+from commands import troupe
 from report import Cases, check, check_contains, check_equal, expect, main
 from web_client import WebNode
 
@@ -68,6 +69,16 @@ def a_secret_is_checked_replaced_and_never_shown():
             [b"forged", b"signed"],
             "replaced",
         )
+
+
+@cases.case
+def a_trial_reads_the_secret_and_shows_a_refusal_as_a_reply():
+    folder = pathlib.Path(process.workdir("secrets"))
+    (folder / "hook").write_bytes(SECRET)
+    (folder / "guard.toml").write_text(f'file_directories = ["{folder}"]\n{TOPOLOGY}')
+    sample = '{"ask": "guard", "key": "k", "value": "unsigned"}'
+    tried = troupe("try", folder / "guard.toml", "--input-format", "json", lines=[sample])
+    check_contains(tried.text, "k  refused with status 403: forged", "failures (0)")
 
 
 if __name__ == "__main__":

@@ -79,6 +79,8 @@ private:
     auto& node = *one.node;
     if (one.rounds_cut_off && ++*one.rounds_cut_off == isolation_rounds)
       node.is_ready = false;
+    if (may_begin && one.fault_rounds_left == 0 && random_.one_in(100))
+      node.hub.replace_consumers(1 + random_.below(2));
     if (one.fault_rounds_left > 0 && --one.fault_rounds_left == 0) {
       node.leaders = {};
       node.is_ready = true;
@@ -137,6 +139,8 @@ private:
       for (auto& [client, pieces_per_round] : visitors_)
         if (turn == 0 || pieces_per_round == prompt_pieces)
           client.read(pieces_per_round);
+        else if (client.piece_bytes == 0) // a connection fetches one piece even if its client takes nothing
+          client.read();
     }
     ++round_;
     for (auto& one : nodes_) {
