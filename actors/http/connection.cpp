@@ -29,9 +29,12 @@ constexpr std::size_t read_bytes = 16 * limits::kib;
 constexpr std::size_t write_turn_bytes = limits::mib;
 /// The same for a live stream, whose pieces take time to produce. Also the most that the kernel holds of it unsent.
 constexpr std::size_t live_turn_bytes = 64 * limits::kib;
+/// A stream's pieces are small while many streams are sending, and a turn must not grow longer by that.
+constexpr std::size_t live_turn_writes = 4;
 /// Closing a socket with unread input resets it, and the client could lose the last response.
 constexpr std::int64_t linger_ms = 2'000;
 constexpr std::int64_t handshake_timeout_ms = 10'000;
+constexpr std::string_view input_refusal = "the listener's memory for incoming requests is used up; retry later";
 
 class connection {
 public:
@@ -68,6 +71,10 @@ public:
         },
         [this](response_ready& m) { on_response(m); },
         [this](connection_tick m) { on_tick(m); },
+        [this](input_evicted) {
+          session_.refuse_input(input_refusal);
+          pump();
+        },
     };
   }
 
@@ -80,13 +87,22 @@ private:
       has_input_ended_ = true; // the client may still read
       return pump();
     }
-    watch_->wait(net::socket_event::readable);
-    if (!tracker_->set_input(self_->id(), session_.input_bytes()))
-      session_.refuse_input("the listener's memory for incoming requests is used up; retry later");
+    is_input_paused_ = true; // until pump() or linger() finds that more is wanted
+    if (!count_input())
+      session_.refuse_input(input_refusal);
     if (size)
       return pump();
     site_->tls_failed(host_, size.error().detail);
     linger();
+  }
+
+  bool count_input() {
+    return tracker_->set_input(self_->id(), session_.input_bytes(), clock_.monotonic_ns() / ns_per_ms);
+  }
+
+  void resume_input() {
+    if (std::exchange(is_input_paused_, false))
+      watch_->wait(net::socket_event::readable);
   }
 
   void discard_input() {
@@ -136,17 +152,21 @@ private:
     auto was_blocked = awaits_writable_;
     if (!write() || session_.is_aborted() || (has_input_ended_ && (!session_.is_in_flight() || session_.is_live())))
       return self_->quit();
-    tracker_->set_input(self_->id(), session_.input_bytes());
+    if (session_.wants_input())
+      resume_input();
+    count_input();
     tracker_->set_output(self_->id(), session_.output_bytes(), !was_blocked);
     if (session_.is_finished())
       linger();
     else if (auto request = session_.take_request())
-      handle(std::move(*request));
+      site_->handle(with_client(std::move(*request)), next_responder());
+    else if (auto header = session_.take_header())
+      site_->admit(with_client(std::move(*header)), next_responder());
   }
 
   /// False if the connection is lost.
   bool write() {
-    for (std::size_t total = 0; !awaits_writable_;) {
+    for (std::size_t total = 0, writes = 1; !awaits_writable_; ++writes) {
       auto buffered = stream_.buffered_bytes();
       auto output = session_.output();
       if (output.empty() && buffered == 0)
@@ -159,8 +179,9 @@ private:
       auto moved = *size > 0 || stream_.buffered_bytes() < buffered;
       if (moved)
         session_.consume(stream_.buffered_bytes() == 0 ? std::exchange(encrypted_bytes_, 0) : 0);
-      if (!moved || stream_.buffered_bytes() > 0
-          || total >= (session_.is_live() ? live_turn_bytes : write_turn_bytes)) {
+      const auto is_turn_over =
+          session_.is_live() ? total >= live_turn_bytes || writes >= live_turn_writes : total >= write_turn_bytes;
+      if (!moved || stream_.buffered_bytes() > 0 || is_turn_over) {
         awaits_writable_ = true;
         watch_->wait(net::socket_event::writable);
       }
@@ -168,18 +189,23 @@ private:
     return true;
   }
 
-  void handle(http_request request) {
+  http_request with_client(http_request request) {
     const auto* tls = stream_.tls();
     std::string authorization{request.header("authorization")};
     request.client = {host_, tls != nullptr, tls ? tls->peer_subject() : std::nullopt, authorization_ != authorization};
     authorization_ = std::move(authorization);
+    return request;
+  }
+
+  responder next_responder() {
     auto send = [to = self_->address(), number = ++requests_](http_response response, std::chrono::milliseconds delay) {
       caf::anon_send(caf::actor_cast<caf::actor>(to), response_ready{number, std::move(response), delay});
     };
-    site_->handle(std::move(request), responder{std::move(send)});
+    return responder{std::move(send)};
   }
 
   void linger() {
+    resume_input();
     stream_.close_output();
     tracker_->set_finished(self_->id());
     linger_until_ns_ = clock_.monotonic_ns() + linger_ms * ns_per_ms;
@@ -201,6 +227,7 @@ private:
   /// Of the session's output, taken by TLS but not by the socket yet. The session's time limits still apply to them.
   std::size_t encrypted_bytes_ = 0;
   bool awaits_writable_ = false;
+  bool is_input_paused_ = false;
   bool has_input_ended_ = false;
 };
 

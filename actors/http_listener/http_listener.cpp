@@ -6,8 +6,9 @@
 #include "actors/http/router.hpp"
 #include "actors/http/server.hpp"
 #include "actors/http_listener/browser_rules.hpp"
+#include "actors/http_listener/passed_headers.hpp"
+#include "actors/http_listener/request_body.hpp"
 #include "actors/http_listener/routes.hpp"
-#include "actors/http_listener/waiting_requests.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
 #include "actors/security/node_security.hpp"
 #include "actors/supervision/supervisor.hpp"
@@ -17,20 +18,30 @@
 
 #include <spdlog/spdlog.h>
 
-namespace troupe::web {
+namespace troupe::http_listener {
+
+struct route {
+  void (*handle)(route_context&, route_call);
+  std::vector<std::string> parameters;
+  /// A user who has exceeded one is refused. A stream is only slowed down, since browsers give up after a refusal.
+  std::vector<metadata::quota_type> quotas;
+  bool needs_user_clients = true;
+};
 
 /// INTERNAL: a request for a route, from a connection, and again from the login_checker if that had to wait.
 struct received_request {
+  const route* target = nullptr;
   http::http_request request;
   http::responder respond;
+  std::shared_ptr<request_holdings> held{};
   std::optional<admin::login_outcome> login{};
 };
 
-} // namespace troupe::web
+} // namespace troupe::http_listener
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::web::received_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::http_listener::received_request)
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 namespace {
 
@@ -38,44 +49,53 @@ using http::http_request;
 using http::http_response;
 using metadata::quota_type;
 
-constexpr admin::listener_names web_names{"http_listener", "http"};
+constexpr admin::listener_names log_names{"http_listener", "http"};
 /// For load balancers, which may not reach the admin listener.
 constexpr std::string_view ready_path = "/health/ready";
 /// A header has room for cookies and the id of an event. Every route answers by its own timeout.
-constexpr http::http_limits web_limits{.header_max_bytes = 32 * limits::kib,
-                                       .body_max_bytes = body_max_bytes,
-                                       .request_ms = 30'000,
-                                       .idle_ms = 120'000,
-                                       .handler_ms = ask_timeout_max_ms + call_timeout_ms,
-                                       .stall_ms = 60'000};
+constexpr http::http_limits request_limits{.header_max_bytes = 32 * limits::kib,
+                                           .body_max_bytes = body_max_bytes,
+                                           .request_ms = 30'000,
+                                           .idle_ms = 120'000,
+                                           .handler_ms = ask_timeout_max_ms + call_timeout_ms,
+                                           .stall_ms = 60'000};
 constexpr std::int64_t balance_interval_ms = 100;
 /// As on a Kafka listener, a shorter throttle time lets a connection in.
 constexpr std::int32_t connection_throttle_max_ms = 1'000;
-
-struct route {
-  void (*handle)(route_context&, route_call);
-  std::vector<std::string> parameters;
-  /// A user who has exceeded one is refused. A stream is only slowed down, since browsers give up after a refusal.
-  std::vector<quota_type> quotas;
-};
 
 http::router<route>::match route_of(const http_request& request) {
   static const auto routes = [] {
     using enum quota_type;
     http::router<route> all;
     all.add("POST", "/actors/{name}/{key}",
-            {ask_actor, {"type", "timeout"}, {request_percentage, producer_byte_rate, consumer_byte_rate}});
+            {ask_actor, {"type", "timeout", "headers"}, {request_percentage, producer_byte_rate, consumer_byte_rate}});
     all.add("GET", "/actors/{name}/{key}",
             {read_actor, {"store", "instance"}, {request_percentage, consumer_byte_rate}});
-    all.add("POST", "/topics/{name}", {write_topic, {"key", "type"}, {request_percentage, producer_byte_rate}});
-    all.add("GET", "/topics/{name}", {follow_topic, {"from", "key"}, {}});
+    all.add("POST", "/topics/{name}",
+            {write_topic, {"key", "type", "headers", "split", "key_field"}, {request_percentage, producer_byte_rate}});
+    all.add("GET", "/topics/{name}",
+            {.handle = follow_topic,
+             .parameters = {"from", "key", "lastEventId"},
+             .quotas = {},
+             .needs_user_clients = false});
     return all;
   }();
   return routes.find(request);
 }
 
-std::optional<http_response> check_request(const http_request& request) {
-  const auto found = route_of(request);
+enum class content_coding : std::uint8_t { identity, gzip };
+
+/// Nothing if it is not supported.
+std::optional<content_coding> coding_of(const http_request& request) {
+  const auto name = http::lower_case(request.header("content-encoding"));
+  if (name.empty() || name == "identity")
+    return content_coding::identity;
+  if ((name == "gzip" || name == "x-gzip") && request.header_count("content-encoding") == 1)
+    return content_coding::gzip;
+  return std::nullopt;
+}
+
+std::optional<http_response> check_request(const http_request& request, const http::router<route>::match& found) {
   if (!found.allow.empty())
     return admin::method_refusal(found.allow, "this route needs GET or POST");
   if (!found.target)
@@ -83,30 +103,47 @@ std::optional<http_response> check_request(const http_request& request) {
   const auto& known = found.target->parameters;
   for (const auto& [name, value] : request.query)
     if (std::ranges::count(known, name) == 0)
-      return admin::refusal(400, "unknown parameter '" + name + "': this route takes " + strings::join(known, " and "));
-  if (const auto coding = request.header("content-encoding"); !coding.empty() && http::lower_case(coding) != "identity")
-    return admin::refusal(415, "Content-Encoding is not supported: send the body uncompressed");
+      return admin::refusal(400, "unknown parameter '" + name + "': this route takes " + strings::join(known, ", "));
+  if (request.query.contains("headers"))
+    if (const auto problem = header_list_problem(request.text("headers")); !problem.empty())
+      return admin::refusal(400, problem);
+  if (!coding_of(request)) {
+    auto response = admin::refusal(415, "the only supported Content-Encoding is gzip");
+    response.headers.emplace_back("Accept-Encoding", "gzip");
+    return response;
+  }
   if (request.header("idempotency-key").size() > worker::idempotency_key_max_bytes)
-    return admin::refusal(400, "Idempotency-Key has at most 255 bytes");
+    return admin::refusal(400, "Idempotency-Key has at most " + std::to_string(worker::idempotency_key_max_bytes)
+                                   + " bytes");
   return std::nullopt;
 }
 
-/// Each record repeats the key and the headers, and exists twice: in the producer's queue and in its batch.
-std::size_t cost_bytes_of(const http_request& request) {
-  constexpr std::size_t request_bytes = limits::kib;
-  constexpr std::size_t record_bytes = 256;
-  auto repeated = request.path.size() + request.header("idempotency-key").size() + request.header("traceparent").size();
-  for (const auto& [name, value] : request.query)
-    repeated += value.size();
-  const auto lines = has_lines(request) ? record_lines(request.body, lines_max).size() : 1;
-  return request_bytes + 2 * (request.body.size() + lines * (record_bytes + repeated));
+void refuse_login(const admin::login_refusal& why, const http::responder& respond) {
+  respond(admin::refusal(why.status, why.why), why.delay);
+}
+
+/// Decompresses the body. If it cannot, it sends the error and returns false.
+bool decode_body(const route_context& context, route_call& call) {
+  if (coding_of(call.request) != content_coding::gzip || call.request.body.empty())
+    return true;
+  auto content = gunzip(call.request.body, body_max_bytes);
+  if (content) {
+    call.request.body = std::move(*content);
+    return reserve_memory(context, call.request, request_cost_bytes(call.request, 1), *call.held, call.respond);
+  }
+  if (content.error() == errc::too_large)
+    call.respond(
+        admin::refusal(413, "the decompressed body is larger than " + std::to_string(body_max_bytes) + " bytes"));
+  else
+    call.respond(admin::refusal(400, "the body is not one complete gzip stream (" + content.error().detail + ")"));
+  return false;
 }
 
 /// Runs in the connections' actors, which share the listener's thread.
-class web_site final : public http::site {
+class listener_site final : public http::site {
 public:
-  web_site(listener_settings settings, caf::actor_addr listener)
-      : settings_(std::move(settings)),
+  listener_site(listener_settings settings, std::shared_ptr<admin::login_checker> logins, caf::actor_addr listener)
+      : settings_(std::move(settings)), logins_(std::move(logins)),
         listener_(std::move(listener)), browsers_{settings_.allowed_origins,
                                                   settings_.requires_login ? std::nullopt
                                                                            : std::optional{settings_.allowed_hosts}} {}
@@ -117,15 +154,34 @@ public:
     return is_probe(request) ? std::nullopt : browsers_.screen(request);
   }
 
+  bool needs_admission(const http_request& request) const override {
+    return settings_.requires_login || request.header_count("authorization") > 0;
+  }
+
+  /// The complete request is checked again, and then finds its login remembered.
+  void admit(const http_request& header, const http::responder& decide) override {
+    auto on_outcome = [decide](const http_request&, const admin::login_outcome& login) {
+      if (login)
+        decide({http::status_continue});
+      else
+        refuse_login(login.error(), decide);
+    };
+    if (const auto login = logins_->check_at_once(header, image))
+      on_outcome(header, *login);
+    else
+      logins_->check_later(header, image, on_outcome);
+  }
+
   void handle(http_request request, http::responder respond) override {
     if (is_probe(request))
-      respond(admin::public_health_page(settings_.node, request).value());
-    else if (request.method == "OPTIONS")
-      respond({204});
-    else if (auto refused = check_request(request))
-      respond(std::move(*refused));
-    else
-      caf::anon_send(caf::actor_cast<caf::actor>(listener_), received_request{std::move(request), std::move(respond)});
+      return respond(admin::public_health_page(settings_.node, request).value());
+    if (request.method == "OPTIONS")
+      return respond({204});
+    const auto found = route_of(request);
+    if (auto refused = check_request(request, found))
+      return respond(std::move(*refused));
+    caf::anon_send(caf::actor_cast<caf::actor>(listener_),
+                   received_request{found.target, std::move(request), std::move(respond)});
   }
 
   http_response error(unsigned status, std::string_view why) const override { return admin::refusal(status, why); }
@@ -140,7 +196,7 @@ public:
   }
 
   void tls_failed(const std::string& host, const std::string& cause) override {
-    admin::report_failed_login(settings_.node, host, {}, "SSL", cause, web_names);
+    admin::report_failed_login(settings_.node, host, {}, "SSL", cause, log_names);
   }
 
   std::string connection_refusal(const std::string& host, std::size_t open) override {
@@ -158,23 +214,30 @@ public:
 
 private:
   const listener_settings settings_;
+  const std::shared_ptr<admin::login_checker> logins_;
   const caf::actor_addr listener_;
   const browser_rules browsers_;
 };
 
-class web_listener_state {
+class listener_state {
 public:
-  web_listener_state(caf::event_based_actor* self, loop_ptr loop, const listener_settings& settings)
-      : self_(self), settings_(settings), site_(std::make_shared<web_site>(settings, self->address())),
-        logins_(std::make_shared<admin::login_checker>(self->home_system(), settings.node, web_names,
-                                                       settings.requires_login)),
-        waiting_(std::make_shared<waiting_requests>(settings.pool_bytes)),
+  listener_state(caf::event_based_actor* self, loop_ptr loop, const listener_settings& settings)
+      : self_(self), settings_(settings), logins_(std::make_shared<admin::login_checker>(
+                                              self->home_system(), settings.node, log_names, settings.requires_login)),
+        site_(std::make_shared<listener_site>(settings, logins_, self->address())),
         clients_(self, settings.native_listener, settings.pool_bytes),
-        context_{self, settings.node, site_->image, worker::output_writer::for_independent_writes(self),
-                 std::make_shared<stream_hub>(settings.pool_bytes)},
+        context_{.self = self,
+                 .node = settings.node,
+                 .declared_topics = settings_.declared_topics,
+                 .declared_actors = settings_.declared_actors,
+                 .image = site_->image,
+                 .writer = worker::output_writer::for_independent_writes(self),
+                 .waiting = std::make_shared<waiting_requests>(settings.pool_bytes),
+                 .sources = {*settings_.node.security, self, settings.native_listener, settings.pool_bytes},
+                 .streams = std::make_shared<stream_hub>(settings.pool_bytes)},
         server_(self, std::move(loop),
                 {"http_listener", "http_connection", settings.address, settings.node.clock, settings.connections_max,
-                 settings.tls, web_limits, settings.spare_connections, settings.pool_bytes},
+                 settings.tls, request_limits, settings.spare_connections, settings.pool_bytes},
                 site_) {}
 
   caf::behavior start() {
@@ -186,7 +249,7 @@ public:
         .or_else([this](received_request& received) { on_request(std::move(received)); },
                  [this](consumed& message) { on_consumed(message); },
                  [this](const client::delivery_report& report) { context_.writer.on_report(report); },
-                 [this](const metadata_update& update) { site_->image = context_.image = update.image; },
+                 [this](const metadata_update& update) { on_metadata(update.image); },
                  [this](open_listener) { return open(); }, [this](drain_listener) { drain(); });
   }
 
@@ -216,23 +279,24 @@ private:
   }
 
   void on_request(received_request received) {
-    auto& [request, respond, login] = received;
+    auto& [target, request, respond, held, login] = received;
     if (login)
       return serve(std::move(received));
     if (context_.image->cluster_id().empty())
       return respond(admin::refusal(503, "the node has not loaded its metadata yet"));
-    auto ticket = waiting_->admit('/' + request.segments[0] + '/' + request.segments[1], cost_bytes_of(request));
-    if (!ticket)
-      return respond(std::move(ticket.error()));
-    respond = holding(std::move(respond), std::move(*ticket));
-    if ((login = logins_->check_at_once(request, context_.image)))
+    held = std::make_shared<request_holdings>();
+    if (!reserve_memory(context_, request, request_cost_bytes(request, 1), *held, respond))
+      return;
+    respond = holding(std::move(respond), held);
+    login = logins_->check_at_once(request, context_.image);
+    if (login)
       return serve(std::move(received));
-    logins_->check_later(
-        std::move(request), context_.image,
-        [to = self_->address(), respond = respond](http_request checked, admin::login_outcome outcome) {
-          caf::anon_send(caf::actor_cast<caf::actor>(to),
-                         received_request{std::move(checked), respond, std::move(outcome)});
-        });
+    auto on_outcome = [to = self_->address(), target = target, respond = respond,
+                       held = held](http_request checked, admin::login_outcome outcome) {
+      caf::anon_send(caf::actor_cast<caf::actor>(to),
+                     received_request{target, std::move(checked), respond, held, std::move(outcome)});
+    };
+    logins_->check_later(std::move(request), context_.image, on_outcome);
   }
 
   static http::responder holding(http::responder respond, std::shared_ptr<void> held) {
@@ -242,22 +306,28 @@ private:
   }
 
   void serve(received_request received) {
-    auto& [request, respond, login] = received;
+    auto& [target, request, respond, held, login] = received;
     if (!*login)
-      return respond(admin::refusal(login->error().status, login->error().why), login->error().delay);
+      return refuse_login(login->error(), respond);
     respond = admin::naming_full_disks(std::move(respond), *context_.image);
     auto& client = **login;
-    const auto& target = *route_of(request).target;
-    if (auto refused = check_quotas(client.user, target))
+    if (auto refused = check_quotas(client.user, *target))
       return respond(std::move(*refused));
-    auto user = client.user;
+    if (target->needs_user_clients) {
+      held->clients = clients_of(client.user);
+      if (!held->clients)
+        return respond(admin::refusal(503, std::to_string(clients_.users_max())
+                                               + " other users and addresses have requests in flight; retry later"));
+    }
+    route_call call{std::move(request), std::move(client), std::move(held), std::move(respond)};
+    if (decode_body(context_, call))
+      target->handle(context_, std::move(call));
+  }
+
+  std::shared_ptr<user_clients> clients_of(security::principal user) {
     if (!settings_.node.security->acls() && context_.image->security().acl_count() == 0)
-      user.host = "0.0.0.0"; // nothing depends on the address, so that all visitors of a site can share their clients
-    auto clients = clients_.of(user);
-    if (!clients)
-      return respond(admin::refusal(503, std::to_string(clients_.users_max())
-                                             + " other users and addresses have requests in flight; retry later"));
-    target.handle(context_, {std::move(request), std::move(client), clients, holding(std::move(respond), clients)});
+      user.host = any_address;
+    return clients_.of(user);
   }
 
   /// The brokers enforce quotas by delaying a user's requests. Where this one does, refusing at once is more useful.
@@ -272,12 +342,27 @@ private:
     return std::nullopt;
   }
 
+  /// A stream ends before it can get a record of its topic's successor, or one that its user may no longer read.
+  void on_metadata(const metadata::image_ptr& image) {
+    const auto has_new_rules = &image->security() != &context_.image->security();
+    context_.image = image;
+    site_->image = image;
+    if (has_new_rules || context_.sources.has_lost_topic(*image))
+      context_.streams->end_disallowed();
+    replace_consumers();
+  }
+
+  void replace_consumers() {
+    for (const auto source : context_.sources.take_renewed())
+      context_.streams->replace_consumers(source);
+  }
+
   void on_consumed(consumed& message) {
     if (auto* batch = std::get_if<client::handed_batch>(&message.item))
-      context_.streams->deliver(message.reader, std::move(batch->records),
+      context_.streams->deliver(message.from, std::move(batch->records),
                                 [to = batch->from, id = batch->id] { caf::anon_send(to, client::batch_done{id}); });
     else
-      context_.streams->deliver(message.reader, std::get<client::partition_notice>(message.item));
+      context_.streams->deliver(message.from, std::get<client::partition_notice>(message.item));
     balance_soon();
   }
 
@@ -293,21 +378,23 @@ private:
 
   void tick() {
     clients_.tick();
+    context_.sources.tick();
     context_.streams->tick();
+    replace_consumers();
     balance_timer_->set(balance_timer_->now_ms() + balance_interval_ms);
     auto set = [](metrics::gauge& gauge, std::size_t value) { gauge.set(static_cast<std::int64_t>(value)); };
     auto& metrics = *settings_.metrics;
     set(metrics.connections, server_.connections().size());
     set(metrics.streams, context_.streams->size());
-    set(metrics.waiting_requests, waiting_->size());
-    set(metrics.memory_bytes, server_.buffered_bytes() + waiting_->used_bytes() + context_.streams->used_bytes());
+    set(metrics.waiting_requests, context_.waiting->size());
+    set(metrics.memory_bytes,
+        server_.buffered_bytes() + context_.waiting->used_bytes() + context_.streams->used_bytes());
   }
 
   caf::event_based_actor* self_;
   const listener_settings settings_;
-  std::shared_ptr<web_site> site_;
   std::shared_ptr<admin::login_checker> logins_;
-  std::shared_ptr<waiting_requests> waiting_;
+  std::shared_ptr<listener_site> site_;
   client_pool clients_;
   route_context context_;
   http::server server_;
@@ -333,8 +420,8 @@ void listener_metrics::collect(metrics::sink& to) const {
 
 result<caf::actor> spawn_http_listener(caf::actor_system& system, const listener_settings& settings) {
   return http::start_loop(system, "web").map([&](const loop_ptr& loop) {
-    return http::spawn_on_loop<web_listener_state>(system, "http_listener", loop, settings);
+    return http::spawn_on_loop<listener_state>(system, "http_listener", loop, settings);
   });
 }
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

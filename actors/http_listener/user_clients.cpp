@@ -4,7 +4,7 @@
 #include "actors/worker/any_thread/output_writer.hpp"
 #include "actors/worker/any_thread/state_actor.hpp"
 
-namespace troupe::web {
+namespace troupe::http_listener {
 
 namespace {
 
@@ -15,8 +15,7 @@ constexpr std::size_t user_cost_bytes = 128 * limits::kib;
 
 user_clients::user_clients(caf::event_based_actor* owner, const caf::actor& native_listener,
                            const security::principal& user)
-    : owner_(owner), connection_(remote::connect_in_node(owner->system(), native_listener, user, http_client_id)),
-      id_(access().requests.id()) {}
+    : owner_(owner), connection_(remote::connect_in_node(owner->system(), native_listener, user, http_client_id)) {}
 
 const caf::actor& user_clients::caller() {
   if (!caller_)
@@ -75,4 +74,4 @@ void client_pool::tick() {
   }
 }
 
-} // namespace troupe::web
+} // namespace troupe::http_listener

@@ -114,7 +114,8 @@ CAF_TEST(garbage is refused) {
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/9.9\r\nHost: localhost\r\n\r\n"), 400u);
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/1.1\r\nHost localhost\r\n\r\n"), 400u);
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/1.1\r\nHo st: localhost\r\n\r\n"), 400u);
-  CAF_CHECK_EQUAL(answer_to("GET http://localhost/ HTTP/1.1\r\nHost: localhost\r\n\r\n"), 400u);
+  for (const std::string target : {"ftp://localhost/", "http:///", "http://ada@localhost/", "localhost/"})
+    CAF_CHECK_EQUAL(answer_to("GET " + target + " HTTP/1.1\r\nHost: localhost\r\n\r\n"), 400u);
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/1.1\r\nHost: localhost\r\nContent-Length: x\r\n\r\n"), 400u);
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n"),
                   400u);
@@ -125,6 +126,7 @@ CAF_TEST(one host is named and it is this one) {
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/1.1\r\nHost: localhost\r\nHost: localhost\r\n\r\n"), 400u);
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/1.1\r\nHost: evil.example\r\n\r\n"), 403u);
   CAF_CHECK_EQUAL(answer_to("GET / HTTP/1.0\r\nHost: evil.example\r\n\r\n"), 403u);
+  CAF_CHECK_EQUAL(answer_to("GET http://evil.example/ HTTP/1.1\r\nHost: localhost\r\n\r\n"), 403u);
 }
 
 CAF_TEST(a header has a largest size) {
@@ -218,13 +220,20 @@ CAF_TEST(a page that is never made is answered 504) {
   CAF_CHECK_EQUAL(one.status(), 0u);
 }
 
-CAF_TEST(who sends far ahead is cut off) {
+CAF_TEST(a client that sends far ahead is paused and gets every response) {
   client one;
-  one.send(simple);
-  CAF_REQUIRE(one.session.take_request().has_value());
-  for (int i = 0; i < 1'000 && !one.session.is_aborted(); ++i)
-    one.send(simple);
-  CAF_CHECK(one.session.is_aborted());
+  int sent = 0;
+  int answered = 0;
+  while (answered < 2'000) {
+    for (; sent < 2'000 && one.session.wants_input(); ++sent)
+      one.session.receive(simple);
+    CAF_REQUIRE((sent - answered) * std::ssize(simple) < 17'000);
+    CAF_REQUIRE(one.session.take_request().has_value());
+    one.session.respond({});
+    CAF_REQUIRE(one.status() == 200);
+    ++answered;
+  }
+  CAF_CHECK(!one.session.is_aborted());
 }
 
 CAF_TEST(random bytes never do more than end the connection) {

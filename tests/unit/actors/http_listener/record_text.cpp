@@ -3,9 +3,10 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/http_listener/record_text.hpp"
+#include "actors/http_listener/stream_position.hpp"
 
 using namespace troupe;
-using namespace troupe::web;
+using namespace troupe::http_listener;
 using namespace std::string_literals;
 
 namespace {
@@ -16,11 +17,10 @@ const std::string zero_topic = topic_id{}.to_string();
 std::string members_of(client::new_record record) {
   record.timestamp = timestamp_ms{7};
   const auto batch = client::make_batch("t", partition_id{1}, offset{4}, {std::move(record)}).value();
-  std::string event;
-  append_record_event({{}, {2, 5}}, partition_id{1}, *batch.begin(), event);
-  const auto start = "id: " + zero_topic + ".2.5\ndata: {\"partition\":1,\"offset\":4,\"timestamp\":7,";
-  CAF_REQUIRE(event.starts_with(start) && event.ends_with("}\n\n"));
-  return event.substr(start.size(), event.size() - start.size() - 3);
+  const auto event = record_event(partition_id{1}, *batch.begin());
+  const std::string start = "data: {\"partition\":1,\"offset\":4,\"timestamp\":7,";
+  CAF_REQUIRE(event.starts_with(start) && event.ends_with("}\n"));
+  return event.substr(start.size(), event.size() - start.size() - 2);
 }
 
 std::string value_of(const std::string& value) {
@@ -57,11 +57,4 @@ CAF_TEST(a reply is never a web page) {
   CAF_CHECK_EQUAL(std::string{content_type_of(" {\"a\":1}")}, "application/json");
   CAF_CHECK_EQUAL(std::string{content_type_of("<html>")}, "text/plain; charset=utf-8");
   CAF_CHECK_EQUAL(std::string{content_type_of("\xc3")}, "application/octet-stream");
-}
-
-CAF_TEST(lines lose their ends and blank ones do not count) {
-  using lines = std::vector<std::string_view>;
-  CAF_CHECK(record_lines("\xef\xbb\xbf{}\r\n\r\n \n a \nlast", 10) == lines{"{}", " a ", "last"});
-  CAF_CHECK(record_lines("", 10).empty());
-  CAF_CHECK_EQUAL(record_lines("a\nb\nc\nd\n", 2).size(), 3u);
 }
