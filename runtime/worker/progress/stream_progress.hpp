@@ -16,7 +16,8 @@
 //     events    the watermark                  always                    never
 // clang-format on
 //
-// All of them leave out a source that is still for a minute, and none leaves out another earlier actor.
+// A series that awaits the upstream leaves out a source that is still for a minute, but never a paused one. Other
+// earlier actors are awaited without limit, except queues and those that the ACLs hide.
 #pragma once
 
 #include "runtime/worker/intake/intake.hpp"

@@ -3,9 +3,10 @@
 // A leap is a time far ahead of all earlier ones. It does not count until it is confirmed:
 //
 // clang-format off
-//     pending -> confirmed   a second record is near it or beyond it, here or at an instance that shares the watermark
+//     pending -> confirmed   a second record is near it or beyond it, here or at an instance that shares the watermark;
+//                            or it is the first time of all, or is near the clock or the watermark
 //     pending -> dropped     an earlier time follows it in the same sequence, which is a partition or a source's file
-//     pending -> lone        no time has moved for a second. What is due before it closes, but it makes no record late
+//     pending -> lone        no time has moved for a second. What is due before it closes, and the watermark stops there
 //     lone    -> confirmed   as above
 //     lone    -> dropped     any other time moves
 // clang-format on

@@ -7,7 +7,8 @@
 //     by records   each record moves it to its own time, because records come in the order in which they have entered
 //     by rounds    the latest time takes effect once all that had entered by then is handled; see stream_progress.hpp
 //
-//     by records -> by rounds   an actor begins to write its input, an input is left out, or unmerged forwarding begins
+//     by records -> by rounds   an actor begins to write its input, an input is left out, unmerged forwarding begins,
+//                               or the backlog of a rescale is being handled
 //     by rounds -> by records   none of these holds any more, unless the type always closes in rounds
 // clang-format on
 //
@@ -47,7 +48,7 @@ struct watermark_settings {
 struct watermark_surroundings {
   wall_instant now{};
   shared_times peers{};               ///< of the instances that share the watermark, as they have committed them
-  bool has_gap = false;               ///< the intake does not see all input for now
+  bool has_gap = false;               ///< an input is left out, or the backlog of a rescale is being handled
   bool has_upstream = false;          ///< another actor writes an input
   bool has_source = false;            ///< among the upstream actors
   bool has_stamping_upstream = false; ///< one of them gives its results the times of their windows
