@@ -130,6 +130,12 @@ public:
       return broker_cordon_record{node_id{number()}, flip()};
     case 39:
       return move_size_record{id(), partition_id{number()}, number()};
+    }
+    return latest_record(kind);
+  }
+
+  record latest_record(std::size_t kind) {
+    switch (kind) {
     case 40:
       return store_ownership_record{
           {7, {writer_token{8}}, flip(), store_status::displaced, timestamp_ms{number()}, text()}};
