@@ -97,7 +97,9 @@ private:
   }
 
   bool count_input() {
-    return tracker_->set_input(self_->id(), session_.input_bytes(), clock_.monotonic_ns() / ns_per_ms);
+    return tracker_->set_input(self_->id(), session_.input_bytes(), clock_.monotonic_ns() / ns_per_ms,
+                               session_.is_uploading() ? connection_tracker::input_kind::upload
+                                                       : connection_tracker::input_kind::header);
   }
 
   void resume_input() {

@@ -32,7 +32,7 @@ void connection_tracker::remove(id connection) {
   input_bytes_ -= gone.input_bytes;
   output_bytes_ -= gone.output_bytes;
   blocked_.erase(gone.blocked_turn);
-  partial_.erase({gone.input_since_ms, connection});
+  partial_.erase({gone.kind, gone.input_since_ms, connection});
   if (spare_.erase(connection) == 0 && --by_host_.at(gone.host) == 0)
     by_host_.erase(gone.host);
 }
@@ -60,29 +60,48 @@ bool connection_tracker::has_spare_room(std::int64_t now_ms) const {
   return next.is_finished || now_ms - next.accepted_ms >= spare_grace_ms;
 }
 
-void connection_tracker::count_input(id connection, entry& of, std::size_t size_bytes, std::int64_t now_ms) {
-  if (of.input_bytes == 0 && size_bytes > 0) {
+void connection_tracker::count_input(id connection, entry& of, std::size_t size_bytes, std::int64_t now_ms,
+                                     input_kind kind) {
+  if (of.input_bytes == 0)
     of.input_since_ms = now_ms;
-    partial_.emplace(now_ms, connection);
-  } else if (of.input_bytes > 0 && size_bytes == 0) {
-    partial_.erase({of.input_since_ms, connection});
-  }
+  else
+    partial_.erase({of.kind, of.input_since_ms, connection});
+  of.kind = kind;
+  if (size_bytes > 0)
+    partial_.emplace(kind, of.input_since_ms, connection);
   input_bytes_ = input_bytes_ - of.input_bytes + size_bytes;
   of.input_bytes = size_bytes;
 }
 
-bool connection_tracker::set_input(id connection, std::size_t size_bytes, std::int64_t now_ms) {
+std::optional<connection_tracker::id> connection_tracker::input_to_evict(id grown, std::int64_t now_ms) const {
+  const auto grown_kind = all_.at(grown).kind;
+  auto first = partial_.begin();
+  // Otherwise uploads that never end would lock out every header that arrives in pieces.
+  const auto second = std::next(first);
+  const auto is_only_header = grown_kind == input_kind::header && second != partial_.end()
+                              && std::get<input_kind>(*second) == input_kind::upload;
+  if (is_only_header)
+    first = second;
+  const auto [kind, since_ms, oldest] = *first;
+  if (kind == input_kind::header && grown_kind == input_kind::upload)
+    return oldest;
+  if (oldest == grown || now_ms - since_ms < input_grace_ms)
+    return std::nullopt;
+  return oldest;
+}
+
+bool connection_tracker::set_input(id connection, std::size_t size_bytes, std::int64_t now_ms, input_kind kind) {
   auto found = all_.find(connection);
   if (found == all_.end())
     return true;
   const auto has_grown = size_bytes > found->second.input_bytes;
-  count_input(connection, found->second, size_bytes, now_ms);
+  count_input(connection, found->second, size_bytes, now_ms, kind);
   while (has_grown && input_bytes_ > buffer_max_bytes_) {
-    const auto [since_ms, oldest] = *partial_.begin();
-    if (oldest == connection || now_ms - since_ms < input_grace_ms)
+    const auto chosen = input_to_evict(connection, now_ms);
+    if (!chosen)
       return false;
-    auto& evicted = all_.at(oldest);
-    count_input(oldest, evicted, 0, now_ms);
+    auto& evicted = all_.at(*chosen);
+    count_input(*chosen, evicted, 0, now_ms, evicted.kind);
     evicted.on.evict_input();
   }
   return true;

@@ -40,6 +40,8 @@ public:
 
   /// The memory of a request that has not arrived completely.
   std::size_t input_bytes() const;
+  /// That request's header is complete.
+  bool is_uploading() const noexcept { return phase_ == phase::body || phase_ == phase::admission; }
   /// The memory of a response that has not been sent completely.
   std::size_t output_bytes() const noexcept { return out_.size(); }
   /// The response is a live stream, which only the client may ever end.

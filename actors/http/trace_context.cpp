@@ -8,6 +8,8 @@ namespace {
 
 /// Version, trace id, parent id and flags. Each x is a hexadecimal digit in lower case.
 constexpr std::string_view traceparent_shape = "xx-xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx-xxxxxxxxxxxxxxxx-xx";
+/// As much as W3C Trace Context asks to pass on. Every record of a request gets a copy.
+constexpr std::size_t tracestate_max_bytes = 512;
 
 bool fits_traceparent_shape(char given, char wanted) {
   return wanted == 'x' ? (given >= '0' && given <= '9') || (given >= 'a' && given <= 'f') : given == wanted;
@@ -38,6 +40,10 @@ trace_context trace_context_of(const http_request& request) {
   for (const auto& [name, value] : request.headers)
     if (name == "tracestate" && !value.empty())
       context.state.append(context.state.empty() ? "" : ",").append(value);
+  if (context.state.size() > tracestate_max_bytes) { // whole members go, from the end
+    const auto comma = context.state.rfind(',', tracestate_max_bytes);
+    context.state.resize(comma == std::string::npos ? 0 : comma);
+  }
   return context;
 }
 

@@ -24,7 +24,8 @@ http::http_response value_response(std::string value) {
 
 /// Whether this node knows the actor, or its file declares it. If a broker then does not find it, a retry can succeed.
 bool is_expected(const route_context& context, const std::string& actor) {
-  return context.image->actors().contains(actor) || context.declared_actors.contains(actor);
+  return context.image->actors().contains(actor)
+         || (context.declared_actors.contains(actor) && !was_deleted(context, "actor", actor));
 }
 
 bool is_not_found(const error& why) { return why == errc::not_found || why == errc::unknown_topic_or_partition; }

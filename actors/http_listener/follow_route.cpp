@@ -212,7 +212,7 @@ void follow_topic(route_context& context, route_call call) {
   auto source = context.sources.of(*context.image, *topic, call.client.user);
   if (!source)
     return call.respond(admin::refusal(503, std::to_string(context.sources.users_max())
-                                                + " other users have consumers of their own for streams; retry later"));
+                                                + " other users have open streams; retry later"));
   // A browser resumes with the original URL, so the last id goes first.
   const auto last_id = last_event_id(call);
   const auto from = last_id.empty() ? call.parameter("from").value_or("end") : last_id;

@@ -40,8 +40,13 @@ bool reserve_memory(const route_context& context, const http::http_request& requ
   return ticket.has_value();
 }
 
+bool was_deleted(const route_context& context, std::string_view kind, const std::string& name) {
+  const auto names = context.image->deleted_names().find(kind);
+  return names != context.image->deleted_names().end() && std::ranges::count(*names->second, name) > 0;
+}
+
 http::http_response missing_topic(const route_context& context, const std::string& name) {
-  if (context.declared_topics.contains(name))
+  if (context.declared_topics.contains(name) && !was_deleted(context, "topic", name))
     return admin::refusal(503,
                           "there is no topic '" + name + "' yet, although the node's file declares it; retry later");
   return admin::refusal(404, "there is no topic '" + name + "'");

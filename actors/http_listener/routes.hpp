@@ -66,6 +66,9 @@ void follow_topic(route_context& context, route_call call);
 const metadata::topic* permitted_topic(const route_context& context, const route_call& call,
                                        metadata::acl_operation operation);
 
+/// A node does not create such a resource of its file again. `kind` is one of deleted_names.hpp.
+bool was_deleted(const route_context& context, std::string_view kind, const std::string& name);
+
 /// The response to a request for a topic that this node does not know.
 http::http_response missing_topic(const route_context& context, const std::string& name);
 

@@ -14,14 +14,7 @@ bool has_topic_of(const metadata::metadata_image& image, const stream_source& so
 } // namespace
 
 std::string stream_sources::owner_of(const metadata::metadata_image& image, const security::principal& user) const {
-  auto has_quota = [&](metadata::quota_type type) {
-    return security::node_security::quota(image.security(), type, user, http_client_id).has_value();
-  };
-  const auto has_authorizer = security_.acls() != nullptr;
-  if (has_authorizer && !has_quota(metadata::quota_type::consumer_byte_rate)
-      && !has_quota(metadata::quota_type::request_percentage))
-    return {};
-  const auto may_depend_on_address = !has_authorizer && image.security().acl_count() > 0;
+  const auto may_depend_on_address = security_.acls() == nullptr && image.security().acl_count() > 0;
   return user.name + '\0' + user.alias + '\0' + (may_depend_on_address ? user.host : "");
 }
 

@@ -1,8 +1,9 @@
 // The clients through which streams read. They are apart from those of requests, so an open stream locks nobody out.
 //
-// The listener authorizes each stream for its own user and address, for as long as it is open. So the streams of a
-// topic can share their consumers, which run as one of those users. The exceptions are a user with a quota, whose reads
-// the brokers must count, and a node without an authorizer, which must leave the decision to the other brokers.
+// Streams share their consumers only with streams of the same user, so the brokers check each user's ACLs and count its
+// quotas. The listener also authorizes each stream for its own address, for as long as it is open, so a user's
+// addresses can share. On a node without an authorizer they cannot, because that must leave the decision to the other
+// brokers.
 #pragma once
 
 #include "actors/http_listener/user_clients.hpp"
@@ -37,7 +38,7 @@ public:
   /// The sources that have got another user since the last call. Their consumers must be replaced: one that may no
   /// longer describe its topic would wait in silence.
   std::vector<std::uint64_t> take_renewed() { return std::exchange(renewed_, {}); }
-  /// False once the topic is deleted, or the user must no longer share the source, as after a new quota.
+  /// False once the topic is deleted, or the user's address must no longer share the source.
   bool serves(const metadata::metadata_image& image, const stream_source& source,
               const security::principal& user) const;
   /// Whether the topic of any source has been deleted.
@@ -48,7 +49,7 @@ public:
   void tick();
 
 private:
-  /// Empty if the user may share consumers with any other.
+  /// Equal for those that may share consumers.
   std::string owner_of(const metadata::metadata_image& image, const security::principal& user) const;
   bool may_read(const metadata::metadata_image& image, const security::principal& user, const std::string& topic) const;
 

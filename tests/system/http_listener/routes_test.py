@@ -8,6 +8,7 @@ import time
 import urllib.parse
 
 import console_api
+import process
 import transaction_wire
 from report import Cases, check, check_equal, expect, main
 from web_client import LINES, TOPOLOGY, Web, WebNode, response_on
@@ -75,7 +76,7 @@ def mistakes_are_named(node):
 
 
 @cases.case
-def what_the_nodes_file_declares_is_never_404(_):
+def what_the_nodes_file_declares_is_404_only_once_it_is_deleted(_):
     starting = WebNode()
     file = starting.folder / "declared.toml"
     file.write_text(TOPOLOGY)
@@ -87,6 +88,9 @@ def what_the_nodes_file_declares_is_never_404(_):
             web.refuses(503, "declares it", "/topics/payments", body)
             web.refuses(503, "does not exist", "/actors/accounts/ada", body)
             web.refuses(404, "no topic", "/topics/other", body)
+        starting.create_topic("payments")
+        starting.run("topic", "delete", "payments", "--yes")
+        process.wait_until(lambda: web.send("GET", "/topics/payments").status == 404, 20, "404 for a deleted topic")
     finally:
         starting.kill()
 

@@ -76,6 +76,21 @@ CAF_TEST(unfinished requests make room for a new one even if they trickle) {
   CAF_CHECK_EQUAL(tracker.buffered_bytes(), 60u);
 }
 
+CAF_TEST(a crowd of unfinished headers gives way to uploads) {
+  constexpr auto header = connection_tracker::input_kind::header;
+  for (connection_tracker::id id = 1; id <= 4; ++id)
+    add(id);
+  CAF_CHECK(tracker.set_input(1, 20, 0));
+  CAF_CHECK(tracker.set_input(2, 60, 5'000, header));
+  CAF_CHECK(!tracker.set_input(3, 30, 5'000, header));
+  tracker.remove(3);
+  CAF_CHECK(evicted.empty());
+  CAF_CHECK(tracker.set_input(1, 90, 5'001));
+  CAF_CHECK_EQUAL(evicted, (ids{2}));
+  CAF_CHECK(tracker.set_input(4, 20, 5'002, header)); // a lone header may still displace an old upload
+  CAF_CHECK_EQUAL(evicted, (ids{2, 1}));
+}
+
 CAF_TEST(unsent responses push out the client that has stalled longest) {
   for (connection_tracker::id id = 1; id <= 4; ++id)
     add(id);

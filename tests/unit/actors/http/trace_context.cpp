@@ -20,6 +20,9 @@ CAF_TEST(a valid traceparent keeps its tracestate as one list) {
         context_of({{"tracestate", "a=1"}, {"traceparent", parent}, {"tracestate", ""}, {"tracestate", "b=2"}});
     CAF_CHECK_EQUAL(context.parent, parent);
     CAF_CHECK_EQUAL(context.state, "a=1,b=2");
+    const auto long_member = "b=" + std::string(600, 'x');
+    CAF_CHECK_EQUAL(context_of({{"traceparent", parent}, {"tracestate", "a=1," + long_member}}).state, "a=1");
+    CAF_CHECK_EQUAL(context_of({{"traceparent", parent}, {"tracestate", long_member}}).state, "");
   }
 }
 
