@@ -5,6 +5,7 @@
 #include "actors/kafka/handlers/leader_hints.hpp"
 #include "actors/kafka/share/share_handlers.hpp"
 #include "actors/kafka/share/share_sessions.hpp"
+#include "runtime/base/random.hpp"
 #include "runtime/wire/share_fetch.hpp"
 
 namespace troupe::kafka {
@@ -114,7 +115,8 @@ public:
     plan(request, *used);
     auto timeout_ms = (fetch_ ? fetch_->wait_ms : 0) + 2 * share::stall_max_ms;
     deadline_ns_ = context.environment.clock->monotonic_ns() + timeout_ms * ns_per_ms;
-    turn_ = static_cast<std::size_t>(std::max(request.share_session_epoch, 0));
+    // Not the epoch itself: a client that alternates two kinds of requests would never turn to half the partitions.
+    turn_ = static_cast<std::uint32_t>(random_source{static_cast<std::uint32_t>(request.share_session_epoch)}.next());
     if (fetch_ && fetch_->min_bytes <= 1 && parts_.size() > 1 && turn_ % head_start_interval == head_start_interval - 1)
       give_head_start(context, turn_ / head_start_interval % parts_.size());
     if (!is_in_head_start_)
@@ -192,7 +194,7 @@ public:
 
 private:
   static constexpr bool is_fetch = Request::api == wire::api_key::share_fetch;
-  /// In fetches. A head start delays the acknowledgements of the other partitions.
+  /// In fetches, on average. A head start delays the acknowledgements of the other partitions.
   static constexpr std::size_t head_start_interval = 8;
 
   struct part {

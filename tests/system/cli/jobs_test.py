@@ -62,6 +62,23 @@ def without_pauses(broker, group):
 
 
 @cases.case
+def the_retries_of_every_partition_get_their_turn(broker):
+    runs, log = broker.folder / "turns.runs", broker.folder / "turns.log"
+    runs.touch()
+    broker.run("topic", "create", "turns", "--partitions", 2)
+    for partition in range(2):
+        broker.run("produce", "turns", "--partition", partition, input=f"{partition}\n".encode() * 4)
+    broker.run("group", "config", "turns", "-c", "share.delivery.backoff.ms=1", "-c", "share.delivery.backoff.max.ms=2")
+    worker = ["consume", "turns", "--queue", "-g", "turns", "--from-beginning", "-b", broker.address]
+    running = process.launch([node.BINARY, *worker, *shell(f"echo $(cat) >> {runs}; sleep 0.02; exit 1")], log)
+    process.wait_until(lambda: len(runs.read_text().split()) >= 100, 60, "100 runs")
+    running.terminate()
+    running.wait(30)
+    partitions = runs.read_text().split()
+    check(min(map(partitions.count, "01")) >= 15, partitions)
+
+
+@cases.case
 def until_end_leaves_a_failing_job_in_the_queue(broker):
     worker = queue(broker, "cron", [0, 127, 0])
     without_pauses(broker, "cron")
