@@ -67,7 +67,7 @@ void job_schedule::set_rules(const metadata::share_config& rules) {
 
 void job_schedule::add(queue_job job) {
   const auto id = job.record.id;
-  const auto& one = jobs_.emplace(id, entry{std::move(job)}).first->second;
+  auto& one = jobs_.emplace(id, entry{std::move(job)}).first->second;
   if (one.job.record.postponed > 0 && debt_.is_paid())
     debt_.start_retry();
   else if (one.job.record.postponed > 0) // it was not their turn, so no new job is queued
@@ -76,7 +76,11 @@ void job_schedule::add(queue_job job) {
     return;
   auto& seen = progress_[{one.job.topic, one.job.partition}];
   seen.highest = std::max(seen.highest, one.job.at);
-  seen.is_left.try_emplace(one.job.at, false);
+  if (seen.is_left[one.job.at]) { // a broker that does not know spent records delivers it again
+    one.failing_since_ms = now_ms_;
+    one.is_left = true;
+    put_back(one);
+  }
 }
 
 void job_schedule::ended(std::uint64_t id, outcome how, const std::string& cause, std::int64_t now_ms) {

@@ -183,6 +183,21 @@ CAF_TEST(a command that has left a job ends although new jobs keep coming) {
   CAF_CHECK(has_ended());
 }
 
+CAF_TEST(a job that a command has left does not run again if the broker delivers it again) {
+  job_schedule schedule{{.must_end = true}};
+  auto deliver = [&](std::uint64_t id) {
+    schedule.add(
+        {{.id = id, .delivery_count = 1, .batch = {}, .record = {}, .postponed = 4}, "t", partition_id{0}, offset{0}});
+    return schedule.advance(0);
+  };
+  CAF_REQUIRE_EQUAL(deliver(0).starts.size(), 1U);
+  schedule.ended(0, job_schedule::outcome::failed, "failed", 0);
+  schedule.advance(0);
+  const auto again = deliver(1);
+  CAF_CHECK(again.starts.empty() && schedule.is_idle());
+  CAF_CHECK(again.verdicts.size() == 1 && again.verdicts[0].type == client::acknowledge_type::postpone);
+}
+
 CAF_TEST(bad jobs delay a good one by about their own run time) {
   simulated_queue queue{3'001, {.parallel = 64, .retry_for_ms = 1'000}, true};
   queue.drain([](auto job) { return job == 3'000; });
