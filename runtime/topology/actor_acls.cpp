@@ -1,7 +1,7 @@
 #include "runtime/topology/actor_acls.hpp"
 
 #include "runtime/worker/placement/report.hpp"
-#include "runtime/worker/time/actor_graph.hpp"
+#include "runtime/worker/progress/actor_graph.hpp"
 
 #include <algorithm>
 
@@ -77,31 +77,38 @@ private:
     add(acl_operation::read, acl_resource::group, worker::instances_group(definition_.name), "to place its instances");
   }
 
-  /// The transactional id of an instance is NAME-NUMBER. The prefix NAME- would also let the actor `orders` fence the
-  /// actor `orders-eu`, so beside such an actor there is a prefix for each first digit.
+  /// The transactional id of an instance is NAME-NUMBER.
   void add_transactions() {
-    const auto is_exactly_once = definition_.guarantee == metadata::actor_guarantee::exactly_once;
-    if (!usage_.has_changelog && !usage_.has_repartition_topic && !is_exactly_once)
-      return;
-    const auto common = definition_.name + '-';
-    std::vector prefixes{common};
-    if (const auto next = actors_.lower_bound(common); next != actors_.end() && next->first.starts_with(common)) {
-      prefixes.clear();
-      for (const auto digit : std::string_view{"0123456789"})
-        prefixes.push_back(common + digit);
-    }
-    for (const auto& prefix : prefixes) {
-      needed_acl need{
-          {acl_resource::transactional_id, prefix, metadata::acl_pattern::prefixed, {}, "*", acl_operation::write},
-          "to commit its transactions",
-          {},
-          usage_.is_known || is_exactly_once};
-      for (std::int32_t instance = 0; instance < actor_.instances; ++instance)
-        if (auto id = common + std::to_string(instance); id.starts_with(prefix))
-          need.resources.push_back(std::move(id));
-      needs_.push_back(std::move(need));
-    }
+    if (usage_.has_changelog || usage_.has_repartition_topic || is_exactly_once())
+      add_transactions_from(definition_.name + '-');
   }
+
+  /// The prefix `orders-` would also let the actor `orders` fence the actors `orders-eu` and `orders-2`. So a prefix
+  /// that covers the ids of another actor is replaced by one for each next digit.
+  void add_transactions_from(const std::string& prefix) {
+    const auto covers_other = std::ranges::any_of(
+        actors_, [&](const auto& other) { return other.first != definition_.name && other.first.starts_with(prefix); });
+    if (!covers_other)
+      return add_transactional_ids(prefix, metadata::acl_pattern::prefixed);
+    if (!prefix.ends_with('-'))
+      add_transactional_ids(prefix, metadata::acl_pattern::literal);
+    for (const auto digit : std::string_view{"0123456789"})
+      add_transactions_from(prefix + digit);
+  }
+
+  void add_transactional_ids(const std::string& name, metadata::acl_pattern pattern) {
+    needed_acl need{{acl_resource::transactional_id, name, pattern, {}, "*", acl_operation::write},
+                    "to commit its transactions",
+                    {},
+                    usage_.is_known || is_exactly_once()};
+    for (std::int32_t instance = 0; instance < actor_.instances; ++instance)
+      if (auto id = definition_.name + '-' + std::to_string(instance);
+          pattern == metadata::acl_pattern::literal ? id == name : id.starts_with(name))
+        need.resources.push_back(std::move(id));
+    needs_.push_back(std::move(need));
+  }
+
+  bool is_exactly_once() const { return definition_.guarantee == metadata::actor_guarantee::exactly_once; }
 
   void add_own_topic(const std::string& topic, const std::string& purpose) {
     if (!declared_topics_.contains(topic))

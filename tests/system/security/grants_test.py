@@ -68,6 +68,8 @@ def a_file_without_the_line_grants_nothing():
         check_contains(
             broker.refused("plan", write(broker, copier(more='grant_acls = "all"')), code=2), "true or false"
         )
+        everyone = write(broker, copier(more='principal = "User:*"\ngrant_acls = true'))
+        check_contains(broker.refused("plan", everyone, code=2), "would go to every user")
     with secured(super_users="User:ANONYMOUS;User:native") as broker:
         file = write(broker, copier(more=""))
         check_contains(broker.run("apply", file).err, "unless it is a super user")

@@ -52,3 +52,22 @@ CAF_TEST(only an actor that waits for others may describe them) {
                                              + "Describe on the group source\nDescribe on the topic source-changelog\n"
                                                "Describe on the group parser\nDescribe on the topic lines\n");
 }
+
+CAF_TEST(an actor may use all of its own transactional ids and none of another actor) {
+  profiled_actors actors;
+  for (const std::string name : {"pay", "pay-eu", "pay-2", "pay-2024", "payments"})
+    actors[name] = {{.name = name, .inputs = {"in"}}};
+  for (const auto& [name, actor] : actors) {
+    const auto needs = needed_acls(name, actors, {});
+    for (const auto& [owner, other] : actors)
+      for (const auto instance : {0, 2, 20, 202, 2'024, 20'245}) {
+        const auto id = owner + '-' + std::to_string(instance);
+        const auto is_allowed = std::ranges::any_of(needs, [&](const needed_acl& need) {
+          const auto& acl = need.acl;
+          return acl.resource == metadata::acl_resource::transactional_id
+                 && (acl.pattern == metadata::acl_pattern::prefixed ? id.starts_with(acl.name) : id == acl.name);
+        });
+        CAF_CHECK_EQUAL(is_allowed, owner == name);
+      }
+  }
+}
