@@ -23,7 +23,7 @@ UNCHANGING = set(
 # These need several nodes or a disaster, so the tests of their features run them. A "!" marks what discards data.
 ELSEWHERE = (
     "!bootstrap, !recover, !restore, !log set-aside, !link repair, !link failback, !tier attach, !tier clean, !tier own, "
-    "!tier repair, !cluster elect-leaders, cluster reassign, cluster upgrade, actor replay, group replay, "
+    "!tier repair, tier copy, !cluster elect-leaders, cluster reassign, cluster upgrade, actor replay, group replay, "
     "!cluster refill, !actor cancel, !actor delete, user reset-password"
 ).split(", ")
 ROUTES_ELSEWHERE = {"letters/replay", "letters/skip", "actors/skip"}  # see node/console_failures_test.py

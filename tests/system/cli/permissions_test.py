@@ -20,8 +20,8 @@ VIEWER = "acl add --user * --topic * --group * --transactional-id * --cluster --
 CONFIG_VIEWER = "acl add --user * --topic * --group * --cluster --operation describe-configs".split()
 # These need access to files or the object store instead.
 WITHOUT_ACLS = ["bootstrap", "recover", "log set-aside", "tier clean", "user reset-password"]
-# These have nothing to change before a disaster. A case below and tiering/copies_test.py deny them.
-AFTER_DISASTERS = ["restore", "tier attach", "tier own", "tier repair", "link repair", "link failback"]
+# These have nothing to change before a disaster. A case below and the tests in tiering/ deny them.
+AFTER_DISASTERS = ["restore", "tier attach", "tier copy", "tier own", "tier repair", "link repair", "link failback"]
 # The broker validates these, or one node cannot make the change. Every other dry run succeeds for a viewer.
 WITHOUT_PREVIEW = re.compile(
     r"(acl|link|quota) .*|actor (pause|rename|restart|resume)|group config|topic (alter|create)"

@@ -183,5 +183,20 @@ def an_object_that_the_source_loses_first_is_named():
         check_contains(target.run("tier", "copy").out, "No topic borrows")
 
 
+@cases.case
+def the_dry_run_of_a_copy_needs_alter_on_the_cluster():
+    store = new_store()
+    with StoreCluster(store) as source:
+        add_objects(source, "orders", 2)
+        damaged = min(source.folder_of("orders").glob("*.data"))
+    damaged.write_bytes(damaged.read_bytes()[:-1])  # so that the topic goes on borrowing
+    acls = {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true", "super_users": '["User:root"]'}
+    with StoreCluster(store, **acls) as target:
+        target.restore(code=1)
+        target.run(*"acl add --user * --cluster --operation describe --operation describe-configs".split())
+        denied = target.run("tier", "copy", "--dry-run", "--check-permissions", code=1)
+        check_contains(denied.text, "needs Alter on the cluster")
+
+
 if __name__ == "__main__":
     report.main(cases)
