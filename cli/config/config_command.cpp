@@ -1,11 +1,11 @@
 // troupe config list|check
 #include "cli/commands.hpp"
 #include "cli/common/json.hpp"
+#include "cli/config/actor_permissions.hpp"
 #include "cli/config/backup_notes.hpp"
 #include "cli/config/cluster_file.hpp"
 #include "cli/config/host_check.hpp"
 #include "cli/config/option_listing.hpp"
-#include "cli/security/actor_permissions.hpp"
 #include "cli/topology/file_arguments.hpp"
 #include "config/kafka/kafka_names.hpp"
 

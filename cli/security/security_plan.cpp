@@ -2,7 +2,7 @@
 
 #include "actors/operations/acl_checks.hpp"
 #include "actors/operations/security_changes.hpp"
-#include "cli/security/actor_permissions.hpp"
+#include "cli/config/actor_permissions.hpp"
 #include "runtime/metadata/deleted_names.hpp"
 
 namespace troupe::command {

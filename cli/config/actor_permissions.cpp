@@ -1,4 +1,4 @@
-#include "cli/security/actor_permissions.hpp"
+#include "cli/config/actor_permissions.hpp"
 
 #include "actors/admin_client/actor_admin.hpp"
 #include "actors/builtin/builtin_actors.hpp"
