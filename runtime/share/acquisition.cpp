@@ -64,7 +64,7 @@ bytes thinned_to(const used_batch& used, std::span<const acquired_range> acquire
     return range != acquired.end() && range->first <= at;
   });
   const auto is_smaller = thinned && !thinned->data.empty() && thinned->data.size() < whole.size();
-  return is_smaller ? std::move(thinned->data) : whole;
+  return is_smaller ? thinned->data : whole;
 }
 
 /// Returns the bytes that thinning has saved.
