@@ -73,7 +73,7 @@ ROOMS = {
                      "runtime/metadata", "runtime/coordinator:group_commands", "runtime/coordinator:streams/streams_commands", "runtime/coordinator:shard",
                      "runtime/coordinator:transaction/transaction_rules", "runtime/memory", "runtime/metrics", "runtime/worker:placement/report", "runtime/worker:asks/state_read",
                      "actors/scheduler", "actors/supervision:latest_value", "runtime/tier:manifest", "runtime/tier:tier_board", "runtime/tier:wire_state",
-                     "runtime/tier:failed_read", "runtime/tier:object_requests", "runtime/object_store:object_store"],
+                     "runtime/tier:catalog", "runtime/tier:failed_read", "runtime/tier:lending", "runtime/tier:object_requests", "runtime/object_store:object_store"],
     "actors/client": ["actors/interface", "actors/scheduler", "runtime/base", "runtime/record", "runtime/metadata",
                       "actors/supervision", "actors/remote", "runtime/client", "runtime/wire"],
     "actors/remote": ["actors/scheduler", "actors/supervision", "runtime/client", "runtime/security", "runtime/net", "actors/interface", "runtime/base", "runtime/record", "runtime/wire", "runtime/metadata"],

@@ -40,7 +40,7 @@ FIRST_FOLDERS = {"usr", "etc", "var", "tmp", "proc", "sys", "dev", "bin", "sbin"
                  "data", "mnt", "srv", "nonexistent", "config", "logs", "disk", "some", "path", "bitnami",
                  # of URLs
                  "api", "health", "metrics", "json", "subjects", "schemas", "compatibility", "mode", "associations", "internal",
-                 "versions", "actors", "topics"}
+                 "versions", "actors", "topics", "bucket"}
 ABSOLUTE = re.compile(r"(?:^|(?<=[\s\"'`=(]))/([a-z][\w.-]{2,})/[\w.]", re.M)
 
 

@@ -56,10 +56,9 @@ CAF_TEST(a_copy_counts_only_with_its_result_in_the_body) {
   late_error.status = 200;
   late_error.body.insert(0, "  \n");
   for (const auto& failure : {late_error, mock_response{200, "   "}, mock_response{200, "<CopyObjectRes"}}) {
-    const auto before = server.requests().size();
     server.script({failure});
     CHECK_OK(copy_in(*store, "source", "copy"));
-    CAF_CHECK_EQUAL(server.requests().size(), before + 2);
+    CAF_CHECK_EQUAL(server.requests().size(), 2U);
   }
   CAF_CHECK_EQUAL(server.requests().back().headers.at("x-amz-copy-source"), "/bucket/pre/fix/source");
 }

@@ -60,7 +60,7 @@ CAF_TEST(an acceptor of the first release is redialed in its own frame version) 
 }
 
 CAF_TEST(a later release is welcomed if the protocol ranges overlap) {
-  CAF_CHECK_EQUAL(refusal_of({{20, 21}}), "no common peer protocol version: node 2 speaks 20-21, node 1 speaks 4-11");
+  CAF_CHECK_EQUAL(refusal_of({{20, 21}}), "no common peer protocol version: node 2 speaks 20-21, node 1 speaks 4-12");
   peer_versions later{{5, 21}, {{"metadata.version", {7, 20}}, {"other.version", {0, 1}}}};
   auto said = decode_verdict(reply_to(later)).value();
   CAF_CHECK(said.code == verdict_code::welcome && said.mine.versions == peer_versions::of_this_release());

@@ -461,6 +461,8 @@ def running_cluster(release):
         for line in lines:
             words = line.replace("ADMIN", first.admin).replace("SOURCE", source.address)
             words = words.replace("SECOND_DISK", f"{first.data}-2")
+            if line.startswith("tier own"):  # the releases recorded a refusal, and a finished copy no longer gets one
+                words += " --topic orders"
             if "STORE" in line:
                 words = words.replace("STORE", released.store_url(brokers))
             yield from outcome(line + state, words + flag, folder, {"TROUPE_SERVER": first.address})

@@ -170,6 +170,7 @@ std::vector<refusals> with_store_refusals(std::vector<refusals> all) {
     all.push_back({command, "--endpoint", {"ftp://127.0.0.1:1"}});
   }
   all.push_back({{"restore"}, "--stall-timeout", no_duration});
+  all.push_back({{"tier", "copy"}, "--stall-timeout", no_duration});
   all.push_back({{"restore"}, "--writer", {"x", "-1", "99999999999"}});
   all.push_back({{"tier", "attach", "--from=file:///nonexistent"}, "--writer", {"x", "-1", "99999999999"}});
   all.push_back({{"tier", "attach", "--from=file:///nonexistent"}, "--keep", {"", "both"}});
