@@ -38,8 +38,10 @@ public:
   result<void> plan() {
     auto done =
         find_other().and_then([this] { return cluster_.is_detached || one_.other ? find_damage() : result<void>{}; });
-    if (!done || (!one_.other && !one_.repair))
+    if (!done)
       return done;
+    if (!one_.other && !one_.repair)
+      return run_.arguments.keep == kept_history::store ? take_later_deletion() : result<void>{};
     if (one_.other && one_.log) {
       const auto& [key, state, listed, parts, damage, missing_from] = *one_.other;
       one_.shared_end =
@@ -58,6 +60,8 @@ private:
       auto name = *tier::head_name_of(folder_, key);
       one_.writers.insert(name.writer);
       highest_sequence_ = std::max(highest_sequence_, name.sequence);
+      if (tier::is_own(own_, name))
+        own_head_key_ = std::max(own_head_key_, key);
       if (!tier::is_undecided(own_, name, cluster_.writer) || (one_.other && one_.other->damage.empty()))
         continue;
       auto head = reader_.whole_head(key);
@@ -75,6 +79,22 @@ private:
     if (own_.sequence == 0 && one_.other && one_.other->state.end <= offset{0})
       one_.other.reset();
     return keys.map([](const auto&) {});
+  }
+
+  /// A commit that only raises the start has no sequence of its own. So its head is no other history, although the
+  /// disks may be older than that commit.
+  result<void> take_later_deletion() {
+    if (!own_.is_tiered() || own_head_key_.empty() || !one_.log)
+      return {};
+    return reader_.whole_head(own_head_key_).map([this](tier::stored_head head) {
+      auto raised = own_;
+      raised.start = head.state.start;
+      if (raised.start <= own_.start || !tier::has_same_content(head.state, raised))
+        return;
+      one_.shared_end = own_.end;
+      one_.other = std::move(head);
+      keep(kept_history::store, std::move(raised));
+    });
   }
 
   result<void> find_damage() {
@@ -157,6 +177,7 @@ private:
   backup_reader reader_{*run_.store.objects, run_.arguments.writer};
   std::string folder_ = tier::partition_folder(cluster_.cluster_id, one_.name);
   std::uint64_t highest_sequence_ = 0;
+  std::string own_head_key_; ///< the highest of this history
 };
 
 } // namespace

@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import signal
 import time
 
 import linked
@@ -93,6 +94,25 @@ def an_older_copy_gets_the_newer_records_and_topics():
         upkeep(older, "clean", "--yes")
         check_equal(len(values(older, "later")), 10, "its records after a clean-up")
         troupe("tier", "verify", "--from", older.url, "--full")
+
+
+@cases.case
+def an_older_copy_gets_a_deletion_that_removed_no_object():
+    with StoreCluster(new_store()) as brokers:
+        write(brokers, range(10), brokers.add_topic("events", TIERED), brokers.add_topic("other", TIERED))
+        older, running = StoreCluster(brokers.store), brokers.members[0]
+        shutil.rmtree(older.members[0].data, ignore_errors=True)
+        process.pause(running.process.pid)  # after a restart, the deletion would get a sequence
+        process.run(["cp", "-a", str(running.data), str(older.members[0].data)], 60)
+        running.process.send_signal(signal.SIGCONT)
+        brokers.run("topic", "delete-records", "events", "--before", 4)
+        heads = brokers.folder_of("events")
+        process.wait_until(lambda: any(heads.rglob("*-0*04-*")), 30, "the head with the new start")
+        write(brokers, range(10, 20), "other")
+    with older:
+        await_status(older, 1, "troupe tier attach")
+        check_contains(attach(older, "store"), "the store has DELETED 0 to 3")
+        check_equal(values(older, "events"), list(range(4, 10)), "the records")
 
 
 @cases.case
