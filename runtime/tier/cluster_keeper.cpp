@@ -13,7 +13,9 @@ constexpr std::int64_t stranger_patience_ms = 10'000;
 } // namespace
 
 void cluster_keeper::update(metadata::image_ptr image, const metadata::metadata_delta& delta) {
-  if (delta.everything || !delta.brokers.empty())
+  // While another copy of the cluster owned the store, it may have removed this broker's marker as outdated.
+  const auto is_attached_again = image_ && !image_->owns_store() && image->owns_store();
+  if (delta.everything || !delta.brokers.empty() || is_attached_again)
     markers_at_ms_ = ports_.now_ms();
   snapshots_.update(image, delta);
   survey_.update(image, delta);
