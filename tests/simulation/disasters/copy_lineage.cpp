@@ -218,7 +218,8 @@ private:
         return writer != before && std::ranges::all_of(topics_, has_committed) ? "" : "a partition has not committed";
       });
     }
-    await_service(driver_, site_);
+    await_leaders(driver_, site_); // not await_service(), which would wait for a voter that a fault has lost for good
+    driver_.await("all replicas", [&] { return site_.faults.what_is_missing(); });
   }
 
   /// Returns all that the topic has.
