@@ -23,8 +23,8 @@ std::size_t request_cost_bytes(const http::http_request& request, std::size_t re
   auto repeated = request.path.size() + request.header("idempotency-key").size();
   for (const auto& [name, value] : request.query)
     repeated += value.size();
-  for (const auto& [name, value] : passed_headers(request))
-    repeated += value.size();
+  for (const auto& [name, value] : passed_headers(request)) // a request may repeat an empty header thousands of times
+    repeated += sizeof(client::new_header) + name.size() + value.size();
   const auto copies_of_body = request.query.contains("key_field") ? 2U : 1U; // a key may be as large as its record
   return request_bytes + 2 * (copies_of_body * request.body.size() + records * (record_bytes + repeated));
 }

@@ -164,13 +164,12 @@ class Web:
             raise ConnectionError(f"{target}: {response.status} {response.read()}")
         return Stream(connection, response)
 
-    def start_request(self, target, body=None, announced=None):
-        """A socket on which the request has been sent, and whose response has not been read."""
+    def start_request(self, target, body=None, announced=None, lines=""):
+        """A socket on which the request has been sent, and whose response has not been read. `lines` are headers."""
         connection = socket.create_connection(("127.0.0.1", self.port), 60, self.source)
         method = "GET" if body is None else "POST"
-        head = (
-            f"{method} {target} HTTP/1.1\r\nHost: localhost\r\nContent-Length: {announced or len(body or b'')}\r\n\r\n"
-        )
+        length = announced or len(body or b"")
+        head = f"{method} {target} HTTP/1.1\r\nHost: localhost\r\n{lines}Content-Length: {length}\r\n\r\n"
         connection.sendall(head.encode() + (body or b""))
         return connection
 

@@ -45,6 +45,10 @@ def bodies_lines_and_headers():
         web.refuses(413, "50000 lines", "/topics/large", "1\n" * 50_001, LINES)
         web.refuses(413, "50000 elements", "/topics/large?split=array", str([1] * 50_001))
         web.refuses(413, "their headers", "/topics/large?headers=X", "1\n" * 50_000, {**LINES, "X": "x" * 30_000})
+        with web.start_request(
+            "/topics/large?headers=X&split=array", b"[1" + b",1" * 500 + b"]", lines="X:\r\n" * 6_000
+        ) as many:
+            check_equal(response_on(many).status, 413, "a header that is empty and repeated")
         compressed = {"Content-Encoding": "gzip"}
         web.ok("/topics/large", gzip.compress(b"x" * 4 * MIB), compressed)
         web.refuses(413, "decompressed", "/topics/large", gzip.compress(b"x" * (4 * MIB + 1)), compressed)
