@@ -145,7 +145,9 @@ void http_session::send(http_response response) {
                  : !response.stream || response.stream->size_bytes ? length
                  : is_http_1_1_                                    ? chunked
                                                                    : close;
-  is_last_ = is_last_ || is_draining_ || framing == close;
+  // The client will resume a live stream. On a new connection, a load balancer can send it to another node.
+  const auto starts_live_stream = response.stream && response.stream->await && !is_head_;
+  is_last_ = is_last_ || is_draining_ || framing == close || starts_live_stream;
   if (is_last_)
     std::string{}.swap(in_);
   out_ += response_head(response, framing, !is_last_, clock_.wall());
@@ -173,11 +175,8 @@ void http_session::pull_stream() {
   if (remaining)
     *remaining -= piece.size();
   out_ += !remaining && is_http_1_1_ ? chunk_of(piece) : piece;
-  if (!piece.empty())
-    return;
-  // The client will resume a live stream. On a new connection, a load balancer can send it to another node.
-  is_last_ = is_last_ || is_live();
-  stream_.reset();
+  if (piece.empty())
+    stream_.reset();
 }
 
 void http_session::consume(std::size_t size) {

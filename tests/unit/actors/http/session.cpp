@@ -57,6 +57,11 @@ CAF_TEST(a live stream may be silent for hours and its end closes the connection
   CAF_CHECK(session.is_finished());
 }
 
+CAF_TEST(a live stream announces that its connection cannot be used again) {
+  start_live_stream();
+  CAF_CHECK(reply.find("Connection: close\r\n") != std::string::npos);
+}
+
 CAF_TEST(a live stream that is not read is closed) {
   start_live_stream();
   ready = "event";
