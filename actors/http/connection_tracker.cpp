@@ -94,6 +94,10 @@ bool connection_tracker::set_input(id connection, std::size_t size_bytes, std::i
   auto found = all_.find(connection);
   if (found == all_.end())
     return true;
+  // A connection may read again before it learns of its eviction. Counting that would evict the next one, and so on.
+  if (found->second.is_evicted && size_bytes > 0)
+    return false;
+  found->second.is_evicted = false;
   const auto has_grown = size_bytes > found->second.input_bytes;
   count_input(connection, found->second, size_bytes, now_ms, kind);
   while (has_grown && input_bytes_ > buffer_max_bytes_) {
@@ -102,6 +106,7 @@ bool connection_tracker::set_input(id connection, std::size_t size_bytes, std::i
       return false;
     auto& evicted = all_.at(*chosen);
     count_input(*chosen, evicted, 0, now_ms, evicted.kind);
+    evicted.is_evicted = true;
     evicted.on.evict_input();
   }
   return true;

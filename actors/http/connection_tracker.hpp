@@ -41,7 +41,7 @@ public:
   bool has_spare_room(std::int64_t now_ms) const;
   /// If the partial request has grown, and all of them together take too much memory, evicts those that began first,
   /// provided that they have had their time. Headers go before uploads, and give way to an upload at once. Returns
-  /// false if that does not make room.
+  /// false if that does not make room, or if this request has been evicted.
   bool set_input(id connection, std::size_t size_bytes, std::int64_t now_ms, input_kind kind = input_kind::upload);
   /// If unsent responses take too much memory, closes the connections that have waited longest for their clients.
   /// `has_moved`: the client has taken something since the last call.
@@ -61,6 +61,7 @@ private:
     std::size_t input_bytes = 0;
     std::int64_t input_since_ms = 0;      ///< while input_bytes is not 0
     input_kind kind = input_kind::header; ///< likewise
+    bool is_evicted = false;              ///< until the connection reports that it has no partial request
     std::size_t output_bytes = 0;
     std::uint64_t blocked_turn = 0; ///< its key in `blocked_`, or 0
   };

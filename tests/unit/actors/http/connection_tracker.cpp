@@ -76,6 +76,19 @@ CAF_TEST(unfinished requests make room for a new one even if they trickle) {
   CAF_CHECK_EQUAL(tracker.buffered_bytes(), 60u);
 }
 
+CAF_TEST(an evicted request that reads once more evicts no other) {
+  for (connection_tracker::id id = 1; id <= 3; ++id) {
+    add(id);
+    CAF_CHECK(tracker.set_input(id, 30, 0));
+  }
+  CAF_CHECK(tracker.set_input(3, 50, 2'000));
+  CAF_CHECK(!tracker.set_input(1, 31, 2'000));
+  CAF_CHECK_EQUAL(evicted, (ids{1}));
+  CAF_CHECK_EQUAL(tracker.buffered_bytes(), 80u);
+  CAF_CHECK(tracker.set_input(1, 0, 2'000));
+  CAF_CHECK(tracker.set_input(1, 10, 2'000));
+}
+
 CAF_TEST(a crowd of unfinished headers gives way to uploads) {
   constexpr auto header = connection_tracker::input_kind::header;
   for (connection_tracker::id id = 1; id <= 4; ++id)
