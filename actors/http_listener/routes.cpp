@@ -2,6 +2,7 @@
 
 #include "actors/http_listener/passed_headers.hpp"
 #include "actors/security/node_security.hpp"
+#include "runtime/metadata/permission_text.hpp"
 
 #include <troupe/actor_calls.hpp>
 
@@ -59,8 +60,8 @@ const metadata::topic* permitted_topic(const route_context& context, const route
   if (!context.node.security->authorize(context.image->security(), user, operation, metadata::acl_resource::topic,
                                         call.name(), call.request.method + " /topics")) {
     call.respond(admin::refusal(403, user.name + " is not authorized: this needs "
-                                         + (operation == metadata::acl_operation::read ? "Read" : "Write")
-                                         + " on topic '" + call.name() + "'"));
+                                         + metadata::permission_text(operation, metadata::acl_resource::topic) + " '"
+                                         + call.name() + "'"));
     return nullptr;
   }
   const auto* topic = context.image->find_topic(call.name());

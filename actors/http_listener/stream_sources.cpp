@@ -20,8 +20,9 @@ std::string stream_sources::owner_of(const metadata::metadata_image& image, cons
 
 bool stream_sources::may_read(const metadata::metadata_image& image, const security::principal& user,
                               const std::string& topic) const {
-  return security_.authorize(image.security(), user, metadata::acl_operation::read, metadata::acl_resource::topic,
-                             topic);
+  return std::ranges::all_of(stream_operations, [&](auto operation) {
+    return security_.authorize(image.security(), user, operation, metadata::acl_resource::topic, topic);
+  });
 }
 
 std::shared_ptr<stream_source> stream_sources::of(const metadata::metadata_image& image, const metadata::topic& topic,

@@ -146,6 +146,18 @@ def streams_that_share_a_consumer_keep_their_own_permissions():
 
 
 @cases.case
+def a_stream_ends_or_is_refused_if_describe_is_denied():
+    with WebNode(authorizer_enable="true", allow_everyone_if_no_acl_found="true") as node:
+        node.create_topic("t")
+        add_acl = ("acl", "add", "--principal", "User:ANONYMOUS", "--topic", "t", "--operation")
+        node.run(*add_acl, "all")
+        with node.web.follow("/topics/t") as stream:
+            node.run(*add_acl, "describe", "--deny")
+            check_equal(stream.event(), None, "the stream")
+        node.web.refuses(403, "needs Describe", "/topics/t", headers={"Last-Event-ID": stream.last_id})
+
+
+@cases.case
 def it_needs_a_login_if_every_kafka_listener_does():
     folder = pathlib.Path(process.workdir("password"))
     (folder / "password").write_text(PASSWORD)
