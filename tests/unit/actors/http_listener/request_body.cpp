@@ -46,14 +46,55 @@ CAF_TEST(an error in an array names its place) {
   CAF_CHECK_EQUAL(split(" {}"), "expected '[' at byte 1");
   CAF_CHECK_EQUAL(split("[1 2]"), "expected ',' or ']' at byte 3");
   CAF_CHECK_EQUAL(split("[1,]"), "expected a complete value at byte 3");
-  CAF_CHECK_EQUAL(split("[{\"a\":\"}]"), "expected a complete value at byte 1");
+  CAF_CHECK_EQUAL(split("[{\"a\":\"}]"), "expected a complete value at byte 6");
   CAF_CHECK_EQUAL(split("[{}"), "expected ',' or ']' at its end");
   CAF_CHECK_EQUAL(split("[][]"), "expected nothing more at byte 2");
 }
 
+CAF_TEST(every element must be JSON) {
+  CAF_CHECK_EQUAL(split("[nope,{]]"), "expected a complete value at byte 1");
+  CAF_CHECK_EQUAL(split("[1,{]]"), "expected a member's name and ':' at byte 4");
+  CAF_CHECK_EQUAL(split(R"([{"a":[1}])"), "expected ',' or ']' at byte 8");
+  for (const std::string wrong : {"tru",
+                                  "NaN",
+                                  "01",
+                                  "1.",
+                                  "-",
+                                  "1e",
+                                  "1e+",
+                                  "1x",
+                                  "+1",
+                                  "[1,]",
+                                  "[,]",
+                                  "[1 2]",
+                                  "{1:2}",
+                                  R"({"a"})",
+                                  R"({"a":})",
+                                  R"({"a":1,})",
+                                  R"({"a":1 "b":2})",
+                                  R"("\q")",
+                                  R"("\u12")",
+                                  R"("\u-123")",
+                                  "\"a\nb\"",
+                                  "\"\\"})
+    CAF_CHECK_EQUAL(split('[' + wrong + ']').substr(0, 9) + wrong, "expected " + wrong);
+  const std::string huge(400, '9');
+  const auto deep = std::string(500'000, '[') + std::string(500'000, ']');
+  for (const std::string right : {"true", "-0", "0.5E+10", "{ }", R"({"a" : [ {}, [ ], null ] , "" : {"b":false}})",
+                                  R"("\"\\\/\b\f\n\r\t\u00E9")", deep.c_str(), huge.c_str()})
+    CAF_CHECK(split('[' + right + " ]") == right);
+}
+
+CAF_TEST(half of a surrogate pair is the replacement character) {
+  const std::string replacement = "\xef\xbf\xbd";
+  CAF_CHECK(string_content(R"("cut \ud83d")") == "cut " + replacement);
+  CAF_CHECK(string_content(R"("\ude00\ud83d\ud83d\ude00")") == replacement + replacement + "\xf0\x9f\x98\x80");
+  CAF_CHECK(string_content(R"("\\ud83d")") == R"(\ud83d)");
+  CAF_CHECK(key_in(R"({"id":"ada","message":"cut \ud83d"})", schema_client::field_path::parse("id").value()) == "ada");
+}
+
 CAF_TEST(a string element is its text) {
   CAF_CHECK(string_content(R"("a\n\u00e9")") == "a\n\xc3\xa9");
-  CAF_CHECK(string_content(R"("\q")") == R"("\q")");
   CAF_CHECK(!string_content("17"));
 }
 
