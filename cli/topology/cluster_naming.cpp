@@ -9,7 +9,21 @@
 #include <filesystem>
 #include <fstream>
 
+#include <unistd.h>
+
 namespace troupe::command {
+
+namespace {
+
+/// That of the first line.
+std::string line_ending_of(std::string_view text) {
+  const auto line_feed = text.find('\n');
+  if (line_feed == text.npos)
+    return text.find('\r') == text.npos ? "\n" : "\r";
+  return text.substr(0, line_feed).ends_with('\r') ? "\r\n" : "\n";
+}
+
+} // namespace
 
 bool names_its_cluster(const config::topology& file) {
   return std::ranges::none_of(file.nodes, [](const auto& node) { return node.existing_cluster_id.empty(); });
@@ -28,12 +42,14 @@ result<std::string> text_with_cluster_id(const std::string& path, const config::
       return refuse("its cluster_id_prefix is " + node.cluster_id_prefix + "; choose the right cluster with --server");
   if (std::error_code ignored; !std::filesystem::is_regular_file(path, ignored))
     return refuse("it is not a regular file");
+  if (::access(path.c_str(), W_OK) != 0)
+    return refuse(std::string{"it is not writable: "} + std::strerror(errno));
   auto text = read_input_file(path);
   if (!text)
     return refuse(text.error().detail);
 
   constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
-  text->insert(text->starts_with(byte_order_mark) ? byte_order_mark.size() : 0, line + '\n');
+  text->insert(text->starts_with(byte_order_mark) ? byte_order_mark.size() : 0, line + line_ending_of(*text));
   const auto changed = config::parse_topology(*text, path, request);
   auto has_the_id = [&](const config::node_options& node) { return node.existing_cluster_id == cluster_id; };
   if (!changed || !std::ranges::all_of(changed->nodes, has_the_id))
@@ -44,9 +60,9 @@ result<std::string> text_with_cluster_id(const std::string& path, const config::
 result<void> overwrite_topology_file(const std::string& path, const std::string& longer_text) {
   std::fstream file{path, std::ios::in | std::ios::out | std::ios::binary | std::ios::ate};
   if (file) {
-    // Blank lines reserve the space first, so that a full disk leaves a valid file.
+    // Trailing spaces reserve the blocks first, so that a full disk leaves a valid file.
     const auto old_size = std::min(static_cast<std::size_t>(file.tellp()), longer_text.size());
-    file << std::string(longer_text.size() - old_size, '\n') << std::flush;
+    file << std::string(longer_text.size() - old_size, ' ') << std::flush;
   }
   if (file) {
     file.seekp(0);

@@ -11,8 +11,8 @@ namespace troupe::command {
 /// Whether every node of the file has existing_cluster_id.
 bool names_its_cluster(const config::topology& file);
 
-/// The text of the file at `path` with the id at its top. Fails if the file is not for that cluster's nodes, or if the
-/// line would make it invalid. `file` is what `request` has loaded from that path.
+/// The text of the file at `path` with the id at its top. Fails if the file is not for that cluster's nodes, if it is
+/// not writable, or if the line would make it invalid. `file` is what `request` has loaded from that path.
 result<std::string> text_with_cluster_id(const std::string& path, const config::topology& file,
                                          const config::topology_request& request, const std::string& cluster_id);
 

@@ -123,13 +123,14 @@ private:
     return exit_done;
   }
 
-  /// The file is checked first, so that a refusal changes nothing.
+  /// The file is checked first, so that a refusal changes nothing. It is read again at the end, because it may be
+  /// edited while a prompt or a reassignment waits.
   int change_cluster_and_name_it() {
     const auto cluster = admin_.describe_cluster();
     if (!cluster)
       return report(to_, cluster.error());
-    const auto text = text_with_cluster_id(arguments_.file, file_, arguments_.request, cluster->id);
-    if (!text)
+    auto new_text = [&] { return text_with_cluster_id(arguments_.file, file_, arguments_.request, cluster->id); };
+    if (const auto text = new_text(); !text)
       return report(to_, text.error().detail);
     if (auto code = change_cluster(); code != exit_done)
       return code;
@@ -138,7 +139,7 @@ private:
       report(to_, "would add " + addition);
       return exit_done;
     }
-    if (auto written = overwrite_topology_file(arguments_.file, *text); !written)
+    if (auto written = new_text().and_then(std::bind_front(overwrite_topology_file, arguments_.file)); !written)
       return report(to_, written.error().detail);
     report(to_, "added " + addition + "; copy the file to every node");
     return exit_done;

@@ -1,12 +1,16 @@
 """A file that names its cluster keeps its nodes out of any other."""
 
+import os
 import pathlib
+import pty
 import re
 import shutil
+import subprocess
 
 import cluster
 import process
-from commands import troupe
+import small_disks
+from commands import run, troupe
 from report import Cases, check_contains, check_equal, expect, main
 
 cases = Cases("one cluster")
@@ -88,6 +92,37 @@ def apply_offers_and_writes_the_id():
         check_equal((link.is_symlink(), made.file.stat().st_mode & 0o777), (True, 0o640), "the link and the mode")
         check_equal(re.findall("cluster.id", troupe("apply", made.file).err), [], "further notes")
         troupe("plan", made.file, "--check")
+
+
+@cases.case
+def the_id_keeps_line_endings_and_edits_and_needs_a_writable_file():
+    with cluster.Cluster(process.workdir("edited"), nodes=1, peers=False) as made:
+        line = f'existing_cluster_id = "{made.command("cluster", "status")[0]["cluster"]}"\n'
+        text = made.file.read_text() + '\n[[topic]]\nname = "t"\n'
+        file = made.folder / "copy.toml"
+        for ending in ("\r\n", "\r"):
+            file.write_text(text, newline=ending)
+            made.run("apply", file, "--write-cluster-id")
+            check_equal(file.read_bytes().decode(), (line + text).replace("\n", ending), "the file")
+
+        text += '"retention.ms" = 1000\n'
+        file.write_text(text)
+        apply = [made.binary, "apply", str(file), "--write-cluster-id"]
+        if process.run([*small_disks.UNSHARE, "true"]).returncode == 0:
+            read_only = ["sh", "-c", 'mount --bind -o ro "$0" "$0" && exec "$@"', file]
+            check_contains(run(*small_disks.UNSHARE, *read_only, *apply, "--yes", code=1).err, "it is not writable")
+
+        terminal, device = pty.openpty()
+        applying = subprocess.Popen(["timeout", "60", *apply], stdin=device, stdout=device, stderr=device)
+        os.close(device)
+        screen = b""
+        while b"Type yes" not in screen:
+            screen += os.read(terminal, 4096)
+        text += "# " + "an edit while the prompt waits " * 3
+        file.write_text(text)
+        os.write(terminal, b"yes\n")
+        check_equal((applying.wait(60), file.read_text()), (0, line + text), "the exit code and the edited file")
+        os.close(terminal)
 
 
 @cases.case
