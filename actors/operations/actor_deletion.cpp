@@ -1,9 +1,12 @@
 #include "actors/operations/actor_deletion.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
+#include "actors/admin_client/group_commits.hpp"
 #include "actors/application/committed_state.hpp"
+#include "actors/operations/actor_obstacles.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "runtime/topology/plan.hpp"
+#include "runtime/worker/commit/changelog_mark.hpp"
 
 namespace troupe::command {
 
@@ -25,6 +28,32 @@ result<void> check_no_other_user(admin_client& admin, const actor_deletion& plan
   return {};
 }
 
+/// Each commit of an actor has an offset in its repartition topic, and the id of its changelog.
+bool refers_to(const client::offset_map& commits, const admin_client::topic_info& topic) {
+  return std::ranges::any_of(commits, [&](const auto& commit) {
+    const auto mark = worker::parse_changelog_mark(commit.second.metadata);
+    return commit.first.topic == topic.name || (mark && mark->changelog == topic.id);
+  });
+}
+
+/// A user's topic may have the name too, so records are deleted only if the actor's commits refer to their topic.
+result<void> check_is_state(admin_client& admin, const std::string& actor, const admin_client::topic_info& topic) {
+  const auto commits = fetch_group_commits(admin, actor, false);
+  if (!commits)
+    return fail(commits.error().code, commits.error().detail);
+  if (refers_to(*commits, topic))
+    return {};
+  const auto ends = admin.list_offsets(topic.name, admin_client::latest);
+  if (!ends)
+    return fail(ends.error().code, ends.error().detail);
+  if (std::ranges::all_of(*ends, [](const auto& end) { return end.second == offset{0}; }))
+    return {};
+  return fail(errc::in_use, "topic '" + topic.name + "' may not be the state of actor '" + actor
+                                + "', whose commits do not refer to it: leave out --delete-state, or first run "
+                                  "`troupe topic delete "
+                                + topic.name + "` if it is");
+}
+
 } // namespace
 
 result<actor_deletion> plan_actor_deletion(admin_client& admin, const std::string& name, bool deletes_state) {
@@ -40,8 +69,11 @@ result<actor_deletion> plan_actor_deletion(admin_client& admin, const std::strin
     auto found = topic_if_any(admin, topic);
     if (!found && deletes_state)
       return fail(std::move(found));
-    if (found && found->has_value())
-      plan.topics.push_back(topic);
+    if (!found || !found->has_value())
+      continue;
+    if (auto checked = deletes_state ? check_is_state(admin, name, **found) : result<void>{}; !checked)
+      return fail(std::move(checked));
+    plan.topics.push_back(topic);
   }
   auto is_remembered = has_metadata_level(admin, metadata::metadata_level::release_0_5);
   if (!is_remembered)
@@ -78,8 +110,10 @@ result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan)
     return paused;
   return while_stopped(admin, name, delete_topics)
       .and_then([&] { return delete_actor(admin, name); })
-      .map_error([](const error& why) {
-        return error{why.code, why.detail + "; the actor stays paused, so run the command again"};
+      .map_error([&](const error& why) {
+        const auto full_disks = describe_full_disks(admin); // an instance then cannot leave its group
+        const auto cause = full_disks.empty() ? why.detail : full_disks + ": " + why.detail;
+        return error{why.code, cause + "; the actor stays paused, so run the command again"};
       });
 }
 

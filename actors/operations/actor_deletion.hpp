@@ -15,7 +15,7 @@ struct actor_deletion {
   bool is_remembered = true;
 };
 
-/// Changes nothing. Refuses to delete a topic that another actor uses.
+/// Changes nothing. Refuses to delete a topic that another actor uses, or that has records and may be a user's.
 result<actor_deletion> plan_actor_deletion(admin_client& admin, const std::string& name, bool deletes_state);
 /// The dry run.
 result<void> check_may_delete_actor(admin_client& admin, const actor_deletion& plan);

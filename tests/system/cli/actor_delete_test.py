@@ -66,5 +66,28 @@ def it_deletes_the_state_only_if_told_and_unused():
         check_equal(apply_and_order(broker), 3, "the count of the new actor, which reads all orders")
 
 
+@cases.case
+def it_refuses_to_delete_the_records_of_a_users_topic_with_the_name_of_its_state():
+    """`plain` keeps no state, and `stuck` never starts, because its changelog would not be compacted."""
+    with started() as broker:
+        for topic in ("plain-changelog", "plain-repartition", "stuck-changelog"):
+            broker.create_topic(topic, 2)
+            broker.produce(topic, ["mine"])
+        apply_and_order(broker, '{name = "plain", type = "copy", inputs = ["orders"], outputs = ["copies"]},')
+        (broker.folder / "more.toml").write_text(
+            'actor = [{name = "stuck", type = "aggregate", inputs = ["orders"]},'
+            ' {name = "idle", type = "aggregate", inputs = ["empty"]}]\ntopic = [{name = "empty"}]'
+        )
+        broker.run("apply", broker.folder / "more.toml")
+        for topic in ("stuck-changelog", "plain-changelog", "plain-repartition"):
+            refused = broker.refused("actor", "delete", topic.split("-")[0], "--delete-state", "--yes")
+            check_contains(refused, f"topic '{topic}' may not be the state")
+            check_equal(broker.values(topic), ["mine"], "the user's records")
+            broker.run("topic", "delete", topic, "--yes")
+        expect(lambda: "idle-changelog" in names(broker, "topic", "topic"), True, "the changelog of the idle actor")
+        deleted = broker.command("actor", "delete", "idle", "--delete-state", "--yes")[0]
+        check_contains(deleted["topics"], "idle-changelog")
+
+
 if __name__ == "__main__":
     main(cases)

@@ -13,6 +13,13 @@ cases = Cases("actor-health")
 FULL = "the disk of node 1 is full"
 
 
+def fill(disk, node):
+    process.run(["dd", "if=/dev/zero", f"of={disk}/filler", "bs=64k"])
+    # The journal has its space already.
+    lines = (b"x" * 99_999 + b"\n") * 200
+    check_contains(node.refused("produce", "balances", "--delivery-timeout", "5s", input=lines), "the disk is full")
+
+
 @cases.case
 def a_full_disk_is_named_wherever_an_actor_waits_for_it():
     node = WebNode()
@@ -22,12 +29,7 @@ def a_full_disk_is_named_wherever_an_actor_waits_for_it():
         with node:
             node.run("actor", "pause", "accounts")
             node.web.ok("/topics/payments?key=ada", "1")
-            process.run(["dd", "if=/dev/zero", f"of={disk}/filler", "bs=64k"])
-            # The journal has its space already.
-            lines = (b"x" * 99_999 + b"\n") * 200
-            check_contains(
-                node.refused("produce", "balances", "--delivery-timeout", "5s", input=lines), "the disk is full"
-            )
+            fill(disk, node)
             node.run("actor", "resume", "accounts")
             expect(lambda: FULL in node.run("actor", "describe", "accounts").out, True, "actor describe")
             check_contains(node.refused("actor", "wait", "accounts", "--give-up", "5s"), FULL)
@@ -37,6 +39,10 @@ def a_full_disk_is_named_wherever_an_actor_waits_for_it():
             (disk / "filler").unlink()
             node.run("actor", "wait", "accounts", deadline_s=120)
             expect(lambda: node.command("actor", "describe", "accounts")[0]["problems"], [], "the problems afterwards")
+            fill(disk, node)
+            check_contains(
+                node.refused("actor", "delete", "accounts", "--delete-state", "--yes", "--timeout", "2s"), FULL
+            )
 
 
 @cases.background
