@@ -88,10 +88,12 @@ void point_to_top(mistakes& found) {
     if (!wrong.what.starts_with(prefix))
       continue;
     const auto key = wrong.what.substr(prefix.size(), wrong.what.size() - prefix.size() - 1);
+    // A key such as `name` or `roles` may well be meant for its table, so the list of that table's keys stays.
+    const auto own_keys = wrong.hint.starts_with("[[") ? "; " + wrong.hint : "";
     if (find_option(cluster_option_table(), key))
-      wrong.hint = "it is an option of the cluster: move it up, above the first [[table]]";
+      wrong.hint = "it is an option of the cluster: move it up, above the first [[table]]" + own_keys;
     else if (find_option(node_option_table(), key) && !wrong.hint.starts_with("did you mean"))
-      wrong.hint = "it is an option of a node: move it up, above the first [[table]], or below a [[node]]";
+      wrong.hint = "it is an option of a node: move it up, above the first [[table]], or below a [[node]]" + own_keys;
   }
 }
 
@@ -182,7 +184,11 @@ std::string_view near_topic_key(std::string_view name) {
 }
 
 /// Whether a key of a [[topic]] is no topic config, but an option of a node or of the cluster.
+/// log.retention.ms does not count: it is meant for this topic, and at the top it would apply to all.
 bool is_misplaced_option(const std::string& name) {
+  constexpr std::string_view broker_prefix = "log.";
+  if (name.starts_with(broker_prefix) && metadata::find_topic_option(name.substr(broker_prefix.size())))
+    return false;
   return !metadata::find_topic_option(name)
          && (find_option(node_option_table(), name) || find_option(cluster_option_table(), name));
 }

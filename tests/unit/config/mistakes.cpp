@@ -185,6 +185,18 @@ CAF_TEST(an option below a table is told to move up) {
   CAF_CHECK(!parsed && parsed.error().front().hint.starts_with("it is an option of the cluster: move it up"));
 }
 
+CAF_TEST(a key that may be meant for its table keeps the hint of that table) {
+  auto message_for = [](const std::string& text) {
+    const auto parsed = parse_topology(text, "app.toml", with_topic_checks({}));
+    CAF_REQUIRE(!parsed);
+    return parsed.error().front().message();
+  };
+  const auto of_user = message_for("[[user]]\nname = 'u'\npassword_env = 'P'\nroles = 'admin'");
+  CAF_CHECK(of_user.find("[[user]] has name") != std::string::npos);
+  const auto of_topic = message_for("[[topic]]\nname = 't'\nlog_retention_ms = 1000");
+  CAF_CHECK(of_topic.find("move it up") == std::string::npos);
+}
+
 CAF_TEST(a unit that does not exist is answered with those that do) {
   auto read = [](const std::string& line) {
     return parse_topology("[[topic]]\nname = 't'\n" + line, "app.toml", with_topic_checks({}));
