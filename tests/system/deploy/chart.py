@@ -172,6 +172,10 @@ def mistakes_are_named():
         ({"topology": ACLS}, "topology.acls needs an authorizer"),
         ({"topology": ACLS, "sasl": {"secretName": "admin", "acls": False}}, "topology.acls needs an authorizer"),
         ({"topology": GRANT}, "grant_acls of the actor twos needs an authorizer"),
+        (
+            {"topology": GRANT, "sasl": {"secretName": "admin"}, "options": {"native.principal": "User:app"}},
+            "set the actor's principal",
+        ),
         ({"topology": SCRIPT}, "set options.allow_scripts"),
         ({"topology": SCRIPT, "options": {"allow_scripts": False}}, "set options.allow_scripts"),
     ):

@@ -58,6 +58,10 @@
     {{- if and .grant_acls (not $hasAuthorizer) }}
       {{- fail (printf "grant_acls of the actor %v needs an authorizer: set sasl.secretName, and leave sasl.acls on" .name) }}
     {{- end }}
+    {{- /* The hook's file lacks the nodes' options, so such a grant would go to User:native. */}}
+    {{- if and .grant_acls (not .principal) (include "troupe.isOptionOn" (dict "root" $ "name" "native_principal")) }}
+      {{- fail (printf "grant_acls of the actor %v does not follow the option native_principal: set the actor's principal" .name) }}
+    {{- end }}
   {{- end }}
   {{- range $v.topology.users }}
     {{- if and $v.sasl.secretName (eq .name $v.sasl.user) }}
