@@ -4,6 +4,7 @@
 #include "actors/builtin/builtin_actors.hpp"
 #include "actors/worker/any_thread/actor_topics.hpp"
 #include "cli/program.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/own_type.hpp"
 #include "runtime/metadata/records.hpp"
 #include "runtime/security/authorizer.hpp"
@@ -16,6 +17,14 @@ namespace troupe::command {
 namespace {
 
 using acl_set = std::set<security::acl_binding>;
+
+/// Before the file is applied. It is empty for a check of the file alone.
+struct cluster_snapshot {
+  actors_by_name actors{};
+  std::set<std::string> running_actors{};
+  std::set<std::string> topics{};
+  acl_set acls{};
+};
 
 /// `builtin` has the types that every program has. `is_builtin` says that the actor is meant for one of them.
 topology::actor_usage usage_of(const metadata::actor_definition& actor, const application& builtin, bool is_builtin) {
@@ -164,26 +173,87 @@ config::mistake missing_acl_note(const config::topology& file, const config::act
 }
 
 /// Those of the cluster's actors that applying the file leaves.
-result<actors_by_name> remaining_actors(admin_client& admin, const config::topology& file, bool prune) {
-  auto is_pruned = [&](const auto& stored) {
+actors_by_name remaining_actors(actors_by_name stored, const config::topology& file, bool prune) {
+  std::erase_if(stored, [&](const auto& actor) {
     return prune
-           && std::ranges::none_of(file.actors, [&](const auto& one) { return one.definition.name == stored.first; });
-  };
-  return list_actors(admin).map([&](actors_by_name all) {
-    std::erase_if(all, is_pruned);
-    return all;
+           && std::ranges::none_of(file.actors, [&](const auto& one) { return one.definition.name == actor.first; });
   });
+  return stored;
 }
 
-/// `running` has the actors that are known to run.
-config::mistakes notes_for(const config::topology& file, const actors_by_name& stored, acl_set acls,
-                           const std::set<std::string>& running) {
-  const file_needs needs{file, stored};
-  const expected_permissions permissions{file, needs.grants(), std::move(acls)};
+bool applies_to_topic(const security::acl_binding& acl, const std::string& topic) {
+  if (acl.resource != security::acl_resource::topic)
+    return false;
+  return acl.pattern == security::acl_pattern::prefixed ? topic.starts_with(acl.name)
+                                                        : acl.name == topic || acl.name == "*";
+}
+
+/// With allow_everyone_if_no_acl_found, a topic is open until it gets its first ACL. A cluster does not reveal that
+/// option. So unless the file has the nodes' settings, the note is conditional, and is only about existing topics.
+config::mistakes note_closed_topics(const config::topology& file, const actor_grants& grants,
+                                    const cluster_snapshot& cluster) {
+  const auto knows_option = has_authorizer_settings(file);
+  if (knows_option && std::ranges::none_of(file.nodes, &config::node_options::allow_everyone_if_no_acl_found))
+    return {};
+  std::set<std::string> closed;
+  for (const auto& [grant, actor] : grants)
+    if (grant.resource == security::acl_resource::topic && (knows_option || cluster.topics.contains(grant.name)))
+      closed.insert(grant.name);
+  std::erase_if(closed, [&](const std::string& topic) {
+    auto applies = [&](const security::acl_binding& acl) { return applies_to_topic(acl, topic); };
+    return std::ranges::any_of(cluster.acls, applies) || std::ranges::any_of(file.acls, applies);
+  });
+  if (closed.empty())
+    return {};
+  const std::string condition = knows_option ? "despite" : "if the nodes have";
+  return {{{},
+           "grant_acls puts the first ACL on the topics " + strings::join(closed, ", "),
+           "that closes them to other users, " + condition
+               + " allow_everyone_if_no_acl_found; give those users ACLs of their own",
+           true}};
+}
+
+/// The cluster does not record which ACLs came from a grant, so a file without [[acl]] cannot remove those of a
+/// principal that its actors no longer have.
+config::mistakes note_former_principals(const config::topology& file, const cluster_snapshot& cluster, bool prune) {
+  if (!file.acls.empty())
+    return {};
+  auto future = remaining_actors(cluster.actors, file, prune);
+  for (const auto& entry : file.actors) {
+    future.erase(entry.renamed_from);
+    future[entry.definition.name] = entry.definition;
+  }
+  std::set<std::string> unused;
+  for (const auto& acl : cluster.acls)
+    if (acl.permission == security::acl_permission::allow)
+      unused.insert(acl.principal);
+  for (const auto& [name, actor] : future)
+    for (const auto& principal : principals_of(file, actor))
+      unused.erase(principal);
   config::mistakes notes;
+  for (const auto& [name, actor] : cluster.actors)
+    for (const auto& principal : principals_of(file, actor))
+      if (unused.erase(principal) > 0)
+        notes.push_back(
+            {{},
+             principal + ", the former principal of actor '" + name + "', keeps its ACLs",
+             "unless it has another use, remove them with `troupe acl remove --principal " + principal + " --all`",
+             true});
+  return notes;
+}
+
+config::mistakes notes_for(const config::topology& file, const cluster_snapshot& cluster, bool prune) {
+  const file_needs needs{file, remaining_actors(cluster.actors, file, prune)};
+  const auto grants = needs.grants();
+  auto kept = cluster.acls;
+  std::erase_if(kept, [&](const auto& acl) { return prune && owns_acl(file, acl); });
+  const expected_permissions permissions{file, grants, std::move(kept)};
+  auto notes = note_closed_topics(file, grants, cluster);
+  config::append(notes, note_former_principals(file, cluster, prune));
   for (const auto& entry : file.actors)
     for (const auto& need : needs.of(entry)) {
-      const auto must_be_exempt = !has_authorizer_settings(file) && running.contains(entry.definition.name)
+      const auto must_be_exempt = !has_authorizer_settings(file)
+                                  && cluster.running_actors.contains(entry.definition.name)
                                   && !permissions.has_any_acl(need.acl.principal);
       if (need.is_certain && !must_be_exempt && !permissions.meet(need))
         notes.push_back(missing_acl_note(file, entry, need));
@@ -193,11 +263,22 @@ config::mistakes notes_for(const config::topology& file, const actors_by_name& s
 
 } // namespace
 
+config::mistakes check_grants(const config::topology& file) {
+  config::mistakes errors;
+  for (const auto& entry : file.actors) {
+    const auto& name = entry.definition.name;
+    if (file.granted_actors.contains(name) && principals_of(file, entry.definition).contains("User:*"))
+      errors.push_back({entry.places.of("principal"), "the grant of actor '" + name + "' would go to every user",
+                        "give the actor a principal of its own, such as \"User:" + name + "\""});
+  }
+  return errors;
+}
+
 result<actor_grants> granted_acls(admin_client& admin, const config::topology& file, bool prune) {
   if (file.granted_actors.empty())
     return actor_grants{};
-  return remaining_actors(admin, file, prune).map([&](const auto& stored) {
-    return file_needs{file, stored}.grants();
+  return list_actors(admin).map([&](const auto& stored) {
+    return file_needs{file, remaining_actors(stored, file, prune)}.grants();
   });
 }
 
@@ -212,27 +293,27 @@ bool owns_acl(const config::topology& file, const security::acl_binding& acl) {
   });
 }
 
-config::mistakes note_missing_acls(const config::topology& file) {
+config::mistakes note_actor_acls(const config::topology& file) {
   const auto has_acls = !file.acls.empty() || !file.granted_actors.empty();
   const auto is_enforced = has_authorizer_settings(file) || (has_acls && !file.declares_nodes);
-  return is_enforced && !file.actors.empty() ? notes_for(file, {}, {}, {}) : config::mistakes{};
+  return is_enforced && !file.actors.empty() ? notes_for(file, {}, false) : config::mistakes{};
 }
 
-config::mistakes note_missing_acls(admin_client& admin, const config::topology& file, bool prune) {
-  if (file.actors.empty())
+config::mistakes note_actor_acls(admin_client& admin, const config::topology& file, bool prune) {
+  if (file.actors.empty() && !prune)
     return {};
   const auto listed = security_admin{admin}.list_acls();
-  const auto stored = listed.and_then([&](const auto&) { return remaining_actors(admin, file, prune); });
+  const auto stored = listed.and_then([&](const auto&) { return list_actors(admin); });
   if (!stored)
     return {};
-  acl_set kept{listed->begin(), listed->end()};
-  std::erase_if(kept, [&](const auto& acl) { return prune && owns_acl(file, acl); });
-  std::set<std::string> running;
+  cluster_snapshot cluster{.actors = *stored, .acls = {listed->begin(), listed->end()}};
   for (const auto& node : list_workers(admin).value_or(std::vector<worker::node_report>{}))
     for (const auto& one : node.instances)
       if (one.state == worker::instance_state::running)
-        running.insert(one.actor);
-  return notes_for(file, *stored, std::move(kept), running);
+        cluster.running_actors.insert(one.actor);
+  for (const auto& topic : admin.list_topics().value_or(std::vector<admin_client::topic_info>{}))
+    cluster.topics.insert(topic.name);
+  return notes_for(file, cluster, prune);
 }
 
 } // namespace troupe::command

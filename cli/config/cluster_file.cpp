@@ -1,5 +1,6 @@
 #include "cli/config/cluster_file.hpp"
 
+#include "cli/config/actor_permissions.hpp"
 #include "cli/config/container.hpp"
 #include "cli/schema/declared_schemas.hpp"
 #include "cli/topology/own_types.hpp"
@@ -19,6 +20,7 @@ namespace {
 /// For a running cluster the planner checks the brokers' limits, because it knows their values.
 config::mistakes check_resources(config::topology& loaded, const config::topology_request& request) {
   auto found = prepare_declared_actors(loaded, request);
+  config::append(found, check_grants(loaded));
   if (loaded.declares_nodes && (!loaded.acls.empty() || !loaded.granted_actors.empty())
       && std::ranges::none_of(loaded.nodes, &config::node_options::authorizer_enable))
     loaded.warnings.push_back({{}, "the file declares ACLs, but no node enforces them", "set authorizer_enable"});

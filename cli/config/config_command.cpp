@@ -54,7 +54,7 @@ int check_file(const config_arguments& arguments, const streams& to) {
     auto local = check_on_this_host(*options);
     config::append(options->warnings, std::move(local.warnings));
     config::append(options->warnings, notes_on_missing_backups(*options));
-    config::append(options->warnings, note_missing_acls(*options));
+    config::append(options->warnings, note_actor_acls(*options));
     if (!local.errors.empty())
       options = tl::unexpected(std::move(local.errors));
   }

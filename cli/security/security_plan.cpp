@@ -156,6 +156,21 @@ result<std::vector<step>> plan_acls(admin_client& admin, const config::topology&
   return steps;
 }
 
+void defer_acl_removals(std::vector<step>& steps) {
+  auto changes_actor = [](const step& one) {
+    return one.change.kind == "actor"
+           && (one.change.action == change_action::update || one.change.action == change_action::remove);
+  };
+  auto removes_acl = [](const step& one) {
+    return one.change.kind == "acl" && one.change.action == change_action::remove;
+  };
+  auto removes_deny = [&](const step& one) {
+    return removes_acl(one) && one.change.name.starts_with(security::acl_name(security::acl_permission::deny));
+  };
+  if (std::ranges::any_of(steps, changes_actor) && std::ranges::none_of(steps, removes_deny))
+    std::ranges::stable_partition(steps, std::not_fn(removes_acl));
+}
+
 result<std::vector<step>> plan_quotas(admin_client& admin, const config::topology& file, bool) {
   std::vector<step> steps;
   if (file.quotas.empty())

@@ -240,7 +240,7 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
   if (auto found = resolve_own_types(file, *actual, desired); options.scope == topology::plan_scope::everything)
     made.problems = std::move(found);
   if (options.scope == topology::plan_scope::everything)
-    made.warnings = note_missing_acls(admin, file, options.prune);
+    made.warnings = note_actor_acls(admin, file, options.prune);
   if (options.scope != topology::plan_scope::placement)
     for (auto planner : further_planners) {
       auto steps = planner(admin, file, options.prune);
@@ -274,7 +274,10 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
       return groups;
     merge_before_actors(std::move(*groups), made);
   }
-  return add_schema_steps(admin, file, options, made).map([&] { return std::move(made); });
+  return add_schema_steps(admin, file, options, made).map([&] {
+    defer_acl_removals(made.steps);
+    return std::move(made);
+  });
 }
 
 } // namespace troupe::command

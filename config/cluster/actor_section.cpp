@@ -148,9 +148,6 @@ void take_actor(section_context& context, const toml::table& table) {
     return;
   context.into.actor_lists[name] = option_lists_of(table);
   auto actor = metadata::parse_actor(name, configs);
-  if (actor && actor->principal == "User:*" && context.into.granted_actors.contains(name))
-    return found.push_back({places.of("principal"), "the grant of actor '" + name + "' would go to every user",
-                            "give the actor a principal of its own, such as \"User:" + name + "\""});
   if (actor)
     return context.into.actors.push_back({std::move(*actor), std::move(places), std::move(renamed_from)});
   auto& detail = actor.error().detail;

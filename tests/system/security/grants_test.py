@@ -59,6 +59,47 @@ def a_grant_follows_the_definition_and_spares_other_acls():
 
 
 @cases.case
+def an_actor_keeps_its_acls_until_it_has_changed():
+    def steps(*actors):
+        return [(one["action"], one["kind"]) for one in broker.command("plan", write(broker, *actors), "--prune")]
+
+    with secured() as broker:
+        broker.run("apply", write(broker, copier(), copier("second", "others")))
+        check_equal(steps(copier()), [("delete", "actor"), ("delete", "acl"), ("delete", "acl")], "a deletion")
+        changed = copier(output="others"), copier("second", "others")
+        check_equal(steps(*changed), [("update", "actor"), ("delete", "acl")], "a change")
+
+
+@cases.case
+def a_former_principal_that_keeps_its_acls_gets_a_note():
+    note = "User:app, the former principal of actor 'copier', keeps its ACLs"
+    moved = copier(more='principal = "User:new"\ngrant_acls = true')
+    with secured() as broker:
+        broker.run("apply", write(broker, copier()))
+        check_contains(broker.run("plan", write(broker), "--prune").err, note)
+        for actors in ((), (moved, copier("second"))):
+            check_equal(note in broker.run("plan", write(broker, *actors)).err, False, "a note while it is in use")
+        said = broker.run("apply", write(broker, moved), "--prune").err
+        check_contains(said, note)
+        broker.run(*re.search(r"`troupe (acl remove .*)`", said)[1].split())
+        check_equal(len(broker.command("acl", "list")), 3, "the ACLs")
+
+
+@cases.case
+def a_grant_that_closes_an_open_topic_gets_a_note():
+    with secured(allow_everyone_if_no_acl_found="true") as broker:
+        broker.create_topic("orders")
+        file = write(broker, copier())
+        check_contains(broker.run("apply", file).err, "first ACL on the topics orders: that closes them")
+        check_equal(broker.run("plan", file, "--prune").err, "", "the notes afterwards")
+        declared = '[[acl]]\nprincipal = "shop"\ntopic = "ord"\nprefixed = true\noperations = "write"\n'
+        for is_open in (True, False):
+            top = f"authorizer_enable = true\nallow_everyone_if_no_acl_found = {str(is_open).lower()}\n"
+            file.write_text(top + TOPICS + copier() + declared)
+            check_equal("on the topics copies:" in troupe("config", "check", file).err, is_open, "the note")
+
+
+@cases.case
 def a_file_without_the_line_grants_nothing():
     with secured() as broker:
         for more in ("", "grant_acls = false"):
@@ -69,6 +110,8 @@ def a_file_without_the_line_grants_nothing():
             broker.refused("plan", write(broker, copier(more='grant_acls = "all"')), code=2), "true or false"
         )
         everyone = write(broker, copier(more='principal = "User:*"\ngrant_acls = true'))
+        check_contains(broker.refused("plan", everyone, code=2), "would go to every user")
+        everyone.write_text('native_principal = "User:*"\n' + TOPICS + copier(more="grant_acls = true"))
         check_contains(broker.refused("plan", everyone, code=2), "would go to every user")
     with secured(super_users="User:ANONYMOUS;User:native") as broker:
         file = write(broker, copier(more=""))
