@@ -66,6 +66,9 @@ result<void> segment_store::commit_checkpoint() {
     return written;
   dirty_ = false;
   removable_segments_.assign(garbage_.begin(), garbage_.end());
+  if (removal_) // once it has ended, a new segment may take one of these names
+    for (const auto& target : removal_->segments)
+      std::erase(removable_segments_, target.name);
   removable_partitions_.assign(doomed_.begin(), doomed_.end());
   trim_cuts();
   return {};
@@ -99,7 +102,9 @@ std::shared_ptr<removal_task> segment_store::begin_removal() {
   }
   for (; has_room() && !removable_partitions_.empty(); removable_partitions_.pop_back()) {
     const auto& partition = removable_partitions_.back();
-    auto is_adopting = flushing_.contains(partition);
+    // Any other flush of a deleted partition has been refused. It brings no checkpoint that would list the files again.
+    auto flush = flushing_.find(partition);
+    auto is_adopting = flush != flushing_.end() && !flush->second->adopted_from.empty();
     if (doomed_.contains(partition) && !is_adopting)
       task->partitions.push_back({partition});
   }

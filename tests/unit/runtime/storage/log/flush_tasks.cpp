@@ -51,13 +51,17 @@ struct store_fixture {
     return request;
   }
 
-  /// Gives up the partition's only segment, and returns the task that removes it.
-  std::shared_ptr<removal_task> begin_removal_of_segment(int partition) {
+  void give_up_segment(int partition) {
     flush_request request;
     request.partition = log_partition(partition);
     request.removed = {offset{0}};
     flush(request);
     logs.erase(partition);
+  }
+
+  /// Gives up the partition's only segment, and returns the task that removes it.
+  std::shared_ptr<removal_task> begin_removal_of_segment(int partition) {
+    give_up_segment(partition);
     CAF_CHECK(!store->begin_removal()); // the checkpoint comes first
     CAF_REQUIRE(store->commit_checkpoint());
     auto task = store->begin_removal();
@@ -125,6 +129,17 @@ CAF_TEST(a checkpoint does not remove a log that a running flush adopts) {
   CAF_CHECK(is_durable(0));
 }
 
+CAF_TEST(a refused flush does not keep the files of a deleted partition) {
+  flush(next(0));
+  store->remove_partition(log_partition(0));
+  auto late = begin(next(0));
+  CAF_REQUIRE(store->write_checkpoint());
+  late->run();
+  CAF_CHECK(store->end_flush(*late).at(0).error() == errc::unknown_topic_or_partition);
+  CAF_CHECK(!store->checkpoint_due());
+  CAF_CHECK(!disk.content(path_of(0)));
+}
+
 CAF_TEST(flushes and checkpoints do not wait for a removal) {
   flush(next(0));
   auto removal = begin_removal_of_segment(0);
@@ -146,6 +161,17 @@ CAF_TEST(a removal that runs late spares a new segment of the same name) {
   removal->run();
   CAF_REQUIRE(store->write_checkpoint());
   CAF_CHECK(disk.content(path_of(0)) && is_durable(0));
+}
+
+CAF_TEST(a name that is taken again during its removal needs another checkpoint before the next removal) {
+  flush(next(0));
+  begin_removal_of_segment(0);
+  CAF_REQUIRE(store->commit_checkpoint());
+  flush(next(0));
+  give_up_segment(0);
+  CAF_CHECK(!store->begin_removal());
+  CAF_REQUIRE(store->write_checkpoint());
+  CAF_CHECK(!disk.content(path_of(0)));
 }
 
 CAF_TEST(a removal that runs late spares a log that was adopted meanwhile) {
