@@ -1,4 +1,5 @@
 """Death under load, at random moments: kill -9, and power cuts on a file system that loses what was not synced."""
+import functools
 import os
 import pathlib
 import random
@@ -50,14 +51,27 @@ def cycles_under_load(broker, folder, cycles, die, dice):
     return writers, f"{cycles} cycles, slowest start {slowest:.0f} ms"
 
 
-def judged(broker, writers, note):
-    """What the writers know against what the broker has: as it runs, and after a clean stop."""
-    writers.end()
-    first = writers.verify()
+def cut_power(broker, *disks):
+    """The disks lose their power in this order, and are mounted again once the broker has died."""
+    for disk in disks:
+        disk.cut()
+    broker.kill()
+    for disk in disks:
+        disk.remount()
+
+
+def stop_and_verify_logs(broker):
     broker.stop()
     if node.PEER != "kafka":
         done = broker.tool("log", "verify", broker.data, deadline_s=120)
         check(done.returncode == 0, f"troupe log verify: exit {done.returncode}: {done.stdout[-1500:]} {done.stderr[-500:]}")
+
+
+def judged(broker, writers, note):
+    """What the writers know against what the broker has: as it runs, and after a clean stop."""
+    writers.end()
+    first = writers.verify()
+    stop_and_verify_logs(broker)
     broker.start()
     check(writers.verify() == first, "another result after a clean stop")
     return f"{note}; {first} (seed {SEED})"
@@ -80,11 +94,7 @@ def power_cuts(cycles):
     with LoopDisk(folder, 2048) as disk:
         disk.self_test()
         broker = node.broker(folder / "node", data=disk.mountpoint / "data", settings=SETTINGS)
-
-        def die():
-            disk.cut()
-            broker.kill()
-            disk.remount()
+        die = functools.partial(cut_power, broker, disk)
         try:
             broker.start()
             broker.create_topic(load.TOPIC, 8)
@@ -107,12 +117,7 @@ def power_cuts_with_a_journal_volume(cycles):
                            settings=SETTINGS | {"journal_file_bytes": "16MiB", "journal_directory": volume})
 
         def die():
-            disks = dice.sample([data, journal], 2)
-            for disk in disks:
-                disk.cut()
-            broker.kill()
-            for disk in disks:
-                disk.remount()
+            cut_power(broker, *dice.sample([data, journal], 2))
             if dice.random() < 1 / 3:
                 broker.settings["journal_directory"] = "" if broker.settings["journal_directory"] else volume
         try:
@@ -125,21 +130,17 @@ def power_cuts_with_a_journal_volume(cycles):
             broker.kill()
 
 
-@cases.case
-def power_cuts_during_direct_writes(cycles):
+def cuts_during_direct_writes(cycles, file_system):
     """A fifth of CUTS (50) times, while small batches bypass the journal."""
     if node.PEER == "kafka":
         raise Skip("Kafka has no journal")
     folder, cuts = pathlib.Path(process.workdir("direct")), max(cycles["cut"] // 5, 1)
-    with LoopDisk(folder, 1024 + 100 * cuts) as disk:
+    with LoopDisk(folder, 1024 + 100 * cuts, file_system) as disk:
+        disk.self_test()
         orders, data = Orders(folder), disk.mountpoint / "data"
         settings = small_bypass.SETTINGS | {"admin_listener": f"127.0.0.1:{process.free_port()}"}
         broker = node.Node(folder / "node", data=data, settings=settings, env=orders.env | {"SHIM_FOLDER": str(data)})
-
-        def die():
-            disk.cut()
-            broker.kill()
-            disk.remount()
+        die = functools.partial(cut_power, broker, disk)
         try:
             broker.start()
             broker.create_topic(load.TOPIC, small_bypass.PARTITIONS)
@@ -148,9 +149,17 @@ def power_cuts_during_direct_writes(cycles):
                 batches.run_until(die)
                 broker.start()
             note = batches.verify()
-            broker.stop()
-            done = broker.tool("log", "verify", broker.data, deadline_s=120)
-            check(done.returncode == 0, f"troupe log verify: exit {done.returncode}: {done.stdout[-1500:]}")
+            stop_and_verify_logs(broker)
             return f"{cuts} cuts; {note} (seed {SEED})"
         finally:
             broker.kill()
+
+
+@cases.case
+def power_cuts_during_direct_writes_on_ext4(cycles):
+    return cuts_during_direct_writes(cycles, "ext4")
+
+
+@cases.case
+def power_cuts_during_direct_writes_on_xfs(cycles):
+    return cuts_during_direct_writes(cycles, "xfs")

@@ -1,4 +1,4 @@
-"""A small ext4 file system on a loop device, whose power can be cut: needs root, a loop device and ext4."""
+"""A small ext4 or XFS file system on a loop device, whose power can be cut: needs root and a loop device."""
 import fcntl
 import os
 import pathlib
@@ -8,11 +8,14 @@ import process
 from report import Skip
 
 # EXT4_IOC_SHUTDOWN with "no log flush": nothing more reaches the disk, not even the file system's own journal.
+# XFS_IOC_GOINGDOWN has the same numbers.
 SHUTDOWN, NO_FLUSH = 0x8004587D, 2
+FORMAT_COMMANDS = {"ext4": ["mkfs.ext4", "-q", "-F"], "xfs": ["mkfs.xfs", "-q", "-f"]}
 
 
 class LoopDisk:
-    def __init__(self, folder, size_mib):
+    def __init__(self, folder, size_mib, file_system="ext4"):
+        self.format_command = FORMAT_COMMANDS[file_system]
         self.folder = pathlib.Path(folder)
         self.folder.mkdir(parents=True, exist_ok=True)
         self.image, self.mountpoint, self.size_mib = self.folder / "disk.img", self.folder / "disk", size_mib
@@ -22,7 +25,7 @@ class LoopDisk:
         if os.geteuid() != 0:
             raise Skip("needs root, to mount a file system")
         self.mountpoint.mkdir(exist_ok=True)
-        for command in (["truncate", "-s", f"{self.size_mib}M", self.image], ["mkfs.ext4", "-q", "-F", self.image]):
+        for command in (["truncate", "-s", f"{self.size_mib}M", self.image], [*self.format_command, self.image]):
             done = process.run(list(map(str, command)), 60)
             if done.returncode:
                 raise Skip(f"{command[0]}: {done.stderr.decode().strip()}")
