@@ -1,6 +1,7 @@
 #include "runtime/tier/borrower.hpp"
 
 #include "runtime/base/strings.hpp"
+#include "runtime/tier/due_time.hpp"
 #include "runtime/tier/lending.hpp"
 
 #include <algorithm>
@@ -66,7 +67,7 @@ void borrower::advance(const metadata::shared_tier_state& state, const borrower_
 }
 
 std::int64_t borrower::due_ms() const {
-  const auto copier_ms = is_copier_running_ ? copier_.due_ms() : INT64_MAX;
+  const auto copier_ms = is_copier_running_ ? copier_.due_ms() : never_due_ms;
   return sent_ ? std::min(copier_ms, ports_.now_ms() + borrowing_poll_ms) : copier_ms;
 }
 

@@ -1,6 +1,7 @@
 #include "runtime/tier/borrowing_survey.hpp"
 
 #include "runtime/base/strings.hpp"
+#include "runtime/tier/due_time.hpp"
 
 namespace troupe::tier {
 
@@ -114,7 +115,7 @@ void borrowing_survey::advance(bool is_in_charge) {
 
 std::int64_t borrowing_survey::due_ms() const {
   if (!is_active())
-    return INT64_MAX;
+    return never_due_ms;
   if (awaits_record()) // the commit may have to wait for a reply of the controller
     return std::max(send_at_ms_, ports_.now_ms() + findings_poll_ms);
   return pacer_.earliest_ms(round_ || needs_full_round() ? 0 : round_at_ms_);

@@ -1,6 +1,7 @@
 #include "runtime/tier/object_copier.hpp"
 
 #include "runtime/base/check.hpp"
+#include "runtime/tier/due_time.hpp"
 
 #include <algorithm>
 
@@ -75,8 +76,8 @@ void object_copier::stop() {
 
 std::int64_t object_copier::due_ms() const {
   if (walk_)
-    return walk_->is_batch_finished ? INT64_MAX : pacer_.earliest_ms(permit_at_ms_);
-  return remainder_ && !remainder_->lost.empty() ? retry_lost_at_ms_ : INT64_MAX;
+    return walk_->is_batch_finished ? never_due_ms : pacer_.earliest_ms(permit_at_ms_);
+  return remainder_ && !remainder_->lost.empty() ? retry_lost_at_ms_ : never_due_ms;
 }
 
 bool object_copier::is_remainder_outdated() const {
