@@ -105,6 +105,8 @@ partition_report archiver::report() const {
   if (report.problem.empty())
     report.problem = pacer_.problem().empty() ? sweeper_.problem() : pacer_.problem();
   borrower_.add_to(report);
+  if (state_->kind == tier_kind::backup && is_restored()) // its copy is the first rewrite
+    report.uncopied_bytes = log_.size_above(rewritten_end_).estimated_bytes;
   report.has_other_history = succession_.is_settled() && others_.has_records(goal_.writer);
   if (succession_.is_undecided())
     report.undecided = {start_.epoch, state_->sequence};
@@ -353,9 +355,10 @@ bool archiver::is_upload_due() const {
   if (!may_upload() || (state_->end < log_.log_start() && !needs_rewrite()))
     return false;
   auto is_pending = goal_.stable_end > state_->end;
+  // A restored partition has no backup of its own yet, so a failed rewrite does not wait for the interval.
+  const auto is_rewrite_due = now_ms >= rewrite_at_ms_ || is_restored() || are_records_due();
   if (needs_rewrite()) // a copy that ends below the compacted end would lack the keys whose records lie above it
-    return goal_.stable_end >= std::max(log_.compacted_end(), std::min(state_->end, log_.log_end()))
-           && (now_ms >= rewrite_at_ms_ || are_records_due());
+    return goal_.stable_end >= std::max(log_.compacted_end(), std::min(state_->end, log_.log_end())) && is_rewrite_due;
   if (!is_pending || are_records_due())
     return is_pending;
   auto ready_bytes = log_.size_above(state_->end).estimated_bytes - log_.size_above(goal_.stable_end).estimated_bytes;

@@ -155,6 +155,7 @@ private:
   std::int64_t resend_at_ms_ = 0;
   std::int64_t rewrite_at_ms_ = 0;
   std::uint64_t rewrite_sequence_ = 0; ///< of the last rewrite; if that failed, its objects go once a commit reaches it
+  offset rewritten_end_{0};            ///< how far the last rewrite has come
   upload_ptr paused_rewrite_;
   std::int64_t urgent_at_ms_ = 0;
   upload_schedule schedule_;

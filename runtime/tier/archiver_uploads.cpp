@@ -111,6 +111,8 @@ void archiver::continue_upload(const upload_ptr& work) {
   const auto& options = ports_.options;
   if (work->previous != state_->sequence || goal_.kind != state_->kind)
     return;
+  if (work->is_rewrite)
+    rewritten_end_ = draft.end();
   if (const auto* page = draft.front_page()) {
     load_page(ports_.store, draft.content(), *page, pacer_.then<part_list>([this, work](const part_list& objects) {
       work->draft.unseal(objects);

@@ -67,8 +67,7 @@ private:
     return true;
   }
 
-  // The count starts higher again under a new leader, so any change is progress. A backup has no count, and finishes in
-  // one commit.
+  // The count starts higher again under a new leader, so any change is progress.
   bool note_progress(std::map<std::pair<std::string, std::int32_t>, std::int64_t>& left) {
     const auto has_changed = left != left_;
     left_.swap(left);

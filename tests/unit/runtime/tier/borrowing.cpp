@@ -43,8 +43,10 @@ struct copies : tier_rig {
   /// Without a leader.
   topic_partition create_copy(const std::string& topic, metadata::tier_state head) {
     head.history = {};
-    const metadata::restore_topic wanted{{topic, 1, 2, {}, {{"remote.storage.enable", "true"}}},
-                                         {{partition_id{0}, leader_epoch{0}, head}}};
+    metadata::restore_topic wanted{{topic, 1, 2, {}, {{"remote.storage.enable", "true"}}},
+                                   {{partition_id{0}, leader_epoch{0}, head}}};
+    if (!head.is_tiered())
+      wanted.topic.configs = {{"cleanup.policy", "compact"}};
     return {run<metadata::create_topics_reply>(wanted).topics.front().id, partition_id{0}};
   }
 
@@ -55,6 +57,14 @@ struct copies : tier_rig {
   }
 
   void restore_as(const std::string& topic) { lead(create_copy(topic, state())); }
+
+  /// The log stands for the one that has loaded the backup.
+  void restore_as_backup(const std::string& topic) {
+    auto head = state();
+    head.kind = metadata::tier_kind::backup;
+    goal.kind = head.kind;
+    lead(create_copy(topic, head));
+  }
 
   /// Moves the source's objects into the folder of another cluster, and returns its head.
   metadata::tier_state move_source_away() {
@@ -181,6 +191,32 @@ CAF_TEST(a slow copy delays no upload and survives the commits of uploads) {
   settle();
   CAF_CHECK(owns_all() && has_all_records());
   CAF_CHECK(keys() == reachable());
+}
+
+CAF_TEST(a restored backup reports its progress with each object) {
+  bucket.faults.latency_min_ms = bucket.faults.latency_max_ms = 150;
+  restore_as_backup("copy");
+  std::set<std::uint64_t> reported;
+  for (const auto end_ms = time_ms() + 60'000; entry() != nullptr && time_ms() < end_ms;) {
+    pass(50);
+    reported.insert(current().report().uncopied_bytes);
+  }
+  CAF_CHECK(owns_all() && has_all_records());
+  CAF_CHECK_GREATER(reported.size(), keys(".data").size());
+  CAF_CHECK_EQUAL(current().report().uncopied_bytes, 0u);
+}
+
+CAF_TEST(a restored backup does not wait for the upload interval after an outage) {
+  options.upload_interval_ms = 300'000;
+  bucket.faults.latency_min_ms = bucket.faults.latency_max_ms = 150;
+  restore_as_backup("copy");
+  pass(2'000);
+  CAF_REQUIRE(!keys(".data").empty() && entry() != nullptr);
+  bucket.faults.is_down = true;
+  pass(1'000);
+  bucket.faults.is_down = false;
+  pass(30'000);
+  CAF_CHECK(owns_all() && has_all_records());
 }
 
 CAF_TEST(an object that the source has lost is named and the others are copied) {
