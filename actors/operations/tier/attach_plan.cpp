@@ -38,11 +38,13 @@ public:
   result<void> plan() {
     auto done =
         find_other().and_then([this] { return cluster_.is_detached || one_.other ? find_damage() : result<void>{}; });
-    if (!done)
+    if (done && cluster_.is_detached && !one_.other && !one_.repair)
+      done = find_later_deletion();
+    if (!done || (!one_.other && !one_.repair))
       return done;
-    if (!one_.other && !one_.repair)
-      return run_.arguments.keep == kept_history::store ? take_later_deletion() : result<void>{};
-    if (one_.other && one_.log) {
+    if (differs_only_in_start_) {
+      one_.shared_end = own_.end;
+    } else if (one_.other && one_.log) {
       const auto& [key, state, listed, parts, damage, missing_from] = *one_.other;
       one_.shared_end =
           shared_end(*one_.log, {state.start, state.end, listed ? listed->epochs : decltype(listed->epochs){}});
@@ -83,18 +85,25 @@ private:
 
   /// A commit that only raises the start has no sequence of its own. So its head is no other history, although the
   /// disks may be older than that commit.
-  result<void> take_later_deletion() {
-    if (!own_.is_tiered() || own_head_key_.empty() || !one_.log)
+  result<void> find_later_deletion() {
+    const auto head_sequence = tier::sequence_of_head(folder_, own_head_key_);
+    if (!head_sequence || !own_.has_records())
+      return {};
+    // The head stays until the cluster is attached, so only the gap shows that the disks have already been chosen.
+    if (own_.sequence >= *head_sequence + choice_sequence_gap)
       return {};
     return reader_.whole_head(own_head_key_).map([this](tier::stored_head head) {
-      auto raised = own_;
-      raised.start = head.state.start;
-      if (raised.start <= own_.start || !tier::has_same_content(head.state, raised))
-        return;
-      one_.shared_end = own_.end;
-      one_.other = std::move(head);
-      keep(kept_history::store, std::move(raised));
+      differs_only_in_start_ = head.state.start > own_.start && tier::has_same_content(head.state, own_from(head));
+      if (differs_only_in_start_)
+        one_.other = std::move(head);
     });
+  }
+
+  /// The state of the disks with the start of `head`.
+  metadata::tier_state own_from(const tier::stored_head& head) const {
+    auto raised = own_;
+    raised.start = head.state.start;
+    return raised;
   }
 
   result<void> find_damage() {
@@ -150,6 +159,8 @@ private:
     } else if (wanted == disks || (wanted == store && !unusable.empty())) {
       one_.remark = wanted == store ? unusable : "";
       keep(disks, one_.repair ? one_.repair->state : own_);
+    } else if (wanted == store && differs_only_in_start_) { // so the store has no record that a write could contradict
+      keep(store, own_from(*one_.other));
     } else if (wanted == store && has_own_records()) {
       one_.blocker = "may have taken writes at offsets that the store has too: first use `--keep disks --topic "
                      + one_.topic + "`, and read the store's records with `troupe restore --topic " + one_.topic
@@ -177,7 +188,8 @@ private:
   backup_reader reader_{*run_.store.objects, run_.arguments.writer};
   std::string folder_ = tier::partition_folder(cluster_.cluster_id, one_.name);
   std::uint64_t highest_sequence_ = 0;
-  std::string own_head_key_; ///< the highest of this history
+  std::string own_head_key_;           ///< the highest of this history
+  bool differs_only_in_start_ = false; ///< `one_.other` is that head, and has deleted records that the disks have
 };
 
 } // namespace

@@ -77,6 +77,45 @@ result<live_store> commit_choices(const upkeep& run) {
   }
 }
 
+/// The partitions whose logs have records below their backups, with the starts of those backups.
+admin_client::partition_offsets starts_above_logs(const live_topic& topic) {
+  admin_client::partition_offsets starts;
+  for (partition_id id{0}; const auto& one : topic.partitions) {
+    const auto is_backup = one.state.kind == metadata::tier_kind::backup;
+    if (is_backup && one.local_start != no_offset && one.local_start < one.state.start)
+      starts[id] = one.state.start;
+    ++id;
+  }
+  return starts;
+}
+
+/// The start of a backup only follows that of its log, so taking the store's state deletes no record by itself. This
+/// does not use the plan, which no longer lists those partitions when an interrupted command is run again.
+result<void> delete_records_below_backups(const upkeep& run, progress_sink& shown) {
+  auto cluster = describe_store(run, true);
+  if (!cluster)
+    return fail(std::move(cluster));
+  for (const auto& topic : cluster->topics) {
+    const auto starts = starts_above_logs(topic);
+    if (starts.empty())
+      continue;
+    auto deletions = run.admin.delete_records(topic.name, starts);
+    if (!deletions)
+      return fail(std::move(deletions));
+    for (const auto& one : *deletions) {
+      if (one.ok())
+        continue;
+      const auto text = partition_label(topic.name, static_cast<std::size_t>(one.partition.value()))
+                        + " keeps the records below offset " + std::to_string(starts.at(one.partition).value())
+                        + ", which the store has deleted: " + sentence_of(one.to_result().error());
+      if (one.code != wire::error_code::policy_violation)
+        return fail(errc::busy, text);
+      shown.warn(text); // running the command again would not help
+    }
+  }
+  return {};
+}
+
 /// Returns how many group offsets it has moved back.
 result<std::size_t> carry_out_attachment(const upkeep& run, const attachment_plan& plan, progress_sink& shown) {
   std::set<std::string> loaded;
@@ -95,6 +134,9 @@ result<std::size_t> carry_out_attachment(const upkeep& run, const attachment_pla
   auto rewound = rewind_group_offsets(run, *cluster);
   if (!rewound)
     return fail(std::move(rewound));
+  if (run.arguments.keep == kept_history::store && outcome.problems.empty())
+    if (auto deleted = delete_records_below_backups(run, shown); !deleted)
+      return fail(std::move(deleted));
   if (plan.newer.restore && outcome.problems.empty())
     outcome = run_restore(run.admin, *run.store.objects, *plan.newer.restore, attach_stall_ms, shown);
   return outcome.problems.empty() ? rewound : fail(errc::busy, outcome.problems.front());

@@ -96,23 +96,45 @@ def an_older_copy_gets_the_newer_records_and_topics():
         troupe("tier", "verify", "--from", older.url, "--full")
 
 
-@cases.case
-def an_older_copy_gets_a_deletion_that_removed_no_object():
+def lose_deletions(configs):
+    """A copy with offsets 0 to 9, of a cluster that deleted 0 to 3 of each topic, and wrote up to 19 to "grown"."""
     with StoreCluster(new_store()) as brokers:
-        write(brokers, range(10), brokers.add_topic("events", TIERED), brokers.add_topic("other", TIERED))
+        topics = [brokers.add_topic(name, configs) for name in ("events", "kept", "grown")]
+        write(brokers, range(10), *topics)
         older, running = StoreCluster(brokers.store), brokers.members[0]
         shutil.rmtree(older.members[0].data, ignore_errors=True)
         process.pause(running.process.pid)  # after a restart, the deletion would get a sequence
         process.run(["cp", "-a", str(running.data), str(older.members[0].data)], 60)
         running.process.send_signal(signal.SIGCONT)
-        brokers.run("topic", "delete-records", "events", "--before", 4)
-        heads = brokers.folder_of("events")
-        process.wait_until(lambda: any(heads.rglob("*-0*04-*")), 30, "the head with the new start")
-        write(brokers, range(10, 20), "other")
-    with older:
+        for topic in topics:
+            brokers.run("topic", "delete-records", topic, "--before", 4)
+        process.wait_until(lambda: all(brokers.tiers(topic)[0]["start"] == 4 for topic in topics), 30, "the starts")
+        brokers.await_backup(*topics)
+        write(brokers, range(10, 20), "grown")
+    return older
+
+
+@cases.case
+def a_deletion_that_removed_no_object_follows_the_choice():
+    for configs in (TIERED, {"cleanup.policy": "compact,delete"}):
+        with lose_deletions(configs) as older:
+            await_status(older, 1, "troupe tier attach")
+            check_equal(upkeep(older, "attach", "--dry-run").count("the store has DELETED 0 to 3"), 3, "the notes")
+            attach(older, "disks", "--topic", "kept")
+            attach(older, "store")
+            expected = {"events": [*range(4, 10)], "kept": [*range(10)], "grown": [*range(4, 20)]}
+            check_equal({topic: values(older, topic) for topic in expected}, expected, f"the records with {configs}")
+            older.await_backup(*expected)
+            older.restore("--topic", "kept", "--as", "copy")
+            check_equal(values(older, "copy"), expected["kept"], "the records that a restore gets")
+
+
+@cases.case
+def attach_names_a_deletion_that_the_cleanup_policy_refuses():
+    with lose_deletions({"cleanup.policy": "compact,delete"}) as older:
         await_status(older, 1, "troupe tier attach")
-        check_contains(attach(older, "store"), "the store has DELETED 0 to 3")
-        check_equal(values(older, "events"), list(range(4, 10)), "the records")
+        older.run("topic", "alter", "grown", "-o", "cleanup.policy=compact")
+        check_contains(attach(older, "store"), "grown/0 keeps the records below offset 4", "is attached")
 
 
 @cases.case
