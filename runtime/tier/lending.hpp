@@ -22,6 +22,9 @@ public:
   /// Whether every borrowing is known.
   bool is_complete() const;
   const metadata::borrowing_table& table() const { return *table_; }
+  /// One message for each topic whose folder only `troupe tier clean` can release, because the borrower belongs to
+  /// another history and will never finish its copy.
+  std::set<std::string> warnings() const;
 
 private:
   metadata::image_ptr image_;

@@ -261,6 +261,8 @@ public:
     return std::ranges::any_of(reports_, [](const auto& one) { return one.second.has_other_history; });
   }
 
+  const tier::lending& lending() const { return lending_; }
+
 private:
   void add_borrowing(const topic_partition& name, wire::describe_tiers_response::partition& to) const {
     const auto is_recorded = tier::records_borrowings(image_);
@@ -366,6 +368,8 @@ result<operation_ptr> handle_describe_tiers(const operation_context& context, co
       response.warnings.emplace_back(
           "the object store keeps another history: `troupe tier verify` lists it, `troupe restore` "
           "with --topic, --as and --writer reads it, and `troupe tier clean` removes it");
+    for (const auto& held : description.lending().warnings())
+      response.warnings.push_back(held);
     if (auto warning = context.environment.tiers->warning(); !warning.empty())
       response.warnings.push_back(std::move(warning));
     auto [reading, cluster] = context.environment.tiers->current_problems();

@@ -138,6 +138,28 @@ def attach_names_a_deletion_that_the_cleanup_policy_refuses():
 
 
 @cases.case
+def status_names_a_topic_that_an_unfinished_restore_of_another_history_holds():
+    with StoreCluster(new_store()) as brokers:
+        write(brokers, range(10), brokers.add_topic("events", TIERED))
+        older = copy_disk(brokers)
+        (data,) = brokers.folder_of("events").glob("*.data")
+        content = data.read_bytes()
+        data.write_bytes(content[:-1])  # so that the copy cannot finish
+        brokers.restore("--topic", "events", "--as", "copy", code=1)
+        process.wait_until(lambda: any(brokers.folder_of("copy").glob("heads/*.head")), 30, "its head", step_s=0.1)
+        brokers.await_backup()
+    data.write_bytes(content)
+    with older:
+        await_status(older, 1, "troupe tier attach")
+        attach(older, "disks")
+        await_status(older, 1, "no object of topic 'events' is removed", "tier", "status")
+        await_status(older, 0, "run `troupe tier clean`")
+        older.await_backup()
+        upkeep(older, "clean", "--yes")
+        await_status(older, 0, "ok", "tier", "status")
+
+
+@cases.case
 def attach_names_a_history_whose_records_were_all_deleted():
     with StoreCluster(new_store()) as brokers:
         brokers.add_topic("emptied")

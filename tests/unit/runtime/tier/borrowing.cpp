@@ -263,6 +263,7 @@ CAF_TEST(a deleted copy that has not finished holds its source while it can be r
   goal.start = state().end;
   pass(options.deletion_delay_ms - options.grace_ms());
   CAF_CHECK(keys(".data") == source_data);
+  CAF_CHECK(lending{board}.warnings().empty()); // this ends by itself
   pass(8 * options.grace_ms());
   CAF_CHECK(keys(".data").empty());
   CAF_CHECK(image().borrowings().find(copy) == nullptr);
@@ -279,8 +280,12 @@ CAF_TEST(a copy that only another history has holds its source after an attachme
   goal.start = state().end;
   settle();
   CAF_CHECK(keys(".data") == source_data);
+  const auto warnings = lending{board}.warnings();
+  CAF_REQUIRE_EQUAL(warnings.size(), 1u);
+  CAF_CHECK(warnings.begin()->starts_with("no object of topic 't' is removed"));
   bucket.drop(key); // as `troupe tier clean` does
   pass(4 * options.grace_ms());
+  CAF_CHECK(lending{board}.warnings().empty());
   CAF_CHECK(keys(".data").empty());
 }
 
