@@ -29,6 +29,12 @@ bool job_schedule::releases(const entry& one) const {
   return has_limit() && (one.job.record.postponed < 0 || !knows_rules_);
 }
 
+/// Whether returning the job may count towards a limit on its runs. Then it must not be returned without a run.
+bool job_schedule::may_fail_in_broker(const entry& one) const {
+  const auto can_be_postponed = one.job.record.postponed >= 0;
+  return has_limit() || (can_be_postponed && !knows_rules_);
+}
+
 /// A job may have killed the worker that held it. So its last two deliveries put no other job at risk.
 bool job_schedule::runs_alone(const entry& one) const {
   const std::int64_t deliveries = one.job.record.delivery_count;
@@ -76,7 +82,9 @@ void job_schedule::add(queue_job job) {
     return;
   auto& seen = progress_[{one.job.topic, one.job.partition}];
   seen.highest = std::max(seen.highest, one.job.at);
-  if (seen.is_left[one.job.at]) { // a broker that does not know spent records delivers it again
+  // A broker delivers a job that was left again if it does not know spent records, or if its limit is higher.
+  const auto was_left = seen.is_left[one.job.at];
+  if (was_left && !may_fail_in_broker(one)) {
     one.failing_since_ms = now_ms_;
     one.is_left = true;
     put_back(one);
@@ -113,7 +121,8 @@ void job_schedule::on_failure(entry& one, const std::string& cause) {
   if (!is_last || (releases(one) && !knows_rules_)) {
     put_back(one);
   } else if (leaves_jobs()) {
-    say(job, "the job is left in the queue for a later worker");
+    const std::string reservation = may_fail_in_broker(one) ? ", unless it has reached the group's max_attempts" : "";
+    say(job, "the job is left in the queue for a later worker" + reservation);
     progress_[{job.topic, job.partition}].is_left[job.at] = true;
     one.is_left = true;
     put_back(one);

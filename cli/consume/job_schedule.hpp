@@ -93,6 +93,7 @@ private:
   bool is_due(std::int64_t at_ms);
   bool has_limit() const;
   bool releases(const entry& one) const;
+  bool may_fail_in_broker(const entry& one) const;
   bool runs_alone(const entry& one) const;
   bool has_had_its_runs(const entry& one) const;
   std::int64_t retry_ms(const entry& one) const;

@@ -185,6 +185,7 @@ CAF_TEST(a command that has left a job ends although new jobs keep coming) {
 
 CAF_TEST(a job that a command has left does not run again if the broker delivers it again) {
   job_schedule schedule{{.must_end = true}};
+  schedule.set_rules({});
   auto deliver = [&](std::uint64_t id) {
     schedule.add(
         {{.id = id, .delivery_count = 1, .batch = {}, .record = {}, .postponed = 4}, "t", partition_id{0}, offset{0}});
@@ -196,6 +197,30 @@ CAF_TEST(a job that a command has left does not run again if the broker delivers
   const auto again = deliver(1);
   CAF_CHECK(again.starts.empty() && schedule.is_idle());
   CAF_CHECK(again.verdicts.size() == 1 && again.verdicts[0].type == client::acknowledge_type::postpone);
+}
+
+CAF_TEST(a job that a command has left uses up no attempt without a run) {
+  for (const auto reports_spent : {true, false}) {
+    // The other jobs keep the command going until the first has had all its attempts.
+    simulated_queue queue{400, {.must_end = true}, true};
+    queue.may_describe = false;
+    queue.config.stores_spent_and_lost = reports_spent;
+    queue.config.has_own_limit = true;
+    queue.config.delivery_limit = 8;
+    queue.config.backoff_ms = queue.config.backoff_max_ms = 1;
+    queue.drain([&](auto job) { return job > 0 || queue.runs[0] == 6; }); // in its seventh run
+    CAF_CHECK_EQUAL(queue.runs[0], 7);
+    CAF_CHECK_EQUAL(queue.failed(), 0);
+  }
+}
+
+CAF_TEST(a worker that cannot read the configs ends on a broker that does not report spent records) {
+  simulated_queue queue{200, {.must_end = true}, true};
+  queue.may_describe = false;
+  queue.config.stores_spent_and_lost = false;
+  queue.drain(never);
+  CAF_CHECK_EQUAL(queue.schedule.returned(), 200U);
+  CAF_CHECK_EQUAL(queue.failed(), 0);
 }
 
 CAF_TEST(bad jobs delay a good one by about their own run time) {
