@@ -244,16 +244,21 @@ bool job_schedule::is_idle() const {
   });
 }
 
+bool job_schedule::has_left_all(const std::string& topic, partition_id partition, offset start, std::int64_t lag) {
+  auto& is_left = progress_[{topic, partition}].is_left;
+  is_left.erase(is_left.begin(), is_left.lower_bound(start));
+  return is_left.contains(start) && lag >= 0 && lag <= std::ranges::count(is_left | std::views::values, true);
+}
+
 bool job_schedule::has_left_the_rest(const std::string& topic, partition_id partition, offset start, offset end,
                                      std::int64_t lag) {
-  auto& [is_left, highest] = progress_[{topic, partition}];
-  is_left.erase(is_left.begin(), is_left.lower_bound(start));
+  if (has_left_all(topic, partition, start, lag))
+    return true;
+  const auto& [is_left, highest] = progress_[{topic, partition}];
   if (!is_left.contains(start) || lag < 0)
     return false;
   // The lag also counts the jobs from `end` on. First deliveries come in the order of their offsets.
-  return lag <= std::ranges::count(is_left | std::views::values, true)
-         || (highest >= end
-             && std::all_of(is_left.begin(), is_left.lower_bound(end), [](auto one) { return one.second; }));
+  return highest >= end && std::all_of(is_left.begin(), is_left.lower_bound(end), [](auto one) { return one.second; });
 }
 
 // --- reports ---

@@ -64,7 +64,9 @@ public:
   bool is_idle() const;
   /// Whether a job that has had its runs stays in the queue, without failing.
   bool leaves_jobs() const { return options_.must_end && !has_limit(); }
-  /// Whether this worker itself has left all unfinished jobs below `end`. `start` and `lag` are the group's. It is for
+  /// Whether this worker itself has left every unfinished job of the partition. `start` and `lag` are the group's.
+  bool has_left_all(const std::string& topic, partition_id partition, offset start, std::int64_t lag);
+  /// Likewise for the jobs below `end`. It overlooks the retries that this worker has not seen, so it is only for
   /// brokers that do not report spent records.
   bool has_left_the_rest(const std::string& topic, partition_id partition, offset start, offset end, std::int64_t lag);
   /// Whether a job has succeeded, or failed for good.

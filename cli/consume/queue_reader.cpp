@@ -252,9 +252,13 @@ private:
     if (!options_.jobs)
       return false;
     auto& schedule = options_.jobs->schedule();
-    if (schedule.leaves_jobs() && began_at_ && seen.is_spent_below(end, *began_at_))
+    if (!began_at_)
+      return schedule.has_left_the_rest(topic, partition, seen.start, end, seen.lag);
+    if (schedule.leaves_jobs() && seen.is_spent_below(end, *began_at_))
       return true;
-    return schedule.has_left_the_rest(topic, partition, seen.start, end, seen.lag);
+    // The leader's clock may be behind the one that gave `began_at_`. A left job that runs again must end first,
+    // because a run that fails while the worker stops is not counted.
+    return schedule.is_idle() && schedule.has_left_all(topic, partition, seen.start, seen.lag);
   }
 
   bool has_made_no_progress() {

@@ -100,6 +100,17 @@ def until_end_exits_with_75_if_it_finishes_no_job_and_leaves_some(broker):
 
 
 @cases.case
+def until_end_runs_every_left_job_although_a_new_one_arrives(broker):
+    worker = queue(broker, "leftovers", range(6))
+    without_pauses(broker, "leftovers")
+    broker.run(*worker, *shell("exit 1"), code=75)
+    # The new job goes before the other retries, and lasts until the command has checked for the end.
+    arrive = f"echo new | {node.BINARY} produce leftovers -b {broker.address} > /dev/null"
+    job = f"job=$(cat); echo $job; case $job in 0) {arrive}; exit 1;; new) sleep 1;; esac"
+    check_equal(sorted(set(broker.run(*worker, *shell(job)).out.split()) - {"new"}), list("012345"), "the jobs")
+
+
+@cases.case
 def several_until_end_workers_end_together(broker):
     worker, runs = queue(broker, "crew", range(12)), broker.folder / "crew.runs"
     broker.run(*worker, "-c", 1, *shell("true"))
