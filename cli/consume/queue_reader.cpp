@@ -264,16 +264,18 @@ private:
   bool has_made_no_progress() {
     if (!runs_jobs_to_end() || options_.jobs->schedule().has_finished_a_job())
       return false;
-    if (options_.jobs->schedule().returned() > 0)
-      return true;
+    // Only a hint: the broker may have failed such a job, or another worker may have finished it.
+    const auto has_returned_jobs = options_.jobs->schedule().returned() > 0;
     admin_client impatient{admin_.access(), {.timeout_ms = queue_check_ms, .bootstrap_wait_ms = 0}};
     auto progress = read_share_progress(impatient, *reading_.group);
     if (!progress)
-      return !is_at_end_;
+      return has_returned_jobs || !is_at_end_;
     for (const auto& [topic, partitions] : ends_)
-      for (auto [partition, end] : partitions)
-        if (progress->topics[topic][partition].has_unfinished_below(end))
+      for (auto [partition, end] : partitions) {
+        const auto& seen = progress->topics[topic][partition];
+        if (seen.has_unfinished_below(end) || (seen.start == no_offset && has_returned_jobs))
           return true;
+      }
     return false;
   }
 

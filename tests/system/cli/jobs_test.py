@@ -14,6 +14,8 @@ from report import Cases, check, check_contains, check_equal, main
 
 cases = Cases("jobs")
 
+SETTINGS = {"offsets_topic_num_partitions": 1, "transaction_state_log_num_partitions": 1, "admin_listener": "off"}
+
 
 def queue(broker, name, values, keeps_letters=False):
     """The topic and the group have one name. The keys count from 0."""
@@ -97,6 +99,18 @@ def until_end_exits_with_75_if_it_finishes_no_job_and_leaves_some(broker):
     broker.run(*worker, *shell("exit 1"), code=75)
     for _ in ("the last jobs", "an empty queue"):
         broker.run(*worker, *shell("true"))
+
+
+@cases.case
+def until_end_exits_with_0_if_the_job_that_it_left_is_no_longer_queued(_):
+    settings = {**SETTINGS, "authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true"}
+    with node.Node(process.workdir("cli-jobs-acls"), settings=settings) as broker:
+        worker = queue(broker, "unseen", [0])
+        without_pauses(broker, "unseen")
+        broker.run("group", "config", "unseen", "-c", "share.delivery.count.limit=5")
+        broker.run("acl", "add", "--user", "ANONYMOUS", "--operation", "read", "--group", "unseen")  # hides the configs
+        check_contains(broker.run(*worker, *shell("exit 1")).err, "unless it has reached the group's max_attempts")
+        check_equal(broker.run("group", "describe", "unseen", "--json").rows[0]["failed"], 1, "the failed jobs")
 
 
 @cases.case
@@ -282,6 +296,5 @@ def a_topology_declares_a_group(broker):
 
 
 if __name__ == "__main__":
-    SETTINGS = {"offsets_topic_num_partitions": 1, "transaction_state_log_num_partitions": 1, "admin_listener": "off"}
     with node.Node(process.workdir("cli-jobs"), settings=SETTINGS) as started:
         main(cases, started)
