@@ -3,6 +3,7 @@
 #include "actors/operations/number_text.hpp"
 #include "config/text/quantity.hpp"
 
+#include <limits>
 #include <ranges>
 #include <set>
 
@@ -14,6 +15,7 @@ using verdict_type = client::acknowledge_type;
 
 constexpr std::size_t held_jobs_max = 10'000;
 constexpr std::size_t held_jobs_max_bytes = 256 << 20;
+constexpr auto never_ms = std::numeric_limits<std::int64_t>::max();
 
 } // namespace
 
@@ -57,7 +59,7 @@ bool job_schedule::has_had_its_runs(const entry& one) const {
 /// When a job that has failed and waits here runs again, or is released.
 std::int64_t job_schedule::retry_ms(const entry& one) const {
   if (one.is_left)
-    return INT64_MAX;
+    return never_ms;
   if (one.is_new())
     return 0;
   const auto waits_in_broker = releases(one) && rules_.backoff_ms > 0;

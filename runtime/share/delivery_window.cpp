@@ -84,7 +84,7 @@ offset delivery_window::limit(const metadata::share_config& config) const {
   const auto& index = parts_->table.index();
   const auto waiting_max = config.stores_retries ? waiting_records_max : retry_limit_factor * config.record_locks_max;
   const auto exempt = index.finished + std::min(index.awaiting_retry, waiting_max);
-  return std::min(start() + exempt, offset{INT64_MAX - config.record_locks_max}) + config.record_locks_max;
+  return std::min(start() + exempt, offset{max_offset.value() - config.record_locks_max}) + config.record_locks_max;
 }
 
 std::optional<offset_run> delivery_window::choose_next(offset log_end, const window_context& context,
@@ -335,7 +335,7 @@ void delivery_window::sum_up_spent(const metadata::share_config& config) {
   if (config.stores_spent_and_lost && !table.index().spent.empty()) {
     const auto first_unspent = table.find_first_unspent();
     const auto holds_up_the_rest = first_unspent >= limit(config);
-    spent = {holds_up_the_rest ? offset{INT64_MAX} : first_unspent, table.index().spent.begin()->first};
+    spent = {holds_up_the_rest ? max_offset : first_unspent, table.index().spent.begin()->first};
   }
   has_changed_ |= spent != parts_->spent;
   parts_->spent = spent;
@@ -347,7 +347,7 @@ std::int64_t delivery_window::advance(const window_context& context) {
   auto& table = parts_->table;
   const auto& deadlines = table.index().deadlines;
   const auto& dead = table.index().dead;
-  const std::pair now{context.now_ms, offset{INT64_MAX}};
+  const std::pair now{context.now_ms, max_offset};
   auto end_lock_or_delay = [&](run_status& one, std::uint64_t size) {
     if (one.state == record_state::acquired) {
       context.counts.expired += size;

@@ -62,7 +62,7 @@ void read_lane::defer(offset at, read_delay why, std::int64_t now_ms) {
   paused_until_ms_ = now_ms + lane_pause_ms;
   // A download is asked for again until it arrives. To pass on would start others, which could evict it from the cache.
   const auto passes_on = why == read_delay::failed && below_ && at < *below_;
-  below_ = passes_on ? at : offset{INT64_MAX};
+  below_ = passes_on ? at : max_offset;
 }
 
 void read_lane::served(offset first) {

@@ -1,5 +1,7 @@
 #include "runtime/share/run_codec.hpp"
 
+#include "runtime/share/run_table.hpp"
+
 namespace troupe::share {
 
 namespace {
@@ -129,7 +131,7 @@ result<void> decode_runs(read_cursor from, offset start, const run_visitor& visi
     const auto length = from.varlong();
     const auto code = from.number<std::int8_t>();
     stored_status status{record_state{static_cast<std::int8_t>(code & ~history_follows)}, from.number<std::int8_t>()};
-    auto is_valid = length > 0 && start >= offset{0} && start.value() <= INT64_MAX - length && status.deliveries >= 0;
+    auto is_valid = length > 0 && start >= offset{0} && length <= max_offset - start && status.deliveries >= 0;
     if ((code & history_follows) != 0) {
       status.retries = decode_history(from, previous_first_failure);
       previous_first_failure = status.retries.first.value();

@@ -4,10 +4,14 @@
 #include "runtime/base/check.hpp"
 #include "runtime/share/delivery_window.hpp"
 
+#include <limits>
 #include <map>
 #include <set>
 
 namespace troupe::share {
+
+/// No record has this offset, so as a bound it excludes none.
+constexpr offset max_offset{std::numeric_limits<std::int64_t>::max()};
 
 /// What the offsets of one run have in common.
 struct run_status {

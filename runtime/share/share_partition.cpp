@@ -1,6 +1,7 @@
 #include "runtime/share/share_partition.hpp"
 
 #include "runtime/base/list_offset.hpp"
+#include "runtime/share/run_table.hpp"
 
 namespace troupe::share {
 
@@ -263,6 +264,9 @@ partition_output share_partition::poll(coordinator::moment now) {
   }
   return std::exchange(out_, {});
 }
+
+/// Unless the log reports its growth, any record may exist.
+offset share_partition::known_log_end() const { return is_watching_ ? readable_end_ : max_offset; }
 
 void share_partition::choose_turns() {
   const auto usual = window_->choose_next(known_log_end(), context());

@@ -82,7 +82,7 @@ private:
   void fail_waiters(errc why);
   void fail_fetch(waiter& one, errc why);
   void on_unreadable(errc why);
-  offset known_log_end() const { return is_watching_ ? readable_end_ : offset{INT64_MAX}; }
+  offset known_log_end() const;
   void choose_turns();
   void deliver(std::span<const data_batch> batches, bool has_more);
   void copy(std::span<const data_batch> batches);
