@@ -39,6 +39,7 @@ def one_of_three_nodes_is_down(folder):
         check_equal(made.command("group", "list", "-l")[0]["lag"], None, "the lag in an outage")
         check_equal(made.run("group", "describe", "billing").out.count("unknown"), 1, "partitions without a lag")
         made.produce("logs", "d", "-p", healthy)
+        check_contains(made.produce("logs", "d").err, "the records go to the others")
         check_contains(made.produce("logs", "d", "-p", lost, "--timeout", "1s", code=1).err, "has no leader")
         for flags in (["--dry-run"], []):
             made.run("group", "reset-offsets", "billing", "-t", "logs", "-p", healthy, "--to", 0, *flags)
