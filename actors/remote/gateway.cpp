@@ -102,12 +102,15 @@ void gateway_state::on_change() {
 void gateway_state::set_age_timer() {
   const auto now_ms = age_timer_.now_ms();
   auto age_ms = settings_.options.metadata_max_age_ms;
-  if (settings_.watch)
-    age_ms = aligned_delay_ms(now_ms, std::min({age_ms, std::max((now_ms - changed_ms_) / 2, watched_age_min_ms),
-                                                lacks_route_ ? watched_eager_age_ms : INT64_MAX}));
-  else if (lacks_route_ || !asked_.names || picture_.image->topic_count() < asked_.names->size()
-           || std::ranges::any_of(subscribers_, [](const auto& one) { return one.second.is_producer; }))
+  if (settings_.watch) {
+    age_ms = std::min(age_ms, std::max((now_ms - changed_ms_) / 2, watched_age_min_ms));
+    if (lacks_route_)
+      age_ms = std::min(age_ms, watched_eager_age_ms);
+    age_ms = aligned_delay_ms(now_ms, age_ms);
+  } else if (lacks_route_ || !asked_.names || picture_.image->topic_count() < asked_.names->size()
+             || std::ranges::any_of(subscribers_, [](const auto& one) { return one.second.is_producer; })) {
     age_ms = std::min(age_ms, eager_age_ms);
+  }
   age_timer_.set(now_ms + age_ms
                  + static_cast<std::int64_t>(picture_.image->partition_count() / partitions_per_second_of_age) * 1'000);
 }

@@ -1,6 +1,7 @@
 #include "actors/worker/any_thread/actor_topics.hpp"
 
 #include "actors/worker/any_thread/actor_request.hpp"
+#include "actors/worker/any_thread/topology_view.hpp"
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/wire/create_partitions.hpp"
 #include "runtime/wire/create_topics.hpp"
@@ -36,8 +37,8 @@ std::optional<changelog_shape> missing_repartition(const placed_settings& actor,
 } // namespace
 
 std::map<std::string, std::string> any_timestamp_configs() {
-  return {{"message.timestamp.before.max.ms", std::to_string(INT64_MAX)},
-          {"message.timestamp.after.max.ms", std::to_string(INT64_MAX)}};
+  return {{"message.timestamp.before.max.ms", std::to_string(no_timestamp_limit_ms)},
+          {"message.timestamp.after.max.ms", std::to_string(no_timestamp_limit_ms)}};
 }
 
 std::map<std::string, std::string> repartition_configs() {

@@ -12,7 +12,7 @@ namespace {
 constexpr std::array<std::string_view, 5> types_without_windows{"copy", "delay", "file_sink", "http", "lua"};
 
 std::optional<std::int64_t> time_limit_of(std::int64_t config_ms) {
-  if (config_ms == INT64_MAX)
+  if (config_ms == no_timestamp_limit_ms)
     return std::nullopt;
   return config_ms;
 }

@@ -8,6 +8,9 @@
 
 namespace troupe::worker {
 
+/// The value of message.timestamp.before.max.ms or .after.max.ms that accepts any timestamp.
+constexpr std::int64_t no_timestamp_limit_ms = INT64_MAX;
+
 /// What a topic refuses. An empty member has no limit.
 struct topic_limits {
   std::optional<std::int64_t> before_ms{}; ///< how far a timestamp may be behind the clock

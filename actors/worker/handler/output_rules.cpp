@@ -49,7 +49,7 @@ void check_own_time(const topic_limits& limits, std::string_view topic, event_in
   };
   if (limits.before_ms && age_ms > *limits.before_ms)
     throw refusal("before", *limits.before_ms);
-  const auto after_ms = limits.after_ms.value_or(INT64_MAX);
+  const auto after_ms = limits.after_ms.value_or(no_timestamp_limit_ms);
   if (-age_ms > after_ms)
     throw refusal("after", after_ms);
 }
@@ -121,7 +121,8 @@ void output_rules::follow_topics(const metadata::actor_definition& actor, const 
   std::int64_t inputs_after_ms = 0;
   for (const auto& topic : actor.inputs)
     if (topic != metadata::repartition_topic(actor.name))
-      inputs_after_ms = std::max(inputs_after_ms, catalog.likely_limits_of(topic).after_ms.value_or(INT64_MAX));
+      inputs_after_ms =
+          std::max(inputs_after_ms, catalog.likely_limits_of(topic).after_ms.value_or(no_timestamp_limit_ms));
   for (const auto& topic : actor.outputs) {
     topic_rules rules{.likely = catalog.likely_limits_of(topic), .known = catalog.known_limits_of(topic)};
     // What a broker has accepted for an input is not too far ahead here either, whatever this node's clock says.
@@ -166,7 +167,7 @@ void output_rules::apply(const call_state& call, std::string_view topic, client:
     const auto is_copy = call.record != nullptr && output.timestamp.value() == call.record->timestamp();
     auto limits = rules.known;
     if (is_copy && !rules.likely.after_ms)
-      limits.after_ms = INT64_MAX;
+      limits.after_ms = no_timestamp_limit_ms;
     check_own_time(limits, topic, event_instant{output.timestamp.value()}, call);
   }
 }

@@ -62,7 +62,7 @@ private:
     for (const auto& [input, end] : first_ends_)
       if (found.is_shared && input.topic != actor_.definition.inputs.back() && found.ends.gauges.contains(input))
         missing += std::max<std::int64_t>(end.value() - found.ends.gauges.at(input).done.value_or(0), 0);
-    if (missing < unforwarded_) {
+    if (!unforwarded_ || missing < *unforwarded_) {
       unforwarded_ = missing;
       note_progress();
     }
@@ -161,9 +161,9 @@ private:
   caf::event_based_actor* self_;
   input_scan_settings settings_;
   const placed_settings& actor_;
-  partition_offsets first_ends_; ///< of the partitions of all instances, if they forward records
-  std::int64_t unforwarded_ = INT64_MAX;
-  partition_offsets unread_; ///< the ends that the reader has yet to reach
+  partition_offsets first_ends_;            ///< of the partitions of all instances, if they forward records
+  std::optional<std::int64_t> unforwarded_; ///< the fewest records that a survey has found yet to be forwarded
+  partition_offsets unread_;                ///< the ends that the reader has yet to reach
   caf::actor_addr reader_;
   std::int64_t gives_up_at_ms_ = 0;
   deadline_timer survey_timer_{self_, [this] { survey(); }};

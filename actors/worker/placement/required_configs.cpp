@@ -70,7 +70,8 @@ bool may_refuse_forwarded_times(const placed_settings& actor) {
     return false;
   const auto limits = catalog->likely_limits_of(actor.definition.inputs.back());
   auto allows_later_times = [&](const std::string& input) {
-    return limits.after_ms && catalog->likely_limits_of(input).after_ms.value_or(INT64_MAX) > *limits.after_ms;
+    return limits.after_ms
+           && catalog->likely_limits_of(input).after_ms.value_or(no_timestamp_limit_ms) > *limits.after_ms;
   };
   return limits.before_ms || std::ranges::any_of(actor.definition.inputs, allows_later_times);
 }
@@ -86,7 +87,7 @@ void lift_timestamp_limits(caf::event_based_actor* self, const placed_settings& 
     if (const auto what = response ? only_result_error(response->responses) : response.error(); what != errc::none)
       spdlog::warn("topic '{}' may refuse records of a backlog: set its message.timestamp.before.max.ms and "
                    "message.timestamp.after.max.ms to {}, which its actor could not do: {}",
-                   topic, INT64_MAX, what.message());
+                   topic, no_timestamp_limit_ms, what.message());
     done();
   };
   request_in<wire::incremental_alter_configs_response>(self, *actor.cluster, client::destination::any_broker(), request,
