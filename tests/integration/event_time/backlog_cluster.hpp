@@ -4,6 +4,7 @@
 #include "actors/application/actor_wait.hpp"
 #include "actors/application/actor_windows.hpp"
 #include "caf/test/unit_test.hpp"
+#include "tests/integration/worker/script_definition.hpp"
 
 #include <troupe/json_codec.hpp>
 #include <troupe/test_cluster.hpp>
@@ -11,6 +12,7 @@
 namespace troupe::test::backlog {
 
 using namespace std::chrono_literals;
+using test::script_actor;
 
 using lines = std::vector<std::string>;
 
@@ -27,18 +29,6 @@ function expired(timer, state) state.silent = true troupe.send("out", "all", tim
 
 inline std::string passing_script(const std::string& topic) {
   return "function handle(record) troupe.send('" + topic + "', record.key, record.value) end";
-}
-
-inline actor_definition script(std::string name, lines inputs, lines outputs, const std::string& text) {
-  actor_definition actor{.name = std::move(name),
-                         .type = "lua",
-                         .inputs = std::move(inputs),
-                         .outputs = std::move(outputs),
-                         .guarantee = actor_guarantee::exactly_once,
-                         .options = {{"script", text}}};
-  if (text.find("state)") != std::string::npos)
-    actor.options["keeps_state"] = "true";
-  return actor;
 }
 
 inline actor_definition with_letters(actor_definition actor) {

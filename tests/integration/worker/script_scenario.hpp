@@ -8,6 +8,7 @@
 
 #include "runtime/base/random.hpp"
 #include "runtime/base/strings.hpp"
+#include "tests/integration/worker/script_definition.hpp"
 #include "tests/integration/worker/topology_model.hpp"
 
 namespace troupe::test::staged {
@@ -104,19 +105,6 @@ public:
   std::vector<event> events; ///< `at` is in units
 
 private:
-  static actor_definition script(std::string name, std::vector<std::string> inputs, std::vector<std::string> outputs,
-                                 const std::string& text) {
-    actor_definition actor{.name = std::move(name),
-                           .type = "lua",
-                           .inputs = std::move(inputs),
-                           .outputs = std::move(outputs),
-                           .guarantee = actor_guarantee::exactly_once,
-                           .options = {{"script", text}}};
-    if (text.find("state)") != std::string::npos)
-      actor.options["keeps_state"] = "true";
-    return actor;
-  }
-
   static std::string pass_to(const std::string& topic) {
     return " troupe.send('" + topic + "', record.key, record.value) ";
   }
@@ -125,12 +113,12 @@ private:
     std::string input = "readings";
     for (std::uint64_t stage = 0; stage < stages_; ++stage) {
       const auto output = "stage" + encoded(stage);
-      all.push_back(
-          script("pass" + encoded(stage), {input}, {output}, "function handle(record)" + pass_to(output) + "end"));
+      all.push_back(script_actor("pass" + encoded(stage), {input}, {output},
+                                 "function handle(record)" + pass_to(output) + "end"));
       input = output;
     }
     const auto silence_ms = silence_units * scale.unit_ms + scale.unit_ms / 2;
-    all.push_back(script("silence", {input}, {"alerts"}, "local silence_ms = " + encoded(silence_ms) + R"(
+    all.push_back(script_actor("silence", {input}, {"alerts"}, "local silence_ms = " + encoded(silence_ms) + R"(
 function handle(record, state)
   if state.silent then troupe.send("alerts", "fleet", record.key .. " is back with " .. record.value.id) end
   state.silent, state.last = nil, record.value.id
@@ -140,7 +128,7 @@ function expired(timer, state)
   state.silent = true
   troupe.send("alerts", "fleet", timer.key .. " is silent after " .. state.last)
 end)"));
-    all.push_back(script("fleet", {"alerts"}, {"counts"}, R"(
+    all.push_back(script_actor("fleet", {"alerts"}, {"counts"}, R"(
 function handle(record, state)
   state.count = (state.count or 0) + (record.value:find("silent") and 1 or -1)
   troupe.send("counts", record.key, record.value .. ": " .. state.count)
@@ -155,19 +143,20 @@ end)"));
   void add_window_branch(std::vector<actor_definition>& all, const time_scale& scale, bool is_fixed) const {
     const std::string priced = cycle == cycle_kind::none ? "reports" : "priced";
     const std::string fault = has_replay && !is_fixed ? " if record.value.id % 5 == 0 then error('no price') end" : "";
-    all.push_back(script("price", {"readings"}, {priced}, "function handle(record)" + fault + pass_to(priced) + "end"));
+    all.push_back(
+        script_actor("price", {"readings"}, {priced}, "function handle(record)" + fault + pass_to(priced) + "end"));
     all.back().dead_letter_topic = "failed";
     if (cycle != cycle_kind::none) { // it reports each record when it begins, and again when it has come round
       const std::string next = cycle == cycle_kind::to_itself ? "returns" : "bookings";
-      all.push_back(script("saga", {"priced", "returns"}, {next, "reports"},
-                           "function handle(record, state) local hops = record.value.hops or 0 "
-                           "record.value.hops = hops + 1 if hops % "
-                               + encoded(hops_) + " == 0 then" + pass_to("reports") + "end if hops < " + encoded(hops_)
-                               + " then" + pass_to(next) + "end end"));
+      all.push_back(script_actor("saga", {"priced", "returns"}, {next, "reports"},
+                                 "function handle(record, state) local hops = record.value.hops or 0 "
+                                 "record.value.hops = hops + 1 if hops % "
+                                     + encoded(hops_) + " == 0 then" + pass_to("reports") + "end if hops < "
+                                     + encoded(hops_) + " then" + pass_to(next) + "end end"));
     }
     if (cycle == cycle_kind::through_partner)
       all.push_back(
-          script("partner", {"bookings"}, {"returns"}, "function handle(record)" + pass_to("returns") + "end"));
+          script_actor("partner", {"bookings"}, {"returns"}, "function handle(record)" + pass_to("returns") + "end"));
     all.push_back({.name = "windows",
                    .type = "aggregate",
                    .inputs = {"reports"},
