@@ -131,11 +131,11 @@ bool progress_tracker::is_input_in_order(const call_state& state) {
   return reads_in_order_ && !surroundings_.has_gap && can_scan;
 }
 
-/// The rounds so far have not seen an import, whose timers they seem to cover. Its answers may yet be forwarded.
+/// The rounds so far have not seen an import, whose timers they seem to cover. Its answers may not be handled yet.
 wall_bound progress_tracker::cleared_timers(call_state& state) {
   auto& time = state.time();
   const auto& reached = core_.reached().timers;
-  if (std::exchange(time.has_imported_record, false) && instance_.actor->has_lanes() && time.is_input_in_order)
+  if (std::exchange(time.has_imported_record, false) && time.is_input_in_order)
     if (const auto due = time.tables.timer_due(); due && reached.until() && *due < *reached.until() - backlog_age_ms)
       import_found_ = wall_now(state);
   if (import_found_) {

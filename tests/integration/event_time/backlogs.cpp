@@ -151,6 +151,22 @@ CAF_TEST(a timeout does not overtake the first forwarded answer of a running act
   CAF_CHECK_EQUAL(cluster.values("out"), lines{});
 }
 
+CAF_TEST(an earlier round does not let a timeout overtake an answer that is imported with its order) {
+  for (const auto waits_for_upstream : {false, true}) {
+    backlog_cluster cluster;
+    auto silence = script_actor("silence", {"in"}, {"out"}, silence_script);
+    silence.wait_for_upstream = waits_for_upstream;
+    cluster.define(silence);
+    cluster.add("first", hour_ms); // its timer needs a round
+    cluster.settle();
+    cluster.add("a", 14 * minute_ms);
+    cluster.add("b", minute_ms);
+    cluster.add("a", 5 * minute_ms);
+    cluster.settle();
+    CAF_CHECK_EQUAL(cluster.values("out"), lines{"first silent"});
+  }
+}
+
 CAF_TEST(a timeout does not overtake an answer that lies several fetches behind) {
   for (const std::int32_t partitions : {1, 2}) {
     backlog_cluster cluster{{.in = ", partitions = " + encoded(partitions)}};
