@@ -91,18 +91,17 @@ void output_rules::follow(const call_settings& settings) {
     catalog_ = catalog;
     follow_topics(actor, *catalog);
   }
-  if (auto graph = settings.actors->graph(); graph && graph != graph_) {
-    graph_ = std::move(graph);
-    protects_windows_ =
-        actor.timestamps != metadata::actor_timestamps::input
-        && std::ranges::any_of(graph_->downstream_of(actor.name), &actor_graph::actor::may_have_windows);
+  if (const auto graph = settings.actors->graph(); graph && graph != graph_.lock()) {
+    graph_ = graph;
+    protects_windows_ = actor.timestamps != metadata::actor_timestamps::input
+                        && std::ranges::any_of(graph->downstream_of(actor.name), &actor_graph::actor::may_have_windows);
     cycle_outputs_.clear();
     if (!protects_windows_) {
       cycling_since_.reset();
       floor_.reset();
     }
     if (protects_windows_)
-      for (auto& topic : graph_->outputs_in_cycle(actor.name))
+      for (auto& topic : graph->outputs_in_cycle(actor.name))
         cycle_outputs_.insert(std::move(topic));
   }
 }

@@ -53,7 +53,7 @@ private:
   std::optional<event_instant> time_for(const call_state& call, std::string_view topic, event_instant inherited);
 
   std::weak_ptr<const topic_catalog> catalog_;
-  std::shared_ptr<const actor_graph> graph_;
+  std::weak_ptr<const actor_graph> graph_; ///< weak, or each idle instance would keep the graph of its start
   std::map<std::string, topic_rules, std::less<>> topics_;
   std::set<std::string, std::less<>> cycle_outputs_; ///< empty unless `protects_windows_`
   bool protects_windows_ = false; ///< a later actor may have windows, and the definition does not insist on input times

@@ -3,6 +3,8 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/application/actor_replay.hpp"
+#include "actors/worker/any_thread/actor_directory.hpp"
+#include "actors/worker/handler/output_rules.hpp"
 #include "tests/integration/event_time/backlog_cluster.hpp"
 #include "tests/integration/worker/echo_service.hpp"
 
@@ -180,4 +182,16 @@ CAF_TEST(a repartition topic accepts what the inputs have accepted) {
     cluster.settle();
     CAF_CHECK_EQUAL(cluster.values("out"), lines(2, encoded(cluster.start_ms - 2 * hour_ms)));
   }
+}
+
+CAF_TEST(the rules of an idle instance keep no former graph of the actors) {
+  const auto actors = std::make_shared<worker::actor_directory>();
+  actors->set_graph(std::make_shared<worker::actor_graph>());
+  const std::weak_ptr former = actors->graph();
+  worker::call_settings settings;
+  settings.actors = actors;
+  worker::output_rules rules;
+  rules.follow(settings);
+  actors->set_graph(std::make_shared<worker::actor_graph>());
+  CAF_CHECK(former.expired());
 }
