@@ -9,7 +9,7 @@ namespace troupe::worker {
 
 namespace {
 
-/// Between the surveys that wait for the commits of the instances.
+/// Between the surveys that wait for the commits of the instances, or for the leader of an input.
 constexpr std::int64_t scan_survey_pause_ms = 50;
 
 class input_scan {
@@ -19,9 +19,16 @@ public:
   input_scan(caf::event_based_actor* self, input_scan_settings settings)
       : self_(self), settings_(std::move(settings)), actor_(*settings_.instance.actor) {}
 
+  /// The instance waits for the result, so it gets one also after an exception or a kill.
+  ~input_scan() {
+    if (reader_ != nullptr) // before it sees this actor end, which it would log as a failure of its handler
+      caf::anon_send_exit(reader_, caf::exit_reason::user_shutdown);
+    caf::anon_send(settings_.parent, input_scanned{std::move(settings_.order), std::move(error_)});
+  }
+
   caf::behavior start() {
     self_->monitor(settings_.parent);
-    self_->set_down_handler([this](const caf::down_msg&) { stop(); });
+    self_->set_down_handler([this](const caf::down_msg&) { self_->quit(); });
     self_->set_exit_handler([this](const caf::exit_msg&) { finish("its reader has ended"); });
     note_progress();
     survey();
@@ -37,21 +44,22 @@ public:
 private:
   void survey() {
     survey_query query;
-    if (!actor_.has_repartition_topic())
+    if (!settings_.awaits_peers)
       query.own = settings_.instance.partitions;
     take_survey(self_, actor_, settings_.instance.image(), std::move(query),
                 [this](const survey_ptr& found) { on_survey(*found); });
   }
 
   void on_survey(const input_survey& found) {
+    unavailable_.reset();
     for (const auto& [input, gauge] : found.ends.gauges) {
       const auto is_input = found.cuts.contains(input) || settings_.partitions.contains(input);
-      if (is_input && !gauge.goal)
-        return finish(input.to_string() + " is unavailable");
-      if (is_input)
-        first_ends_.try_emplace(input, gauge.goal.value_or(0));
+      if (is_input && gauge.goal)
+        first_ends_.try_emplace(input, *gauge.goal);
+      else if (is_input) // it may be getting a new leader
+        unavailable_ = input;
     }
-    if (is_forwarded(found))
+    if (!unavailable_ && is_forwarded(found))
       read(found);
     else
       survey_timer_.set(survey_timer_.now_ms() + scan_survey_pause_ms);
@@ -134,27 +142,27 @@ private:
       finish();
   }
 
+  /// An instance that has nothing to wait for commits only at its interval.
+  std::int64_t patience_ms() const {
+    return merge_patience_ms + (settings_.awaits_peers ? actor_.definition.commit_interval_ms : 0);
+  }
+
   void note_progress() {
-    gives_up_at_ms_ = patience_timer_.now_ms() + merge_patience_ms;
+    gives_up_at_ms_ = patience_timer_.now_ms() + patience_ms();
     patience_timer_.set(gives_up_at_ms_);
   }
 
   void check_patience() {
     if (patience_timer_.now_ms() < gives_up_at_ms_)
       patience_timer_.set(gives_up_at_ms_);
+    else if (unavailable_)
+      finish(unavailable_->to_string() + " is unavailable");
     else
-      finish("it has made no progress for " + std::to_string(merge_patience_ms) + " ms");
+      finish("it has made no progress for " + std::to_string(patience_ms()) + " ms");
   }
 
   void finish(std::string why = {}) {
-    self_->send(settings_.parent, input_scanned{std::move(settings_.order), std::move(why)});
-    stop();
-  }
-
-  /// The reader is stopped first, or it would log the end of its handler as a failure.
-  void stop() {
-    if (reader_ != nullptr)
-      self_->send_exit(reader_, caf::exit_reason::user_shutdown);
+    error_ = std::move(why);
     self_->quit();
   }
 
@@ -164,7 +172,9 @@ private:
   partition_offsets first_ends_;            ///< of the partitions of all instances, if they forward records
   std::optional<std::int64_t> unforwarded_; ///< the fewest records that a survey has found yet to be forwarded
   partition_offsets unread_;                ///< the ends that the reader has yet to reach
+  std::optional<client::named_partition> unavailable_; ///< in the last survey
   caf::actor_addr reader_;
+  std::string error_ = "its actor was terminated"; ///< unless finish() says otherwise
   std::int64_t gives_up_at_ms_ = 0;
   deadline_timer survey_timer_{self_, [this] { survey(); }};
   deadline_timer patience_timer_{self_, [this] { check_patience(); }};

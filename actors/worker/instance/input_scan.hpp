@@ -1,6 +1,6 @@
 // Reads the timestamps of the records that an instance has yet to handle, with a reader of its own.
 //
-//     all instances have forwarded what the inputs hold -> the ends of the instance's partitions -> read up to those
+//     [all instances have forwarded what the inputs hold] -> the ends of the instance's partitions -> read up to those
 #pragma once
 
 #include "actors/worker/any_thread/placed_settings.hpp"
@@ -19,6 +19,7 @@ struct input_scan_settings {
   std::map<client::named_partition, scanned_partition> partitions;
   std::shared_ptr<input_order> order; ///< the scan extends it, and owns it until it ends
   caf::actor parent;
+  bool awaits_peers = false; ///< it first waits until all instances have forwarded what the inputs hold
 };
 
 /// To the parent.
@@ -27,7 +28,7 @@ struct input_scanned {
   std::string error{}; ///< if not empty, the scan has failed
 };
 
-/// The actor ends after its input_scanned, or with its parent.
+/// The actor sends one input_scanned when it ends, for whatever reason. It also ends with its parent.
 caf::actor spawn_input_scan(caf::actor_system& system, input_scan_settings settings);
 
 } // namespace troupe::worker

@@ -157,11 +157,25 @@ void progress_tracker::follow_scan(instance_time& time) {
     time.awaits_scan = false;
   }
   if (time.awaits_scan && !std::exchange(is_scanning_, true))
-    start_scan(time.order ? std::move(time.order) : std::make_shared<input_order>());
+    start_scan(time);
 }
 
-void progress_tracker::start_scan(std::shared_ptr<input_order> order) {
-  input_scan_settings scan{instance_, {}, std::move(order), caf::actor{self_}};
+/// Live timers await the other instances only if the records do, so that one that has failed or rarely commits holds up
+/// no other. The answers of a backlog may be the first records that are forwarded.
+bool progress_tracker::scan_awaits_peers(instance_time& time) const {
+  if (!instance_.actor->has_lanes())
+    return false;
+  // A scan that waits for commits can itself make a timer one interval late, which must not cause the next such wait.
+  const auto live_age_max_ms = backlog_age_ms + instance_.actor->definition.commit_interval_ms;
+  return lanes_->awaits_peers() || is_reached(time.tables.timer_due(), surroundings_.now - live_age_max_ms);
+}
+
+void progress_tracker::start_scan(instance_time& time) {
+  input_scan_settings scan{.instance = instance_,
+                           .partitions = {},
+                           .order = time.order ? std::move(time.order) : std::make_shared<input_order>(),
+                           .parent = caf::actor{self_},
+                           .awaits_peers = scan_awaits_peers(time)};
   for (const auto& input : instance_.partitions) {
     auto& [settings, position] = scan.partitions[input];
     if (lanes_ != nullptr) {

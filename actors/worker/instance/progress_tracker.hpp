@@ -57,7 +57,8 @@ private:
   bool is_input_in_order(const call_state& state);
   wall_bound cleared_timers(call_state& state);
   void follow_scan(instance_time& time);
-  void start_scan(std::shared_ptr<input_order> order);
+  bool scan_awaits_peers(instance_time& time) const;
+  void start_scan(instance_time& time);
   /// For time_mark::held_since.
   std::optional<wall_instant> held_since(call_state& state) const;
   bool has_source_news(const call_state& state) const;

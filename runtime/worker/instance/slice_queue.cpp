@@ -80,9 +80,11 @@ void slice_turns::note_result(const handler_step& step) {
   is_forwarding_ = other.is_failing && !own.is_failing ? step.is_forwarding : !step.is_forwarding;
 }
 
-std::optional<std::int64_t> slice_turns::commit_due_ms(std::int64_t now_ms, std::int64_t interval_ms) {
+std::optional<std::int64_t> slice_turns::commit_due_ms(std::int64_t now_ms, std::int64_t interval_ms, bool is_held) {
   if (source_.partitions().front().settings().forwarding_lane == 0 || source_.is_empty())
     return std::nullopt;
+  if (is_held && source_.awaits_peers()) // a scan waits for the commits of all instances, including this one
+    return now_ms + std::min(interval_ms, forwarding_commit_ms);
   if (handling_.first(now_ms) != nullptr || !source_.is_waiting() || !source_.is_round_shared())
     return now_ms + interval_ms;
   const auto is_urgent = source_.is_urgent() && forwarding_.first(now_ms) == nullptr;

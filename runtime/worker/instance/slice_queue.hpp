@@ -58,7 +58,7 @@ public:
   const batch_cursor* choose(restrictions now, std::int64_t now_ms);
   void note_result(const handler_step& step);
   /// After new input: when a commit must show the other instances how far this one has forwarded.
-  std::optional<std::int64_t> commit_due_ms(std::int64_t now_ms, std::int64_t interval_ms);
+  std::optional<std::int64_t> commit_due_ms(std::int64_t now_ms, std::int64_t interval_ms, bool is_held);
 
 private:
   intake& source_;

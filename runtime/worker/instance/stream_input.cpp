@@ -100,9 +100,9 @@ public:
                                 + " ms: continuing with the other inputs, out of timestamp order"});
   }
 
-  std::optional<std::int64_t> between_steps(std::int64_t now_ms, std::int64_t interval_ms) override {
+  std::optional<std::int64_t> between_steps(std::int64_t now_ms, std::int64_t interval_ms, bool is_held) override {
     follow_intake();
-    return has_new_input_ ? turns_.commit_due_ms(now_ms, interval_ms) : std::nullopt;
+    return has_new_input_ ? turns_.commit_due_ms(now_ms, interval_ms, is_held) : std::nullopt;
   }
 
   std::vector<input_slice> take_untimed(restrictions now, std::int64_t now_ms) override {

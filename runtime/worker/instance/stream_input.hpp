@@ -49,8 +49,10 @@ public:
   virtual void truncate(const client::named_partition& /*input*/, offset /*next*/) {}
   virtual void confirm_pause(const client::named_partition& /*input*/) {}
   virtual void regulate(std::int64_t /*now_ms*/) {}
-  /// Returns when a commit must show the other instances how far this one has forwarded.
-  virtual std::optional<std::int64_t> between_steps(std::int64_t /*now_ms*/, std::int64_t /*interval_ms*/) {
+  /// Returns when a commit must show the other instances how far this one has forwarded. `is_held` is
+  /// step_surroundings::holds_records.
+  virtual std::optional<std::int64_t> between_steps(std::int64_t /*now_ms*/, std::int64_t /*interval_ms*/,
+                                                    bool /*is_held*/) {
     return {};
   }
   virtual void begin_commit() {}

@@ -109,9 +109,9 @@ void stream_machine::review() {
 }
 
 bool stream_machine::before_step() {
-  if (const auto due_ms =
-          started_ms_ ? input_->between_steps(seen().now_ms, settings().commit_interval_ms) : std::nullopt)
-    publish_by(*due_ms);
+  if (started_ms_)
+    if (const auto due_ms = input_->between_steps(seen().now_ms, settings().commit_interval_ms, seen().holds_records))
+      publish_by(*due_ms);
   if (publish_at_ms_ && seen().now_ms >= *publish_at_ms_) {
     has_uncommitted_ = true;
     request_commit();

@@ -4,6 +4,7 @@
 #include "actors/application/actor_wait.hpp"
 #include "actors/application/actor_windows.hpp"
 #include "caf/test/unit_test.hpp"
+#include "runtime/worker/placement/homes.hpp"
 #include "tests/integration/worker/script_definition.hpp"
 
 #include <troupe/json_codec.hpp>
@@ -29,6 +30,15 @@ function expired(timer, state) state.silent = true troupe.send("out", "all", tim
 
 inline std::string passing_script(const std::string& topic) {
   return "function handle(record) troupe.send('" + topic + "', record.key, record.value) end";
+}
+
+/// Of an actor with two instances.
+inline lines keys_of_instance(std::int32_t instance, std::size_t count) {
+  lines keys;
+  for (int number = 0; keys.size() < count; ++number)
+    if (worker::home_of(encoded(number), 2) == instance)
+      keys.push_back(encoded(number));
+  return keys;
 }
 
 inline actor_definition with_letters(actor_definition actor) {
@@ -57,8 +67,12 @@ public:
       : test_cluster({.topology = "allow_scripts = true\ngroup_initial_rebalance_delay_ms = 0\n" + options.node
                                   + "\ntopic = [{name = 'in'" + options.in + "}, {name = 'out'" + options.out
                                   + "}, {name = 'mid'}, {name = 'dead'}, {name = 'sums'}, {name = 'clock'}]"}) {
+    start_ms = wall_ms();
+  }
+
+  std::int64_t wall_ms() {
     write("clock", {{"", ""}});
-    start_ms = records("clock").front().timestamp();
+    return records("clock").back().timestamp();
   }
 
   void add(const std::string& key, std::int64_t age_ms, std::int32_t partition = 0) {

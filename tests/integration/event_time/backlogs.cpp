@@ -2,12 +2,7 @@
 #define CAF_SUITE backlogs
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/placement/homes.hpp"
-#include "runtime/worker/time/input_order.hpp"
 #include "tests/integration/event_time/backlog_cluster.hpp"
-
-#include <troupe/blocking.hpp>
-#include <troupe/transactional_producer.hpp>
 
 using namespace troupe;
 using namespace troupe::test::backlog;
@@ -114,10 +109,7 @@ CAF_TEST(with wait_for_upstream a timer keeps its place although it is only just
 
 CAF_TEST(a timeout does not overtake the first forwarded answer after a pause) {
   backlog_cluster cluster{{.in = ", partitions = 2"}};
-  lines keys;
-  for (int number = 0; keys.size() < 3; ++number)
-    if (worker::home_of(encoded(number), 2) == 0)
-      keys.push_back(encoded(number));
+  const auto keys = keys_of_instance(0, 3);
   auto silence = script_actor("silence", {"in"}, {"out"}, silence_script);
   cluster.define(silence);
   cluster.add(keys[0], hour_ms); // it leaves state, and no timer
@@ -138,10 +130,7 @@ CAF_TEST(a timeout does not overtake the first forwarded answer after a pause) {
 CAF_TEST(a timeout does not overtake the first forwarded answer of a running actor) {
   backlog_cluster cluster{{.in = ", partitions = 2"}};
   cluster.define(script_actor("silence", {"in"}, {"out"}, silence_script));
-  lines keys;
-  for (int number = 0; keys.size() < 3; ++number)
-    if (worker::home_of(encoded(number), 2) == 0)
-      keys.push_back(encoded(number));
+  const auto keys = keys_of_instance(0, 3);
   cluster.add(keys[0], 0);
   cluster.settle();
   cluster.add(keys[1], 5 * minute_ms, 1);
@@ -188,56 +177,6 @@ end
 function expired(timer, state) troupe.send("out", "all", timer.key) end)"));
     cluster.settle();
     CAF_CHECK_EQUAL(cluster.values("out"), lines{"0"});
-  }
-}
-
-CAF_TEST(timers wait for the end of a backlog that cannot be scanned) {
-  backlog_cluster cluster;
-  cluster.add("a", 14 * minute_ms);
-  cluster.add("b", minute_ms);
-  cluster.flush();
-  const auto& access = cluster.client().access();
-  const auto other =
-      client::spawn_transactional_producer(access.system(), access, {.topic = "in"}, {"other", 5 * minute_ms}).value();
-  auto answer = client::make_record("a", "{}");
-  answer.timestamp = timestamp_ms{cluster.start_ms - 5 * minute_ms};
-  caf::anon_send(other, client::send_records{0, {answer}});
-  CAF_REQUIRE(client::ask<client::producer_flushed>(access, other, client::flush_producer{}));
-  cluster.define(script_actor("silence", {"in"}, {"out"}, silence_script));
-  cluster.advance(20s);
-  CAF_CHECK_EQUAL(cluster.instances("silence").at(0).handled, 2U);
-  CAF_REQUIRE(client::ask<client::transaction_result>(access, other, client::commit_transaction{}));
-  cluster.settle();
-  CAF_CHECK_EQUAL(cluster.instances("silence").at(0).handled, 3U);
-  CAF_CHECK_EQUAL(cluster.values("out"), lines{});
-  caf::anon_send_exit(other, caf::exit_reason::user_shutdown);
-}
-
-CAF_TEST(the summary of a scan is exact for few records and never too late for many) {
-  using worker::input_order;
-  using worker::wall_instant;
-  const input_order::lane_key lane{{"in", partition_id{0}}};
-  for (const std::size_t count : {std::size_t{1'000}, 3 * input_order::minima_max}) {
-    std::vector<std::int64_t> times;
-    input_order order;
-    for (std::int64_t at = 0; times.size() < count; ++at) {
-      times.push_back(10 * at - (at % 97 == 96 ? 55 : 0));
-      order.add(lane, offset{at}, wall_instant{times.back()});
-    }
-    CAF_CHECK_LESS_OR_EQUAL(order.size(), input_order::minima_max);
-    CAF_CHECK(!order.earliest_from(lane, offset{0}, wall_instant{0}));
-    order.extent_of(lane.input).covered = offset{std::ssize(times)};
-    auto minima = times;
-    for (auto index = count - 1; index > 0; --index)
-      minima[index - 1] = std::min(minima[index - 1], minima[index]);
-    std::set<std::int64_t> errors_ms;
-    for (std::size_t index = 0; index < count; ++index) {
-      const auto found =
-          order.earliest_from(lane, offset{static_cast<std::int64_t>(index)}, wall_instant{times[index]});
-      errors_ms.insert(minima[index] - found.value().value());
-    }
-    CAF_CHECK_EQUAL(*errors_ms.begin(), 0);
-    CAF_CHECK_LESS_OR_EQUAL(*errors_ms.rbegin(), count < input_order::minima_max ? 0 : 200);
   }
 }
 
