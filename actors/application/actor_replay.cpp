@@ -76,6 +76,8 @@ letter_copy copy_for_actor(const replay_target& to, const client::received_recor
     topic = to.timer_inputs[instance];
   if (topic == metadata::repartition_topic(author))
     topic = metadata::repartition_topic(actor.name);
+  if (actor.inputs.empty() && std::ranges::count(actor.outputs, topic) > 0) // a source has no input to take it
+    return {.skipped_as = &replay_report::orphans};
   if (!is_timer && std::ranges::count(actor.inputs, topic) == 0 && topic != metadata::repartition_topic(actor.name))
     return {.skipped_as = topic.empty() ? &replay_report::timers : nullptr};
   if (worker::ask_id_of(last[worker::ask_header], author))
@@ -196,7 +198,7 @@ result<bool> has_waiting_letters(admin_client& admin, const std::string& group) 
 result<std::size_t> count_waiting_letters(admin_client& admin, const metadata::actor_definition& actor) {
   return replay_letters(admin, actor, {.only_checks = true}, std::vector<std::string>{}, counted_letters_max)
       .map([](const replay_report& report) {
-        auto count = report.asks + report.timers;
+        auto count = report.asks + report.timers + report.orphans;
         for (const auto& [topic, records] : report.records)
           count += records;
         return count;

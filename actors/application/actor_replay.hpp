@@ -12,7 +12,7 @@ struct replay_report {
   std::map<std::string, std::size_t> records{}; ///< by topic
   std::size_t timers = 0;                       ///< letters of timers and windows that no input can take
   std::size_t asks = 0;                         ///< whose callers may have repeated them
-  std::size_t orphans = 0;                      ///< letters of a queue whose record or partition is gone
+  std::size_t orphans = 0;                      ///< of a source's outputs, or of a queue whose record is gone
   std::vector<std::string> warnings{};
   std::size_t refused = 0; ///< letters that their topic did not accept; `warnings` names them
 };

@@ -148,6 +148,10 @@ int replay_actor_letters(const replay_arguments& arguments, const streams& to, a
     to.err << "actor " << arguments.name << " has no new dead letters to send back\n";
   if (done->asks > 0)
     to.err << "failed asks are not sent back, because their callers may have repeated them: " << done->asks << '\n';
+  if (done->orphans > 0)
+    to.err << "records that an output has refused are not sent again, because a source has no input; they stay in its "
+              "dead-letter topic: "
+           << done->orphans << '\n';
   if (done->timers > 0)
     to.err << "letters of timers and windows are not sent back without metadata.version 12 and an input that is not "
               "compacted: "
