@@ -32,6 +32,10 @@ std::string saved_offsets_key(std::string_view cluster_id, std::uint64_t generat
   return cluster_folder(cluster_id) + "attaching/" + std::to_string(generation) + ".json";
 }
 
+std::string kept_topics_key(std::string_view cluster_id, std::uint64_t generation) {
+  return cluster_folder(cluster_id) + "attaching/" + std::to_string(generation) + ".kept";
+}
+
 node_id writer_of_key(const metadata::metadata_image& image, const std::string& key, node_id self) {
   const auto* partition = partition_with_key(image, key).first;
   return partition && partition->leader != metadata::no_leader ? partition->leader : self;
@@ -42,7 +46,8 @@ bool may_write_key(const metadata::metadata_image& image, const std::string& key
   if (!partition) {
     const auto generation = image.store_ownership().generation;
     return key == claim_key(image.cluster_id(), {generation, image.store_writer()})
-           || key == saved_offsets_key(image.cluster_id(), generation);
+           || key == saved_offsets_key(image.cluster_id(), generation)
+           || key == kept_topics_key(image.cluster_id(), generation);
   }
   const auto& state = *partition->tier;
   if (auto id = id_of(folder, key))

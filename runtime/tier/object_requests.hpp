@@ -7,6 +7,8 @@ namespace troupe::tier {
 
 /// Where `troupe tier attach` keeps the group offsets of the disks.
 std::string saved_offsets_key(std::string_view cluster_id, std::uint64_t generation);
+/// Where it lists the topics for which the disks have been chosen, until the cluster is attached.
+std::string kept_topics_key(std::string_view cluster_id, std::uint64_t generation);
 
 /// The leader of the partition whose folder has `key`, or `self` if there is none.
 node_id writer_of_key(const metadata::metadata_image& image, const std::string& key, node_id self);

@@ -136,11 +136,7 @@ struct topic_remarks {
 
   /// Sets the source's default on the topic if the target's would delete records earlier.
   void keep_retention(const metadata::metadata_image& source, const restore_target& target, topic_plan& topic) {
-    metadata::config_overrides defaults;
-    for (auto node : {tier::node_file_defaults, metadata::every_broker})
-      for (const std::string key : {"retention.ms", "retention.bytes"})
-        if (const auto& configs = source.broker_configs(node); configs.contains("log." + key))
-          defaults[key] = configs.at("log." + key);
+    const auto defaults = default_retention_of(source);
     auto configs = topic.configs;
     configs.insert(defaults.begin(), defaults.end());
     const auto had = metadata::topic_defaults{}.resolve(configs);
@@ -202,6 +198,15 @@ std::string some_names(const restore_choices& choices, const std::vector<std::st
     text += (i == 0 ? "" : ", ") + names[i];
   return names.size() > shown ? text + " and " + std::to_string(names.size() - shown) + " more (--json lists all)"
                               : text;
+}
+
+metadata::config_overrides default_retention_of(const metadata::metadata_image& source) {
+  metadata::config_overrides defaults;
+  for (auto node : {tier::node_file_defaults, metadata::every_broker})
+    for (const std::string key : {"retention.ms", "retention.bytes"})
+      if (const auto& configs = source.broker_configs(node); configs.contains("log." + key))
+        defaults[key] = configs.at("log." + key);
+  return defaults;
 }
 
 void plan_restored_topics(const restore_source& source, const std::optional<restore_target>& target,

@@ -126,6 +126,8 @@ result<std::size_t> carry_out_attachment(const upkeep& run, const attachment_pla
                                                                          : result<void>{};
   if (done && run.arguments.keep == kept_history::store)
     done = alter_to_newer_topics(run.admin, plan.newer);
+  if (done && run.arguments.keep == kept_history::disks && !run.arguments.topics.empty() && plan.cluster.is_detached)
+    done = save_kept_topics(run, plan.cluster, plan.newer, shown);
   auto cluster = done.and_then([&] { return commit_choices(run); });
   if (!cluster)
     return fail(std::move(cluster));
@@ -216,6 +218,8 @@ result<attachment_outcome> attach(const upkeep& run, const attachment_plan& plan
   const auto is_whole = run.arguments.topics.empty() && run.arguments.keep != kept_history::additions;
   return carry_out_attachment(run, plan, shown).and_then([&](std::size_t rewound) {
     return (is_whole ? end_detachment(run, plan) : result<void>{}).map([&] {
+      if (is_whole && !plan.newer.kept_topics.empty())
+        remove_kept_topics(run, plan.cluster, shown);
       return attachment_outcome{rewound, is_whole};
     });
   });

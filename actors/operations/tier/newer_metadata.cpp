@@ -5,10 +5,14 @@
 #include "actors/operations/restore/restore_steps.hpp"
 #include "actors/operations/restore/topic_planning.hpp"
 #include "actors/operations/tier/backup_reader.hpp"
+#include "actors/operations/tier/leader_writes.hpp"
 #include "actors/operations/topic_changes.hpp"
+#include "runtime/base/strings.hpp"
+#include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_traits.hpp"
 #include "runtime/object_store/blocking_store.hpp"
+#include "runtime/tier/object_requests.hpp"
 
 namespace troupe::command {
 
@@ -19,18 +23,100 @@ bool is_taken_config(std::string_view key) {
   return !key.starts_with("remote.") && key != "cleanup.policy" && key != restored_from_key && !is_throttle_config(key);
 }
 
-result<void> compare_topic(admin_client& admin, const live_topic& live, const metadata::topic& stored,
-                           newer_metadata& newer) {
+result<std::set<topic_id>> read_kept_topics(const upkeep& run, const live_store& cluster) {
+  std::set<topic_id> kept;
+  const auto key = tier::kept_topics_key(cluster.cluster_id, cluster.generation);
+  auto content = objects::blocking_store{*run.store.objects}.get(key);
+  if (!content && content.error() == errc::not_found)
+    return kept;
+  if (!content)
+    return fail(std::move(content));
+  for (const auto line : strings::split(content->view(), '\n'))
+    if (const auto id = topic_id::parse(line))
+      kept.insert(*id);
+  return kept;
+}
+
+/// `key` is retention.ms or retention.bytes. No limit, which is -1, becomes the largest one.
+std::uint64_t retention_limit(const std::string& key, const std::string& value) {
+  const auto options = metadata::topic_defaults{}.resolve({{key, value}});
+  return static_cast<std::uint64_t>(key == "retention.ms" ? options.retention_ms : options.retention_bytes);
+}
+
+/// The store's default retention, where the cluster does not get it as its own: the cluster keeps the configs that it
+/// has for all brokers, and a run with `--topic` adds none.
+result<metadata::config_overrides> untaken_default_retention(const upkeep& run, const metadata::metadata_image& image) {
+  auto shared = run.admin.describe_configs({admin_client::resource_type::broker});
+  if (!shared)
+    return fail(std::move(shared));
+  metadata::config_overrides untaken;
+  for (const auto& [key, value] : default_retention_of(image)) {
+    const auto name = "log." + key;
+    const auto own = std::ranges::find(*shared, name, &admin_client::config_entry::name);
+    const auto has_own = own != shared->end() && own->source == admin_client::config_source::cluster;
+    const auto is_left_out =
+        !run.arguments.topics.empty() && image.broker_configs(metadata::every_broker).contains(name);
+    if (has_own || is_left_out)
+      untaken[key] = value;
+  }
+  return untaken;
+}
+
+/// Keeping the whole store adds the configs for all brokers that the cluster lacks, and these can delete records.
+void pin_defaults(const std::string& topic, const std::vector<admin_client::config_entry>& configs,
+                  const metadata::config_overrides& stored_shared, newer_metadata& newer) {
+  for (const auto& one : configs) {
+    const auto can_delete = one.name.starts_with("retention.") || one.name == "cleanup.policy";
+    const auto is_set =
+        one.source == admin_client::config_source::topic || one.source == admin_client::config_source::cluster;
+    const auto theirs = stored_shared.find("log." + one.name);
+    if (!can_delete || is_set || !one.value)
+      continue;
+    if (theirs == stored_shared.end() || theirs->second == *one.value)
+      continue;
+    newer.pinned_configs[topic].emplace_back(one.name, one.value);
+    newer.notes.push_back("topic '" + topic + "' gets its present " + one.name + '=' + *one.value
+                          + " as a config, because the store's default is " + theirs->second);
+  }
+}
+
+bool has_expiring_backup(const live_topic& live, const std::vector<admin_client::config_entry>& configs) {
+  const auto policy = std::ranges::find(configs, "cleanup.policy", &admin_client::config_entry::name);
+  const auto expires = policy != configs.end() && policy->value.value_or("").find("delete") != std::string::npos;
+  return expires && std::ranges::any_of(live.partitions, [](const live_partition& one) {
+           return one.state.kind != metadata::tier_kind::none;
+         });
+}
+
+/// Adds those of the store's `defaults` that keep records longer than the topic's default in this cluster.
+void add_longer_retention(const metadata::config_overrides& defaults,
+                          const std::vector<admin_client::config_entry>& configs, metadata::config_overrides& to) {
+  for (const auto& one : configs) {
+    const auto theirs = defaults.find(one.name);
+    const auto& own = one.source == admin_client::config_source::topic ? one.inherited : one.value;
+    if (theirs != defaults.end() && own && retention_limit(one.name, theirs->second) > retention_limit(one.name, *own))
+      to.insert(*theirs);
+  }
+}
+
+/// `image` has the topic.
+result<void> compare_topic(admin_client& admin, const live_topic& live, const metadata::metadata_image& image,
+                           const metadata::config_overrides& untaken_retention, newer_metadata& newer) {
   auto configs = admin.describe_configs({.name = live.name});
   if (!configs)
     return fail(std::move(configs));
+  const auto& stored = *image.find_topic(live.id);
+  const auto is_kept = newer.kept_topics.contains(live.id);
+  auto stored_configs = stored.configs;
+  if (!is_kept && has_expiring_backup(live, *configs))
+    add_longer_retention(untaken_retention, *configs, stored_configs);
   admin_client::config_changes changes;
   for (const auto& one : *configs) {
-    auto theirs = stored.configs.find(one.name);
-    auto value = theirs == stored.configs.end() ? std::nullopt : std::optional{theirs->second};
+    auto theirs = stored_configs.find(one.name);
+    auto value = theirs == stored_configs.end() ? std::nullopt : std::optional{theirs->second};
     if (value == (one.source == admin_client::config_source::topic ? one.value : std::nullopt))
       continue;
-    if (is_taken_config(one.name))
+    if (is_taken_config(one.name) && !is_kept)
       changes.emplace_back(one.name, value);
     else
       newer.notes.push_back("topic '" + live.name + "' keeps its " + one.name + "; the store has "
@@ -93,7 +179,10 @@ result<newer_metadata> plan_newer_metadata(const upkeep& run, const live_store& 
   auto folders = objects::blocking_store{*run.store.objects}.list_folders(tier::cluster_folder(cluster.cluster_id));
   if (!folders)
     return fail(std::move(folders));
-  newer_metadata newer;
+  auto kept = read_kept_topics(run, cluster);
+  if (!kept)
+    return fail(std::move(kept));
+  newer_metadata newer{.kept_topics = std::move(*kept)};
   for (const auto& name : *folders)
     if (topic_id::parse(name))
       newer.topics[name];
@@ -109,16 +198,30 @@ result<newer_metadata> plan_newer_metadata(const upkeep& run, const live_store& 
       });
   if (!snapshot && !is_damage(snapshot.error()))
     return fail(std::move(snapshot));
+  metadata::config_overrides untaken_retention;
+  if (snapshot) {
+    auto untaken = untaken_default_retention(run, *snapshot->image);
+    if (!untaken)
+      return fail(std::move(untaken));
+    untaken_retention = std::move(*untaken);
+  }
+  const auto keeps_whole_store = wanted.keep == kept_history::store && wanted.topics.empty();
   for (const auto& topic : cluster.topics) {
     newer.topics.erase(topic.id.to_string());
     if (!snapshot || (!wanted.topics.empty() && std::ranges::count(wanted.topics, topic.name) == 0)
         || !metadata::traits_of(topic.name).is_restorable)
       continue;
-    if (const auto* stored = snapshot->image->find_topic(topic.id); !stored)
+    if (newer.kept_topics.contains(topic.id) && keeps_whole_store) {
+      auto configs = run.admin.describe_configs({.name = topic.name});
+      if (!configs)
+        return fail(std::move(configs));
+      pin_defaults(topic.name, *configs, snapshot->image->broker_configs(metadata::every_broker), newer);
+    }
+    if (!snapshot->image->find_topic(topic.id))
       newer.notes.push_back(
           "topic '" + topic.name + "' stays as it is here, although the store's history "
           + (snapshot->image->find_topic(topic.name) ? "has another topic of that name" : "does not have it"));
-    else if (auto compared = compare_topic(run.admin, topic, *stored, newer); !compared)
+    else if (auto compared = compare_topic(run.admin, topic, *snapshot->image, untaken_retention, newer); !compared)
       return fail(std::move(compared));
   }
   std::erase_if(newer.topics, [&](const auto& one) {
@@ -126,7 +229,7 @@ result<newer_metadata> plan_newer_metadata(const upkeep& run, const live_store& 
     return !wanted.topics.empty()
            || (has_namesake && restored_from(run.admin, one.second).value_or("").ends_with(one.first));
   });
-  if (!snapshot || wanted.keep != kept_history::store || !wanted.topics.empty())
+  if (!snapshot || !keeps_whole_store)
     return newer;
   return plan_newer_restore(run, cluster, snapshot->image->store_writer()).map([&](restore_plan&& plan) {
     newer.restore = std::move(plan);
@@ -136,11 +239,34 @@ result<newer_metadata> plan_newer_metadata(const upkeep& run, const live_store& 
 
 result<void> alter_to_newer_topics(admin_client& admin, const newer_metadata& newer) {
   result<void> done;
-  for (const auto& [topic, changes] : newer.configs)
+  auto configs = newer.configs;
+  configs.insert(newer.pinned_configs.begin(), newer.pinned_configs.end()); // of other topics
+  for (const auto& [topic, changes] : configs)
     done = done ? admin.alter_configs({.name = topic}, changes).and_then(&admin_client::outcome::to_result) : done;
   for (const auto& [topic, count] : newer.partition_counts)
     done = done ? add_partitions(admin, topic, count, false).and_then(&admin_client::outcome::to_result) : done;
   return done;
+}
+
+result<void> save_kept_topics(const upkeep& run, const live_store& cluster, const newer_metadata& newer,
+                              progress_sink& shown) {
+  std::string lines;
+  for (const auto& topic : cluster.topics)
+    if (newer.kept_topics.contains(topic.id) || std::ranges::count(run.arguments.topics, topic.name) > 0)
+      lines += topic.id.to_string() + '\n';
+  auto saved =
+      write_objects(run, {{tier::kept_topics_key(cluster.cluster_id, cluster.generation), bytes::copy_of(lines)}});
+  if (saved || saved.error() != errc::busy)
+    return saved;
+  shown.warn("a broker older than 0.9.0 cannot record this choice, so a later --keep store gives these topics the "
+             "store's configs, including its retention");
+  return {};
+}
+
+void remove_kept_topics(const upkeep& run, const live_store& cluster, progress_sink& shown) {
+  const auto key = tier::kept_topics_key(cluster.cluster_id, cluster.generation);
+  if (auto removed = remove_objects(run, {&key, 1}); !removed) // an attached cluster has another generation
+    shown.warn("cannot remove " + key + ", which is no longer needed: " + sentence_of(removed.error()));
 }
 
 bool is_restored_topic(const newer_metadata& newer, const std::string& id) {

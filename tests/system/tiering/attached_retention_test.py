@@ -1,0 +1,90 @@
+"""After `troupe tier attach`, each topic has the retention of the history that was chosen for it."""
+
+import process
+import report
+from backups import TIERED, StoreCluster, new_store
+from copies_test import attach, await_status, copy_disk, values, write
+from report import check, check_contains, check_equal
+
+cases = report.Cases("retention after an attachment")
+DEFAULT_RETENTION = {"remote.storage.enable": "true"}
+RECORDS = list(range(10))
+
+
+def set_default_retention(brokers, retention_ms):
+    brokers.run("cluster", "config", "alter", "-c", f"log.retention.ms={retention_ms}")
+
+
+def await_expiry(brokers, topic):
+    process.wait_until(lambda: not values(brokers, topic), 30, f"the expiry of {topic}", step_s=0.2)
+
+
+@cases.case
+def a_topic_that_keeps_its_disks_keeps_its_retention():
+    with StoreCluster(new_store()) as brokers:
+        backed_up = {
+            "tiered": TIERED,
+            "compacted": {"cleanup.policy": "compact,delete"},
+            "inheriting": DEFAULT_RETENTION,
+            "other": TIERED,
+        }
+        write(brokers, RECORDS, *[brokers.add_topic(*one) for one in backed_up.items()])
+        brokers.produce_numbers(brokers.add_topic("plain"), RECORDS)
+        brokers.produce_numbers(brokers.add_topic("other-plain"), RECORDS)
+        older = copy_disk(brokers)
+        for topic in ("tiered", "compacted", "plain", "other"):
+            brokers.run("topic", "alter", topic, "-o", "retention.ms=1")
+        set_default_retention(brokers, 1)
+        brokers.run("topic", "delete", "other-plain")
+        await_expiry(brokers, "tiered")
+        brokers.await_backup()
+    kept = ("tiered", "compacted", "inheriting", "plain", "other-plain")
+    with older:
+        await_status(older, 1, "troupe tier attach")
+        for topic in kept:
+            attach(older, "disks", "--topic", topic)
+        older.stop()
+        shown = attach(older.start(), "store")
+        await_expiry(older, "other")
+        check_equal({topic: values(older, topic) for topic in kept}, dict.fromkeys(kept, RECORDS), "the records")
+        retention = {topic: older.configs(topic)["retention.ms"] for topic in kept}
+        check_equal(retention, dict.fromkeys(kept, "604800000") | {"tiered": "-1"}, "their retention")
+        check_contains(shown, "topic 'tiered' keeps its retention.ms", "topic 'inheriting' gets its present")
+        check(not any(older.store.rglob("*.kept")), "the list of the kept topics is removed")
+
+
+@cases.case
+def the_records_of_the_store_keep_its_default_retention():
+    with StoreCluster(new_store()) as brokers:
+        topics = [brokers.add_topic(name, DEFAULT_RETENTION) for name in ("first", "second")]
+        set_default_retention(brokers, 1)
+        brokers.await_backup(*topics)
+        older = copy_disk(brokers)
+        set_default_retention(brokers, -1)
+        write(brokers, RECORDS, *topics)
+    with older:
+        await_status(older, 1, "troupe tier attach")
+        attach(older, "store", "--topic", "first")
+        attach(older, "store")
+        for topic in topics:
+            check_equal(older.configs(topic)["retention.ms"], "-1", f"the retention of {topic}")
+            check_equal(values(older, topic), RECORDS, f"the records of {topic}")
+
+
+@cases.case
+def one_topic_of_the_store_keeps_a_default_that_the_disks_lack():
+    with StoreCluster(new_store(), log_retention_ms=1) as brokers:
+        brokers.await_backup(brokers.add_topic("events", DEFAULT_RETENTION))
+        older = copy_disk(brokers, log_retention_ms=1)
+        set_default_retention(brokers, -1)
+        write(brokers, RECORDS, "events")
+    with older:
+        await_status(older, 1, "troupe tier attach")
+        attach(older, "store", "--topic", "events")
+        attach(older, "disks")
+        check_equal(older.configs("events")["retention.ms"], "-1", "the retention")
+        check_equal(values(older, "events"), RECORDS, "the records")
+
+
+if __name__ == "__main__":
+    report.main(cases)
