@@ -51,11 +51,20 @@ std::int32_t declared_instances(const config::topology& file, const metadata::ac
   return count;
 }
 
-topology::profiled_actors profile_actors(const config::topology& file, actors_by_name stored) {
+application all_builtin_types() {
   application builtin;
   config::node_options with_scripts;
   with_scripts.allow_scripts = true;
   add_builtin_actors(builtin, with_scripts);
+  return builtin;
+}
+
+topology::actor_usage usage_of_stored(const metadata::actor_definition& actor, const application& builtin) {
+  return usage_of(actor, builtin, builtin.types().contains(actor.type) && !has_own_type(actor));
+}
+
+topology::profiled_actors profile_actors(const config::topology& file, actors_by_name stored) {
+  const auto builtin = all_builtin_types();
   topology::profiled_actors all;
   for (const auto& entry : file.actors) {
     const auto& actor = entry.definition;
@@ -68,19 +77,8 @@ topology::profiled_actors profile_actors(const config::topology& file, actors_by
     stored.erase(entry.renamed_from);
   for (const auto& [name, actor] : stored)
     if (!all.contains(name))
-      all[name] = {actor, usage_of(actor, builtin, builtin.types().contains(actor.type) && !has_own_type(actor))};
+      all[name] = {actor, usage_of_stored(actor, builtin)};
   return all;
-}
-
-/// An actor without a principal of its own has that of the node that runs it.
-std::set<std::string> principals_of(const config::topology& file, const metadata::actor_definition& actor) {
-  if (!actor.principal.empty())
-    return {actor.principal};
-  std::set<std::string> of_hosts;
-  for (const auto& node : file.nodes)
-    if (may_run_on(actor, node.name))
-      of_hosts.insert(node.native_principal);
-  return of_hosts.empty() ? std::set{file.nodes.front().native_principal} : of_hosts;
 }
 
 /// What the actors of a file need, with their principals.
@@ -262,6 +260,20 @@ config::mistakes notes_for(const config::topology& file, const cluster_snapshot&
 }
 
 } // namespace
+
+std::set<std::string> principals_of(const config::topology& file, const metadata::actor_definition& actor) {
+  if (!actor.principal.empty())
+    return {actor.principal};
+  std::set<std::string> of_hosts;
+  for (const auto& node : file.nodes)
+    if (may_run_on(actor, node.name))
+      of_hosts.insert(node.native_principal);
+  return of_hosts.empty() ? std::set{file.nodes.front().native_principal} : of_hosts;
+}
+
+bool may_have_changelog(const metadata::actor_definition& actor) {
+  return usage_of_stored(actor, all_builtin_types()).has_changelog;
+}
 
 config::mistakes check_grants(const config::topology& file) {
   config::mistakes errors;

@@ -10,6 +10,12 @@ namespace troupe::command {
 /// By ACL, the first actor that it is granted to.
 using actor_grants = std::map<security::acl_binding, std::string>;
 
+/// An actor without a principal of its own has that of the node that runs it.
+std::set<std::string> principals_of(const config::topology& file, const metadata::actor_definition& actor);
+
+/// Of an actor in the cluster. It is true for a type that this program does not know.
+bool may_have_changelog(const metadata::actor_definition& actor);
+
 /// An error for each grant that would go to `User:*`.
 config::mistakes check_grants(const config::topology& file);
 

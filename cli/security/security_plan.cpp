@@ -91,6 +91,17 @@ private:
   acl_list removed_;
 };
 
+/// Of the actor that this changes, renames or deletes, or else null.
+const metadata::actor_definition* former_definition(const topology::change& what, const config::topology& file,
+                                                    const std::map<std::string, metadata::actor_definition>& stored) {
+  if (what.kind != "actor" || (what.action != change_action::update && what.action != change_action::remove))
+    return nullptr;
+  for (const auto& entry : file.actors)
+    if (entry.definition.name == what.name && stored.contains(entry.renamed_from))
+      return &stored.at(entry.renamed_from);
+  return stored.contains(what.name) ? &stored.at(what.name) : nullptr;
+}
+
 } // namespace
 
 result<std::vector<step>> plan_users(admin_client& admin, const config::topology& file, bool) {
@@ -156,19 +167,26 @@ result<std::vector<step>> plan_acls(admin_client& admin, const config::topology&
   return steps;
 }
 
-void defer_acl_removals(std::vector<step>& steps) {
-  auto changes_actor = [](const step& one) {
-    return one.change.kind == "actor"
-           && (one.change.action == change_action::update || one.change.action == change_action::remove);
+void defer_acl_removals(std::vector<step>& steps, const config::topology& file,
+                        const std::map<std::string, metadata::actor_definition>& stored) {
+  auto removes = [](const step& one, security::acl_permission permission, const std::string& principal_prefix) {
+    return one.change.kind == "acl" && one.change.action == change_action::remove
+           && one.change.name.starts_with(std::string{security::acl_name(permission)} + ' ' + principal_prefix);
   };
-  auto removes_acl = [](const step& one) {
-    return one.change.kind == "acl" && one.change.action == change_action::remove;
-  };
-  auto removes_deny = [&](const step& one) {
-    return removes_acl(one) && one.change.name.starts_with(security::acl_name(security::acl_permission::deny));
-  };
-  if (std::ranges::any_of(steps, changes_actor) && std::ranges::none_of(steps, removes_deny))
-    std::ranges::stable_partition(steps, std::not_fn(removes_acl));
+  if (std::ranges::any_of(steps, [&](const step& one) { return removes(one, security::acl_permission::deny, ""); }))
+    return;
+  std::set<std::string> principals;
+  auto actor_steps_end = steps.begin();
+  for (auto one = steps.begin(); one != steps.end(); ++one)
+    if (const auto* former = former_definition(one->change, file, stored)) {
+      principals.merge(principals_of(file, *former));
+      actor_steps_end = std::next(one);
+    }
+  std::stable_partition(steps.begin(), actor_steps_end, [&](const step& one) {
+    return std::ranges::none_of(principals, [&](const std::string& principal) {
+      return removes(one, security::acl_permission::allow, principal + ' ');
+    });
+  });
 }
 
 result<std::vector<step>> plan_quotas(admin_client& admin, const config::topology& file, bool) {

@@ -275,7 +275,7 @@ result<reconciliation> reconcile(admin_client& admin, const config::topology& fi
     merge_before_actors(std::move(*groups), made);
   }
   return add_schema_steps(admin, file, options, made).map([&] {
-    defer_acl_removals(made.steps);
+    defer_acl_removals(made.steps, file, actual->actors);
     return std::move(made);
   });
 }

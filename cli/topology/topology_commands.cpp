@@ -14,6 +14,7 @@
 #include "runtime/topology/drawing.hpp"
 
 #include <ostream>
+#include <span>
 
 namespace troupe::command {
 
@@ -223,16 +224,26 @@ private:
     });
   }
 
+  /// `next` is the index of the first step that is not done.
+  void warn_of_remaining_acls(std::size_t next) const {
+    for (const auto& one : std::span{steps_}.subspan(next))
+      if (one.change.kind == "acl" && one.change.action == topology::change_action::remove)
+        report(to_, "warning: the ACL `" + printable(one.change.name) + "` is not deleted yet, and still applies");
+  }
+
   int run_steps() const {
     std::size_t count = 0;
     for (auto& one : steps_) {
-      if (auto done = one.run(); !done && (done.error() != errc::topic_already_exists || differs_now(one.change)))
+      if (auto done = one.run(); !done && (done.error() != errc::topic_already_exists || differs_now(one.change))) {
+        warn_of_remaining_acls(count);
         return report(to_, "cannot " + change_title(one.change) + ": " + sentence_of(done.error())
                                + "; apply again to continue");
+      }
+      ++count;
       if (arguments_.is_json)
         show_json(one.change, "done");
       else
-        to_.out << '[' << ++count << '/' << steps_.size() << "] " << change_title(one.change) << ": done" << std::endl;
+        to_.out << '[' << count << '/' << steps_.size() << "] " << change_title(one.change) << ": done" << std::endl;
     }
     return exit_done;
   }

@@ -71,6 +71,19 @@ def an_actor_keeps_its_acls_until_it_has_changed():
 
 
 @cases.case
+def only_the_acls_of_a_changed_actor_wait_and_a_failed_apply_names_them():
+    reader = '[[acl]]\nprincipal = "{}"\ntopic = "orders"\noperations = "read"\n'.format
+    with secured() as broker:
+        broker.run("apply", write(broker, copier(), reader("stays"), reader("leaves")))
+        file = write(broker, copier(output="others"), reader("stays"))
+        tiered = '{name = "big", "remote.storage.enable" = true}'  # the cluster has no object store
+        file.write_text(file.read_text().replace("topic = [", f"topic = [{tiered}, "))
+        refused = broker.refused("apply", file, "--prune", "--yes")
+        check_equal("User:leaves" in broker.run("acl", "list").out, False, "the ACL of another user")
+        check_contains(refused, "cannot create topic big", "`allow User:app write on topic copies` is not deleted yet")
+
+
+@cases.case
 def a_former_principal_that_keeps_its_acls_gets_a_note():
     note = "User:app, the former principal of actor 'copier', keeps its ACLs"
     moved = copier(more='principal = "User:new"\ngrant_acls = true')
