@@ -4,6 +4,7 @@
 #include "actors/operations/moment.hpp"
 #include "cli/common/session.hpp"
 #include "cli/topology/file_arguments.hpp"
+#include "config/node/listener_security.hpp"
 #include "runtime/metadata/deleted_names.hpp"
 
 #include <thread>
@@ -24,6 +25,16 @@ bool is_final_refusal(errc code) {
   return code == invalid_topic || code == invalid_partitions || code == invalid_config || code == invalid_request
          || code == invalid_argument || code == policy_violation || code == unsupported_version
          || code == topic_authorization_failed || code == permission_denied || code == malformed;
+}
+
+/// The node applies its file as a client of its first listener with a fixed port.
+void warn_of_missing_credentials(const config::node_options& node, const std::string& path) {
+  const auto listeners = config::effective_listeners(node);
+  const auto used = std::ranges::find_if(listeners, [](const auto& one) { return one.port != 0; });
+  if (used != listeners.end() && used->protocol != "PLAINTEXT" && node.client_properties_file.empty())
+    spdlog::warn("node: cannot create what {} declares, because the listener needs {} and client_properties_file is "
+                 "not set: set it and restart, or use `troupe apply --command-config`",
+                 path, used->protocol);
 }
 
 } // namespace
@@ -150,6 +161,7 @@ void apply_in_background(const config::topology& file, const std::string& path, 
                         [](const std::string& text) { spdlog::info("node: {}", text); }};
   if (connection.servers.empty())
     return;
+  warn_of_missing_credentials(node, path);
   std::thread{[connection, startup, when_stopped]() mutable {
     auto opened = session::open(connection);
     if (!opened) {

@@ -66,5 +66,16 @@ def apply_adds_all_acls_before_they_restrict_the_caller():
             check_equal(one.acl_count(), 5, "ACLs")
 
 
+@cases.case
+def a_node_that_cannot_log_in_names_the_missing_option():
+    one = FileNode("no-login", SECRET, security_protocol="SASL_PLAINTEXT")
+    try:
+        one.launch()
+        expect(lambda: "cannot apply the file" in one.log_text(), True, "the first attempt")
+        check_contains(one.log_text(), "needs SASL_PLAINTEXT and client_properties_file is not set")
+    finally:
+        one.kill()
+
+
 if __name__ == "__main__":
     main(cases)
