@@ -40,6 +40,7 @@ struct actor_reset {
   std::string dead_letter_topic{}; ///< if the originals of its letters are read again, so that none may be replayed
   bool may_reorder = false;        ///< a key's records may be in several partitions, which are merged by time
   std::vector<std::string> warnings{};
+  bool has_orphaned_forwards = false; ///< the repartition topic is the actor's, although no commit refers to it
 };
 
 /// Changes nothing. Without `where`, the offsets stay.

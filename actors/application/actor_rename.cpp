@@ -3,6 +3,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/application/committed_state.hpp"
+#include "actors/application/topic_content.hpp"
 #include "actors/worker/any_thread/actor_topics.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
 #include "runtime/worker/commit/crash_mark.hpp"
@@ -30,8 +31,9 @@ public:
       return fail(errc::invalid_argument, valid ? "the names are the same" : valid.error().detail);
     const auto was_paused = std::exchange(actor->paused, true);
     const auto configs = to_configs(*actor);
-    auto paused =
-        check_new_name().and_then([&] { return control_actor(admin_, from_, actor_control::pause, is_dry_run); });
+    auto paused = check_new_name().and_then([&] { return check_new_repartition_topic(*actor); }).and_then([&] {
+      return control_actor(admin_, from_, actor_control::pause, is_dry_run);
+    });
     if (!paused || is_dry_run)
       return paused.map([&] { return was_paused; });
     return while_stopped(admin_, from_, [&] { return copy(*actor); })
@@ -66,6 +68,24 @@ private:
         && (!commits->empty() || (state && !std::ranges::all_of(state->rows, &worker::changelog_rows::empty))))
       return fail(errc::invalid_argument, "the group '" + to_ + "' or the topic '" + metadata::changelog_topic(to_)
                                               + "' already has data: delete it, or choose another name");
+    return {};
+  }
+
+  /// The copy replaces that topic, so it must not be a user's.
+  result<void> check_new_repartition_topic(const metadata::actor_definition& actor) {
+    const auto topic = metadata::repartition_topic(to_);
+    auto exists = [this](const std::string& name) {
+      return partitions_of(topic_if_any(admin_, name).value_or(std::nullopt)) > 0;
+    };
+    if (has_copy_ || worker::names_repartition_topic(actor) || !exists(metadata::repartition_topic(from_))
+        || !exists(topic))
+      return {};
+    auto content = repartition_content(admin_, topic);
+    if (!content)
+      return fail(std::move(content));
+    if (*content == topic_content::of_user)
+      return fail(errc::invalid_argument,
+                  "the topic '" + topic + "' already has data: delete it, or choose another name");
     return {};
   }
 

@@ -5,6 +5,8 @@
 #include <troupe/group_types.hpp>
 #include <troupe/record_batch.hpp>
 
+#include <chrono>
+
 namespace troupe::command {
 
 /// Visits the committed records from `from` up to `end`, on another thread, and never after it has returned. It fails

@@ -1,8 +1,8 @@
 #include "actors/operations/actor_deletion.hpp"
 
-#include "actors/admin_client/actor_recovery.hpp"
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/application/committed_state.hpp"
+#include "actors/application/topic_content.hpp"
 #include "actors/operations/actor_obstacles.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "runtime/topology/plan.hpp"
@@ -36,22 +36,52 @@ bool refers_to(const client::offset_map& commits, const admin_client::topic_info
   });
 }
 
-/// A user's topic may have the name too, so records are deleted only if the actor's commits refer to their topic.
-result<void> check_is_state(admin_client& admin, const std::string& actor, const admin_client::topic_info& topic) {
-  const auto commits = fetch_group_commits(admin, actor, false);
+/// A user's topic may have the name of an actor's own. That is ruled out if the actor's commits refer to the topic, and
+/// does not matter if it has never had a record.
+result<bool> may_have_users_records(admin_client& admin, const std::string& actor, const std::string& topic) {
+  auto found = admin.describe_topic(topic);
+  if (!found)
+    return fail(std::move(found));
+  auto commits = fetch_group_commits(admin, actor, false);
   if (!commits)
-    return fail(commits.error().code, commits.error().detail);
-  if (refers_to(*commits, topic))
+    return fail(std::move(commits));
+  if (refers_to(*commits, *found))
+    return false;
+  return admin.list_offsets(topic, admin_client::latest).map([](const admin_client::partition_offsets& ends) {
+    return std::ranges::any_of(ends, [](const auto& end) { return end.second > offset{0}; });
+  });
+}
+
+result<void> check_is_state(admin_client& admin, const std::string& actor, const std::string& topic) {
+  auto is_doubtful = may_have_users_records(admin, actor, topic);
+  if (!is_doubtful)
+    return fail(std::move(is_doubtful));
+  if (!*is_doubtful)
     return {};
-  const auto ends = admin.list_offsets(topic.name, admin_client::latest);
-  if (!ends)
-    return fail(ends.error().code, ends.error().detail);
-  if (std::ranges::all_of(*ends, [](const auto& end) { return end.second == offset{0}; }))
-    return {};
-  return fail(errc::in_use, "topic '" + topic.name + "' may not be the state of actor '" + actor
+  return fail(errc::in_use, "topic '" + topic + "' may not be the state of actor '" + actor
                                 + "', whose commits do not refer to it: leave out --delete-state, or first run "
                                   "`troupe topic delete "
-                                + topic.name + "` if it is");
+                                + topic + "` if it is");
+}
+
+/// The commits alone do not show that a topic is a user's, because they lose track of real state when they expire.
+result<bool> is_users_changelog(admin_client& admin, const std::string& actor, bool may_keep_state) {
+  const auto topic = metadata::changelog_topic(actor);
+  const auto is_doubtful = may_have_users_records(admin, actor, topic);
+  if (is_doubtful && !*is_doubtful)
+    return false;
+  if (!may_keep_state)
+    return true;
+  return is_doubtful.and_then([&](bool) { return changelog_content(admin, topic); }).map([](topic_content content) {
+    return content == topic_content::of_user;
+  });
+}
+
+/// Whether the repartition topic has forwarded records, although no commit refers to it.
+bool has_orphaned_forwards(admin_client& admin, const std::string& actor) {
+  const auto topic = metadata::repartition_topic(actor);
+  return may_have_users_records(admin, actor, topic).value_or(false)
+         && repartition_content(admin, topic).value_or(topic_content::empty) == topic_content::of_actor;
 }
 
 } // namespace
@@ -71,7 +101,7 @@ result<actor_deletion> plan_actor_deletion(admin_client& admin, const std::strin
       return fail(std::move(found));
     if (!found || !found->has_value())
       continue;
-    if (auto checked = deletes_state ? check_is_state(admin, name, **found) : result<void>{}; !checked)
+    if (auto checked = deletes_state ? check_is_state(admin, name, topic) : result<void>{}; !checked)
       return fail(std::move(checked));
     plan.topics.push_back(topic);
   }
@@ -115,6 +145,24 @@ result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan)
         const auto cause = full_disks.empty() ? why.detail : full_disks + ": " + why.detail;
         return error{why.code, cause + "; the actor stays paused, so run the command again"};
       });
+}
+
+actor_reset identify_state(admin_client& admin, actor_reset plan, bool may_keep_state) {
+  if (!plan.changelog)
+    return plan;
+  const auto topic = plan.changelog->name;
+  const auto is_users = is_users_changelog(admin, plan.name, may_keep_state);
+  if (is_users && *is_users) {
+    plan.changelog.reset();
+    plan.warnings = {"topic '" + topic + "' is left alone, because its records are not the state of actor '" + plan.name
+                     + "'"};
+    return plan;
+  }
+  if (!is_users) // a reset needs neither Read on the changelog nor a leader for it
+    plan.warnings.push_back("cannot check that topic '" + topic
+                            + "' holds the actor's state: " + is_users.error().detail);
+  plan.has_orphaned_forwards = plan.offsets && has_orphaned_forwards(admin, plan.name);
+  return plan;
 }
 
 } // namespace troupe::command

@@ -1,7 +1,7 @@
-// Deletes one actor, with or without its state.
+// Deletes one actor, with or without its state, and tells that state from a user's topic of the same name.
 #pragma once
 
-#include "actors/admin_client/actor_admin.hpp"
+#include "actors/admin_client/actor_recovery.hpp"
 
 namespace troupe::command {
 
@@ -21,5 +21,9 @@ result<actor_deletion> plan_actor_deletion(admin_client& admin, const std::strin
 result<void> check_may_delete_actor(admin_client& admin, const actor_deletion& plan);
 /// The definition goes last, so an interrupted deletion leaves a paused actor, and can be repeated.
 result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan);
+
+/// Corrects a reset for the topics that the actor's commits do not refer to: it spares a user's NAME-changelog, with a
+/// warning, and includes the actor's repartition topic. `may_keep_state` is false if its type is known to keep none.
+actor_reset identify_state(admin_client& admin, actor_reset plan, bool may_keep_state);
 
 } // namespace troupe::command

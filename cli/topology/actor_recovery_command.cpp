@@ -1,11 +1,13 @@
 #include "cli/topology/actor_recovery_command.hpp"
 
 #include "actors/admin_client/actor_recovery.hpp"
+#include "actors/operations/actor_deletion.hpp"
 #include "actors/operations/permission_check.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
 #include "cli/common/offsets.hpp"
+#include "cli/config/actor_permissions.hpp"
 #include "cli/topic/discard_prompt.hpp"
 
 namespace troupe::command {
@@ -83,6 +85,8 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
   auto plan = plan_actor_reset(admin, arguments.name, arguments.keeps_offsets ? std::nullopt : std::optional{*where});
   if (!plan)
     return report(to, plan.error());
+  const auto may_keep_state = find_actor(admin, arguments.name).map(may_have_changelog).value_or(true);
+  *plan = identify_state(admin, std::move(*plan), may_keep_state);
   for (const auto& warning : plan->warnings)
     to.err << "warning: " << warning << '\n';
   if (plan->may_reorder)

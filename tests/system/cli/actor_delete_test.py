@@ -1,4 +1,4 @@
-"""troupe actor delete"""
+"""troupe actor delete, and the topics that it, a reset and a rename take for state"""
 
 import console_api
 import node
@@ -87,6 +87,50 @@ def it_refuses_to_delete_the_records_of_a_users_topic_with_the_name_of_its_state
         expect(lambda: "idle-changelog" in names(broker, "topic", "topic"), True, "the changelog of the idle actor")
         deleted = broker.command("actor", "delete", "idle", "--delete-state", "--yes")[0]
         check_contains(deleted["topics"], "idle-changelog")
+
+
+@cases.case
+def a_reset_leaves_a_users_topic_alone():
+    """The records for `plain` look like state, but its type keeps none. `stuck` could not restore its records."""
+    records = {"plain": "eu/ada:mine", "stuck": "ada:mine"}
+    with started() as broker:
+        for actor, record in records.items():
+            broker.create_topic(f"{actor}-changelog", 2)
+            broker.produce(f"{actor}-changelog", [record], "-k", ":")
+        apply_and_order(broker, '{name = "plain", type = "copy", inputs = ["orders"], outputs = ["copies"]},')
+        (broker.folder / "more.toml").write_text('actor = [{name = "stuck", type = "aggregate", inputs = ["orders"]}]')
+        broker.run("apply", broker.folder / "more.toml")
+        for actor in records:
+            reset = broker.run("actor", "reset", actor, "--yes", "--json")
+            check_equal(broker.values(f"{actor}-changelog"), ["mine"], "the user's records")
+            check_contains(reset.err, f"topic '{actor}-changelog' is left alone")
+            check_equal(reset.json["changelog"], None, "the deleted changelog")
+        expect(lambda: len(broker.values("copies")), 3, "the copies of the queue, and of both runs of `plain`")
+
+
+@cases.case
+def a_reset_empties_state_that_no_commit_refers_to():
+    with started() as broker:
+        apply_and_order(broker)
+        broker.run("actor", "pause", "totals")
+        expect(lambda: broker.run("group", "delete", "totals", "--yes", code=None).returncode, 0, "the exit code")
+        check_contains(broker.run("actor", "reset", "totals", "--yes").out, "deleted the state in totals-changelog")
+        broker.run("actor", "resume", "totals")
+        check_equal(apply_and_order(broker), 2, "the count, without the former state")
+
+
+@cases.case
+def a_rename_replaces_a_former_repartition_topic_but_not_a_users():
+    with started() as broker:
+        apply_and_order(broker)
+        broker.create_topic("sums-repartition", 2)
+        broker.produce("sums-repartition", ["mine"])
+        check_contains(broker.refused("actor", "rename", "totals", "sums"), "'sums-repartition' already has data")
+        check_equal(broker.values("sums-repartition"), ["mine"], "the user's records")
+        broker.run("actor", "rename", "totals", "other")
+        broker.run("topic", "delete", "totals-changelog", "--yes")
+        broker.run("actor", "rename", "other", "totals")
+        check_equal(apply_and_order(broker), 2, "the count")
 
 
 if __name__ == "__main__":

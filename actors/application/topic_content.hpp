@@ -1,0 +1,20 @@
+// Tells an actor's changelog or repartition topic from a user's topic of the same name, by the first records of its
+// partitions. That also works after the actor's commits have expired.
+#pragma once
+
+#include <troupe/admin.hpp>
+
+namespace troupe::command {
+
+enum class topic_content : std::uint8_t {
+  empty,
+  of_actor, ///< at least one of the records has the form that an actor writes
+  of_user,
+};
+
+/// An actor's keys start with the name of a store. No instance can restore any other record.
+result<topic_content> changelog_content(admin_client& admin, const std::string& topic);
+/// An actor's records have a header with their origin.
+result<topic_content> repartition_content(admin_client& admin, const std::string& topic);
+
+} // namespace troupe::command
