@@ -5,6 +5,7 @@
 #include "runtime/share/delivery_window.hpp"
 #include "runtime/wire/share_group_offsets.hpp"
 
+#include <limits>
 #include <set>
 
 namespace troupe::kafka {
@@ -42,6 +43,9 @@ public:
       return;
     auto [entry, finished_count] = found.mapped();
     entry->lag = std::max(reply.found.value() - entry->start_offset, finished_count) - finished_count;
+    // A worker may wait for an end that the log no longer reaches, as when the topic has been created again.
+    if (entry->spent_below >= reply.found.value())
+      entry->spent_below = std::numeric_limits<std::int64_t>::max();
   }
   void on(const operation_context&, request_deadline&) { lags_.clear(); }
   bool done() const override { return group_operation::done() && lags_.empty(); }

@@ -136,6 +136,22 @@ def several_until_end_workers_end_together(broker):
 
 
 @cases.case
+def until_end_workers_end_if_the_topic_is_created_again_with_fewer_jobs(broker):
+    worker, log = queue(broker, "shrunk", range(5)), broker.folder / "shrunk.log"
+    broker.run("group", "config", "shrunk", "-c", "share.delivery.backoff.ms=60000")
+    waiting = process.launch([node.BINARY, *worker, "-b", broker.address, *shell("exit 1")], log)
+    process.wait_until(lambda: log.read_text().count("the job is retried") == 5, 30, "the first runs")
+    waiting.send_signal(signal.SIGSTOP)
+    broker.run("topic", "delete", "shrunk", "--yes")
+    queue(broker, "shrunk", ["poison"])
+    without_pauses(broker, "shrunk")
+    broker.run("group", "config", "shrunk", "-c", "share.auto.offset.reset=earliest")
+    broker.run("consume", "shrunk", "--queue", "-g", "shrunk", "-e", *shell("exit 1"), code=75)
+    waiting.send_signal(signal.SIGCONT)
+    check_equal(waiting.wait(30), 75, "the exit code")
+
+
+@cases.case
 def from_beginning_also_holds_for_a_topic_that_is_created_again(broker):
     worker, log = queue(broker, "reborn", ["old"])[:-1], broker.folder / "reborn.log"
     running = process.launch([node.BINARY, *worker, "-b", broker.address, *shell('echo "ran $(cat)"')], log)
