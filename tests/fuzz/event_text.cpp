@@ -14,10 +14,33 @@ using namespace troupe;
 
 namespace {
 
-/// Whatever the JSON library takes for an array has the same elements here.
+/// The JSON library also refuses invalid UTF-8 and lone surrogates, which an element may have. So they are replaced
+/// first, by characters that are valid in the same places.
+bool has_json_grammar(std::string_view element) {
+  std::string text;
+  for (const auto next : element) {
+    const auto starts_surrogate = text.ends_with("\\u") && (next == 'd' || next == 'D');
+    if (starts_surrogate)
+      text += '0';
+    else if (static_cast<unsigned char>(next) >= 0x80)
+      text += 'x';
+    else
+      text += next;
+  }
+  try {
+    return !nlohmann::json::parse(text).is_discarded();
+  } catch (const nlohmann::json::out_of_range&) {
+    return true; // an element may also have a number of any size
+  } catch (const nlohmann::json::parse_error&) {
+    return false;
+  }
+}
+
+/// Every element is JSON, and whatever the JSON library takes for an array has the same elements here.
 void check_array(const std::string& input) {
   const auto elements = http_listener::array_elements(input, SIZE_MAX - 1);
   for (const auto element : elements.value_or(std::vector<std::string_view>{})) {
+    CHECK(has_json_grammar(element));
     CHECK(http_listener::string_content(element).has_value() == element.starts_with('"'));
     (void)http_listener::key_in(element, {.steps = "a.0"});
   }
@@ -27,8 +50,11 @@ void check_array(const std::string& input) {
   if (!parsed.is_array())
     return;
   CHECK(elements && elements->size() == parsed.size());
-  for (std::size_t i = 0; i < parsed.size(); ++i)
+  for (std::size_t i = 0; i < parsed.size(); ++i) {
     CHECK(nlohmann::json::parse((*elements)[i]).type() == parsed[i].type());
+    if (parsed[i].is_string())
+      CHECK(http_listener::string_content((*elements)[i]) == parsed[i].get<std::string>());
+  }
 }
 
 void check_header_list(const std::string& input) {
