@@ -47,16 +47,15 @@ http::http_response ask_response(result<std::string> reply, bool is_actor_expect
 
 // The brokers check again, but the caller's producer would wait for an input that it may not describe, and write the
 // ask once the user gets the permission.
-bool lacks_write_on_input(const route_context& context, const route_call& call) {
-  const auto& security = *context.node.security;
+std::optional<metadata::acl_operation> missing_on_input(const route_context& context, const route_call& call) {
   const auto configs = context.image->actors().find(call.name());
-  if (security.acls() == nullptr || configs == context.image->actors().end())
-    return false;
+  if (context.node.security->acls() == nullptr || configs == context.image->actors().end())
+    return std::nullopt;
   const auto listed = configs->second.find("inputs"); // parsing the whole definition would copy its script
   const auto inputs = metadata::split_list(listed == configs->second.end() ? std::string_view{} : listed->second);
-  return !inputs.empty()
-         && !security.authorize(context.image->security(), call.client.user, metadata::acl_operation::write,
-                                metadata::acl_resource::topic, inputs.front(), "POST /actors");
+  if (inputs.empty())
+    return std::nullopt;
+  return missing_permission(context, call.client.user, metadata::acl_operation::write, inputs.front(), "POST /actors");
 }
 
 } // namespace
@@ -68,10 +67,12 @@ void ask_actor(route_context& context, route_call call) {
     return call.respond(admin::refusal(400, "timeout must be a duration of at most "
                                                 + std::to_string(ask_timeout_max_ms / 1000)
                                                 + "s, such as 500ms or 30s"));
-  if (lacks_write_on_input(context, call))
-    return call.respond(
-        admin::refusal(403, "actor '" + call.name() + "': permission denied: it needs "
-                                + worker::permissions_to_reach(metadata::changelog_topic(call.name()))));
+  if (const auto missing = missing_on_input(context, call)) {
+    const auto needed = missing == metadata::acl_operation::describe
+                            ? "Describe on its first input"
+                            : worker::permissions_to_reach(metadata::changelog_topic(call.name()));
+    return call.respond(admin::refusal(403, "actor '" + call.name() + "': permission denied: it needs " + needed));
+  }
   auto done = [respond = call.respond, expected = is_expected(context, call.name())](result<std::string> reply) {
     respond(ask_response(std::move(reply), expected));
   };

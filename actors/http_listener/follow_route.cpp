@@ -76,12 +76,8 @@ bool may_continue(route_context& context, stream_source& source, const admin::ve
   const auto has_expired = client.expires != no_timestamp && context.node.clock->wall() >= client.expires;
   if (is_revoked_login || has_expired || !admin::is_node_ready(context.node))
     return false;
-  auto is_permitted = [&](metadata::acl_operation operation) {
-    return context.node.security->authorize(security, client.user, operation, metadata::acl_resource::topic,
-                                            source.name, "GET /topics");
-  };
   return context.sources.serves(*context.image, source, client.user)
-         && std::ranges::all_of(stream_operations, is_permitted)
+         && !missing_permission(context, client.user, metadata::acl_operation::read, source.name, "GET /topics")
          && context.sources.renew(*context.image, source, client.user);
 }
 
@@ -206,12 +202,9 @@ std::string last_event_id(const route_call& call) {
 void follow_topic(route_context& context, route_call call) {
   if (!admin::is_node_ready(context.node))
     return call.respond(admin::refusal(503, "the node is not ready; retry at another one"));
-  const metadata::topic* topic = nullptr;
-  for (const auto operation : stream_operations) {
-    topic = permitted_topic(context, call, operation);
-    if (!topic)
-      return;
-  }
+  const auto* topic = permitted_topic(context, call, metadata::acl_operation::read);
+  if (!topic)
+    return;
   if (topic->partitions.size() > stream_partitions_max)
     return call.respond(admin::refusal(400, "a stream reads at most " + std::to_string(stream_partitions_max)
                                                 + " partitions; use a Kafka client for this topic"));

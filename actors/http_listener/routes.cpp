@@ -54,13 +54,23 @@ http::http_response missing_topic(const route_context& context, const std::strin
 }
 
 // The brokers check again, but to a client a topic that it may not describe only looks like one that is slow to appear.
+std::optional<metadata::acl_operation> missing_permission(const route_context& context, const security::principal& user,
+                                                          metadata::acl_operation operation, std::string_view topic,
+                                                          std::string_view request) {
+  for (const auto needed : {operation, metadata::acl_operation::describe})
+    if (!context.node.security->authorize(context.image->security(), user, needed, metadata::acl_resource::topic, topic,
+                                          request))
+      return needed;
+  return std::nullopt;
+}
+
 const metadata::topic* permitted_topic(const route_context& context, const route_call& call,
                                        metadata::acl_operation operation) {
   const auto& user = call.client.user;
-  if (!context.node.security->authorize(context.image->security(), user, operation, metadata::acl_resource::topic,
-                                        call.name(), call.request.method + " /topics")) {
+  if (const auto missing =
+          missing_permission(context, user, operation, call.name(), call.request.method + " /topics")) {
     call.respond(admin::refusal(403, user.name + " is not authorized: this needs "
-                                         + metadata::permission_text(operation, metadata::acl_resource::topic) + " '"
+                                         + metadata::permission_text(*missing, metadata::acl_resource::topic) + " '"
                                          + call.name() + "'"));
     return nullptr;
   }

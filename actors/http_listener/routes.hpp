@@ -62,6 +62,12 @@ void read_actor(route_context& context, route_call call);
 void write_topic(route_context& context, route_call call);
 void follow_topic(route_context& context, route_call call);
 
+/// The first of `operation` and Describe that the user lacks on the topic. Read and Write imply Describe unless an ACL
+/// denies it. `request` is for the audit log.
+std::optional<metadata::acl_operation> missing_permission(const route_context& context, const security::principal& user,
+                                                          metadata::acl_operation operation, std::string_view topic,
+                                                          std::string_view request);
+
 /// The call's topic. If the user lacks the permission or there is no such topic, it sends the error and returns null.
 const metadata::topic* permitted_topic(const route_context& context, const route_call& call,
                                        metadata::acl_operation operation);

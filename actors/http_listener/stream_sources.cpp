@@ -20,9 +20,10 @@ std::string stream_sources::owner_of(const metadata::metadata_image& image, cons
 
 bool stream_sources::may_read(const metadata::metadata_image& image, const security::principal& user,
                               const std::string& topic) const {
-  return std::ranges::all_of(stream_operations, [&](auto operation) {
+  auto is_permitted = [&](metadata::acl_operation operation) {
     return security_.authorize(image.security(), user, operation, metadata::acl_resource::topic, topic);
-  });
+  };
+  return is_permitted(metadata::acl_operation::read) && is_permitted(metadata::acl_operation::describe);
 }
 
 std::shared_ptr<stream_source> stream_sources::of(const metadata::metadata_image& image, const metadata::topic& topic,

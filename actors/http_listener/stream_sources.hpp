@@ -10,13 +10,7 @@
 #include "actors/security/node_security.hpp"
 #include "runtime/metadata/image.hpp"
 
-#include <array>
-
 namespace troupe::http_listener {
-
-/// What a stream needs on its topic. Read implies Describe unless an ACL denies that, and then a consumer would wait in
-/// silence.
-constexpr std::array stream_operations{metadata::acl_operation::read, metadata::acl_operation::describe};
 
 /// Shared by the streams that may share consumers.
 struct stream_source {

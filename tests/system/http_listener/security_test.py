@@ -158,6 +158,20 @@ def a_stream_ends_or_is_refused_if_describe_is_denied():
 
 
 @cases.case
+def a_write_or_an_ask_is_refused_if_describe_is_denied():
+    with WebNode(authorizer_enable="true", allow_everyone_if_no_acl_found="true", super_users="User:native") as node:
+        acl = ("--principal", "User:ANONYMOUS", "--topic", "payments", "--operation")
+        node.run("acl", "add", *acl, "all")
+        node.run("acl", "add", *acl, "describe", "--deny")
+        expect(lambda: node.web.send("HEAD", "/topics/payments").status, 403, "the last ACL")
+        node.web.refuses(403, "needs Describe", "/topics/payments?key=ada", "10")
+        node.web.refuses(403, "needs Describe", "/actors/accounts/ada?timeout=1s", "100")
+        node.run("acl", "remove", *acl, "describe", "--deny")
+        expect(lambda: node.web.send("HEAD", "/topics/payments").status, 200, "the removal of the ACL")
+        check_equal(node.web.ok("/actors/accounts/ada", "1").json, {"cents": 1}, "the state")
+
+
+@cases.case
 def it_needs_a_login_if_every_kafka_listener_does():
     folder = pathlib.Path(process.workdir("password"))
     (folder / "password").write_text(PASSWORD)
