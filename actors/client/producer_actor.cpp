@@ -25,6 +25,14 @@ bool continues(const delivery& last, const send_gate::refused_run& run, const er
          && last.count <= std::numeric_limits<std::uint32_t>::max() - run.count;
 }
 
+/// A broker's message may begin with the description of its code, which error::message() would repeat.
+error error_of(const append_reply& reply) {
+  if (reply.message.empty() || reply.message == sentence(reply.code))
+    return {reply.code, {}};
+  const auto prefix = std::string{sentence(reply.code)} + ": ";
+  return {reply.code, reply.message.starts_with(prefix) ? reply.message.substr(prefix.size()) : reply.message};
+}
+
 const clock_port& machine_clock() {
   static const system_clock clock;
   return clock;
@@ -209,8 +217,7 @@ void producer_state::on_controller(const controller_reply& reply) { topics_->on_
 
 void producer_state::on_appended(append_reply& reply) {
   auto sent = append_tag::of(reply.tag);
-  delivery_queue::answer answer{
-      sent.number, {reply.code, std::move(reply.message)}, reply.base_offset, reply.log_append_time, {}};
+  delivery_queue::answer answer{sent.number, error_of(reply), reply.base_offset, reply.log_append_time, {}};
   for (auto& record : reply.refused)
     answer.refused.push_back({static_cast<std::uint32_t>(record.batch_index), std::move(record.message)});
   auto now = now_ms();

@@ -56,6 +56,24 @@ CAF_TEST(a line of a file that its topic refuses costs one dead letter) {
   std::filesystem::remove_all(folder);
 }
 
+CAF_TEST(a source whose dead letter is refused too names the cause once) {
+  std::string folder = std::filesystem::temp_directory_path() / "troupe-backlogs-XXXXXX";
+  CAF_REQUIRE(::mkdtemp(folder.data()) != nullptr);
+  std::ofstream{folder + "/a.log"} << std::string(2'000, 'x') << '\n';
+  backlog_cluster cluster{{.node = "file_directories = ['" + folder + "']",
+                           .in = ", max.message.bytes = 1000",
+                           .out = ", max.message.bytes = 1000"}};
+  actor_definition source{.name = "a", .type = "file_source", .outputs = {"out"}, .options = {{"path", "a.log"}}};
+  source.dead_letter_topic = "in";
+  cluster.define(source);
+  cluster.advance(5s);
+  const auto error = cluster.instances("a").at(0).last_error;
+  CAF_CHECK(error.starts_with("cannot write to topic 'in': size limit exceeded: "));
+  CAF_CHECK_EQUAL(error.find("size limit exceeded"), error.rfind("size limit exceeded"));
+  CAF_CHECK(error.ends_with(" bytes where 1000 are allowed"));
+  std::filesystem::remove_all(folder);
+}
+
 CAF_TEST(a timer that keeps failing does not block the backlog of other keys) {
   backlog_cluster cluster;
   cluster.add("bad", hour_ms);
