@@ -28,6 +28,8 @@ constexpr std::int64_t idle_survey_pause_ms = 10'000;
 constexpr std::int64_t intake_backoff_divisor = 4;
 /// After a scan has failed, timers wait for their rounds for this long.
 constexpr std::int64_t failed_scan_pause_ms = 60'000;
+/// After the round of an import, timers wait for scanned records only this long, because imports may never pause.
+constexpr std::int64_t scanned_import_wait_ms = 1'000;
 
 /// The marks of all inputs of an instance are the same, except for those that it has just got.
 time_mark joined_marks(const client::offset_map& committed, std::int64_t restart_epoch) {
@@ -142,7 +144,13 @@ wall_bound progress_tracker::cleared_timers(call_state& state) {
     import_found_ = std::min(*import_found_, wall_now(state)); // the clock may have been set back
     if (!reached.covers(*import_found_ + 1))
       return {};
+    // A step that has ended for a scan may have handled an order of the next import, but not yet its answer.
+    import_round_ended_ = import_round_ended_.value_or(now());
+    const auto is_within_scan = time.awaits_scan || time.order != nullptr;
+    if (is_within_scan && now() - *import_round_ended_ < scanned_import_wait_ms)
+      return {};
     import_found_.reset();
+    import_round_ended_.reset();
   }
   return reached;
 }

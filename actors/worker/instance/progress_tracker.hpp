@@ -111,6 +111,7 @@ private:
   std::shared_ptr<input_order> scanned_;      ///< until the next update()
   std::optional<steady_instant> scan_failed_; ///< when the last one has
   std::optional<wall_instant> import_found_;  ///< timers wait for a later round, which awaits the other instances
+  std::optional<steady_instant> import_round_ended_; ///< empty unless `import_found_` is set
 
   obstacle_display obstacles_{instance_.history->status};
   deadline_timer status_timer_{self_, [this] { show_obstacle(); }};

@@ -156,6 +156,21 @@ CAF_TEST(an earlier round does not let a timeout overtake an answer that is impo
   }
 }
 
+CAF_TEST(imports that never pause do not keep a timer from firing) {
+  backlog_cluster cluster{{.in = ", partitions = 2"}};
+  cluster.define(script_actor("a", {"in"}, {"out"}, R"(
+function handle(record, state)
+  if record.key == "0" then troupe.schedule("live", 1000) else troupe.schedule_at("old", record.timestamp + 1) end
+end
+function expired(timer, state) if timer.name == "live" then troupe.send("out", "all", "fired") end end)"));
+  for (int number = 0; number < 400; ++number) {
+    cluster.add(encoded(number), hour_ms - 10 * number);
+    cluster.flush();
+    cluster.advance(10ms);
+  }
+  CAF_CHECK_EQUAL(cluster.values("out"), lines{"fired"});
+}
+
 CAF_TEST(a timeout does not overtake an answer that lies several fetches behind) {
   for (const std::int32_t partitions : {1, 2}) {
     backlog_cluster cluster{{.in = ", partitions = " + encoded(partitions)}};

@@ -108,6 +108,50 @@ CAF_TEST(timers wait for the end of a backlog that cannot be scanned) {
   caf::anon_send_exit(other, caf::exit_reason::user_shutdown);
 }
 
+CAF_TEST(the round of one import does not let a timeout overtake an answer of the next) {
+  for (const std::int32_t partitions : {1, 2})
+    for (const auto waits_for_upstream : {false, true}) {
+      backlog_cluster cluster{{.in = ", partitions = " + encoded(partitions)}};
+      auto silence = script_actor("silence", {"in"}, {"out"}, silence_script);
+      silence.wait_for_upstream = waits_for_upstream;
+      cluster.define(silence);
+      const auto keys = keys_of_instance(0, 5);
+      cluster.add(keys[0], hour_ms); // its timer needs a round
+      cluster.settle();
+      auto import = [&](const std::string& key) {
+        cluster.add(key, 14 * minute_ms);
+        cluster.add(keys[1], minute_ms);
+        cluster.add(key, 5 * minute_ms);
+        cluster.flush();
+        cluster.advance(1s);
+      };
+      // The first import is written between two open transactions, so its scan and its round wait for the later one.
+      const auto& access = cluster.client().access();
+      auto begin_transaction = [&](const std::string& id) {
+        const auto other =
+            client::spawn_transactional_producer(access.system(), access, {.topic = "in"}, {id, 5 * minute_ms}).value();
+        auto record = client::make_record(keys[2], "{}");
+        record.timestamp = timestamp_ms{cluster.start_ms - 6 * minute_ms};
+        caf::anon_send(other, client::send_records{0, {record}});
+        CAF_REQUIRE(client::ask<client::producer_flushed>(access, other, client::flush_producer{}));
+        return other;
+      };
+      auto commit = [&](const auto& other) {
+        CAF_REQUIRE(client::ask<client::transaction_result>(access, other, client::commit_transaction{}));
+        caf::anon_send_exit(other, caf::exit_reason::user_shutdown);
+        cluster.advance(1s);
+      };
+      const auto earlier = begin_transaction("earlier");
+      import(keys[3]);
+      const auto later = begin_transaction("later");
+      commit(earlier);
+      import(keys[4]);
+      commit(later);
+      cluster.settle();
+      CAF_CHECK_EQUAL(cluster.values("out"), lines{keys[0] + " silent"});
+    }
+}
+
 CAF_TEST(the summary of a scan is exact for few records and never too late for many) {
   using worker::input_order;
   using worker::wall_instant;
