@@ -36,7 +36,7 @@ def dead_letters_are_listed_replayed_and_skipped(bench):
         page.click("Show the dead letters")
         rows = page.rows("Dead letters", lambda rows: len(rows) == 4)
         check_equal(sorted(row[1] for row in rows), ["<b>eve", "ada", "ada", "bob"], "the keys")
-        check(all("script:3: not a number" in row[3] for row in rows), f"the errors: {rows}")
+        check(all("script:4: not a number" in row[3] for row in rows), f"the errors: {rows}")
         check_nothing_is_clipped(page)
         page.screenshot("failures")
         file = node.folder / "actors.toml"

@@ -84,7 +84,7 @@ def the_web_shop_opens_its_stream_again_after_an_error_status(bench):
     with Shop() as shop, shop.service(shop.folder / "pricing.py", shop.pages.port):
         shop.run("apply", shop.folder / "microservices.toml", deadline_s=90)
         shop.run("topic", "delete", "progress", "--yes")
-        expect(lambda: shop.web.send("HEAD", "/topics/progress").status, 503, "a topic that the node's file declares")
+        expect(lambda: shop.web.send("HEAD", "/topics/progress").status, 404, "the status of a deleted topic")
         page = ConsolePage(bench.browser, shop.pages.port)
         order(page, 1)
         page.shows("not responding", "[role=alert]")
