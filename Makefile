@@ -237,26 +237,26 @@ mutants: ## run mutation tests: find the seed that detects each planted bug; rew
 	@$(install) mutants
 	@JOBS=$(JOBS) scripts/mutants/all.sh $(ROOMS)
 
-# Builds and tests a preset. The second argument names test programs: 'net raft' stands for test-net and test-raft.
-sanitized = $(call configure,$(1)); \
-  cmake --build --preset $(1) -j $(JOBS) $(if $(2),--target $(2:%=test-%)); \
-  ctest --preset $(1) -j $(JOBS) $(if $(2),-L "^test-($$(tr ' ' '|' <<< '$(2)'))$$",$(3))
+# Builds and tests a preset. In CASES, 'net raft' stands for test-net and test-raft, and 'cluster' for three nodes under load.
+test_programs = $(filter-out cluster,$(CASES))
+sanitized_tests = $(call configure,$(1)); \
+  cmake --build --preset $(1) -j $(JOBS) $(if $(test_programs),--target $(test_programs:%=test-%)); \
+  ctest --preset $(1) -j $(JOBS) $(if $(test_programs),-L "^test-($$(tr ' ' '|' <<< '$(test_programs)'))$$",$(2))
+sanitized_cluster = $(call programs,faults-writer faults-verifier races-many-cpus); $(call configure,$(1)); \
+  cmake --build --preset $(1) -j $(JOBS) --target example-event_sourcing; tests/system/races/run.sh $(1)
+runs_tests = $(or $(test_programs),$(if $(CASES),,all))
+runs_cluster = $(filter cluster,$(or $(CASES),cluster))
 
-sanitize: ## run the tests, except long simulations, with the address and undefined-behaviour sanitizers; CASES='raft wire' for some
+sanitize: ## run the tests, except long simulations, and three nodes under load, with the address and undefined-behaviour sanitizers; CASES='raft cluster' for some
 	@$(install) sanitize
-	@$(call sanitized,asan,$(CASES))
+	@$(if $(runs_tests),$(call sanitized_tests,asan))
+	@$(if $(runs_cluster),$(call sanitized_cluster,asan))
 
 tsan: ## run the tests of runtime/, and three nodes under load, with the thread sanitizer; CASES='net cluster' for some
 	@$(install) sanitize
 	@PYTHONPATH=tests/support python3 -B tests/system/races/build_caf.py
-ifneq ($(CASES),cluster)
-	@$(call sanitized,tsan,$(filter-out cluster,$(CASES)),-L runtime)
-endif
-ifneq ($(filter cluster,$(or $(CASES),cluster)),)
-	@$(call programs,faults-writer faults-verifier)
-	@$(call configure,tsan); cmake --build --preset tsan -j $(JOBS) --target example-count_orders
-	@tests/system/races/run.sh
-endif
+	@$(if $(runs_tests),$(call sanitized_tests,tsan,-L runtime))
+	@$(if $(runs_cluster),$(call sanitized_cluster,tsan))
 
 ### Speed
 

@@ -1,27 +1,20 @@
 """http_listener on three nodes while they are killed: directly, and behind the nginx configuration of the manual."""
 
-import concurrent.futures
 import contextlib
-import http.client
-import itertools
 import pathlib
 import re
 import shutil
 import signal
-import threading
-import time
 
 import console_api
 import manual
 import process
 import tls_files
+from ask_load import AskLoad
 from report import Cases, Skip, check, check_equal, expect, main
 from web_client import LINES, LOGIN, Web, WebCluster
 
 cases = Cases("http-failover")
-CLIENTS = 100
-KEYS = 20
-LOST = (OSError, http.client.HTTPException)
 
 
 @contextlib.contextmanager
@@ -50,83 +43,16 @@ def nginx(members, authority):
         server.wait()
 
 
-class Load:
-    """Each client adds 1 to an account again and again, and repeats a request until it has a reply."""
-
-    def __init__(self, fronts):
-        self.fronts, self.is_over = fronts, threading.Event()
-        self.replies, self.repeats, self.events = [], [], []
-
-    def ask(self, client):
-        fronts, key = itertools.cycle(self.fronts[client % len(self.fronts) :] + self.fronts), f"k{client % KEYS}"
-        connection = next(fronts).connect()
-        for number in itertools.takewhile(lambda _: not self.is_over.is_set(), itertools.count()):
-            deadline = time.monotonic() + 120
-            while time.monotonic() < deadline:
-                with contextlib.suppress(*LOST):
-                    connection.request(
-                        "POST",
-                        f"/actors/accounts/{key}",
-                        "1",
-                        {"Idempotency-Key": f"{client}-{number}", **self.fronts[0].headers},
-                    )
-                    response = connection.getresponse()
-                    body = response.read()
-                    if response.status == 200:
-                        self.replies.append((key, int(body[len('{"cents":') : -1])))
-                        break
-                    check(response.status in (502, 503, 504), f"{response.status}: {body}")
-                self.repeats.append(client)
-                connection.close()
-                connection = next(fronts).connect()
-                time.sleep(0.05)
-            else:
-                raise AssertionError(f"client {client} got no reply")
-        connection.close()
-
-    def follow(self):
-        last_id = None
-        for front in itertools.cycle(self.fronts):
-            with contextlib.suppress(*LOST), front.follow("/topics/balances?from=beginning", last_id) as stream:
-                while event := stream.event():
-                    last_id = stream.last_id
-                    if event[1]["key"] == "last":
-                        return
-                    self.events.append((event[1]["key"], event[1]["value"]["cents"]))
-            time.sleep(0.05)
-
-    def await_progress(self):
-        wanted = len(self.replies) + 5 * CLIENTS
-        process.wait_until(lambda: len(self.replies) >= wanted, 120, "more replies")
-
-
 def kill_each_node(brokers, fronts):
-    load = Load(fronts)
-    threading.Thread(target=load.follow, daemon=True).start()
-    with concurrent.futures.ThreadPoolExecutor(CLIENTS) as pool:
-        clients = [pool.submit(load.ask, client) for client in range(CLIENTS)]
-        try:
-            for member in brokers.members:
-                load.await_progress()
-                member.kill()
-                load.await_progress()
-                member.start()
-                brokers.await_settled("payments", "balances", "accounts-changelog")
+    with AskLoad(fronts, clients=100) as load:
+        for member in brokers.members:
             load.await_progress()
-        finally:
-            load.is_over.set()
-            for client in clients:
-                client.result()
-    for key in (f"k{number}" for number in range(KEYS)):
-        replies = sorted(cents for of, cents in load.replies if of == key)
-        check_equal(replies, list(range(1, len(replies) + 1)), f"the replies for {key}")
-        for front in fronts:
-            check_equal(front.await_ready().ok(f"/actors/accounts/{key}").json, {"cents": len(replies)}, key)
-    expect(lambda: len(load.events), len(load.replies), "the number of events")
-    check_equal(sorted(load.events, key=lambda one: one[0]), sorted(load.replies), "each key's events, in order")
-    fronts[0].ok("/actors/accounts/last", "0")
-    check(load.repeats, "no request was repeated")
-    return f"{len(load.replies)} requests, {len(load.repeats)} repeats"
+            member.kill()
+            load.await_progress()
+            member.start()
+            brokers.await_settled("payments", "balances", "accounts-changelog")
+        load.await_progress()
+    return load.verify()
 
 
 @cases.case
