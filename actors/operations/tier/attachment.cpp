@@ -116,6 +116,14 @@ result<void> delete_records_below_backups(const upkeep& run, progress_sink& show
   return {};
 }
 
+std::set<std::string> topics_taking_store(const std::vector<partition_choice>& partitions) {
+  std::set<std::string> topics;
+  for (const auto& one : partitions)
+    if (one.keeps == kept_history::store)
+      topics.insert(one.topic);
+  return topics;
+}
+
 /// Returns how many group offsets it has moved back.
 result<std::size_t> carry_out_attachment(const upkeep& run, const attachment_plan& plan, progress_sink& shown) {
   std::set<std::string> loaded;
@@ -186,7 +194,8 @@ result<attachment_plan> plan_attachment(const upkeep& run) {
   for (const auto& claim : claims.value_or(std::vector<metadata::store_claim>{})) // its last heads may be in flight
     writers.insert(claim.writer);
   auto partitions = claims.and_then([&](const auto&) { return plan_partition_choices(run, *cluster, &writers); });
-  auto newer = partitions.and_then([&](const auto&) { return plan_newer_metadata(run, *cluster); });
+  auto newer = partitions.and_then(
+      [&](const auto& all) { return plan_newer_metadata(run, *cluster, topics_taking_store(all)); });
   if (!newer)
     return fail(std::move(newer));
   if (cluster->generation > 0 && !cluster->is_detached && !claims->empty() && claims->back().writer != cluster->writer

@@ -99,9 +99,37 @@ void add_longer_retention(const metadata::config_overrides& defaults,
   }
 }
 
+/// The limits of a topic's retention that are higher in the store, whether they are its own or defaults.
+metadata::config_overrides longer_in_store(const metadata::metadata_image& image, const metadata::topic& stored,
+                                           const std::vector<admin_client::config_entry>& configs) {
+  auto theirs = default_retention_of(image);
+  metadata::config_overrides longer;
+  for (const auto& one : configs) {
+    if (one.name != "retention.ms" && one.name != "retention.bytes")
+      continue;
+    if (stored.configs.contains(one.name))
+      theirs[one.name] = stored.configs.at(one.name);
+    if (theirs.contains(one.name) && one.value
+        && retention_limit(one.name, theirs.at(one.name)) > retention_limit(one.name, *one.value))
+      longer[one.name] = theirs.at(one.name);
+  }
+  return longer;
+}
+
+/// The restore adds the configs for all brokers only after the records, which retention could delete meanwhile.
+void note_longer_defaults(const metadata::metadata_image& image, const metadata::config_overrides& untaken_retention,
+                          const std::vector<admin_client::config_entry>& configs, newer_metadata& newer) {
+  metadata::config_overrides longer;
+  add_longer_retention(default_retention_of(image), configs, longer);
+  for (const auto& [key, value] : longer)
+    if (!untaken_retention.contains(key) && image.broker_configs(metadata::every_broker).contains("log." + key))
+      newer.longer_defaults["log." + key] = value;
+}
+
 /// `image` has the topic.
-result<void> compare_topic(admin_client& admin, const live_topic& live, const metadata::metadata_image& image,
-                           const metadata::config_overrides& untaken_retention, newer_metadata& newer) {
+result<void> compare_topic(admin_client& admin, const live_topic& live, bool takes_records,
+                           const metadata::metadata_image& image, const metadata::config_overrides& untaken_retention,
+                           newer_metadata& newer) {
   auto configs = admin.describe_configs({.name = live.name});
   if (!configs)
     return fail(std::move(configs));
@@ -110,13 +138,18 @@ result<void> compare_topic(admin_client& admin, const live_topic& live, const me
   auto stored_configs = stored.configs;
   if (!is_kept && has_expiring_backup(live, *configs))
     add_longer_retention(untaken_retention, *configs, stored_configs);
+  note_longer_defaults(image, untaken_retention, *configs, newer);
+  // A listed topic still takes records if the run that listed it has failed, or was for another copy of the disks.
+  const auto longer =
+      is_kept && takes_records ? longer_in_store(image, stored, *configs) : metadata::config_overrides{};
+  stored_configs.insert(longer.begin(), longer.end());
   admin_client::config_changes changes;
   for (const auto& one : *configs) {
     auto theirs = stored_configs.find(one.name);
     auto value = theirs == stored_configs.end() ? std::nullopt : std::optional{theirs->second};
     if (value == (one.source == admin_client::config_source::topic ? one.value : std::nullopt))
       continue;
-    if (is_taken_config(one.name) && !is_kept)
+    if (is_taken_config(one.name) && (!is_kept || longer.contains(one.name)))
       changes.emplace_back(one.name, value);
     else
       newer.notes.push_back("topic '" + live.name + "' keeps its " + one.name + "; the store has "
@@ -174,7 +207,8 @@ result<restore_plan> plan_newer_restore(const upkeep& run, const live_store& clu
 
 } // namespace
 
-result<newer_metadata> plan_newer_metadata(const upkeep& run, const live_store& cluster) {
+result<newer_metadata> plan_newer_metadata(const upkeep& run, const live_store& cluster,
+                                           const std::set<std::string>& replaced) {
   const auto& wanted = run.arguments;
   auto folders = objects::blocking_store{*run.store.objects}.list_folders(tier::cluster_folder(cluster.cluster_id));
   if (!folders)
@@ -211,18 +245,23 @@ result<newer_metadata> plan_newer_metadata(const upkeep& run, const live_store& 
     if (!snapshot || (!wanted.topics.empty() && std::ranges::count(wanted.topics, topic.name) == 0)
         || !metadata::traits_of(topic.name).is_restorable)
       continue;
-    if (newer.kept_topics.contains(topic.id) && keeps_whole_store) {
-      auto configs = run.admin.describe_configs({.name = topic.name});
-      if (!configs)
-        return fail(std::move(configs));
-      pin_defaults(topic.name, *configs, snapshot->image->broker_configs(metadata::every_broker), newer);
-    }
     if (!snapshot->image->find_topic(topic.id))
       newer.notes.push_back(
           "topic '" + topic.name + "' stays as it is here, although the store's history "
           + (snapshot->image->find_topic(topic.name) ? "has another topic of that name" : "does not have it"));
-    else if (auto compared = compare_topic(run.admin, topic, *snapshot->image, untaken_retention, newer); !compared)
+    else if (auto compared = compare_topic(run.admin, topic, replaced.contains(topic.name), *snapshot->image,
+                                           untaken_retention, newer);
+             !compared)
       return fail(std::move(compared));
+    if (newer.kept_topics.contains(topic.id) && keeps_whole_store) {
+      auto configs = run.admin.describe_configs({.name = topic.name});
+      if (!configs)
+        return fail(std::move(configs));
+      if (const auto changes = newer.configs.find(topic.name); changes != newer.configs.end())
+        for (const auto& [key, value] : changes->second)
+          std::erase_if(*configs, [&name = key](const auto& one) { return one.name == name; });
+      pin_defaults(topic.name, *configs, snapshot->image->broker_configs(metadata::every_broker), newer);
+    }
   }
   std::erase_if(newer.topics, [&](const auto& one) {
     auto has_namesake = std::ranges::count(cluster.topics, one.second, &live_topic::name) > 0;
@@ -239,10 +278,16 @@ result<newer_metadata> plan_newer_metadata(const upkeep& run, const live_store& 
 
 result<void> alter_to_newer_topics(admin_client& admin, const newer_metadata& newer) {
   result<void> done;
-  auto configs = newer.configs;
-  configs.insert(newer.pinned_configs.begin(), newer.pinned_configs.end()); // of other topics
-  for (const auto& [topic, changes] : configs)
-    done = done ? admin.alter_configs({.name = topic}, changes).and_then(&admin_client::outcome::to_result) : done;
+  auto alter = [&](const admin_client::resource& what, const admin_client::config_changes& changes) {
+    if (done && !changes.empty())
+      done = admin.alter_configs(what, changes).and_then(&admin_client::outcome::to_result);
+  };
+  // In this order, no topic has a shorter retention in between than it has before and afterwards.
+  for (const auto& [topic, changes] : newer.pinned_configs)
+    alter({.name = topic}, changes);
+  alter({admin_client::resource_type::broker}, {newer.longer_defaults.begin(), newer.longer_defaults.end()});
+  for (const auto& [topic, changes] : newer.configs)
+    alter({.name = topic}, changes);
   for (const auto& [topic, count] : newer.partition_counts)
     done = done ? add_partitions(admin, topic, count, false).and_then(&admin_client::outcome::to_result) : done;
   return done;

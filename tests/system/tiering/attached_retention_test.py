@@ -3,7 +3,7 @@
 import process
 import report
 from backups import TIERED, StoreCluster, new_store
-from copies_test import attach, await_status, copy_disk, values, write
+from copies_test import attach, await_status, copy_disk, copy_disk_of_stopped, values, write
 from report import check, check_contains, check_equal
 
 cases = report.Cases("retention after an attachment")
@@ -82,6 +82,39 @@ def one_topic_of_the_store_keeps_a_default_that_the_disks_lack():
         await_status(older, 1, "troupe tier attach")
         attach(older, "store", "--topic", "events")
         attach(older, "disks")
+        check_equal(older.configs("events")["retention.ms"], "-1", "the retention")
+        check_equal(values(older, "events"), RECORDS, "the records")
+
+
+@cases.case
+def a_longer_default_applies_before_the_records_arrive():
+    with StoreCluster(new_store(), log_retention_ms=1) as brokers:
+        topics = [brokers.add_topic(f"events-{n}", {"cleanup.policy": "compact,delete"}) for n in range(6)]
+        brokers.await_backup(*topics)
+        older = copy_disk(brokers, log_retention_ms=1)
+        set_default_retention(brokers, -1)
+        write(brokers, RECORDS, *topics)
+    with older:
+        await_status(older, 1, "troupe tier attach")
+        attach(older, "store", "--topic", topics[0])
+        attach(older, "store")
+        check_equal({topic: values(older, topic) for topic in topics}, dict.fromkeys(topics, RECORDS), "the records")
+
+
+@cases.case
+def the_choice_for_another_copy_does_not_shorten_the_retention():
+    with StoreCluster(new_store()) as brokers:
+        brokers.await_backup(brokers.add_topic("events", DEFAULT_RETENTION | {"retention.ms": "1"}))
+        abandoned = copy_disk(brokers)
+        older = copy_disk_of_stopped(abandoned)
+        brokers.run("topic", "alter", "events", "-o", "retention.ms=-1")
+        write(brokers, RECORDS, "events")
+    with abandoned:
+        await_status(abandoned, 1, "troupe tier attach")
+        attach(abandoned, "disks", "--topic", "events")
+    with older:
+        await_status(older, 1, "troupe tier attach")
+        attach(older, "store")
         check_equal(older.configs("events")["retention.ms"], "-1", "the retention")
         check_equal(values(older, "events"), RECORDS, "the records")
 

@@ -51,12 +51,18 @@ def write(brokers, numbers, *topics):
     brokers.await_backup(*topics)
 
 
-def copy_disk(brokers, **settings):
+def copy_disk_of_stopped(brokers, **settings):
     """A cluster that is not started, with a copy of this one's disk."""
     twin = StoreCluster(brokers.store, **settings)
-    brokers.stop()
     shutil.rmtree(twin.members[0].data, ignore_errors=True)
     process.run(["cp", "-a", str(brokers.members[0].data), str(twin.members[0].data)], 60)
+    return twin
+
+
+def copy_disk(brokers, **settings):
+    """Likewise for a running cluster, which it restarts."""
+    brokers.stop()
+    twin = copy_disk_of_stopped(brokers, **settings)
     brokers.start()
     return twin
 
