@@ -3,6 +3,7 @@
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/operations/actor_deletion.hpp"
 #include "actors/operations/permission_check.hpp"
+#include "actors/worker/any_thread/actor_topics.hpp"
 #include "cli/common/client_command.hpp"
 #include "cli/common/confirmation.hpp"
 #include "cli/common/json.hpp"
@@ -78,6 +79,14 @@ void show_actor_reset(const actor_recovery_arguments& arguments, const streams& 
            << partitions.size() << (partitions.size() == 1 ? " partition)\n" : " partitions)\n");
 }
 
+/// An actor creates its changelog as a compacted topic with the size limits of its repartition topic.
+bool is_created_by_actor(admin_client::new_topic changelog) {
+  const auto limits = worker::repartition_configs();
+  auto& configs = changelog.configs;
+  return configs["cleanup.policy"] == "compact" && configs["segment.bytes"] == limits.at("segment.bytes")
+         && configs["max.message.bytes"] == limits.at("max.message.bytes");
+}
+
 int reset_actor_state(const actor_recovery_arguments& arguments, const streams& to, admin_client& admin) {
   auto where = read_start(to, arguments.where);
   if (!where)
@@ -85,7 +94,9 @@ int reset_actor_state(const actor_recovery_arguments& arguments, const streams& 
   auto plan = plan_actor_reset(admin, arguments.name, arguments.keeps_offsets ? std::nullopt : std::optional{*where});
   if (!plan)
     return report(to, plan.error());
-  const auto may_keep_state = find_actor(admin, arguments.name).map(may_have_changelog).value_or(true);
+  // A type or a script without state may have replaced one that had some.
+  const auto may_keep_state = (plan->changelog && is_created_by_actor(*plan->changelog))
+                              || find_actor(admin, arguments.name).map(may_have_changelog).value_or(true);
   *plan = identify_state(admin, std::move(*plan), may_keep_state);
   for (const auto& warning : plan->warnings)
     to.err << "warning: " << warning << '\n';

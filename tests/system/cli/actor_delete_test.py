@@ -120,6 +120,20 @@ def a_reset_empties_state_that_no_commit_refers_to():
 
 
 @cases.case
+def a_reset_empties_the_state_of_a_former_type():
+    with started() as broker:
+        for kind, settings in [("delay", 'options.after = "1h"'), ("copy", "")]:
+            actor = f'[[actor]]\nname = "a"\ntype = "{kind}"\ninputs = ["in"]\noutputs = ["out"]\n{settings}'
+            (broker.folder / "a.toml").write_text('topic = [{name = "in"}, {name = "out"}]\n' + actor)
+            broker.run("apply", broker.folder / "a.toml", "--yes")
+            broker.run("actor", "wait")
+            broker.produce("in", [kind])
+            broker.run("actor", "wait")
+        check_equal(broker.values("out"), ["copy"], "the output, without the delayed record")
+        check_contains(broker.run("actor", "reset", "a", "--yes").out, "deleted the state in a-changelog")
+
+
+@cases.case
 def a_rename_replaces_a_former_repartition_topic_but_not_a_users():
     with started() as broker:
         apply_and_order(broker)
