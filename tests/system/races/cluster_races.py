@@ -28,6 +28,7 @@ SETTINGS = web_client.SETTINGS | {
     "log_retention_check_interval_ms": 2000,
     "remote_deletion_delay_ms": 5000,
 }
+SUPPRESSIONS = pathlib.Path(__file__).resolve().with_name("suppressions.txt")
 MANY_CPUS = load.PROGRAMS.with_name("races") / "races-many-cpus.so"
 
 
@@ -107,8 +108,9 @@ def main():
     service = mock_service.Service(lambda _: (200, {}, ""))
     brokers = make_cluster(service)
     # The thread sanitizer lets the processes go on after a report, so that one run shows them all.
-    os.environ["TSAN_OPTIONS"] = f"log_path={brokers.folder}/report exitcode=0 second_deadlock_stack=1"
-    os.environ["ASAN_OPTIONS"] = os.environ["UBSAN_OPTIONS"] = f"log_path={brokers.folder}/report"
+    log_path = f"log_path={brokers.folder}/report"
+    os.environ["TSAN_OPTIONS"] = f"{log_path} exitcode=0 second_deadlock_stack=1 suppressions={SUPPRESSIONS}"
+    os.environ["ASAN_OPTIONS"] = os.environ["UBSAN_OPTIONS"] = log_path
     # librdkafka retries a commit only twice, and an instrumented coordinator takes longer to load its groups.
     GroupMember.more_settings = {"retry_backoff_ms": 3000, "retry_backoff_max_ms": 6000}
     program = pathlib.Path(node.BINARY).read_bytes()

@@ -14,6 +14,7 @@ import web_client
 from ask_load import AskLoad
 from confluent_kafka import Producer
 from report import check, check_equal
+from small_bypass import bypassed_bytes
 from workload import Client, client_settings, read_all, send
 
 HOUR_MS = 3_600_000
@@ -179,6 +180,7 @@ class StorageLoad:
         self.writer.stop()
         starts = [row["first_offset"] for row in self.brokers.command("topic", "offsets", "bulk")]
         check(min(starts) > 0, f"retention has not removed a segment of each partition: {starts}")
+        check(sum(map(bypassed_bytes, self.brokers.members)) > 0, "no batch has bypassed the journal")
         return f"{self.writer.count} large batches"
 
 
