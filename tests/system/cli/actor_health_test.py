@@ -14,10 +14,15 @@ FULL = "the disk of node 1 is full"
 
 
 def fill(disk, node):
-    process.run(["dd", "if=/dev/zero", f"of={disk}/filler", "bs=64k"])
-    # The journal has its space already.
+    """The node takes writes until it has used up the space that its journal has already, however much that is."""
     lines = (b"x" * 99_999 + b"\n") * 200
-    check_contains(node.refused("produce", "balances", "--delivery-timeout", "5s", input=lines), "the disk is full")
+    for _ in range(6):  # more than the disk holds
+        process.run(["dd", "if=/dev/zero", f"of={disk}/filler", "bs=64k", "oflag=append", "conv=notrunc"])
+        produced = node.run("produce", "balances", "--delivery-timeout", "5s", input=lines, code=None)
+        if produced.returncode != 0:
+            break
+    check_equal(produced.returncode, 1, "the exit code of produce")
+    check_contains(produced.err, "the disk is full")
 
 
 @cases.case
