@@ -28,12 +28,21 @@ std::pair<const metadata::partition*, std::string> partition_with_key(const meta
 
 } // namespace
 
+std::string attaching_folder(std::string_view cluster_id) { return cluster_folder(cluster_id) + "attaching/"; }
+
 std::string saved_offsets_key(std::string_view cluster_id, std::uint64_t generation) {
-  return cluster_folder(cluster_id) + "attaching/" + std::to_string(generation) + ".json";
+  return attaching_folder(cluster_id) + std::to_string(generation) + ".json";
 }
 
-std::string kept_topics_key(std::string_view cluster_id, std::uint64_t generation) {
-  return cluster_folder(cluster_id) + "attaching/" + std::to_string(generation) + ".kept";
+std::string kept_topic_key(std::string_view cluster_id, std::uint64_t generation, topic_id topic) {
+  return attaching_folder(cluster_id) + std::to_string(generation) + ".kept." + topic.to_string();
+}
+
+std::optional<topic_id> kept_topic_of(std::string_view cluster_id, std::uint64_t generation, std::string_view key) {
+  const auto topic = topic_id::parse(key.substr(key.rfind('.') + 1));
+  if (!topic || key != kept_topic_key(cluster_id, generation, *topic))
+    return std::nullopt;
+  return *topic;
 }
 
 node_id writer_of_key(const metadata::metadata_image& image, const std::string& key, node_id self) {
@@ -47,7 +56,7 @@ bool may_write_key(const metadata::metadata_image& image, const std::string& key
     const auto generation = image.store_ownership().generation;
     return key == claim_key(image.cluster_id(), {generation, image.store_writer()})
            || key == saved_offsets_key(image.cluster_id(), generation)
-           || key == kept_topics_key(image.cluster_id(), generation);
+           || kept_topic_of(image.cluster_id(), generation, key).has_value();
   }
   const auto& state = *partition->tier;
   if (auto id = id_of(folder, key))

@@ -227,8 +227,8 @@ result<attachment_outcome> attach(const upkeep& run, const attachment_plan& plan
   const auto is_whole = run.arguments.topics.empty() && run.arguments.keep != kept_history::additions;
   return carry_out_attachment(run, plan, shown).and_then([&](std::size_t rewound) {
     return (is_whole ? end_detachment(run, plan) : result<void>{}).map([&] {
-      if (is_whole && !plan.newer.kept_topics.empty())
-        remove_kept_topics(run, plan.cluster, shown);
+      if (is_whole)
+        remove_kept_topics(run, plan.cluster, plan.newer, shown);
       return attachment_outcome{rewound, is_whole};
     });
   });

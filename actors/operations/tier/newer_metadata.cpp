@@ -7,7 +7,6 @@
 #include "actors/operations/tier/backup_reader.hpp"
 #include "actors/operations/tier/leader_writes.hpp"
 #include "actors/operations/topic_changes.hpp"
-#include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_traits.hpp"
@@ -24,16 +23,13 @@ bool is_taken_config(std::string_view key) {
 }
 
 result<std::set<topic_id>> read_kept_topics(const upkeep& run, const live_store& cluster) {
+  auto listed = objects::blocking_store{*run.store.objects}.list(tier::attaching_folder(cluster.cluster_id));
+  if (!listed)
+    return fail(std::move(listed));
   std::set<topic_id> kept;
-  const auto key = tier::kept_topics_key(cluster.cluster_id, cluster.generation);
-  auto content = objects::blocking_store{*run.store.objects}.get(key);
-  if (!content && content.error() == errc::not_found)
-    return kept;
-  if (!content)
-    return fail(std::move(content));
-  for (const auto line : strings::split(content->view(), '\n'))
-    if (const auto id = topic_id::parse(line))
-      kept.insert(*id);
+  for (const auto& object : *listed)
+    if (const auto topic = tier::kept_topic_of(cluster.cluster_id, cluster.generation, object.key))
+      kept.insert(*topic);
   return kept;
 }
 
@@ -295,12 +291,12 @@ result<void> alter_to_newer_topics(admin_client& admin, const newer_metadata& ne
 
 result<void> save_kept_topics(const upkeep& run, const live_store& cluster, const newer_metadata& newer,
                               progress_sink& shown) {
-  std::string lines;
+  std::vector<new_object> markers;
   for (const auto& topic : cluster.topics)
-    if (newer.kept_topics.contains(topic.id) || std::ranges::count(run.arguments.topics, topic.name) > 0)
-      lines += topic.id.to_string() + '\n';
-  auto saved =
-      write_objects(run, {{tier::kept_topics_key(cluster.cluster_id, cluster.generation), bytes::copy_of(lines)}});
+    if (!newer.kept_topics.contains(topic.id) && std::ranges::count(run.arguments.topics, topic.name) > 0)
+      markers.push_back(
+          {tier::kept_topic_key(cluster.cluster_id, cluster.generation, topic.id), bytes::copy_of(topic.name)});
+  auto saved = write_objects(run, markers);
   if (saved || saved.error() != errc::busy)
     return saved;
   shown.warn("a broker older than 0.9.0 cannot record this choice, so a later --keep store gives these topics the "
@@ -308,10 +304,14 @@ result<void> save_kept_topics(const upkeep& run, const live_store& cluster, cons
   return {};
 }
 
-void remove_kept_topics(const upkeep& run, const live_store& cluster, progress_sink& shown) {
-  const auto key = tier::kept_topics_key(cluster.cluster_id, cluster.generation);
-  if (auto removed = remove_objects(run, {&key, 1}); !removed) // an attached cluster has another generation
-    shown.warn("cannot remove " + key + ", which is no longer needed: " + sentence_of(removed.error()));
+void remove_kept_topics(const upkeep& run, const live_store& cluster, const newer_metadata& newer,
+                        progress_sink& shown) {
+  std::vector<std::string> keys;
+  for (const auto topic : newer.kept_topics)
+    keys.push_back(tier::kept_topic_key(cluster.cluster_id, cluster.generation, topic));
+  if (auto removed = remove_objects(run, keys); !removed) // an attached cluster has another generation
+    shown.warn("cannot remove the objects below " + tier::attaching_folder(cluster.cluster_id)
+               + ", which are no longer needed: " + sentence_of(removed.error()));
 }
 
 bool is_restored_topic(const newer_metadata& newer, const std::string& id) {

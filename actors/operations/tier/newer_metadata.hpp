@@ -31,6 +31,7 @@ result<void> alter_to_newer_topics(admin_client& admin, const newer_metadata& ne
 /// Adds the topics of `--topic` to the kept ones. Their partitions cannot show that choice, since they need not differ.
 result<void> save_kept_topics(const upkeep& run, const live_store& cluster, const newer_metadata& newer,
                               progress_sink& shown);
-void remove_kept_topics(const upkeep& run, const live_store& cluster, progress_sink& shown);
+void remove_kept_topics(const upkeep& run, const live_store& cluster, const newer_metadata& newer,
+                        progress_sink& shown);
 
 } // namespace troupe::command

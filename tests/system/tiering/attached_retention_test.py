@@ -50,7 +50,7 @@ def a_topic_that_keeps_its_disks_keeps_its_retention():
         retention = {topic: older.configs(topic)["retention.ms"] for topic in kept}
         check_equal(retention, dict.fromkeys(kept, "604800000") | {"tiered": "-1"}, "their retention")
         check_contains(shown, "topic 'tiered' keeps its retention.ms", "topic 'inheriting' gets its present")
-        check(not any(older.store.rglob("*.kept")), "the list of the kept topics is removed")
+        check(not any(older.store.rglob("*.kept.*")), "the markers of the kept topics are removed")
 
 
 @cases.case
