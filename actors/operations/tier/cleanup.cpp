@@ -5,6 +5,7 @@
 #include "runtime/base/io_threads.hpp"
 #include "runtime/object_store/blocking_store.hpp"
 #include "runtime/tier/history.hpp"
+#include "runtime/tier/object_requests.hpp"
 
 namespace troupe::command {
 namespace {
@@ -81,6 +82,16 @@ public:
         if (one.writer != cluster_.writer || one.seen != tier::no_writer)
           objects.push_back({tier::writer_key(cluster_.cluster_id, one), 0});
       add("writers", "the markers of other writers, which keep this cluster from removing objects", std::move(objects));
+    });
+  }
+
+  /// An attachment removes its objects last, when the cluster already has the next generation.
+  result<void> add_attachment_leftovers() {
+    const auto folder = tier::attaching_folder(cluster_.cluster_id);
+    const auto current = folder + std::to_string(cluster_.generation) + '.';
+    return calls_.list(folder).map([&](tier::listing&& objects) {
+      std::erase_if(objects, [&](const auto& one) { return one.key.starts_with(current); });
+      add("attaching", "the leftovers of an earlier `troupe tier attach`", std::move(objects));
     });
   }
 
@@ -172,7 +183,9 @@ result<cleanup_plan> plan_cleanup(objects::object_store& store, const live_store
     if (done && (topics.empty() || std::ranges::count(topics, topic.name) > 0))
       done = planner.add_topic(topic);
   if (topics.empty())
-    done = done.and_then([&] { return planner.add_unknown_topics(); }).and_then([&] { return planner.add_writers(); });
+    done = done.and_then([&] { return planner.add_unknown_topics(); })
+               .and_then([&] { return planner.add_writers(); })
+               .and_then([&] { return planner.add_attachment_leftovers(); });
   return done.map([&] { return std::move(planner.plan); });
 }
 

@@ -40,7 +40,7 @@ std::uint64_t retention_limit(const std::string& key, const std::string& value) 
 }
 
 /// The store's default retention, where the cluster does not get it as its own: the cluster keeps the configs that it
-/// has for all brokers, and a run with `--topic` adds none.
+/// has for all brokers, a run with `--topic` adds none, and no run changes a node's file.
 result<metadata::config_overrides> untaken_default_retention(const upkeep& run, const metadata::metadata_image& image) {
   auto shared = run.admin.describe_configs({admin_client::resource_type::broker});
   if (!shared)
@@ -51,7 +51,7 @@ result<metadata::config_overrides> untaken_default_retention(const upkeep& run, 
     const auto own = std::ranges::find(*shared, name, &admin_client::config_entry::name);
     const auto has_own = own != shared->end() && own->source == admin_client::config_source::cluster;
     const auto is_left_out =
-        !run.arguments.topics.empty() && image.broker_configs(metadata::every_broker).contains(name);
+        !run.arguments.topics.empty() || !image.broker_configs(metadata::every_broker).contains(name);
     if (has_own || is_left_out)
       untaken[key] = value;
   }
@@ -76,13 +76,17 @@ void pin_defaults(const std::string& topic, const std::vector<admin_client::conf
   }
 }
 
-bool has_expiring_backup(const live_topic& live, const std::vector<admin_client::config_entry>& configs) {
+bool expires_records(const std::vector<admin_client::config_entry>& configs) {
   const auto policy = std::ranges::find(configs, "cleanup.policy", &admin_client::config_entry::name);
-  const auto expires = policy != configs.end() && policy->value.value_or("").find("delete") != std::string::npos;
-  return expires && std::ranges::any_of(live.partitions, [](const live_partition& one) {
-           return one.state.kind != metadata::tier_kind::none;
-         });
+  return policy != configs.end() && policy->value.value_or("").find("delete") != std::string::npos;
 }
+
+/// A topic keeps its cleanup policy, so a retention that has no effect in the store could delete records here.
+bool ignores_retention(const metadata::topic& stored) {
+  return !metadata::topic_defaults{}.resolve(stored.configs).cleanup_delete;
+}
+
+bool is_retention_limit(std::string_view key) { return key == "retention.ms" || key == "retention.bytes"; }
 
 /// Adds those of the store's `defaults` that keep records longer than the topic's default in this cluster.
 void add_longer_retention(const metadata::config_overrides& defaults,
@@ -101,7 +105,7 @@ metadata::config_overrides longer_in_store(const metadata::metadata_image& image
   auto theirs = default_retention_of(image);
   metadata::config_overrides longer;
   for (const auto& one : configs) {
-    if (one.name != "retention.ms" && one.name != "retention.bytes")
+    if (!is_retention_limit(one.name))
       continue;
     if (stored.configs.contains(one.name))
       theirs[one.name] = stored.configs.at(one.name);
@@ -118,7 +122,7 @@ void note_longer_defaults(const metadata::metadata_image& image, const metadata:
   metadata::config_overrides longer;
   add_longer_retention(default_retention_of(image), configs, longer);
   for (const auto& [key, value] : longer)
-    if (!untaken_retention.contains(key) && image.broker_configs(metadata::every_broker).contains("log." + key))
+    if (!untaken_retention.contains(key))
       newer.longer_defaults["log." + key] = value;
 }
 
@@ -131,13 +135,16 @@ result<void> compare_topic(admin_client& admin, const live_topic& live, bool tak
     return fail(std::move(configs));
   const auto& stored = *image.find_topic(live.id);
   const auto is_kept = newer.kept_topics.contains(live.id);
+  const auto keeps_retention = is_kept || (ignores_retention(stored) && expires_records(*configs));
+  const std::string reason = is_kept ? ", as an earlier --keep disks --topic chose" : "";
   auto stored_configs = stored.configs;
-  if (!is_kept && has_expiring_backup(live, *configs))
+  if (!keeps_retention && expires_records(*configs))
     add_longer_retention(untaken_retention, *configs, stored_configs);
   note_longer_defaults(image, untaken_retention, *configs, newer);
   // A listed topic still takes records if the run that listed it has failed, or was for another copy of the disks.
+  const auto keeps_disks = is_kept && !takes_records;
   const auto longer =
-      is_kept && takes_records ? longer_in_store(image, stored, *configs) : metadata::config_overrides{};
+      keeps_retention && !keeps_disks ? longer_in_store(image, stored, *configs) : metadata::config_overrides{};
   stored_configs.insert(longer.begin(), longer.end());
   admin_client::config_changes changes;
   for (const auto& one : *configs) {
@@ -145,10 +152,11 @@ result<void> compare_topic(admin_client& admin, const live_topic& live, bool tak
     auto value = theirs == stored_configs.end() ? std::nullopt : std::optional{theirs->second};
     if (value == (one.source == admin_client::config_source::topic ? one.value : std::nullopt))
       continue;
-    if (is_taken_config(one.name) && (!is_kept || longer.contains(one.name)))
+    const auto stays = is_kept || (keeps_retention && is_retention_limit(one.name));
+    if (is_taken_config(one.name) && (!stays || longer.contains(one.name)))
       changes.emplace_back(one.name, value);
     else
-      newer.notes.push_back("topic '" + live.name + "' keeps its " + one.name + "; the store has "
+      newer.notes.push_back("topic '" + live.name + "' keeps its " + one.name + reason + "; the store has "
                             + value.value_or("the default"));
   }
   auto accepts = [&](const result<void>& valid) {
@@ -159,10 +167,33 @@ result<void> compare_topic(admin_client& admin, const live_topic& live, bool tak
   if (!changes.empty()
       && accepts(admin.alter_configs({.name = live.name}, changes, true).and_then(&admin_client::outcome::to_result)))
     newer.configs[live.name] = std::move(changes);
-  if (auto count = static_cast<std::int32_t>(stored.partitions.size());
-      count > std::ssize(live.partitions)
-      && accepts(add_partitions(admin, live.name, count, true).and_then(&admin_client::outcome::to_result)))
+  const auto count = static_cast<std::int32_t>(stored.partitions.size());
+  if (count <= std::ssize(live.partitions))
+    return {};
+  if (keeps_disks)
+    newer.notes.push_back("topic '" + live.name + "' keeps its number of partitions" + reason + "; the store has "
+                          + std::to_string(count));
+  else if (accepts(add_partitions(admin, live.name, count, true).and_then(&admin_client::outcome::to_result)))
     newer.partition_counts[live.name] = count;
+  return {};
+}
+
+/// For a topic that does not take the store's retention. It follows `compare_topic`, and leaves its changes alone.
+result<void> pin_kept_retention(admin_client& admin, const live_topic& live, const metadata::metadata_image& image,
+                                newer_metadata& newer) {
+  const auto* stored = image.find_topic(live.id);
+  const auto is_kept = newer.kept_topics.contains(live.id);
+  if (!is_kept && (stored == nullptr || !ignores_retention(*stored)))
+    return {};
+  auto configs = admin.describe_configs({.name = live.name});
+  if (!configs)
+    return fail(std::move(configs));
+  if (!is_kept && !expires_records(*configs))
+    return {};
+  if (const auto changes = newer.configs.find(live.name); changes != newer.configs.end())
+    for (const auto& [key, value] : changes->second)
+      std::erase_if(*configs, [&name = key](const auto& one) { return one.name == name; });
+  pin_defaults(live.name, *configs, image.broker_configs(metadata::every_broker), newer);
   return {};
 }
 
@@ -249,15 +280,10 @@ result<newer_metadata> plan_newer_metadata(const upkeep& run, const live_store& 
                                            untaken_retention, newer);
              !compared)
       return fail(std::move(compared));
-    if (newer.kept_topics.contains(topic.id) && keeps_whole_store) {
-      auto configs = run.admin.describe_configs({.name = topic.name});
-      if (!configs)
-        return fail(std::move(configs));
-      if (const auto changes = newer.configs.find(topic.name); changes != newer.configs.end())
-        for (const auto& [key, value] : changes->second)
-          std::erase_if(*configs, [&name = key](const auto& one) { return one.name == name; });
-      pin_defaults(topic.name, *configs, snapshot->image->broker_configs(metadata::every_broker), newer);
-    }
+    if (auto pinned =
+            keeps_whole_store ? pin_kept_retention(run.admin, topic, *snapshot->image, newer) : result<void>{};
+        !pinned)
+      return fail(std::move(pinned));
   }
   std::erase_if(newer.topics, [&](const auto& one) {
     auto has_namesake = std::ranges::count(cluster.topics, one.second, &live_topic::name) > 0;

@@ -3,7 +3,7 @@
 import process
 import report
 from backups import TIERED, StoreCluster, new_store
-from copies_test import attach, await_status, copy_disk, copy_disk_of_stopped, values, write
+from copies_test import attach, await_status, copy_disk, copy_disk_of_stopped, upkeep, values, write
 from report import check, check_contains, check_equal
 
 cases = report.Cases("retention after an attachment")
@@ -117,6 +117,94 @@ def the_choice_for_another_copy_does_not_shorten_the_retention():
         attach(older, "store")
         check_equal(older.configs("events")["retention.ms"], "-1", "the retention")
         check_equal(values(older, "events"), RECORDS, "the records")
+
+
+@cases.case
+def a_retention_that_compaction_ignores_in_the_store_deletes_nothing():
+    with StoreCluster(new_store()) as brokers:
+        topics = [brokers.add_topic("own"), brokers.add_topic("inheriting")]
+        for topic in topics:
+            brokers.produce_numbers(topic, RECORDS, keys=1000)
+        write(brokers, RECORDS, brokers.add_topic("events", TIERED))
+        older = copy_disk(brokers)
+        brokers.run("topic", "alter", "own", "-o", "cleanup.policy=compact", "-o", "retention.ms=1")
+        brokers.run("topic", "alter", "inheriting", "-o", "cleanup.policy=compact")
+        set_default_retention(brokers, 1)
+        write(brokers, RECORDS, "events")
+        brokers.await_backup()
+    with older:
+        await_status(older, 1, "troupe tier attach")
+        attach(older, "store")
+        for topic in topics:
+            check_equal(older.configs(topic)["retention.ms"], "604800000", f"the retention of {topic}")
+            check_equal(values(older, topic), RECORDS, f"the records of {topic}")
+
+
+@cases.case
+def a_topic_without_a_backup_gets_the_default_retention_of_the_store():
+    with StoreCluster(new_store()) as brokers:
+        brokers.produce_numbers(brokers.add_topic("plain", {"retention.ms": "-1"}), RECORDS)
+        set_default_retention(brokers, 1)
+        write(brokers, RECORDS, brokers.add_topic("events", TIERED))
+        older = copy_disk(brokers)
+        set_default_retention(brokers, -1)
+        brokers.run("topic", "alter", "plain", "--reset", "retention.ms", "--yes")
+        write(brokers, RECORDS, "events")
+        brokers.await_backup()
+    with older:
+        await_status(older, 1, "troupe tier attach")
+        attach(older, "store")
+        check_equal(older.configs("plain")["retention.ms"], "-1", "the retention")
+        check_equal(values(older, "plain"), RECORDS, "the records")
+
+
+@cases.case
+def the_default_retention_of_the_store_may_come_from_a_node_file():
+    with StoreCluster(new_store(), log_retention_ms=-1) as brokers:
+        brokers.await_backup(brokers.add_topic("events", DEFAULT_RETENTION))
+        older = copy_disk(brokers, log_retention_ms=1)
+        write(brokers, RECORDS, "events")
+        brokers.await_backup()
+    with older:
+        await_status(older, 1, "troupe tier attach")
+        attach(older, "store")
+        check_equal(older.configs("events")["retention.ms"], "-1", "the retention")
+        check_equal(values(older, "events"), RECORDS, "the records")
+
+
+@cases.case
+def a_topic_that_keeps_its_disks_takes_no_partition_that_its_retention_would_empty():
+    with StoreCluster(new_store()) as brokers:
+        brokers.await_backup(brokers.add_topic("events", DEFAULT_RETENTION | {"retention.ms": "1"}))
+        older = copy_disk(brokers)
+        brokers.run("topic", "alter", "events", "-o", "retention.ms=-1", "--partitions", "2", "--yes")
+        brokers.produce("events", ["newer"], "-p", "1")
+        brokers.await_backup()
+    with older:
+        await_status(older, 1, "troupe tier attach")
+        attach(older, "disks", "--topic", "events")
+        shown = attach(older, "store")
+        check_equal(len(older.tiers("events")), 1, "the number of partitions")
+        check_contains(shown, "keeps its number of partitions, as an earlier --keep disks --topic chose")
+
+
+@cases.case
+def a_cleanup_removes_the_markers_of_an_attachment_that_was_killed_at_its_end():
+    with StoreCluster(new_store()) as brokers:
+        write(brokers, RECORDS, brokers.add_topic("events", TIERED))
+        older = copy_disk(brokers)
+        write(brokers, RECORDS, "events")
+    with older:
+        await_status(older, 1, "troupe tier attach")
+        attach(older, "disks", "--topic", "events")
+        (marker,) = older.store.rglob("*.kept.*")
+        content = marker.read_bytes()
+        attach(older, "store")
+        marker.parent.mkdir(exist_ok=True)
+        marker.write_bytes(content)
+        older.await_backup()
+        check_contains(upkeep(older, "clean", "--yes"), "an earlier `troupe tier attach`")
+        check(not marker.exists(), "the marker is removed")
 
 
 if __name__ == "__main__":
