@@ -114,7 +114,7 @@ void pass_dead_letters(admin_client& admin, const actor_reset& plan) {
 /// Inputs that are read again are repartitioned again. An entity forwards records only if it finds the topic.
 result<void> drop_repartitioned(admin_client& admin, const actor_reset& plan, client::offset_map& commits) {
   const auto topic = metadata::repartition_topic(plan.name);
-  if (!plan.offsets || plan.offsets->contains(topic))
+  if (!plan.offsets || plan.offsets->contains(topic) || plan.has_users_repartition)
     return {};
   const auto had_commits = std::erase_if(commits, [&](const auto& one) { return one.first.topic == topic; }) > 0;
   if (!had_commits && !plan.has_orphaned_forwards)

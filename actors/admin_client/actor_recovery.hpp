@@ -41,6 +41,7 @@ struct actor_reset {
   bool may_reorder = false;        ///< a key's records may be in several partitions, which are merged by time
   std::vector<std::string> warnings{};
   bool has_orphaned_forwards = false; ///< the repartition topic is the actor's, although no commit refers to it
+  bool has_users_repartition = false; ///< that topic is a user's, although a commit may refer to it
 };
 
 /// Changes nothing. Without `where`, the offsets stay.

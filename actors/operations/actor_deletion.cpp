@@ -29,23 +29,25 @@ result<void> check_no_other_user(admin_client& admin, const actor_deletion& plan
 }
 
 /// Each commit of an actor has an offset in its repartition topic, and the id of its changelog.
-bool refers_to(const client::offset_map& commits, const admin_client::topic_info& topic) {
-  return std::ranges::any_of(commits, [&](const auto& commit) {
-    const auto mark = worker::parse_changelog_mark(commit.second.metadata);
-    return commit.first.topic == topic.name || (mark && mark->changelog == topic.id);
+result<bool> commits_refer_to(admin_client& admin, const std::string& actor, const std::string& topic) {
+  auto found = admin.describe_topic(topic);
+  if (!found)
+    return fail(std::move(found));
+  return fetch_group_commits(admin, actor, false).map([&](const client::offset_map& commits) {
+    return std::ranges::any_of(commits, [&](const auto& commit) {
+      const auto mark = worker::parse_changelog_mark(commit.second.metadata);
+      return commit.first.topic == topic || (mark && mark->changelog == found->id);
+    });
   });
 }
 
 /// A user's topic may have the name of an actor's own. That is ruled out if the actor's commits refer to the topic, and
 /// does not matter if it has never had a record.
 result<bool> may_have_users_records(admin_client& admin, const std::string& actor, const std::string& topic) {
-  auto found = admin.describe_topic(topic);
-  if (!found)
-    return fail(std::move(found));
-  auto commits = fetch_group_commits(admin, actor, false);
-  if (!commits)
-    return fail(std::move(commits));
-  if (refers_to(*commits, *found))
+  auto is_referred_to = commits_refer_to(admin, actor, topic);
+  if (!is_referred_to)
+    return fail(std::move(is_referred_to));
+  if (*is_referred_to)
     return false;
   return admin.list_offsets(topic, admin_client::latest).map([](const admin_client::partition_offsets& ends) {
     return std::ranges::any_of(ends, [](const auto& end) { return end.second > offset{0}; });
@@ -67,14 +69,22 @@ result<void> check_is_state(admin_client& admin, const std::string& actor, const
 /// The commits alone do not show that a topic is a user's, because they lose track of real state when they expire.
 result<bool> is_users_changelog(admin_client& admin, const std::string& actor, bool may_keep_state) {
   const auto topic = metadata::changelog_topic(actor);
-  const auto is_doubtful = may_have_users_records(admin, actor, topic);
-  if (is_doubtful && !*is_doubtful)
+  const auto is_referred_to = commits_refer_to(admin, actor, topic);
+  if (is_referred_to.value_or(false))
     return false;
   if (!may_keep_state)
     return true;
-  return is_doubtful.and_then([&](bool) { return changelog_content(admin, topic); }).map([](topic_content content) {
+  return is_referred_to.and_then([&](bool) { return changelog_content(admin, topic); }).map([](topic_content content) {
     return content == topic_content::of_user;
   });
+}
+
+/// The commits also refer to a former input, and to the dead-letter topic.
+bool is_users_repartition(admin_client& admin, const std::string& actor) {
+  const auto topic = metadata::repartition_topic(actor);
+  return find_actor(admin, actor).map([&](const auto& found) { return names_topic(found, topic); }).value_or(false)
+         || (topic_if_any(admin, topic).value_or(std::nullopt)
+             && repartition_content(admin, topic).value_or(topic_content::empty) == topic_content::of_user);
 }
 
 /// Whether the repartition topic has forwarded records, although no commit refers to it.
@@ -103,7 +113,8 @@ result<actor_deletion> plan_actor_deletion(admin_client& admin, const std::strin
       continue;
     if (auto checked = deletes_state ? check_is_state(admin, name, topic) : result<void>{}; !checked)
       return fail(std::move(checked));
-    plan.topics.push_back(topic);
+    if (!deletes_state || topic != metadata::repartition_topic(name) || !is_users_repartition(admin, name))
+      plan.topics.push_back(topic);
   }
   auto is_remembered = has_metadata_level(admin, metadata::metadata_level::release_0_5);
   if (!is_remembered)
@@ -148,6 +159,11 @@ result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan)
 }
 
 actor_reset identify_state(admin_client& admin, actor_reset plan, bool may_keep_state) {
+  if (plan.offsets && !plan.is_queue) {
+    plan.has_users_repartition = is_users_repartition(admin, plan.name);
+    plan.has_orphaned_forwards = has_orphaned_forwards(admin, plan.name);
+    plan.may_reorder = plan.may_reorder && !plan.has_users_repartition;
+  }
   if (!plan.changelog)
     return plan;
   const auto topic = plan.changelog->name;
@@ -161,7 +177,6 @@ actor_reset identify_state(admin_client& admin, actor_reset plan, bool may_keep_
   if (!is_users) // a reset needs neither Read on the changelog nor a leader for it
     plan.warnings.push_back("cannot check that topic '" + topic
                             + "' holds the actor's state: " + is_users.error().detail);
-  plan.has_orphaned_forwards = plan.offsets && has_orphaned_forwards(admin, plan.name);
   return plan;
 }
 

@@ -22,8 +22,8 @@ result<void> check_may_delete_actor(admin_client& admin, const actor_deletion& p
 /// The definition goes last, so an interrupted deletion leaves a paused actor, and can be repeated.
 result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan);
 
-/// Corrects a reset for the topics that the actor's commits do not refer to: it spares a user's NAME-changelog, with a
-/// warning, and includes the actor's repartition topic. `may_keep_state` is false if its type is known to keep none.
+/// Corrects a reset where the actor's commits mislead. It spares a user's NAME-changelog or NAME-repartition, and
+/// includes the actor's own repartition topic. `may_keep_state` is false if the actor's type is known to keep no state.
 actor_reset identify_state(admin_client& admin, actor_reset plan, bool may_keep_state);
 
 } // namespace troupe::command

@@ -120,6 +120,46 @@ def a_reset_empties_state_that_no_commit_refers_to():
 
 
 @cases.case
+def a_reset_without_commits_and_changelog_counts_forwarded_records_once():
+    with started() as broker:
+        apply_and_order(broker)
+        for partition in "01":
+            broker.produce("orders", ['ada:{"cents":5}'], "-k", ":", "-p", partition)
+        broker.run("actor", "wait")
+        broker.run("actor", "pause", "totals")
+        expect(lambda: broker.run("group", "delete", "totals", "--yes", code=None).returncode, 0, "the exit code")
+        broker.run("topic", "delete", "totals-changelog", "--yes")
+        broker.run("actor", "reset", "totals", "--yes")
+        broker.run("actor", "resume", "totals")
+        check_equal(apply_and_order(broker), 4, "the count")
+
+
+@cases.case
+def a_former_input_with_the_name_of_the_repartition_topic_is_the_users():
+    with started() as broker:
+        for source in ("a-repartition", "in"):
+            topics = 'topic = [{name = "a-repartition"}, {name = "in"}, {name = "out"}]\n'
+            actor = f'actor = [{{name = "a", type = "copy", inputs = ["{source}"], outputs = ["out"]}}]'
+            (broker.folder / "a.toml").write_text(topics + actor)
+            broker.run("apply", broker.folder / "a.toml", "--yes")
+            broker.run("actor", "wait")
+            broker.produce(source, ["mine"])
+            broker.run("actor", "wait")
+        for command in (["reset", "a"], ["delete", "a", "--delete-state"]):
+            broker.run("actor", *command, "--yes")
+            check_equal(broker.values("a-repartition"), ["mine"], f"the user's records after the {command[0]}")
+
+
+@cases.case
+def a_reset_keeps_the_partitions_of_a_users_empty_topic():
+    with started() as broker:
+        apply_and_order(broker, '{name = "plain", type = "copy", inputs = ["orders"], outputs = ["copies"]},')
+        broker.create_topic("plain-changelog", 5)
+        check_equal(broker.run("actor", "reset", "plain", "--yes", "--json").json["changelog"], None, "the changelog")
+        broker.produce("plain-changelog", ["mine"], "-p", "4")
+
+
+@cases.case
 def a_reset_empties_the_state_of_a_former_type():
     with started() as broker:
         for kind, settings in [("delay", 'options.after = "1h"'), ("copy", "")]:
@@ -130,6 +170,7 @@ def a_reset_empties_the_state_of_a_former_type():
             broker.produce("in", [kind])
             broker.run("actor", "wait")
         check_equal(broker.values("out"), ["copy"], "the output, without the delayed record")
+        broker.run("topic", "alter", "a-changelog", "-o", "segment.bytes=50000000")
         check_contains(broker.run("actor", "reset", "a", "--yes").out, "deleted the state in a-changelog")
 
 
