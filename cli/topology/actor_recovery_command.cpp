@@ -79,14 +79,12 @@ void show_actor_reset(const actor_recovery_arguments& arguments, const streams& 
            << partitions.size() << (partitions.size() == 1 ? " partition)\n" : " partitions)\n");
 }
 
-/// An actor creates its changelog as a compacted topic with the size limits of its repartition topic. An operator may
-/// have changed one of them.
+/// An actor creates its changelog as a compacted topic with the size limits of its repartition topic.
 bool is_created_by_actor(admin_client::new_topic changelog) {
   const auto limits = worker::repartition_configs();
   auto& configs = changelog.configs;
-  return configs["cleanup.policy"] == "compact"
-         && (configs["segment.bytes"] == limits.at("segment.bytes")
-             || configs["max.message.bytes"] == limits.at("max.message.bytes"));
+  return configs["cleanup.policy"] == "compact" && configs["segment.bytes"] == limits.at("segment.bytes")
+         && configs["max.message.bytes"] == limits.at("max.message.bytes");
 }
 
 int reset_actor_state(const actor_recovery_arguments& arguments, const streams& to, admin_client& admin) {

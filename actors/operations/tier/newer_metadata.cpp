@@ -88,6 +88,17 @@ bool ignores_retention(const metadata::topic& stored) {
 
 bool is_retention_limit(std::string_view key) { return key == "retention.ms" || key == "retention.bytes"; }
 
+/// Those whose default could delete more than before: all, if the topic can take records from a backup, and otherwise
+/// the overrides, which it may lose.
+std::vector<admin_client::config_entry> configs_at_risk(const live_topic& live,
+                                                        std::vector<admin_client::config_entry> configs) {
+  const auto has_backup = std::ranges::any_of(
+      live.partitions, [](const live_partition& one) { return one.state.kind != metadata::tier_kind::none; });
+  std::erase_if(configs,
+                [&](const auto& one) { return !has_backup && one.source != admin_client::config_source::topic; });
+  return configs;
+}
+
 /// Adds those of the store's `defaults` that keep records longer than the topic's default in this cluster.
 void add_longer_retention(const metadata::config_overrides& defaults,
                           const std::vector<admin_client::config_entry>& configs, metadata::config_overrides& to) {
@@ -139,10 +150,11 @@ result<void> compare_topic(admin_client& admin, const live_topic& live, bool tak
   const std::string reason = is_kept ? ", as an earlier --keep disks --topic chose" : "";
   auto stored_configs = stored.configs;
   if (!keeps_retention && expires_records(*configs))
-    add_longer_retention(untaken_retention, *configs, stored_configs);
+    add_longer_retention(untaken_retention, configs_at_risk(live, *configs), stored_configs);
   note_longer_defaults(image, untaken_retention, *configs, newer);
-  // A listed topic still takes records if the run that listed it has failed, or was for another copy of the disks.
-  const auto keeps_disks = is_kept && !takes_records;
+  // A kept topic still takes the records of added partitions. It takes others too if the run that kept it has failed,
+  // or was for another copy of the disks.
+  const auto keeps_disks = is_kept && !takes_records && stored.partitions.size() <= live.partitions.size();
   const auto longer =
       keeps_retention && !keeps_disks ? longer_in_store(image, stored, *configs) : metadata::config_overrides{};
   stored_configs.insert(longer.begin(), longer.end());
@@ -167,13 +179,9 @@ result<void> compare_topic(admin_client& admin, const live_topic& live, bool tak
   if (!changes.empty()
       && accepts(admin.alter_configs({.name = live.name}, changes, true).and_then(&admin_client::outcome::to_result)))
     newer.configs[live.name] = std::move(changes);
-  const auto count = static_cast<std::int32_t>(stored.partitions.size());
-  if (count <= std::ssize(live.partitions))
-    return {};
-  if (keeps_disks)
-    newer.notes.push_back("topic '" + live.name + "' keeps its number of partitions" + reason + "; the store has "
-                          + std::to_string(count));
-  else if (accepts(add_partitions(admin, live.name, count, true).and_then(&admin_client::outcome::to_result)))
+  if (auto count = static_cast<std::int32_t>(stored.partitions.size());
+      count > std::ssize(live.partitions)
+      && accepts(add_partitions(admin, live.name, count, true).and_then(&admin_client::outcome::to_result)))
     newer.partition_counts[live.name] = count;
   return {};
 }

@@ -49,7 +49,7 @@ def a_topic_that_keeps_its_disks_keeps_its_retention():
         check_equal({topic: values(older, topic) for topic in kept}, dict.fromkeys(kept, RECORDS), "the records")
         retention = {topic: older.configs(topic)["retention.ms"] for topic in kept}
         check_equal(retention, dict.fromkeys(kept, "604800000") | {"tiered": "-1"}, "their retention")
-        check_contains(shown, "topic 'tiered' keeps its retention.ms", "topic 'inheriting' gets its present")
+        check_contains(shown, "'tiered' keeps its retention.ms, as an earlier --keep disks", "'inheriting' gets its")
         check(not any(older.store.rglob("*.kept.*")), "the markers of the kept topics are removed")
 
 
@@ -161,6 +161,7 @@ def a_topic_without_a_backup_gets_the_default_retention_of_the_store():
 @cases.case
 def the_default_retention_of_the_store_may_come_from_a_node_file():
     with StoreCluster(new_store(), log_retention_ms=-1) as brokers:
+        brokers.add_topic("plain")
         brokers.await_backup(brokers.add_topic("events", DEFAULT_RETENTION))
         older = copy_disk(brokers, log_retention_ms=1)
         write(brokers, RECORDS, "events")
@@ -168,24 +169,25 @@ def the_default_retention_of_the_store_may_come_from_a_node_file():
     with older:
         await_status(older, 1, "troupe tier attach")
         attach(older, "store")
+        check_equal(older.configs("plain")["retention.ms"], "1", "the retention of a topic that takes nothing")
         check_equal(older.configs("events")["retention.ms"], "-1", "the retention")
         check_equal(values(older, "events"), RECORDS, "the records")
 
 
 @cases.case
-def a_topic_that_keeps_its_disks_takes_no_partition_that_its_retention_would_empty():
+def a_partition_that_a_kept_topic_gains_brings_its_retention():
     with StoreCluster(new_store()) as brokers:
         brokers.await_backup(brokers.add_topic("events", DEFAULT_RETENTION | {"retention.ms": "1"}))
         older = copy_disk(brokers)
         brokers.run("topic", "alter", "events", "-o", "retention.ms=-1", "--partitions", "2", "--yes")
         brokers.produce("events", ["newer"], "-p", "1")
-        brokers.await_backup()
+        brokers.await_backup("events")
     with older:
         await_status(older, 1, "troupe tier attach")
         attach(older, "disks", "--topic", "events")
-        shown = attach(older, "store")
-        check_equal(len(older.tiers("events")), 1, "the number of partitions")
-        check_contains(shown, "keeps its number of partitions, as an earlier --keep disks --topic chose")
+        attach(older, "store")
+        check_equal(older.configs("events")["retention.ms"], "-1", "the retention")
+        check_equal(older.values("events"), ["newer"], "the records")
 
 
 @cases.case
