@@ -1,6 +1,8 @@
 #include "actors/application/topic_content.hpp"
 
 #include "actors/application/bulk_records.hpp"
+#include "actors/worker/any_thread/actor_topics.hpp"
+#include "runtime/worker/failures/replayed_letter.hpp"
 #include "runtime/worker/intake/record_origin.hpp"
 #include "runtime/worker/state/state_store.hpp"
 
@@ -43,8 +45,23 @@ result<topic_content> changelog_content(admin_client& admin, const std::string& 
 }
 
 result<topic_content> repartition_content(admin_client& admin, const std::string& topic) {
-  return sample_content(
-      admin, topic, [](const client::received_record& record) { return worker::origin_of(record.raw).has_value(); });
+  return sample_content(admin, topic, [](const client::received_record& record) {
+    return worker::origin_of(record.raw)
+           || std::ranges::count(record.raw.headers(), worker::repartitioned_from_header, &record::header_view::key)
+                  > 0;
+  });
+}
+
+result<bool> has_repartition_configs(admin_client& admin, const std::string& topic) {
+  auto missing = worker::repartition_configs();
+  for (const auto& [key, value] : worker::any_timestamp_configs()) // older releases did not set these
+    missing.erase(key);
+  return admin.describe_configs({.name = topic}).map([&](const std::vector<admin_client::config_entry>& configs) {
+    for (const auto& one : configs)
+      if (const auto wanted = missing.find(one.name); wanted != missing.end() && one.value == wanted->second)
+        missing.erase(wanted);
+    return missing.empty();
+  });
 }
 
 } // namespace troupe::command

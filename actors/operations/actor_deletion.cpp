@@ -79,12 +79,18 @@ result<bool> is_users_changelog(admin_client& admin, const std::string& actor, b
   });
 }
 
-/// The commits also refer to a former input, and to the dead-letter topic.
+/// The commits cannot decide this, because they also refer to a former input and to the dead-letter topic.
 bool is_users_repartition(admin_client& admin, const std::string& actor) {
   const auto topic = metadata::repartition_topic(actor);
-  return find_actor(admin, actor).map([&](const auto& found) { return names_topic(found, topic); }).value_or(false)
-         || (topic_if_any(admin, topic).value_or(std::nullopt)
-             && repartition_content(admin, topic).value_or(topic_content::empty) == topic_content::of_user);
+  if (find_actor(admin, actor).map([&](const auto& found) { return names_topic(found, topic); }).value_or(false))
+    return true;
+  if (!topic_if_any(admin, topic).value_or(std::nullopt))
+    return false;
+  const auto is_created_by_actor = has_repartition_configs(admin, topic);
+  if (is_created_by_actor.value_or(false))
+    return false;
+  const auto content = repartition_content(admin, topic);
+  return content ? *content == topic_content::of_user : is_created_by_actor.has_value();
 }
 
 /// Whether the repartition topic has forwarded records, although no commit refers to it.
@@ -92,6 +98,29 @@ bool has_orphaned_forwards(admin_client& admin, const std::string& actor) {
   const auto topic = metadata::repartition_topic(actor);
   return may_have_users_records(admin, actor, topic).value_or(false)
          && repartition_content(admin, topic).value_or(topic_content::empty) == topic_content::of_actor;
+}
+
+void identify_changelog(admin_client& admin, bool may_keep_state, actor_reset& plan) {
+  const auto topic = plan.changelog->name;
+  const auto is_users = is_users_changelog(admin, plan.name, may_keep_state);
+  if (!is_users) { // a reset needs neither Read on the changelog nor a leader for it
+    plan.warnings.push_back("cannot check that topic '" + topic
+                            + "' holds the actor's state: " + is_users.error().detail);
+  } else if (*is_users) {
+    plan.changelog.reset();
+    plan.warnings = {"topic '" + topic + "' is left alone, because its records are not the state of actor '" + plan.name
+                     + "'"};
+  }
+}
+
+void identify_repartition(admin_client& admin, actor_reset& plan) {
+  const auto topic = metadata::repartition_topic(plan.name);
+  plan.has_users_repartition = is_users_repartition(admin, plan.name);
+  plan.has_orphaned_forwards = !plan.has_users_repartition && has_orphaned_forwards(admin, plan.name);
+  plan.may_reorder = plan.may_reorder && !plan.has_users_repartition;
+  if (plan.has_users_repartition && !plan.offsets->contains(topic))
+    plan.warnings.push_back("topic '" + topic + "' is left alone, because actor '" + plan.name
+                            + "' has not created it");
 }
 
 } // namespace
@@ -159,24 +188,10 @@ result<void> run_actor_deletion(admin_client& admin, const actor_deletion& plan)
 }
 
 actor_reset identify_state(admin_client& admin, actor_reset plan, bool may_keep_state) {
-  if (plan.offsets && !plan.is_queue) {
-    plan.has_users_repartition = is_users_repartition(admin, plan.name);
-    plan.has_orphaned_forwards = has_orphaned_forwards(admin, plan.name);
-    plan.may_reorder = plan.may_reorder && !plan.has_users_repartition;
-  }
-  if (!plan.changelog)
-    return plan;
-  const auto topic = plan.changelog->name;
-  const auto is_users = is_users_changelog(admin, plan.name, may_keep_state);
-  if (is_users && *is_users) {
-    plan.changelog.reset();
-    plan.warnings = {"topic '" + topic + "' is left alone, because its records are not the state of actor '" + plan.name
-                     + "'"};
-    return plan;
-  }
-  if (!is_users) // a reset needs neither Read on the changelog nor a leader for it
-    plan.warnings.push_back("cannot check that topic '" + topic
-                            + "' holds the actor's state: " + is_users.error().detail);
+  if (plan.changelog)
+    identify_changelog(admin, may_keep_state, plan);
+  if (plan.offsets && !plan.is_queue)
+    identify_repartition(admin, plan);
   return plan;
 }
 

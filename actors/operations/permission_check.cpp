@@ -159,8 +159,13 @@ result<void> check_may_change_actor(admin_client& admin, actor_change change, co
   }
   for (const auto& input : target->actor.inputs)
     need_if(change == actor_change::rescale, {op::alter, on::topic, input});
+  auto committed = target->actor.inputs;
+  if (change == actor_change::reset) // it stores all commits again
+    for (const auto& [topic, offsets] : admin.committed_offsets(name).value_or(admin_client::topic_offsets{}))
+      if (std::ranges::count(committed, topic) == 0)
+        committed.push_back(topic);
   return check_permissions(admin, needed).and_then([&] {
-    return check_may_change_offsets(admin, op::read, owner, target->actor.inputs);
+    return check_may_change_offsets(admin, op::read, owner, committed);
   });
 }
 

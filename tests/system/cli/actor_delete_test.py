@@ -95,7 +95,8 @@ def a_reset_leaves_a_users_topic_alone():
     records = {"plain": "eu/ada:mine", "stuck": "ada:mine"}
     with started() as broker:
         for actor, record in records.items():
-            broker.create_topic(f"{actor}-changelog", 2)
+            configs = {"cleanup.policy": "compact", "segment.bytes": "33554432"} if actor == "plain" else {}
+            broker.create_topic(f"{actor}-changelog", 2, configs)
             broker.produce(f"{actor}-changelog", [record], "-k", ":")
         apply_and_order(broker, '{name = "plain", type = "copy", inputs = ["orders"], outputs = ["copies"]},')
         (broker.folder / "more.toml").write_text('actor = [{name = "stuck", type = "aggregate", inputs = ["orders"]}]')
@@ -145,9 +146,23 @@ def a_former_input_with_the_name_of_the_repartition_topic_is_the_users():
             broker.run("actor", "wait")
             broker.produce(source, ["mine"])
             broker.run("actor", "wait")
+        check_contains(broker.run("actor", "reset", "a", "--dry-run").err, "topic 'a-repartition' is left alone")
         for command in (["reset", "a"], ["delete", "a", "--delete-state"]):
             broker.run("actor", *command, "--yes")
             check_equal(broker.values("a-repartition"), ["mine"], f"the user's records after the {command[0]}")
+
+
+@cases.case
+def a_stray_record_does_not_make_the_repartition_topic_a_users():
+    with started() as broker:
+        apply_and_order(broker)
+        broker.run("actor", "pause", "totals")
+        broker.run("topic", "delete-records", "totals-repartition", "--before", "end", "--yes", "--force")
+        broker.produce("totals-repartition", ["stray"])
+        plan = broker.command("actor", "delete", "totals", "--delete-state", "--dry-run")[0]
+        check_equal(plan["topics"], OWN_TOPICS, "the topics to delete")
+        broker.run("actor", "reset", "totals", "--yes")
+        check_equal(broker.values("totals-repartition"), [], "the records after a reset")
 
 
 @cases.case
@@ -170,7 +185,6 @@ def a_reset_empties_the_state_of_a_former_type():
             broker.produce("in", [kind])
             broker.run("actor", "wait")
         check_equal(broker.values("out"), ["copy"], "the output, without the delayed record")
-        broker.run("topic", "alter", "a-changelog", "-o", "segment.bytes=50000000")
         check_contains(broker.run("actor", "reset", "a", "--yes").out, "deleted the state in a-changelog")
 
 

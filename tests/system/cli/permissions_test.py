@@ -198,6 +198,20 @@ def the_permissions_that_a_dry_run_names_are_enough(_):
 
 
 @cases.background
+def the_dry_run_of_a_reset_checks_each_topic_that_has_a_commit(_):
+    with with_actors() as broker:
+        broker.run("actor", "wait", "sums")
+        broker.run(*"acl add --user * --cluster --operation alter --operation describe-configs".split())
+        broker.run(*"acl add --user * --topic * --operation delete --operation create".split())
+        broker.run(*"acl add --user * --topic * --operation describe-configs".split())
+        broker.run(*"acl add --user * --topic in --group sums --operation read".split())
+        denied = broker.refused("actor", "reset", "sums", *STRICT)
+        check_contains(denied, "needs Read on the topic", "'sums-repartition'")
+        broker.run(*"acl add --user * --topic sums-repartition --operation read".split())
+        broker.run("actor", "reset", "sums", "--yes")
+
+
+@cases.background
 def every_way_to_add_partitions_warns_of_state(_):
     with with_actors() as broker:
         advice = "troupe actor rescale sums --partitions "
