@@ -74,10 +74,11 @@ struct fixture : test::load_run {
     std::vector<std::future<result<void>>> started;
     for (auto& one : members)
       started.push_back(std::async(std::launch::async, [&one] { return one->start(60s); }));
-    for (auto& one : started) {
-      auto done = one.get();
-      CAF_REQUIRE_EQUAL(done ? "" : done.error().message(), "");
-    }
+    std::string errors; // of all nodes, because the others only time out if one cannot start
+    for (auto& one : started)
+      if (auto done = one.get(); !done)
+        errors += done.error().message() + '\n';
+    CAF_REQUIRE_EQUAL(errors, "");
     test::asker observer{node(1)->system(), node(1)->access()};
     // A broker is unfenced a moment after its start, and until then gets only followers of a new topic.
     CAF_REQUIRE(wait_until([&] {

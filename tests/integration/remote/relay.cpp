@@ -49,11 +49,10 @@ int bound_socket(std::uint16_t port) {
 
 // Below those of outgoing connections: one of them could take the port while its node restarts.
 std::uint16_t free_port() {
-  std::random_device random;
-  std::uniform_int_distribution<std::uint16_t> some{10'000, 19'999};
+  static std::atomic<std::uint32_t> next{std::random_device{}()};
   for (int tries = 0;; ++tries) {
     CHECK(tries < 1'000, "some port is free");
-    auto port = some(random);
+    auto port = static_cast<std::uint16_t>(10'000 + next++ % 10'000);
     auto fd = new_socket();
     auto is_free = bind_to(fd, port);
     ::close(fd);

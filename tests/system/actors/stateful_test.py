@@ -136,7 +136,8 @@ def give_small_state_disk(member):
     unshare = ["unshare", *(["--map-root-user"] if os.geteuid() else []), "--mount"]
     if process.run([*unshare, "true"]).returncode != 0:
         raise report.Skip("a mount namespace cannot be created")
-    argv, script = member.argv(), 'mkdir "$0" && mount -t tmpfs -o size=4m test "$0" && exec "$@"'
+    # RocksDB tries to preallocate 4 MiB. A smaller tmpfs refuses that at once, instead of filling up for a moment.
+    argv, script = member.argv(), 'mkdir "$0" && mount -t tmpfs -o size=3m test "$0" && exec "$@"'
     member.stop()
     member.argv = lambda: [*unshare, "sh", "-c", script, member.data / "actors", *argv]
     member.start()
