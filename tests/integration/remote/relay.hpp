@@ -10,7 +10,8 @@
 
 namespace troupe::test {
 
-/// A port of 127.0.0.1 that nobody listened on a moment ago. It differs from the earlier ones, which may not be bound yet.
+/// A port of 127.0.0.1 that nobody listened on a moment ago. It differs from the earlier ones, which may not be bound
+/// yet.
 std::uint16_t free_port();
 
 class relay {
