@@ -40,10 +40,7 @@ result<std::vector<std::string>> inputs_for_timers(admin_client& admin, const me
       inputs.resize(std::max(inputs.size(), topic->partitions.size()), input);
   }
   inputs.resize(instances);
-  // An earlier release would take the copy of a timer or a window for a record.
-  return has_metadata_level(admin, metadata::metadata_level::release_0_6).map([&](bool can) {
-    return can ? inputs : std::vector<std::string>(instances);
-  });
+  return inputs;
 }
 
 struct replay_target {

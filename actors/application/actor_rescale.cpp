@@ -37,7 +37,7 @@ client::group_offset unread_position() {
   return {offset{0}, no_leader_epoch, to_words(worker::crash_mark{.unread = 1})};
 }
 
-result<void> require_current_nodes(admin_client& admin, const metadata::actor_definition& actor) {
+result<void> require_keyed_type(admin_client& admin, const metadata::actor_definition& actor) {
   auto workers = list_workers(admin);
   if (!workers)
     return fail(std::move(workers));
@@ -47,7 +47,7 @@ result<void> require_current_nodes(admin_client& admin, const metadata::actor_de
   for (const auto& host : *workers)
     if (std::ranges::count(host.keyed_types, actor.type) == 0)
       return fail(errc::invalid_argument, "only an entity or a type with key_of() can be rescaled; on node " + host.name
-                                              + ", its type " + actor.type + " is neither, or is of an older release");
+                                              + ", its type " + actor.type + " is neither");
   return {};
 }
 
@@ -174,11 +174,18 @@ private:
       growing_ = inputs_;
     if (!target->is_placed)
       return {};
-    auto has_lanes = has_metadata_level(admin_, metadata::metadata_level::release_0_7);
-    if (!has_lanes)
-      return fail(std::move(has_lanes));
-    has_lanes_ = *has_lanes;
-    return require_current_nodes(admin_, actor).and_then([this] { return check_other_readers(); });
+    has_lanes_ = true;
+    // A cluster at a lower level may run the actor without lanes, and would misread the stages that are written for
+    // them.
+    auto is_served = has_metadata_level(admin_, metadata::metadata_level::lowest_served);
+    if (!is_served)
+      return fail(std::move(is_served));
+    if (!*is_served)
+      return fail(errc::unsupported_version,
+                  "a rescale needs metadata.version "
+                      + std::to_string(static_cast<int>(metadata::metadata_level::lowest_served)) + ": "
+                      + std::string{metadata::finalize_upgrade_hint});
+    return require_keyed_type(admin_, actor).and_then([this] { return check_other_readers(); });
   }
 
   result<void> check_other_readers() {

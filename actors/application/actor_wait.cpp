@@ -93,7 +93,7 @@ private:
     });
   }
 
-  /// A stateless actor refuses the read, as does a node before 0.7.0.
+  /// A stateless actor refuses the read.
   result<worker::work_by_instance> ask_instances() {
     auto rows = actor_calls{admin_.access()}.scan(
         actor_.name, {}, {}, {.store = std::string{worker::pending_work_store}, .timeout = std::chrono::seconds{2}});

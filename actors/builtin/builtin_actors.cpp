@@ -71,7 +71,6 @@ using builtin::option_reader;
 enum class topic_use : std::uint8_t { none, optional, required };
 
 constexpr std::string_view script_type = "lua";
-constexpr auto first_actors_level = metadata::metadata_level::transactions;
 
 struct builtin_type {
   std::string_view name;
@@ -79,7 +78,7 @@ struct builtin_type {
   topic_use outputs;
   void (*read_options)(option_reader& read, const metadata::actor_definition& actor);
   handler_type (*make)(const node_permissions& node);
-  metadata::metadata_level since = first_actors_level;
+  bool may_be_own = false; ///< as may_be_own_type()
 };
 
 template <class Actor>
@@ -103,13 +102,13 @@ const std::array<builtin_type, 7> builtin_types{{
      [](auto& read, const auto& actor) {
        builtin::aggregate_options{read, actor.outputs};
      },
-     [](const auto&) { return builtin::aggregate_type(); }, metadata::metadata_level::release_0_6},
+     [](const auto&) { return builtin::aggregate_type(); }, true},
     {"http", topic_use::required, topic_use::optional, [](auto& read, const auto&) { builtin::http_options{read}; },
-     builtin::http_type, metadata::metadata_level::release_0_6},
+     builtin::http_type, true},
     {"delay", topic_use::required, topic_use::required, [](auto& read, const auto&) { builtin::delay_options{read}; },
-     [](const auto&) { return builtin::delay_type(); }, metadata::metadata_level::release_0_7},
+     [](const auto&) { return builtin::delay_type(); }, true},
     {script_type, topic_use::required, topic_use::optional, builtin::read_lua_options,
-     [](const auto& node) { return builtin::script_type(node.directories); }, metadata::metadata_level::release_0_7},
+     [](const auto& node) { return builtin::script_type(node.directories); }, true},
     {"file_source", topic_use::none, topic_use::required, read_file_source_options, file_actor<builtin::file_source>},
     {"file_sink", topic_use::required, topic_use::none, read_file_sink_options, file_actor<file_sink>},
 }};
@@ -170,16 +169,16 @@ config::mistakes check_builtin_actor(const config::actor_entry& actor) {
   return type ? check_against(*type, actor, read) : config::mistakes{};
 }
 
-std::map<std::string, metadata::metadata_level> builtin_type_levels() {
-  std::map<std::string, metadata::metadata_level> levels;
+std::set<std::string> builtin_type_names() {
+  std::set<std::string> names;
   for (const auto& type : builtin_types)
-    levels.emplace(type.name, type.since);
-  return levels;
+    names.emplace(type.name);
+  return names;
 }
 
 bool may_be_own_type(const std::string& type) {
   const auto* found = find_builtin_type(type);
-  return found && found->since > first_actors_level;
+  return found && found->may_be_own;
 }
 
 config::mistakes prepare_builtin_actor(config::topology& file, config::actor_entry& entry, const application& program) {

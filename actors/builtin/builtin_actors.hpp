@@ -2,7 +2,8 @@
 #pragma once
 
 #include "config/topology.hpp"
-#include "runtime/metadata/metadata_version.hpp"
+
+#include <set>
 
 namespace troupe {
 
@@ -11,8 +12,7 @@ class application;
 /// A type that the program has added under one of these names takes precedence.
 void add_builtin_actors(application& to, const config::node_options& options);
 
-/// Each type, with the level of the release that added it.
-std::map<std::string, metadata::metadata_level> builtin_type_levels();
+std::set<std::string> builtin_type_names();
 /// Whether some release left the name of this built-in type free. An actor that does not fit it may then be meant for
 /// another program.
 bool may_be_own_type(const std::string& type);

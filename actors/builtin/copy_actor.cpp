@@ -109,7 +109,6 @@ copy_options::copy_options(option_reader& read)
       exclude(filter_option(read, "exclude")), lines(read), nulls(read), numbers(read.value_fields("numbers")),
       where(read.conditions("where")), key(read.fields("key")), fields(read.value_fields("fields")),
       drop(read.value_fields("drop")) {
-  read.since(metadata_level::release_0_6, {"numbers", "where", "key", "fields", "drop"});
   std::vector<field_path> used;
   auto check = [&](const std::string& option, const field_path& field) {
     used.push_back(field);

@@ -37,8 +37,6 @@ void send_line(context& in, const std::string& topic, const outgoing_message& li
 
 file_source_options::file_source_options(option_reader& read)
     : path(read.required_text("path")), key(read.text("key")), line_timeout(read.duration("line_timeout", {}, 0)) {
-  read.since(metadata_level::release_0_6, {"multiline"});
-  read.since(metadata_level::release_0_7, {"line_timeout"});
   if (!read.has("key"))
     key.reset();
   if (const std::shared_ptr<const RE2> pattern = read.pattern("multiline"))

@@ -25,8 +25,6 @@ constexpr std::array<named_format, 7> named_formats{{{"access", read_access_line
 } // namespace
 
 line_parser::line_parser(option_reader& read) {
-  read.since(metadata_level::release_0_6, {"parse"});
-  read.since(metadata_level::release_0_7, {"format", "columns", "separator"});
   for (const auto& name : read.list("format"))
     if (const auto* found = std::ranges::find(named_formats, strings::lower(name), &named_format::name);
         found != named_formats.end())

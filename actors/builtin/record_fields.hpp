@@ -11,9 +11,7 @@ namespace troupe::builtin {
 /// The options `optional` and `nulls`.
 struct null_rules {
   null_rules() = default;
-  explicit null_rules(option_reader& read) : optional(read.fields("optional")), spellings(read.list("nulls")) {
-    read.since(metadata_level::release_0_7, {"optional", "nulls"});
-  }
+  explicit null_rules(option_reader& read) : optional(read.fields("optional")), spellings(read.list("nulls")) {}
 
   std::vector<field_path> optional;   ///< null where they are missing
   std::vector<std::string> spellings; ///< of null, in any field of the value

@@ -174,7 +174,6 @@ time_parser::time_parser(option_reader& read)
     : format_(read.text("time_format")), zone_(zone_option(read, "time_zone", {})),
       input_zone_(zone_option(read, "input_time_zone", zone_)),
       formats_(usual_time_formats.begin(), usual_time_formats.end()) {
-  read.since(metadata_level::release_0_7, {"time_zone", "input_time_zone"});
   for (const auto& [name, digits] : time_units)
     if (format_ == name)
       unit_digits_ = digits;

@@ -112,11 +112,8 @@ totals::totals(option_reader& read) {
   for (const auto& [name, value] : read.stored())
     if (const auto rank = percentile_per_million(name))
       ranks.emplace(*rank, name);
-  for (const auto& [rank, name] : ranks) {
-    read.since(metadata_level::release_0_7, {name});
+  for (const auto& [rank, name] : ranks)
     add_section({name, percentile, rank}, read.value_fields(name));
-  }
-  read.since(metadata_level::release_0_7, {"distinct"});
   add_section({"distinct", distinct}, read.value_fields("distinct"));
   add_section({"nulls", nulls}, fields());
 }

@@ -145,10 +145,6 @@ result<actor_deletion> plan_actor_deletion(admin_client& admin, const std::strin
     if (!deletes_state || topic != metadata::repartition_topic(name) || !is_users_repartition(admin, name))
       plan.topics.push_back(topic);
   }
-  auto is_remembered = has_metadata_level(admin, metadata::metadata_level::release_0_5);
-  if (!is_remembered)
-    return fail(std::move(is_remembered));
-  plan.is_remembered = *is_remembered;
   return (deletes_state ? check_no_other_user(admin, plan) : result<void>{}).map([&] { return std::move(plan); });
 }
 

@@ -11,8 +11,6 @@ struct actor_deletion {
   // Its state. The two belong together: with only one of them, a new actor would miss inputs or apply them twice.
   std::vector<std::string> groups{};
   std::vector<std::string> topics{};
-  /// Whether the cluster remembers the deletion, so that a node does not create the actor from its file again.
-  bool is_remembered = true;
 };
 
 /// Changes nothing. Refuses to delete a topic that another actor uses, or that has records and may be a user's.

@@ -21,9 +21,6 @@ struct actor_delete_arguments {
 std::vector<std::string> deletion_notes(const actor_deletion& plan) {
   std::vector<std::string> notes{"if a topology file or the Helm chart's `topology` declares it, remove it there, or "
                                  "the next `troupe apply` or `helm upgrade` creates it again"};
-  if (!plan.is_remembered)
-    notes.emplace_back("a node whose file declares it creates it again at its next start, because a cluster remembers "
-                       "deletions only from metadata.version 11 on");
   if (!plan.deletes_state)
     notes.emplace_back("a new actor of this name continues with what is kept, until the offsets expire after "
                        "offsets_retention_minutes; --delete-state deletes it all");

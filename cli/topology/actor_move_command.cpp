@@ -153,9 +153,8 @@ int replay_actor_letters(const replay_arguments& arguments, const streams& to, a
               "dead-letter topic: "
            << done->orphans << '\n';
   if (done->timers > 0)
-    to.err << "letters of timers and windows are not sent back without metadata.version 12 and an input that is not "
-              "compacted: "
-           << done->timers << '\n';
+    to.err << "letters of timers and windows are not sent back without an input that is not compacted: " << done->timers
+           << '\n';
   return done->refused > 0 ? exit_failed : exit_done;
 }
 

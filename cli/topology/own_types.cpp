@@ -32,19 +32,12 @@ config::mistakes prepare_declared_actors(config::topology& file, const config::t
     const auto& actor = entry.definition;
     const auto has_other_programs =
         request.for_running_cluster || (request.selects_node && has_peers) || has_workers || !actor.nodes.empty();
-    // Release 0.6.0 checked such a file without these two types.
-    const auto is_note = request.is_for_any_program
-                         && (actor.type == "delay"
-                             || (actor.type == "lua" && !checks_scripts && !actor.options.contains("script")
-                                 && !actor.options.contains("script_file")));
     for (auto& mistake : prepare_builtin_actor(file, entry, program_types())) {
-      if (!is_note
-          && (!has_other_programs || !may_be_own_type(actor.type) || (actor.type == "lua" && checks_scripts))) {
+      if (!has_other_programs || !may_be_own_type(actor.type) || (actor.type == "lua" && checks_scripts)) {
         errors.push_back(std::move(mistake));
       } else if (!request.for_running_cluster) {
         mistake.hint +=
             "; if " + actor.type + " is a type of your own, set options." + metadata::own_type_option + " = true";
-        mistake.is_note = is_note;
         file.warnings.push_back(std::move(mistake));
       }
     }
@@ -64,7 +57,7 @@ config::mistakes deferred_mistakes(const config::topology& file, config::actor_e
 
 config::mistakes resolve_own_types(const config::topology& file, const topology::cluster_state& actual,
                                    topology::desired_state& desired) {
-  const auto builtin_types = builtin_type_levels();
+  const auto builtin_types = builtin_type_names();
   config::mistakes found;
   for (const auto& entry : file.actors) {
     auto& actor = desired.actors.at(entry.definition.name);

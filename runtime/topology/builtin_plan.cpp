@@ -1,7 +1,6 @@
 #include "runtime/topology/builtin_plan.hpp"
 
 #include "runtime/base/strings.hpp"
-#include "runtime/metadata/metadata_version.hpp"
 #include "runtime/metadata/own_type.hpp"
 #include "runtime/worker/progress/actor_graph.hpp"
 
@@ -10,15 +9,6 @@
 namespace troupe::topology {
 
 namespace {
-
-/// Nodes report their release since 0.8.0. The two before it are known by a type that each has added.
-std::int16_t level_of(const worker_state& host) {
-  using enum metadata::metadata_level;
-  const auto by_types = host.types.contains("delay")       ? release_0_7
-                        : host.types.contains("aggregate") ? release_0_6
-                                                           : release_0_5;
-  return std::max(host.level, static_cast<std::int16_t>(by_types));
-}
 
 bool mentions_expired(const metadata::actor_definition& script) {
   return std::ranges::any_of(to_configs(script), [](const auto& option) {
@@ -204,7 +194,7 @@ std::optional<problem> check_older_hosts(const metadata::actor_definition& actor
   for (const auto& [id, host] : actual.workers) {
     if (host.types.contains(actor.type) && may_run_on(actor, host.name))
       for (const auto& [key, level] : levels->second)
-        if (level > level_of(host))
+        if (level > host.level)
           return problem{"actor", actor.name, "options." + key, "node " + host.name + " would ignore options." + key,
                          "upgrade it, or choose upgraded nodes with `nodes`"};
   }

@@ -43,7 +43,6 @@ lua::script_limits script_limits_of(option_reader& read) {
 }
 
 std::vector<field_path> script_key_of(option_reader& read) {
-  read.since(metadata_level::release_0_8, {"key"});
   auto fields = read.fields("key");
   if (read.has("key") && fields.empty())
     read.reject("key", "is an empty list; remove it");
@@ -75,7 +74,6 @@ lua::script_options script_options_of(option_reader& read, const std::vector<std
       read.since(metadata_level::release_0_9, {key});
     } else if (key.starts_with(module_prefix)) {
       modules[key.substr(module_prefix.size())] = read.text(key);
-      read.since(metadata_level::release_0_8, {key});
     }
   options.modules = [modules](const std::string& name) -> result<std::string> {
     if (const auto found = modules.find(name); found != modules.end())

@@ -65,17 +65,6 @@ public:
     const std::lock_guard lock{mutex_};
     messages_[node] = {messages};
   }
-  /// After set_messages(), as node_report::level.
-  void set_level(std::int32_t node, std::int16_t level) {
-    const std::lock_guard lock{mutex_};
-    messages_[node].level = level;
-  }
-  /// Whether a connected node is of a release before 0.8.0.
-  bool has_unreported_level() const {
-    const std::lock_guard lock{mutex_};
-    return std::ranges::any_of(
-        messages_, [](const auto& node) { return node.second.level == 0 && node.second.until_ms == INT64_MAX; });
-  }
   void note_lost(std::int32_t node, std::int64_t monotonic_ms) {
     const std::lock_guard lock{mutex_};
     messages_[node].until_ms = monotonic_ms + message_memory_ms;
@@ -83,7 +72,7 @@ public:
   bool is_known_elsewhere(const std::string& type, std::string_view message, std::int64_t monotonic_ms) const {
     const std::lock_guard lock{mutex_};
     return std::ranges::any_of(messages_, [&](const auto& node) {
-      const auto& [by_type, until_ms, level] = node.second;
+      const auto& [by_type, until_ms] = node.second;
       return monotonic_ms < until_ms && by_type.contains(type) && std::ranges::count(by_type.at(type), message) > 0;
     });
   }
@@ -92,7 +81,6 @@ private:
   struct node_messages {
     messages_by_type by_type;
     std::int64_t until_ms = INT64_MAX;
-    std::optional<std::int16_t> level{};
   };
 
   mutable std::mutex mutex_;

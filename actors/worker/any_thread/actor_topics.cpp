@@ -79,8 +79,8 @@ bool names_repartition_topic(const metadata::actor_definition& actor) {
 }
 
 bool should_start_forwarding(const placed_settings& actor, const changelog_shape& changelog) {
-  return actor.is_keyed() && actor.may_start_forwarding && !names_repartition_topic(actor.definition)
-         && !actor.has_repartition_topic() && !changelog.exists && changelog.partitions > 1;
+  return actor.is_keyed() && !names_repartition_topic(actor.definition) && !actor.has_repartition_topic()
+         && !changelog.exists && changelog.partitions > 1;
 }
 
 result<std::optional<changelog_shape>> missing_changelog(const placed_settings& actor,

@@ -40,10 +40,8 @@ struct placed_settings {
   std::shared_ptr<status_table> standby_statuses{};                    ///< likewise
   std::shared_ptr<state_backends> backends{};                          ///< likewise
   std::shared_ptr<troupe::detail::registry_link> schemas{};
-  bool may_start_forwarding = true; ///< false while a node of an earlier release may run the actor
   /// An entity that has a repartition topic sends the records of foreign keys through it. Set before instances start.
   bool forwards = false;
-  bool may_commit_lanes = false; ///< false while a process of an earlier release may take over an instance
 
   /// An actor without inputs needs one in any case: its group owns that partition.
   bool has_changelog() const { return !definition.is_queue() && (!type.is_stateless() || definition.inputs.empty()); }
@@ -56,8 +54,9 @@ struct placed_settings {
   bool has_repartition_topic() const { return repartitions() || forwards; }
   /// Whether each key has one instance as its home, so that their number changes only by a rescale.
   bool is_keyed() const { return type.traits().is_keyed() && !definition.is_queue() && !definition.inputs.empty(); }
-  /// Whether its partitions are divided into lanes; see runtime/worker/intake/input_lanes.hpp.
-  bool has_lanes() const { return may_commit_lanes && is_keyed() && has_repartition_topic(); }
+  /// Whether its partitions are divided into lanes; see runtime/worker/intake/input_lanes.hpp. A job has none, because
+  /// nothing tells it whether the other processes that run it can read them.
+  bool has_lanes() const { return node.has_value() && is_keyed() && has_repartition_topic(); }
   bool blocks_on_disk() const { return has_own_threads && definition.store == metadata::actor_store::disk; }
   std::int64_t wall_ms() const { return (cluster->clock ? cluster->clock->wall() : system_clock{}.wall()).value(); }
   bool is_singleton() const { return definition.placement == metadata::actor_placement::singleton; }

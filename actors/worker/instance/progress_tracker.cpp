@@ -247,14 +247,8 @@ std::optional<wall_instant> progress_tracker::held_since(call_state& state) cons
 }
 
 bool progress_tracker::has_source_news(const call_state& state) const {
-  const auto reached = source_reached(state);
-  if (!reached || !instance_.actor->definition.inputs.empty())
-    return false;
-  if (!committed_.source_reached) // the first report makes later actors wait for it
-    return true;
-  // Releases before 0.8.0 do not ask a source for its progress, so it commits that while one of their nodes runs.
-  const auto has_moved = std::abs(*reached - *committed_.source_reached) >= 2 * event_survey_pause_ms;
-  return has_downstream_ && has_moved && instance_.actor->actors->has_unreported_level();
+  // The first report makes later actors wait for the source. From then on, they ask it for its progress.
+  return instance_.actor->definition.inputs.empty() && !committed_.source_reached && source_reached(state).has_value();
 }
 
 bool progress_tracker::has_news(call_state& state) {

@@ -10,35 +10,22 @@ namespace troupe::worker {
 
 namespace {
 
-/// During an upgrade, for the older nodes to connect and report their types.
-constexpr std::chrono::seconds type_reports_wait{5};
 constexpr std::chrono::seconds own_type_retry{2};
 
 } // namespace
 
 type_resolver::type_resolver(caf::event_based_actor* self, const worker_settings& settings,
                              std::function<void()> on_change)
-    : self_(self), settings_(settings), on_change_(std::move(on_change)), awaits_reports_(settings.gate != nullptr) {
+    : self_(self), settings_(settings), on_change_(std::move(on_change)) {
   programs_[settings.node.value()] = {.name = settings.name, .own_types = settings.own_types};
-  if (awaits_reports_)
-    supervision::run_after(self_, type_reports_wait, [this] {
-      awaits_reports_ = false;
-      on_change_();
-    });
 }
 
 void type_resolver::on_peer_status(const peer_status& status) {
-  const auto levels = range_of(status.features, std::string{metadata::metadata_version_feature});
-  peer_levels_[status.node.value()] = metadata::metadata_level{levels.max};
   if (!status.connected)
     programs_.erase(status.node.value());
 }
 
-void type_resolver::on_report(node_report& report) {
-  for (const auto& [type, since] : settings_.builtin_types)
-    if (since > peer_levels_[report.node]
-        && std::ranges::count(report.types, type) > std::ranges::count(report.own_types, type))
-      report.own_types.push_back(type);
+void type_resolver::on_report(const node_report& report) {
   if (auto& known = programs_[report.node]; known.own_types != report.own_types) {
     known = {.name = report.name, .own_types = report.own_types};
     on_change_();
@@ -47,15 +34,14 @@ void type_resolver::on_report(node_report& report) {
 
 bool type_resolver::resolves_here(const metadata::actor_definition& actor) {
   const auto is_candidate = settings_.types.types().contains(actor.type) && may_run_on(actor, settings_.name);
-  const auto builtin = settings_.builtin_types.find(actor.type);
-  if (builtin == settings_.builtin_types.end())
+  if (!settings_.builtin_types.contains(actor.type))
     return is_candidate;
   if (!has_own_type(actor)
       && std::ranges::any_of(programs_, [&](const auto& one) { return is_own_type_of(actor, one.second); }))
     record_own_type(actor.name);
   if (has_own_type(actor) || recording_.contains(actor.name))
     return is_candidate && is_own_type_of(actor, programs_.at(settings_.node.value()));
-  return is_candidate && (!awaits_reports_ || image_->level() >= builtin->second);
+  return is_candidate;
 }
 
 std::string type_resolver::mismatch(const metadata::actor_definition& actor) const {

@@ -3,7 +3,6 @@
 #pragma once
 
 #include "actors/worker/placement/worker.hpp"
-#include "runtime/metadata/image.hpp"
 
 namespace troupe::worker {
 
@@ -12,10 +11,8 @@ public:
   /// `on_change` is called when the results may have changed without new metadata.
   type_resolver(caf::event_based_actor* self, const worker_settings& settings, std::function<void()> on_change);
 
-  void on_metadata(metadata::image_ptr image) { image_ = std::move(image); }
   void on_peer_status(const peer_status& status);
-  /// Fills in `own_types` for an older release: it has no built-in type that is newer than itself.
-  void on_report(node_report& report);
+  void on_report(const node_report& report);
 
   /// Whether the actor may run here, and means the type that this node has.
   bool resolves_here(const metadata::actor_definition& actor);
@@ -29,12 +26,9 @@ private:
   caf::event_based_actor* self_;
   const worker_settings& settings_;
   std::function<void()> on_change_;
-  metadata::image_ptr image_;
-  std::map<std::int32_t, metadata::metadata_level> peer_levels_; ///< the highest that each supports
   std::map<std::int32_t, node_report> programs_; ///< only names and own types, of the connected nodes and this one
   std::set<std::string> recording_;
   std::shared_ptr<const cluster_access> cluster_;
-  bool awaits_reports_;
 };
 
 } // namespace troupe::worker

@@ -12,6 +12,7 @@
 #include "actors/worker/placement/type_resolver.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/image.hpp"
+#include "runtime/metadata/metadata_version.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/worker/progress/actor_graph.hpp"
 
@@ -83,8 +84,6 @@ public:
 private:
   struct hosted_actor {
     metadata::actor_definition definition;
-    bool awaits_upgrade = false;
-    bool may_commit_lanes = false;
     supervision::child_id id = 0;
     caf::actor running{};
     status_entry status{};      ///< while it is paused or waits for its restart
@@ -98,7 +97,6 @@ private:
     if (settings_.topic_defaults)
       directory_->set_topics(std::make_shared<const topic_catalog>(
           topic_catalog{image_, settings_.topic_defaults, settings_.node, settings_.is_broker}));
-    types_->on_metadata(image_);
     const auto& delta = *update.delta;
     has_unread_definitions_ |= delta.everything || delta.actors || delta.cluster;
     if (!is_pausing_ || delta.everything || delta.cluster)
@@ -146,23 +144,14 @@ private:
     directory_->set_graph(graph);
   }
 
-  bool may_commit_lanes() const { return image_->level() >= metadata::metadata_level::release_0_7; }
-
   caf::actor running_actor(const std::string& actor) const {
     auto found = hosted_.find(actor);
     return found == hosted_.end() ? caf::actor{} : found->second.running;
   }
 
-  /// A node of release 0.2.0 would ignore the version of the state.
-  bool awaits_upgrade(const metadata::actor_definition& actor) const {
-    return !actor.is_queue() && settings_.types.types().at(actor.type).traits().version > 1
-           && image_->level() < metadata::metadata_level::release_0_3;
-  }
-
   bool is_current(const hosted_actor& one) const {
     auto found = wanted_.find(one.definition.name);
-    return found != wanted_.end() && found->second == one.definition
-           && one.awaits_upgrade == awaits_upgrade(one.definition) && one.may_commit_lanes == may_commit_lanes();
+    return found != wanted_.end() && found->second == one.definition;
   }
 
   /// An actor whose definition has changed finishes before its successor starts.
@@ -181,7 +170,7 @@ private:
     });
     for (const auto& [actor, definition] : wanted_)
       if (!hosted_.contains(actor))
-        host(hosted_[actor] = {definition, awaits_upgrade(definition), may_commit_lanes()});
+        host(hosted_[actor] = {definition});
     if (!std::exchange(is_reporting_, true))
       report();
   }
@@ -190,14 +179,6 @@ private:
     const auto& actor = one.definition.name;
     if (one.definition.paused) {
       one.status = statuses_->add({actor, no_instance, instance_state::paused});
-      return;
-    }
-    if (one.awaits_upgrade) {
-      one.status = statuses_->add(
-          {.actor = actor,
-           .last_error =
-               "a type with a version needs metadata.version 9: upgrade all nodes, then run `troupe cluster upgrade`",
-           .needs_operator = true});
       return;
     }
     if (auto mismatch = types_->mismatch(one.definition); !mismatch.empty()) {
@@ -211,25 +192,20 @@ private:
         one.status = nullptr;
       if (!registry_links_.contains(definition.principal))
         registry_links_[definition.principal] = settings_.schemas(definition.principal);
-      one.running = spawn_placed_actor({definition,
-                                        settings_.types.types().at(definition.type),
-                                        settings_.connect(definition.principal),
-                                        statuses_,
-                                        settings_.has_own_threads,
-                                        settings_.node,
-                                        settings_.log,
-                                        settings_.session_timeout_ms,
-                                        settings_.stop_timeout_ms * 2 / 3,
-                                        false,
-                                        {},
-                                        trials_,
-                                        directory_,
-                                        standby_statuses_,
-                                        settings_.backends,
-                                        registry_links_[definition.principal],
-                                        image_->level() >= metadata::metadata_level::release_0_4,
-                                        false,
-                                        one.may_commit_lanes},
+      one.running = spawn_placed_actor({.definition = definition,
+                                        .type = settings_.types.types().at(definition.type),
+                                        .cluster = settings_.connect(definition.principal),
+                                        .statuses = statuses_,
+                                        .has_own_threads = settings_.has_own_threads,
+                                        .node = settings_.node,
+                                        .log = settings_.log,
+                                        .session_timeout_ms = settings_.session_timeout_ms,
+                                        .stop_timeout_ms = settings_.stop_timeout_ms * 2 / 3,
+                                        .trials = trials_,
+                                        .actors = directory_,
+                                        .standby_statuses = standby_statuses_,
+                                        .backends = settings_.backends,
+                                        .schemas = registry_links_[definition.principal]},
                                        [cause](const error& why) { *cause = why.detail; });
       if (one.failures > 0)
         await_recovery(one);
@@ -396,7 +372,6 @@ private:
     claims_[theirs.node] = theirs.trial;
     trials_->remember(theirs.crashed);
     directory_->set_messages(theirs.node, theirs.messages);
-    directory_->set_level(theirs.node, theirs.level);
     settings_.board->set(std::move(theirs));
   }
 

@@ -11,6 +11,8 @@
 #include <troupe/application.hpp>
 #include <troupe/cluster_access.hpp>
 
+#include <set>
+
 namespace troupe::metadata {
 class topic_defaults;
 }
@@ -35,8 +37,8 @@ struct worker_settings {
   std::shared_ptr<state_backends> backends;
   /// For an actor's principal, which may be empty.
   std::function<std::shared_ptr<troupe::detail::registry_link>(const std::string& principal)> schemas;
-  std::vector<std::string> own_types{};                            ///< those of `types` that the program has added
-  std::map<std::string, metadata::metadata_level> builtin_types{}; ///< with the level of the release that added each
+  std::vector<std::string> own_types{}; ///< those of `types` that the program has added
+  std::set<std::string> builtin_types{};
   /// Why a built-in type must not start this actor, or nothing.
   std::function<std::string(const metadata::actor_definition&)> check_builtin{};
   std::shared_ptr<const metadata::topic_defaults> topic_defaults{}; ///< null: the limits of topics are unknown

@@ -104,7 +104,7 @@ struct node_report {
   std::map<std::string, std::vector<std::string>> messages{}; ///< by type
   bool has_tasks = false;
   std::vector<std::string> own_types{}; ///< those of `types` that the program has added itself
-  std::int16_t level = 0;               ///< the highest metadata.version of its release; 0 before 0.8.0
+  std::int16_t level = 0;               ///< the highest metadata.version that its release supports
 
   friend bool operator==(const node_report&, const node_report&) = default;
 };

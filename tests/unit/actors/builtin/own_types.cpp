@@ -47,7 +47,7 @@ caf::behavior keeps_its_context(caf::event_based_actor* /*self*/) {
 } // namespace
 
 CAF_TEST(the type of a program wins also while that program is down) {
-  for (const auto& [type, since] : builtin_type_levels()) {
+  for (const auto& type : builtin_type_names()) {
     mixed_programs cluster;
     cluster.install(type);
     cluster.define({.name = "a", .type = type, .inputs = {"in"}, .outputs = {"out"}});

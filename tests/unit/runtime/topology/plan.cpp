@@ -81,21 +81,19 @@ CAF_TEST(new options of an aggregate are marked unless its state fits them) {
 }
 
 CAF_TEST(an option is refused while an older node would ignore it) {
-  actual.workers[1].types.insert("aggregate");
+  for (auto& [id, host] : actual.workers)
+    host.level = 15;
+  actual.workers[1].level = 16;
   auto& actor = desired.actors["a"] = {.name = "a", .type = "copy", .inputs = {"t"}, .options = {{"drop", "password"}}};
   desired.builtin_actors = {"a"};
-  desired.option_levels["a"]["drop"] = 12;
+  desired.option_levels["a"]["drop"] = 16;
   CAF_CHECK_EQUAL(summary(), "?actor a options.drop");
   actor.nodes = {"n1"};
   CAF_CHECK(summary().starts_with("+a["));
   actor.options["format"] = "syslog";
-  desired.option_levels["a"]["format"] = 13;
+  desired.option_levels["a"]["format"] = 17;
   CAF_CHECK_EQUAL(summary(), "?actor a options.format");
-  actual.workers[1].types.insert("delay");
-  CAF_CHECK(summary().starts_with("+a["));
-  desired.option_levels["a"]["format"] = 14;
-  CAF_CHECK_EQUAL(summary(), "?actor a options.format");
-  actual.workers[1].level = 14;
+  actual.workers[1].level = 17;
   CAF_CHECK(summary().starts_with("+a["));
 }
 
