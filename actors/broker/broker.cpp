@@ -45,7 +45,12 @@ public:
     registration_ =
         children_.adopt(tree::broker_registration, spawn_on_thread(*self_, plan_.registration.own_thread,
                                                                    broker_registration, plan_.registration));
+    self_->send(plan_.registration.cache, metadata_subscription{self_});
     return {
+        [this](const metadata_update& m) {
+          level_ = m.image->level();
+          follow_level();
+        },
         [this](const broker_registered& m) { on_registered(m); },
         [this](const broker_refused& m) { escalate(restart_policy::exit, m.why); },
         [this](broker_released) { sync_and_stop(); },
@@ -72,10 +77,19 @@ private:
       return;
     }
     stored_ = message;
+    is_registered_ = true;
+    follow_level();
+    if (phase_ == phase::serving)
+      self_->send(registration_, broker_can_serve{stored_.epoch});
+  }
+
+  /// The level is stored before any actor writes its formats, so that older releases refuse the directory.
+  void follow_level() {
+    if (is_ending() || !is_registered_ || level_ < metadata::metadata_level::lowest_served)
+      return;
+    plan_.store_level(level_);
     if (!manager_)
       start_storage();
-    else if (phase_ == phase::serving)
-      self_->send(registration_, broker_can_serve{stored_.epoch});
   }
 
   void start_storage() {
@@ -136,12 +150,7 @@ private:
     self_->send(registration_, roles_applied{update.view->image->version()});
     if (is_ending() || update.view->image->version() < stored_.version)
       return;
-    // An older release would take the replicas in the other directories for empty ones.
-    if (!plan_.extra_directories.empty() && update.view->image->level() < metadata::metadata_level::release_0_3)
-      return escalate(restart_policy::exit, "several data directories require metadata.version 9: start with only the "
-                                            "first, run `troupe cluster upgrade`, then add the others");
     self_->send(parent_, update);
-    plan_.store_level(update.view->image->level());
     if (std::exchange(view_, update.view))
       return apply_configs();
     if (plan_.scanner.options.interval_ms > 0)
@@ -333,6 +342,8 @@ private:
   peer_gate_actor gate_;
   std::shared_ptr<cached_topics> cached_; ///< null until the broker is registered
   supervision::stable_address transaction_router_{self_->system()};
+  metadata::metadata_level level_ = metadata::metadata_level::initial;
+  bool is_registered_ = false;
   broker_registered stored_; ///< the last registration that is on disk
   view_ptr view_;            ///< the newest; the first one has every partition that the node had when it started
   std::size_t opening_ = 0;  ///< listeners that have not opened their port yet

@@ -1,7 +1,8 @@
 // The broker of a node: supervises its subtree (actors/supervision/tree.hpp) and starts it in three steps.
 //
 //   broker_registration
-//   -> registered, and the epoch is on disk -> disk, reader_keeper, flusher, data_directory, partition_manager
+//   -> registered at a metadata.version that it serves at, and both are on disk
+//                                           -> disk, reader_keeper, flusher, data_directory, partition_manager
 //   -> the first view with all partitions   -> producer_ids, coordinators, their routers, kafka_listener -> ready
 #pragma once
 
@@ -63,9 +64,9 @@ struct find_child {
 using broker_parent =
     caf::typed_actor<caf::reacts_to<broker_ready>, caf::reacts_to<broker_failed>, caf::reacts_to<view_update>>;
 
-using broker_actor =
-    registration_owner::extend<caf::reacts_to<view_update>, caf::reacts_to<quorum_leader>, caf::reacts_to<stop_broker>,
-                               caf::replies_to<find_child>::with<caf::strong_actor_ptr>>;
+using broker_actor = registration_owner::extend<caf::reacts_to<metadata_update>, caf::reacts_to<view_update>,
+                                                caf::reacts_to<quorum_leader>, caf::reacts_to<stop_broker>,
+                                                caf::replies_to<find_child>::with<caf::strong_actor_ptr>>;
 
 /// The settings of a broker's children. The broker fills in their handles to each other, and calls the functions.
 /// Its base is the plan of the first data directory.

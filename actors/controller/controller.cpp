@@ -123,6 +123,9 @@ void controller_state::replay(const raft::entry& entry) {
   }
   if (delta->cluster && before->features() != core_->image()->features() && !accept_levels())
     return;
+  if (leading_ && metadata::awaits_migration(*before) && !metadata::awaits_migration(*core_->image()))
+    spdlog::info("controller: metadata.version was raised from {} to {}", static_cast<int>(before->level()),
+                 static_cast<int>(core_->image()->level()));
   self_->send(settings_.cache,
               metadata_update{core_->image(), std::make_shared<metadata::metadata_delta>(std::move(*delta))});
   release_replies();
@@ -169,7 +172,7 @@ void controller_state::lead(const raft_leadership& message) {
     settings_.monitor->resign();
   }
   if (!std::exchange(leading_, message.leading) && leading_) {
-    core_->lead(now_ms());
+    propose_unasked(core_->lead(now_ms()));
     pulse_due_ms_ = now_ms() + pulse_interval_ms;
     for (auto& [node, incarnation] : ended_)
       core_->report_dead(node, incarnation); // who died with the leader of before need not fall silent first

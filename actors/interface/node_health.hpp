@@ -64,10 +64,9 @@ public:
     return own ? own : which.is_sick() ? which.sickness : which.directory_sickness;
   }
 
-  /// The cluster has newer metadata, which this node fails to apply. Clients must not rely on this node's.
+  /// The cluster has newer metadata, which this node fails to apply. Clients must not rely on this node's, and the
+  /// broker asks to be fenced.
   std::atomic<bool> is_stale{false};
-  /// The broker cannot hand over its leaderships in any other way than by being fenced.
-  std::atomic<bool> wants_fence{false};
   /// Of the active controller's last reply. Written by the actors that get one.
   std::atomic<metadata::metadata_version> controller_version{};
 

@@ -89,8 +89,7 @@ private:
   /// Whether the node can go on leading the replicas in its healthy directories.
   bool is_confined() const {
     if (!sickness_ || sickness_.cause == sickness_cause::clock || !settings_.directories
-        || image_->level() < metadata::metadata_level::release_0_4 || staleness_.state().cause() != sickness_cause::none
-        || first_disk_cause() == sickness_cause::hung_disk)
+        || staleness_.state().cause() != sickness_cause::none || first_disk_cause() == sickness_cause::hung_disk)
       return false;
     auto has_healthy = false;
     std::size_t sick_replicas = 0;
@@ -109,8 +108,6 @@ private:
         report.replicas.emplace_back(name.topic, name.partition);
     return report;
   }
-
-  bool records_sickness() const { return image_->level() >= metadata::metadata_level::release_0_3; }
 
   /// Null unless this process is a registered broker.
   const metadata::broker* own_broker() const {
@@ -183,7 +180,6 @@ private:
     auto has_network_fault = known && known->sickness.cause == sickness_cause::network;
     health.set_sickness(!sickness_ && has_network_fault ? known->sickness : sickness_);
     health.is_stale = staleness_.is_stale();
-    health.wants_fence = staleness_.is_stale() || (sickness_.cause == sickness_cause::hung_disk && !records_sickness());
   }
 
   /// At each change, and once a second while the symptoms last or the metadata says something else.
@@ -191,11 +187,7 @@ private:
     const auto* known = own_broker();
     if (!known || (++since_report_ < monitoring::observations_per_second && !has_changed))
       return;
-    auto is_full = sickness_.cause == sickness_cause::full_disk;
-    if (!records_sickness()) {
-      if (is_full || known->full)
-        ask(metadata::report_room{known->node, known->epoch, !is_full});
-    } else if (is_confined()) {
+    if (is_confined()) {
       if (is_acute_ || known->is_sick() || known->directory_sickness != sickness_)
         ask(sick_directories(*known));
     } else if (sickness_

@@ -149,7 +149,7 @@ storage::data_directory_options directory_options(const node_parts& parts, std::
     wanted.when_journal_placed = [disk = parts.ports.disks[index]](const auto& folder) { disk->watch_journal(folder); };
   wanted.is_extra = index > 0;
   if (wanted.is_extra) // older releases must refuse it
-    wanted.metadata_level = static_cast<std::int16_t>(metadata::metadata_level::release_0_3);
+    wanted.metadata_level = metadata::lowest_served_level;
   return wanted;
 }
 

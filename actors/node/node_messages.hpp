@@ -10,7 +10,7 @@ struct stop_node {};
 
 using node_supervisor_actor =
     broker_parent::extend<caf::reacts_to<metadata_update>, caf::reacts_to<quorum_leader>, caf::reacts_to<stop_node>,
-                          caf::replies_to<find_child>::with<caf::strong_actor_ptr>>;
+                          caf::reacts_to<controller_reply>, caf::replies_to<find_child>::with<caf::strong_actor_ptr>>;
 
 } // namespace troupe
 

@@ -141,6 +141,7 @@ result<void> open_directories(node_parts& parts, std::shared_ptr<storage::file_l
   parts.storage_kept = before.has_value() && !before->cluster_id.empty() && directory->report.damage.empty()
                        && !directory->report.damage_untold;
   parts.last_epoch = metadata::broker_epoch{directory->meta.broker_epoch};
+  parts.stored_level = std::max(parts.stored_level, metadata::metadata_level{directory->meta.metadata_level});
   parts.is_copy = is_copied(*ports.files, *directory);
   auto spool = ports.sizes.spool;
   spool.disk_reserve_bytes = directory->journal->options().disk_reserve_bytes;

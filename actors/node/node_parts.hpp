@@ -104,6 +104,8 @@ struct node_parts {
   /// What earlier lives have stored is all there, as far as can be seen.
   bool storage_kept = false;
   bool is_copy = false; ///< the files of its first data directory were copied since its broker last registered
+  /// As the first data directory named it when it was opened.
+  metadata::metadata_level stored_level = metadata::metadata_level::initial;
   metadata::broker_epoch last_epoch;        ///< of the broker, as the directory names it; 0: not known
   std::shared_ptr<storage::file_lock> lock; ///< of the data directory, from life to life: see with_lock()
   std::shared_ptr<storage::journal> journal;

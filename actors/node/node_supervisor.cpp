@@ -32,6 +32,8 @@ void node_supervisor_state::start(std::shared_ptr<node_parts> parts, node_events
 
 void node_supervisor_state::start_children() {
   phase_ = phase::starting;
+  image_ = metadata::metadata_image::empty();
+  log_awaited_migration(*parts_);
   parts_->watch.connections = shared_.kafka_metrics->connections;
   parts_->watch.warnings = std::make_shared<metrics::warning_board>();
   watch_node(*parts_, shared_.kafka_metrics, shared_.budget, shared_.group_metrics, shared_.peer_metrics);
@@ -60,8 +62,10 @@ void node_supervisor_state::start_children() {
     self_->send(cluster->driver, quorum_subscription{self_});
   if (cluster->gate && !parts_->ports.open_peers) {
     quorum_.emplace(cluster->driver);
+    migration_.emplace(cluster->controller, self_);
     watch_quorum_later();
   }
+  self_->send(cluster->cache, metadata_subscription{self_});
   if (parts_->options.is_broker()) {
     broker_ = spawn_broker(system, self_, broker_plan_of(system, parts_, shared_, *cluster));
     auto ask_to_stop = [this](const caf::actor&) { self_->send(broker_, stop_broker{phase_ == phase::stopping}); };
@@ -69,7 +73,6 @@ void node_supervisor_state::start_children() {
     return;
   }
   meta_.emplace(parts_, cluster->gate);
-  self_->send(cluster->cache, metadata_subscription{self_});
   if (!cluster->gate)
     on_ready({});
 }
@@ -78,6 +81,7 @@ void node_supervisor_state::watch_quorum_later() {
   supervision::run_after(self_, quorum_watch::interval, [this, restarts = backoff_.restarts()] {
     if (is_ending() || restarts != backoff_.restarts())
       return;
+    migration_->check(*image_);
     if (auto why = quorum_->check(*parts_, *shared_.welcome, phase_ == phase::starting); !why.empty())
       fail(why);
     else
@@ -113,8 +117,24 @@ void node_supervisor_state::on_quorum(const quorum_leader& message) {
     parts_->watch.phase->store(admin::node_phase::ready);
   if (broker_)
     self_->send(broker_, message);
-  else if (parts_->options.is_worker_only() ? has_leader : !message.awaits_vote)
+  else if (parts_->options.is_worker_only())
+    start_worker_when_ready();
+  else if (!message.awaits_vote)
     on_ready({});
+}
+
+void node_supervisor_state::start_worker_when_ready() {
+  if (parts_->watch.has_quorum->load() && image_->level() >= metadata::metadata_level::lowest_served)
+    on_ready({});
+}
+
+void node_supervisor_state::on_migration_reply(const controller_reply& reply) {
+  if (is_ending() || !migration_)
+    return;
+  auto refusal = migration_->on_reply(reply, *image_);
+  auto now_ms = parts_->ports.clock->monotonic_ns() / ns_per_ms;
+  if (!refusal.empty() && parts_->watch.warnings->post("metadata.version", refusal, now_ms))
+    spdlog::warn("node: {}", refusal);
 }
 
 void node_supervisor_state::on_view(const view_update& update) {
@@ -123,7 +143,10 @@ void node_supervisor_state::on_view(const view_update& update) {
 }
 
 void node_supervisor_state::on_metadata(const metadata_update& update) {
-  if (is_ending() || !meta_)
+  if (is_ending())
+    return;
+  image_ = update.image;
+  if (!meta_)
     return;
   if (parts_->watch.cluster->get().empty() && !update.image->cluster_id().empty())
     if (auto joined = meta_->join(update.image->lineage()); !joined) {
@@ -134,6 +157,8 @@ void node_supervisor_state::on_metadata(const metadata_update& update) {
   auto view = std::make_shared<broker_view>();
   view->image = update.image;
   admin_.show(std::move(view));
+  if (parts_->options.is_worker_only())
+    start_worker_when_ready();
 }
 
 caf::typed_response_promise<caf::strong_actor_ptr> node_supervisor_state::find(const find_child& wanted) {
@@ -177,6 +202,7 @@ void node_supervisor_state::recover() {
   broker_ = nullptr;
   meta_.reset();
   quorum_.reset();
+  migration_.reset();
   // The stop does not wait for the reader, the log cleaner or a dead broker's children.
   if (parts_->lock.use_count() > 1 || parts_->cached.use_count() > 1) {
     auto now_ms = parts_->ports.clock->monotonic_ns() / ns_per_ms;
@@ -241,6 +267,7 @@ node_supervisor(node_supervisor_actor::stateful_pointer<node_supervisor_state> s
       [state](const view_update& m) { state->on_view(m); },
       [state](const metadata_update& m) { state->on_metadata(m); },
       [state](const quorum_leader& m) { state->on_quorum(m); },
+      [state](const controller_reply& m) { state->on_migration_reply(m); },
       [state](stop_node) { state->stop(); },
       [state](const find_child& m) { return state->find(m); },
   };

@@ -4,6 +4,7 @@
 
 #include "actors/controller/controller_access.hpp"
 #include "actors/kafka/handlers/producer_ids.hpp"
+#include "actors/node/migration_watch.hpp"
 #include "actors/node/node_admin.hpp"
 #include "actors/node/node_wiring.hpp"
 #include "actors/node/quorum_watch.hpp"
@@ -33,9 +34,9 @@ public:
   void start(std::shared_ptr<node_parts> parts, node_events events);
   void on_ready(const node_access& access);
   void on_view(const view_update& update);
-  /// Of a node that is only a controller.
   void on_metadata(const metadata_update& update);
   void on_quorum(const quorum_leader& message);
+  void on_migration_reply(const controller_reply& reply);
   void on_down(const caf::down_msg& down) { children_.on_down(down); }
   void escalate(supervision::restart_policy policy, const std::string& why);
   caf::typed_response_promise<caf::strong_actor_ptr> find(const find_child& wanted);
@@ -47,6 +48,7 @@ private:
   bool is_ending() const { return phase_ >= phase::restarting; }
   void start_children();
   void watch_quorum_later();
+  void start_worker_when_ready();
   void recover_later(const std::string& why);
   void recover();
   void fail(const std::string& why);
@@ -64,6 +66,8 @@ private:
   std::function<void(const node_access&)> host_registry_; ///< likewise; null without schema_registry_listener
   std::optional<meta_file_writer> meta_;                  ///< only without a broker
   std::optional<quorum_watch> quorum_;                    ///< only with peers
+  std::optional<migration_watch> migration_;              ///< likewise
+  metadata::image_ptr image_;
   phase phase_ = phase::starting;
   restart_backoff backoff_;
   std::string stop_failure_;         ///< what a stop has lost

@@ -82,7 +82,7 @@ private:
   }
 
   void send(node_id to, const monitoring::peer_probe& probe) {
-    if (peers_.speaks(to, peer_protocol::release_0_5))
+    if (peers_.contains(to))
       self_->send(settings_.cluster.gate, peer_send{to, peer_service::probe, encode(probe), {}});
   }
 
@@ -142,7 +142,7 @@ private:
       return settings_.health->set_clock_error({});
     std::string own_error;
     for (auto [node, ahead_ms] : ahead)
-      if (!has_majority || !image_->find_broker(node) || image_->level() < metadata::metadata_level::release_0_5)
+      if (!has_majority || !image_->find_broker(node))
         warn(fmt::format("clock of node {}", node.value()),
              clock_error_text(ahead_ms)
                  + (has_majority ? ", so the node uses the time of the majority"

@@ -412,7 +412,7 @@ private:
   }
 
   void note_deleted(const std::string& kind, const std::string& name) {
-    if (image_->level() < metadata_level::release_0_5)
+    if (image_->level() < metadata_level::deleted_names)
       return;
     auto& names = edit_deleted(kind);
     if (std::erase(names, name) == 0 && names.size() >= deleted_names_max)

@@ -20,9 +20,15 @@ enum class metadata_level : std::int16_t {
   release_0_6 = 12,  ///< records and stored values that 0.5.0 cannot read
   release_0_7 = 13,  ///< records and stored values that 0.6.0 cannot read
   release_0_8 = 14,  ///< records and stored values that 0.7.0 cannot read
+  lowest_served = 14,
+  excluded_brokers = 9,
+  broker_sickness = 9,
+  deleted_names = 11,
   release_0_9 = 15,  ///< records and stored values that 0.8.0 cannot read
   latest = release_0_9,
 };
+
+constexpr auto lowest_served_level = static_cast<std::int16_t>(metadata_level::lowest_served);
 
 /// Ends the error message for anything that needs a higher level than the cluster's.
 constexpr std::string_view finalize_upgrade_hint = "upgrade every node, then run 'troupe cluster upgrade'";

@@ -40,7 +40,7 @@ void append_topic(std::vector<record>& records, const topic& t, metadata_level l
     records.push_back(topic_mirror_record{t.id, *t.mirror});
   for (auto& [key, value] : t.configs)
     records.push_back(topic_config_record{t.id, key, value});
-  if (!t.excluded_brokers.empty() && level >= metadata_level::release_0_3)
+  if (!t.excluded_brokers.empty() && level >= metadata_level::excluded_brokers)
     records.push_back(excluded_brokers_record{t.id, t.excluded_brokers});
 }
 
@@ -58,7 +58,7 @@ std::vector<record> records_of(const metadata_image& image) {
         register_broker_record{b.node, b.incarnation, b.epoch, b.endpoints, b.rack, b.fenced, b.served_epoch});
     if (b.shutting_down)
       records.push_back(shut_down_broker_record{b.node, b.epoch});
-    if (b.is_sick() && image.level() >= metadata_level::release_0_3)
+    if (b.is_sick() && image.level() >= metadata_level::broker_sickness)
       records.push_back(broker_sickness_record{b.node, b.epoch, b.sickness});
     else if (b.full)
       records.push_back(broker_room_record{b.node, b.epoch, false});

@@ -62,19 +62,14 @@ register_broker_reply broker_control::decide(const register_broker& what) {
 }
 
 register_broker_reply broker_control::decide(const register_unsynced_broker& what) {
-  auto broker = what.broker;
-  if (image().level() < metadata_level::release_0_3) { // the metadata are older than the broker's data
-    broker.storage_kept = false;
-    return decide(broker);
-  }
   const std::set<topic_id> named{what.topics.begin(), what.topics.end()};
-  return admit(broker, [&named](const topic& t) { return named.empty() || named.contains(t.id); });
+  return admit(what.broker, [&named](const topic& t) { return named.empty() || named.contains(t.id); });
 }
 
 /// While no registered broker runs, these metadata may be an older copy, or a clone beside their original. Nothing
 /// tells that from a restart, so what a copy must not share with the original changes at every such start.
 void broker_control::note_cold_start() {
-  auto is_cold = image().level() >= metadata_level::release_0_4;
+  auto is_cold = true;
   image().for_each_broker(
       [&](const broker& b) { is_cold &= !liveness_.sessions().is_alive(b.node, b.epoch, now_ms()); });
   if (!is_cold)
@@ -109,6 +104,8 @@ register_broker_reply broker_control::admit(const register_broker& what,
     records.push_back(cluster_record{what.cluster_id}); // the metadata were lost, the brokers' data were not
     if (what.last_epoch == broker_epoch{}) // or this is the first start of a single node, which draws the id itself
       std::ranges::move(features_.bootstrap(image()), std::back_inserter(records));
+    else
+      records.push_back(feature_level_record{std::string{metadata_version_feature}, lowest_served_level});
   }
   add_changes(
       std::move(records), standing, [&](const partition& p) { return contains(p.replicas, what.node); },

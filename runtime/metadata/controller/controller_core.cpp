@@ -66,11 +66,14 @@ void controller_core::restore(image_ptr image) {
   state_->liveness.restore(*state_->committed);
 }
 
-void controller_core::lead(std::int64_t now_ms) {
+std::vector<record> controller_core::lead(std::int64_t now_ms) {
   state_->balancer = balancer{state_->config.settled_after_ms, state_->config.auto_leader_rebalance_enable, now_ms};
   state_->liveness.sessions().arm(*image(), now_ms);
   state_->logs = {};
   network().arm();
+  draft made{state_->tentative, state_->config, state_->random, now_ms};
+  made.add(migration_records(*made.image()));
+  return state_->accept(made);
 }
 
 void controller_core::abandon() {
@@ -84,7 +87,7 @@ decision controller_core::decide(const command& what, std::int64_t now_ms) {
   auto decide_one = [&](const auto& concrete) {
     auto answer = dispatch(concrete, cluster_control{made, *image(), features()},
                            broker_control{made, *image(), s.liveness, features()}, topic_control{made},
-                           partition_control{made, network(), &s.logs}, config_control{made}, security_control{made},
+                           partition_control{made, network(), s.logs}, config_control{made}, security_control{made},
                            balance_control{made, s.balancer}, tier_control{made}, link_control{made});
     if constexpr (requires { concrete.validate_only; })
       if (concrete.validate_only)

@@ -47,8 +47,9 @@ public:
   /// `now_ms`: a monotonic clock's; only brokers' lives depend on it.
   decision decide(const command& what, std::int64_t now_ms = 0);
 
-  /// This node leads the quorum from now on, and has replayed all that was committed before.
-  void lead(std::int64_t now_ms);
+  /// This node leads the quorum from now on, and has replayed all that was committed before. Propose the result before
+  /// any other decision: it raises a metadata.version that is too low to serve at, and is empty otherwise.
+  std::vector<record> lead(std::int64_t now_ms);
   /// A process has ended, as its connections show: it is fenced at once if it is the broker that it was. Nothing: no
   /// process of the node is there.
   void report_dead(node_id node, std::optional<broker_incarnation> incarnation);
@@ -85,8 +86,6 @@ public:
 
   /// To be told about this node's connections and the voters.
   network_watch& network();
-  /// Its name in release 0.3.0.
-  network_watch& links() { return network(); }
 
   /// What has been committed.
   const image_ptr& image() const;
@@ -97,22 +96,3 @@ private:
 };
 
 } // namespace troupe::metadata
-
-#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
-#include "runtime/metadata/controller/balancer.hpp"
-#include "runtime/metadata/controller/partition_change.hpp"
-
-#include <set>
-
-namespace troupe::metadata {
-
-/// Released, and no longer used by the controller.
-struct change_round {
-  decision& into;
-  broker_standing standing;
-  std::vector<record> changes = {};
-  std::set<topic_partition> changed = {};
-};
-
-} // namespace troupe::metadata
-#endif

@@ -5,6 +5,16 @@
 
 namespace troupe::metadata {
 
+bool awaits_migration(const metadata_image& image) {
+  return !image.cluster_id().empty() && image.level() < metadata_level::lowest_served;
+}
+
+std::vector<record> migration_records(const metadata_image& image) {
+  if (!awaits_migration(image))
+    return {};
+  return {feature_level_record{std::string{metadata_version_feature}, lowest_served_level}};
+}
+
 void feature_control::connected(node_id node, feature_ranges supported) {
   announced_[node] = std::move(supported);
   connected_.insert(node);
@@ -61,17 +71,6 @@ result<std::vector<record>> feature_control::update(const metadata_image& image,
                                               + std::to_string(one.level) + ": " + *why);
     wanted[one.feature] = one.level;
   }
-  // Every other feature stores records that the first release cannot read.
-  const std::string base{metadata_version_feature};
-  if (metadata_level{level_of(wanted.contains(base) ? wanted : image.features(), base)} == metadata_level::initial)
-    for (const auto& [feature, level] : wanted)
-      if (feature != base && level > 0)
-        return fail(errc::invalid_argument,
-                    feature + " requires metadata.version 8: " + std::string{finalize_upgrade_hint});
-  if (metadata_level{level_of(wanted.contains(base) ? wanted : image.features(), base)} < metadata_level::release_0_4
-      && level_of(wanted, std::string{streams_version_feature}) > 0)
-    return fail(errc::invalid_argument,
-                "streams.version requires metadata.version 10: " + std::string{finalize_upgrade_hint});
   std::vector<record> records;
   for (const auto& [feature, level] : wanted)
     if (level != level_of(image.features(), feature))

@@ -1,7 +1,7 @@
 // Decides feature levels from what the nodes announced in their handshakes with this one.
 //
 // A level needs the support of every voter, every registered broker and every connected node. A node that is down
-// counts with what it announced last.
+// counts with what it announced last. The lowest served level is the exception: see migration_records().
 #pragma once
 
 #include "runtime/metadata/commands.hpp"
@@ -11,6 +11,13 @@
 #include <set>
 
 namespace troupe::metadata {
+
+/// Whether the cluster exists, and its metadata.version is below the lowest that this release serves at.
+bool awaits_migration(const metadata_image& image);
+
+/// The record that raises metadata.version to the lowest served level, if the cluster awaits that. An absent node does
+/// not hold this back: only releases that support the level can complete a handshake with this one.
+std::vector<record> migration_records(const metadata_image& image);
 
 class feature_control {
 public:

@@ -205,10 +205,10 @@ CAF_TEST(who has stood still does not trust the first answers) {
 CAF_TEST(a broker asks to be fenced while its health says so) {
   begin_to_serve();
   CAF_CHECK_EQUAL(health->controller_version.load().value(), 5u);
-  health->wants_fence = true;
+  health->is_stale = true;
   pass(std::chrono::milliseconds{250});
   CAF_CHECK(says.heartbeats.back().wants_fence);
-  health->wants_fence = false;
+  health->is_stale = false;
   pass(std::chrono::milliseconds{250});
   CAF_CHECK(!says.heartbeats.back().wants_fence);
 }

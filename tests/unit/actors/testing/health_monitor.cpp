@@ -20,8 +20,9 @@ struct monitored_node : test_coordinator_fixture<> {
     sched.run();
   }
 
-  void start(std::int16_t level) {
-    commit({metadata::cluster_record{"c"}, metadata::feature_level_record{"metadata.version", level}});
+  void start() {
+    commit({metadata::cluster_record{"c"},
+            metadata::feature_level_record{"metadata.version", metadata::lowest_served_level}});
     for (int id : {1, 2, 3})
       commit({metadata::register_broker_record{node_id{id}, incarnation, metadata::broker_epoch{id}, {}, {}, false}});
     others = sys.spawn([this] { return play(); });
@@ -110,7 +111,7 @@ struct monitored_node : test_coordinator_fixture<> {
 CAF_TEST_FIXTURE_SCOPE(health_monitor_tests, monitored_node)
 
 CAF_TEST(a node whose disk hangs steps aside and returns) {
-  start(9);
+  start();
   commit({metadata::broker_sickness_record{node_id{2}, metadata::broker_epoch{2}, {sickness_cause::full_disk}}});
   publish();
   hanging.emplace(*disk, true, 0);
@@ -118,12 +119,12 @@ CAF_TEST(a node whose disk hangs steps aside and returns) {
   CAF_CHECK(!health->sickness() && reports == 0);
   pass(2'500);
   CAF_CHECK(recorded() == sickness_cause::hung_disk && health->sickness().detail == "data");
-  CAF_CHECK(health->is_stale && health->wants_fence && searches);
+  CAF_CHECK(health->is_stale && searches);
   CAF_CHECK(successors == std::vector{3});
   hanging.reset();
   publish();
   pass(500);
-  CAF_CHECK(!health->is_stale && !health->wants_fence && recorded() == sickness_cause::hung_disk);
+  CAF_CHECK(!health->is_stale && recorded() == sickness_cause::hung_disk);
   pass(5'500);
   CAF_CHECK(!health->sickness() && recorded() == sickness_cause::none && !searches);
   reports = 0;
@@ -132,7 +133,7 @@ CAF_TEST(a node whose disk hangs steps aside and returns) {
 }
 
 CAF_TEST(a wrong clock moves the leaderships and leaves the replicas in sync) {
-  start(11);
+  start();
   commit(core.decide(metadata::create_topics{{{"t", 3, 3, {}, {}}}, false}).records);
   health->set_clock_error("8 days ahead");
   pass(1'000);
@@ -146,7 +147,7 @@ CAF_TEST(a wrong clock moves the leaderships and leaves the replicas in sync) {
 
 CAF_TEST(a node that has reported a sickness has no lease until it knows the outcome) {
   lease->extend(INT64_MAX);
-  start(9);
+  start();
   CAF_CHECK(lease->holds(clock.monotonic_ns()));
   hanging.emplace(*disk, true, 0);
   pass(5'000);
@@ -157,7 +158,7 @@ CAF_TEST(a node that has reported a sickness has no lease until it knows the out
 
 CAF_TEST(brief waits for journal space are no full disk whatever the clock of the node says) {
   node_clock.ahead_ns = 60'000 * ns_per_ms;
-  start(8);
+  start();
   for (int i = 0; i < 20; ++i) {
     wait->full_since_ns = clock.monotonic_ns();
     pass(500);
@@ -165,17 +166,14 @@ CAF_TEST(brief waits for journal space are no full disk whatever the clock of th
   CAF_CHECK(recorded() == sickness_cause::none);
 }
 
-CAF_TEST(before the upgrade is finalized the older messages are used) {
-  start(8);
+CAF_TEST(a journal that stays full is a full disk until it has room again) {
+  start();
   wait->full_since_ns = clock.monotonic_ns();
   pass(5'500);
-  CAF_CHECK(recorded() == sickness_cause::full_disk && !health->wants_fence);
+  CAF_CHECK(recorded() == sickness_cause::full_disk && !health->is_stale);
   wait->full_since_ns = 0;
   pass(6'000);
   CAF_CHECK(recorded() == sickness_cause::none);
-  hanging.emplace(*disk, true, 0);
-  pass(3'500);
-  CAF_CHECK(health->wants_fence && !health->is_stale);
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

@@ -8,17 +8,27 @@ using namespace troupe::metadata;
 
 namespace {
 
+constexpr auto latest = static_cast<std::int16_t>(metadata_level::latest);
+
 struct feature_fixture : controller_fixture {
   /// The reason for the refusal; empty if the update is accepted.
-  std::string finalize(std::int16_t level = 8, upgrade_kind kind = upgrade_kind::upgrade) {
+  std::string finalize(std::int16_t level = latest, upgrade_kind kind = upgrade_kind::upgrade) {
     return run<update_features_reply>(update_features{{{"metadata.version", level, kind}}}).what.detail;
   }
   bool is_refused_for(std::string_view reason) { return finalize().find(reason) != std::string::npos && last.empty(); }
-  void runs_old(int node) { core.features().connected(node_id{node}, initial_features()); }
+  void runs_old(int node) {
+    core.features().connected(node_id{node}, {{"metadata.version", {7, static_cast<std::int16_t>(latest - 1)}}});
+  }
   void runs_new(int node) { core.features().connected(node_id{node}, supported_features()); }
   metadata_level form() {
     run<form_cluster_reply>(form_cluster{});
     return image().level();
+  }
+  /// The log of a cluster that an older release has formed. The first release wrote no level.
+  void replay_cluster_at(std::int16_t level) {
+    commit({cluster_record{"old"}});
+    if (metadata_level{level} != metadata_level::initial)
+      commit({feature_level_record{"metadata.version", level}});
   }
 };
 
@@ -46,12 +56,57 @@ CAF_TEST(a new single node starts at the newest level) {
 
 CAF_TEST(a cluster formed with an old node stays at its level until it is finalized) {
   runs_old(2);
-  CAF_CHECK(form() == metadata_level::initial);
+  CAF_CHECK(form() == metadata_level{latest - 1});
   runs_new(2);
   add_broker(2);
-  CAF_CHECK(form() == metadata_level::initial);
+  CAF_CHECK(form() == metadata_level{latest - 1});
   CAF_CHECK_EQUAL(finalize(), "");
-  CAF_CHECK(image().level() == metadata_level::large_batches);
+  CAF_CHECK(image().level() == metadata_level::latest);
+}
+
+CAF_TEST(a controller that becomes active raises every older level to the lowest served one and nothing else) {
+  for (std::int16_t level = 7; level <= latest; ++level) {
+    feature_fixture old;
+    old.replay_cluster_at(level);
+    auto expected = old.image().features();
+    expected["metadata.version"] = std::max(level, lowest_served_level);
+    auto records = old.core.lead(0);
+    CAF_CHECK_EQUAL(records.size(), level < lowest_served_level ? 1u : 0u);
+    if (!records.empty())
+      old.commit(records);
+    CAF_CHECK(old.image().features() == expected);
+    CAF_CHECK(old.core.lead(0).empty());
+  }
+}
+
+CAF_TEST(a lost broker and a lost voter do not hold back the migration) {
+  replay_cluster_at(9);
+  commit({register_broker_record{node_id{3}, broker_incarnation{1}, broker_epoch{1}, {}, {}, false}});
+  core.features().set_voters(nodes({2, 3}));
+  commit(core.lead(0));
+  CAF_CHECK(image().level() == metadata_level::lowest_served);
+  CAF_CHECK(is_refused_for("is offline and its release is unknown")); // they do hold back the next level
+}
+
+CAF_TEST(the next leader repeats a migration that was not committed) {
+  replay_cluster_at(10);
+  CAF_CHECK_EQUAL(core.lead(0).size(), 1u);
+  core.abandon();
+  CAF_CHECK(awaits_migration(image()));
+  commit(core.lead(0));
+  CAF_CHECK(image().level() == metadata_level::lowest_served);
+}
+
+CAF_TEST(a cluster that is not formed yet has nothing to migrate) {
+  CAF_CHECK(core.lead(0).empty());
+  CAF_CHECK(form() == metadata_level::latest);
+}
+
+CAF_TEST(a cluster that has lost its metadata starts again at the lowest served level) {
+  register_broker known{node_id{1}, {}, {{"kafka", "127.0.0.1", 9092}}, {}, false, "own"};
+  known.last_epoch = broker_epoch{4};
+  CAF_CHECK(run<register_broker_reply>(known).what == errc::none);
+  CAF_CHECK(image().level() == metadata_level::lowest_served);
 }
 
 CAF_TEST(every voter and broker and connected node must support the level) {
@@ -63,7 +118,8 @@ CAF_TEST(every voter and broker and connected node must support the level) {
     runs_new(node);
     runs_old(node); // rolled back
     core.features().disconnected(node_id{node});
-    CAF_CHECK(is_refused_for("node " + std::to_string(node) + " does not support metadata.version 8 (only 7)"));
+    CAF_CHECK(is_refused_for("node " + std::to_string(node) + " does not support metadata.version "
+                             + std::to_string(latest) + " (only 7-"));
     runs_new(node);
     core.features().disconnected(node_id{node});
   }
@@ -73,31 +129,17 @@ CAF_TEST(every voter and broker and connected node must support the level) {
 }
 
 CAF_TEST(a level only rises and only within the supported range) {
+  replay_cluster_at(14);
   CAF_CHECK(finalize(999).find("does not support metadata.version 999") != std::string::npos);
-  CAF_CHECK(finalize(8, upgrade_kind{0}).ends_with("unknown upgrade type 0"));
-  CAF_CHECK(finalize(8, upgrade_kind::safe_downgrade).ends_with("cannot raise the level, which is 7"));
+  CAF_CHECK(finalize(latest, upgrade_kind{0}).ends_with("unknown upgrade type 0"));
+  CAF_CHECK(finalize(latest, upgrade_kind::safe_downgrade).ends_with("cannot raise the level, which is 14"));
   CAF_CHECK(finalize().empty() && last.size() == 1);
   CAF_CHECK(finalize().empty() && last.empty());
   for (auto kind : {upgrade_kind::upgrade, upgrade_kind::safe_downgrade, upgrade_kind::unsafe_downgrade})
-    CAF_CHECK(finalize(7, kind).ends_with("cannot be downgraded"));
+    CAF_CHECK(finalize(14, kind).ends_with("cannot be downgraded"));
 }
 
-CAF_TEST(a topic with a config value of the new level waits for that level) {
-  runs_new(1);
-  add_broker(1);
-  std::vector<config_entry> large{{"max.message.bytes", "50000000"}};
-  CAF_CHECK(spread("t", {1}, large).what.detail.find(finalize_upgrade_hint) != std::string::npos && last.empty());
-  finalize();
-  CAF_CHECK(spread("t", {1}, large).what == errc::none);
-}
-
-CAF_TEST(broker configs that an older broker would ignore wait for the new level) {
-  CAF_CHECK(check_config_level({{"max.connections", "9"}}, metadata_level{7}).has_value());
-  CAF_CHECK(!check_config_level({{"num.io.threads", "9"}}, metadata_level{7}).has_value());
-  CAF_CHECK(check_config_level({{"num.io.threads", "9"}}, metadata_level::large_batches).has_value());
-}
-
-CAF_TEST(the consumer protocol and group configs wait for the new level) {
+CAF_TEST(a snapshot keeps the consumer protocol and group configs) {
   const update_features enable{{{"group.version", 1}}};
   alter_configs configure;
   auto& group = configure.resources.emplace_back();
@@ -105,8 +147,6 @@ CAF_TEST(the consumer protocol and group configs wait for the new level) {
   group.name = "g";
   group.changes.emplace_back().key = "consumer.session.timeout.ms";
   group.changes.back().value = "50000";
-  CAF_CHECK(run<update_features_reply>(enable).what.detail.ends_with(finalize_upgrade_hint) && last.empty());
-  CAF_CHECK(run<alter_configs_reply>(configure).resources.at(0).what.detail.ends_with(finalize_upgrade_hint));
   finalize();
   CAF_CHECK(run<update_features_reply>(enable).what == errc::none);
   CAF_CHECK(run<alter_configs_reply>(configure).resources.at(0).what == errc::none);
