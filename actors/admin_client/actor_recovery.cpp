@@ -58,7 +58,7 @@ result<std::set<worker::record_id>> failing_records(admin_client& admin, const r
     return found;
   return fetch_group_commits(admin, target.actor.name, false).map([&](const client::offset_map& commits) {
     for (const auto& [input, position] : commits) {
-      auto mark = worker::parse_crash_mark(position.metadata);
+      auto mark = worker::parse_input_mark(position.metadata);
       if (auto suspect = std::max(mark.suspect, mark.trying); suspect != worker::no_record)
         found.insert({input.topic, input.partition.value(), suspect});
       if (mark.timer != 0)
@@ -132,7 +132,7 @@ result<void> drop_repartitioned(admin_client& admin, const actor_reset& plan, cl
 
 void skip_timer(const worker::record_id& timer, client::offset_map& commits, client::offset_map& changed) {
   for (auto& [input, position] : commits)
-    if (auto mark = worker::parse_crash_mark(position.metadata); input.partition.value() == timer.partition) {
+    if (auto mark = worker::parse_input_mark(position.metadata); input.partition.value() == timer.partition) {
       mark.skip_timer = timer.offset;
       position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);
       changed[input] = position;
@@ -141,14 +141,14 @@ void skip_timer(const worker::record_id& timer, client::offset_map& commits, cli
 
 /// A reset keeps what callers were told, so that an ask that has failed has no effect when it is read again.
 std::string words_after_reset(const client::group_offset& before, std::int64_t reset_ms) {
-  const auto mark = worker::parse_crash_mark(before.metadata);
-  return to_words(worker::crash_mark{
+  const auto mark = worker::parse_input_mark(before.metadata);
+  return to_words(worker::input_mark{
       .reset = reset_ms, .failed_asks = mark.failed_asks, .answered = std::max(mark.answered, before.next.value())});
 }
 
 /// The watermark starts again with the state.
 std::string words_without_time(const client::group_offset& before) {
-  auto mark = worker::parse_crash_mark(before.metadata);
+  auto mark = worker::parse_input_mark(before.metadata);
   worker::forget_event_times(mark);
   return to_words(mark);
 }
@@ -168,7 +168,7 @@ std::vector<std::string> reset_warnings(admin_client& admin, const metadata::act
     warnings.emplace_back(
         "open calls are dropped, and records that are read again call their tasks again, with new ids");
   for (const auto& [input, position] : fetch_group_commits(admin, actor.name, false).value_or(client::offset_map{}))
-    if (const auto runs = worker::parse_crash_mark(position.metadata).failed_asks;
+    if (const auto runs = worker::parse_input_mark(position.metadata).failed_asks;
         runs.size() >= worker::failed_ask_runs_max)
       warnings.push_back("asks that failed before " + input.to_string() + " offset "
                          + std::to_string(runs.begin()->first)
@@ -243,9 +243,9 @@ result<void> skip_records(admin_client& admin, const std::string& name, const st
         continue;
       }
       const client::named_partition input{record.topic, partition_id{record.partition}};
-      const client::group_offset placeholder{offset{0}, no_leader_epoch, to_words(worker::crash_mark{.unread = 1})};
+      const client::group_offset placeholder{offset{0}, no_leader_epoch, to_words(worker::input_mark{.unread = 1})};
       auto& position = commits->try_emplace(input, placeholder).first->second;
-      auto mark = worker::parse_crash_mark(position.metadata);
+      auto mark = worker::parse_input_mark(position.metadata);
       mark.skip.insert(record.offset);
       if (mark.skip.size() > worker::skips_max)
         return fail(errc::too_large, "at most " + std::to_string(worker::skips_max) + " records of " + input.to_string()

@@ -6,7 +6,7 @@
 #include "actors/application/topic_content.hpp"
 #include "actors/worker/any_thread/actor_topics.hpp"
 #include "actors/worker/any_thread/output_buffer.hpp"
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/failures/replay_progress.hpp"
 #include "runtime/worker/intake/input_lanes.hpp"
 #include "runtime/worker/intake/rescale_cuts.hpp"
@@ -60,7 +60,7 @@ private:
     if (!commits)
       return fail(std::move(commits));
     has_copy_ = !commits->empty() && std::ranges::all_of(*commits, [this](const auto& one) {
-      return worker::parse_crash_mark(one.second.metadata).renamed == origin_;
+      return worker::parse_input_mark(one.second.metadata).renamed == origin_;
     });
     if (!has_copy_ && existing)
       return fail(errc::invalid_argument, "actor '" + to_ + "' already exists");
@@ -117,7 +117,7 @@ private:
       ++instance;
     }
     for (auto& [input, position] : commits) {
-      auto mark = worker::parse_crash_mark(position.metadata);
+      auto mark = worker::parse_input_mark(position.metadata);
       mark.renamed = origin_;
       position.metadata = to_words(mark);
     }
@@ -142,7 +142,7 @@ private:
         return fail(std::move(ends));
       for (const auto& [partition, end] : *ends) {
         const auto [position, is_new] = commits.try_emplace({topic, partition}, client::group_offset{offset{0}});
-        auto mark = is_new ? worker::crash_mark{.unread = 1} : worker::parse_crash_mark(position->second.metadata);
+        auto mark = is_new ? worker::input_mark{.unread = 1} : worker::parse_input_mark(position->second.metadata);
         mark.renamed = origin_;
         if (end > position->second.next)
           mark.former_names[origin_] = end.value();
@@ -192,7 +192,7 @@ private:
       return fail(std::move(ends));
     for (const auto& [partition, end] : *ends) {
       const auto handled = commits.extract({old_topic, partition});
-      auto mark = worker::parse_crash_mark(handled ? handled.mapped().metadata : "");
+      auto mark = worker::parse_input_mark(handled ? handled.mapped().metadata : "");
       std::int64_t before_cut = 0;
       auto add = [&, number = partition.value()](const client::received_record& one) {
         if (worker::is_handled_ahead(mark.lanes, one))
@@ -207,7 +207,7 @@ private:
         return read;
       if (before_cut > 0)
         commits[{new_topic, partition}] = {
-            offset{0}, no_leader_epoch, to_words(worker::crash_mark{.cuts = {{worker::forwarded_stage, before_cut}}})};
+            offset{0}, no_leader_epoch, to_words(worker::input_mark{.cuts = {{worker::forwarded_stage, before_cut}}})};
     }
     return {};
   }

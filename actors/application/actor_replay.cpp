@@ -7,7 +7,7 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/worker/asks/replies.hpp"
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/failures/replayed_letter.hpp"
 
 #include <troupe/task.hpp>
@@ -45,7 +45,7 @@ result<std::vector<std::string>> inputs_for_timers(admin_client& admin, const me
 
 struct replay_target {
   const metadata::actor_definition& actor;
-  const worker::crash_mark& position; ///< it has the former names
+  const worker::input_mark& position; ///< it has the former names
   std::int64_t now_ms = 0;
   const std::vector<std::string>& timer_inputs; ///< by instance
 };
@@ -132,7 +132,7 @@ struct queue_replay {
     return {to.topic, worker::to_record({job.key, job.value, headers, -1, to.partition.value()})};
   }
 
-  result<letter_copy> operator()(const client::received_record& letter, const worker::crash_mark& /*position*/) const {
+  result<letter_copy> operator()(const client::received_record& letter, const worker::input_mark& /*position*/) const {
     std::map<std::string_view, std::string_view> last;
     for (const auto& header : letter.headers())
       last[header.key] = header.value.value_or("");

@@ -34,7 +34,7 @@ result<void> grow_topic(admin_client& admin, const std::string& name, std::int32
 }
 
 client::group_offset unread_position() {
-  return {offset{0}, no_leader_epoch, to_words(worker::crash_mark{.unread = 1})};
+  return {offset{0}, no_leader_epoch, to_words(worker::input_mark{.unread = 1})};
 }
 
 result<void> require_keyed_type(admin_client& admin, const metadata::actor_definition& actor) {
@@ -53,14 +53,14 @@ result<void> require_keyed_type(admin_client& admin, const metadata::actor_defin
 
 bool has_forwarded_stage(const client::offset_map& commits) {
   return std::ranges::any_of(commits, [](const auto& one) {
-    return worker::parse_crash_mark(one.second.metadata).cuts.contains(worker::forwarded_stage);
+    return worker::parse_input_mark(one.second.metadata).cuts.contains(worker::forwarded_stage);
   });
 }
 
 template <class Change>
 void change_marks(client::offset_map& commits, const Change& change) {
   for (auto& [input, position] : commits) {
-    auto mark = worker::parse_crash_mark(position.metadata);
+    auto mark = worker::parse_input_mark(position.metadata);
     change(mark);
     position.metadata = position.metadata.substr(0, position.metadata.find(' ')) + to_words(mark);
   }
@@ -68,7 +68,7 @@ void change_marks(client::offset_map& commits, const Change& change) {
 
 template <class Change>
 void change_cuts(client::offset_map& commits, const Change& change) {
-  change_marks(commits, [&](worker::crash_mark& mark) { change(mark.cuts); });
+  change_marks(commits, [&](worker::input_mark& mark) { change(mark.cuts); });
 }
 
 /// Calls and timers move with their keys, so any instance may hold the oldest one until it commits.
@@ -86,7 +86,7 @@ void share_held_work(client::offset_map& commits) {
 void drop_passed_stages(client::offset_map& commits, const std::string& repartition, std::int32_t homes) {
   std::map<std::int32_t, std::set<partition_id>> instances; // by stage
   for (const auto& [input, position] : commits)
-    for (const auto& [stage, cut] : worker::parse_crash_mark(position.metadata).cuts)
+    for (const auto& [stage, cut] : worker::parse_input_mark(position.metadata).cuts)
       if (input.topic != repartition)
         instances[stage].insert(input.partition);
   change_cuts(commits, [&](auto& cuts) {
@@ -330,7 +330,7 @@ private:
     const auto commit = state_.commits.contains(input) ? state_.commits.at(input) : unread_position();
     auto from =
         std::max(commit.next, former_ends.contains(input.partition) ? former_ends.at(input.partition) : offset{0});
-    for (const auto& [stage, cut] : worker::parse_crash_mark(commit.metadata).cuts)
+    for (const auto& [stage, cut] : worker::parse_input_mark(commit.metadata).cuts)
       from = std::max(from, offset{cut});
     worker::cut_finder finder{input.partition.value(), former_count, choices_.instances};
     auto add = [&finder](const client::received_record& one) {

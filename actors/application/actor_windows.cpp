@@ -13,7 +13,7 @@ result<void> store_close_request(admin_client& admin, const std::string& name, c
   auto commits = fetch_group_commits(admin, name, true);
   if (!commits)
     return fail(std::move(commits));
-  const client::group_offset placeholder{offset{0}, no_leader_epoch, to_words(worker::crash_mark{.unread = 1})};
+  const client::group_offset placeholder{offset{0}, no_leader_epoch, to_words(worker::input_mark{.unread = 1})};
   client::offset_map changed;
   for (const auto& input : inputs) {
     auto topic = admin.describe_topic(input);
@@ -21,7 +21,7 @@ result<void> store_close_request(admin_client& admin, const std::string& name, c
       return fail(std::move(topic));
     for (const auto& one : topic->partitions) {
       auto position = commits->try_emplace({input, one.partition}, placeholder).first->second;
-      auto mark = worker::parse_crash_mark(position.metadata);
+      auto mark = worker::parse_input_mark(position.metadata);
       auto time = time_mark_of(mark);
       time.close_request = worker::storable(worker::event_instant{until_ms});
       store_time_mark(time, mark);
@@ -46,7 +46,7 @@ result<void> close_windows(admin_client& admin, const std::string& name, std::in
 result<bool> is_closing_windows(admin_client& admin, const std::string& name) {
   return fetch_group_commits(admin, name, false).map([](const client::offset_map& commits) {
     return std::ranges::any_of(commits, [](const auto& one) {
-      return time_mark_of(worker::parse_crash_mark(one.second.metadata)).close_request.has_value();
+      return time_mark_of(worker::parse_input_mark(one.second.metadata)).close_request.has_value();
     });
   });
 }

@@ -2,7 +2,7 @@
 
 #include "runtime/worker/asks/state_read.hpp"
 #include "runtime/worker/state/binary_store.hpp"
-#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/time_rows.hpp"
 #include "runtime/worker/time/window_table.hpp"
 
 namespace troupe::builtin {

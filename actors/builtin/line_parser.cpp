@@ -1,6 +1,7 @@
 #include "actors/builtin/line_parser.hpp"
 
 #include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/schema_client/legacy_text.hpp"
 
 #include <set>
@@ -69,11 +70,11 @@ void line_parser::require_only(const std::vector<field_path>& fields) {
 }
 
 result<bool> line_parser::parse(std::string_view line, json::value& object) {
+  // A pattern or CSV would accept such a line as Windows-1252.
   if (line.starts_with("\xFF\xFE") || line.starts_with("\xFE\xFF")
       || (layers_.front() != read_pattern_line && line.starts_with('\0')))
     return fail(errc::invalid_record, "it is UTF-16 or binary; convert the file to UTF-8");
-  if (constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF"; line.starts_with(byte_order_mark))
-    line.remove_prefix(byte_order_mark.size());
+  line = without_byte_order_mark(line);
   line = line.substr(0, line.find_last_not_of("\r\n") + 1);
   const auto converted = schema_client::converted_to_utf8(line);
   auto is_record = read_layer(layers_.front(), converted ? *converted : line, object);

@@ -1,6 +1,7 @@
 #include "actors/builtin/log_records.hpp"
 
 #include "actors/builtin/file_tail.hpp"
+#include "runtime/base/text.hpp"
 
 #include <unistd.h>
 
@@ -20,11 +21,14 @@ std::string describe_unreadable(const user_file& file, std::string_view format) 
 }
 
 log_records read_records(const user_file& file, std::int64_t offset, const record_start& starts_record, file_end end) {
-  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
-  if (offset == 0)
-    offset = file.read(0, 3) == byte_order_mark ? 3 : first_written_byte(file);
-  else if (const auto edge = file.read(offset - 1, 3); edge.size() > 1 && edge[0] != '\n') // that line has been sent
+  if (offset == 0) {
+    const auto start = file.read(0, 3);
+    const auto mark_bytes = std::ssize(start) - std::ssize(without_byte_order_mark(start));
+    offset = mark_bytes > 0 ? mark_bytes : first_written_byte(file);
+  } else if (const auto edge = file.read(offset - 1, 3);
+             edge.size() > 1 && edge[0] != '\n') { // that line has been sent
     offset += edge[1] == '\n' ? 1 : edge.ends_with("\r\n") ? 2 : 0;
+  }
   const auto data = file.read(offset, file_tail::line_max_bytes);
   const auto is_full = std::ssize(data) == file_tail::line_max_bytes;
   std::string_view rest = data;

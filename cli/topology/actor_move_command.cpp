@@ -112,7 +112,7 @@ std::int64_t watermark_of_actor(admin_client& admin, const std::string& name) {
         latest_ms = std::max(latest_ms, instance.watermark_ms);
   if (latest_ms < 0) // it may be paused
     for (const auto& [input, position] : fetch_group_commits(admin, name, false).value_or(client::offset_map{}))
-      if (const auto time = time_mark_of(worker::parse_crash_mark(position.metadata)); time.has_record_events)
+      if (const auto time = time_mark_of(worker::parse_input_mark(position.metadata)); time.has_record_events)
         latest_ms = std::max(latest_ms, time.latest.value_or(worker::event_epoch).value());
   return latest_ms;
 }

@@ -48,8 +48,7 @@ result<std::string> text_with_cluster_id(const std::string& path, const config::
   if (!text)
     return refuse(text.error().detail);
 
-  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
-  text->insert(text->starts_with(byte_order_mark) ? byte_order_mark.size() : 0, line + line_ending_of(*text));
+  text->insert(text->size() - without_byte_order_mark(*text).size(), line + line_ending_of(*text));
   const auto changed = config::parse_topology(*text, path, request);
   auto has_the_id = [&](const config::node_options& node) { return node.existing_cluster_id == cluster_id; };
   if (!changed || !std::ranges::all_of(changed->nodes, has_the_id))

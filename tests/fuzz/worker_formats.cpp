@@ -6,14 +6,14 @@
 #include "runtime/worker/calls/call_ids.hpp"
 #include "runtime/worker/calls/call_schedule.hpp"
 #include "runtime/worker/commit/changelog_mark.hpp"
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/failures/replay_progress.hpp"
 #include "runtime/worker/intake/record_origin.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "runtime/worker/placement/placement.hpp"
 #include "runtime/worker/placement/report.hpp"
 #include "runtime/worker/rescale/rescale_plan.hpp"
-#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/idleness.hpp"
 #include "runtime/worker/time/window_table.hpp"
 
 namespace {
@@ -33,11 +33,16 @@ void restore_and_drain(std::string_view text) {
     if (const auto request = find_request(store, key))
       CHECK(request->is_pending ? request->reply.empty() : request->callers.empty());
   CHECK(watermark_floor_ms(store, "key") >= 0);
-  stored_time times{store};
-  times.expire(0);
-  times.restore_activity(0);
-  times.advance_idle(INT64_MAX);
-  for (auto left = times.pending_count() + store.table(result_table).size(); auto due = times.take_due(0);) {
+  const wall_instant now{0};
+  time_tables times{store};
+  times.expire(now, wall_bound::unlimited());
+  idleness idle{times};
+  idle.start(now);
+  if (const auto target = idle.target(wall_instant{INT64_MAX})) {
+    times.set_watermark(*target);
+    idle.store();
+  }
+  for (auto left = times.pending_count() + store.table(result_table).size(); auto due = times.take_due(now);) {
     CHECK(left-- > 0);
     CHECK(due->timer().key.size() + due->timer().name.size() <= due->key.size());
     CHECK(parse_window({due->key, due->value}).closes_at_ms == due->due_ms());
@@ -49,8 +54,8 @@ void restore_and_drain(std::string_view text) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace troupe;
   const std::string text{reinterpret_cast<const char*>(data), size};
-  auto mark = worker::parse_crash_mark(text);
-  CHECK(worker::parse_crash_mark(to_words(mark)) == mark);
+  auto mark = worker::parse_input_mark(text);
+  CHECK(worker::parse_input_mark(to_words(mark)) == mark);
   const auto progress = worker::parse_replay_progress(text);
   CHECK(worker::parse_replay_progress(to_words(progress)) == progress);
   const client::offset_map commit{{{}, {offset{0}, no_leader_epoch, text}}};

@@ -7,6 +7,7 @@
 #include "actors/builtin/script_access.hpp"
 #include "config/text/quantity.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/schema/framing.hpp"
 #include "runtime/worker/asks/replies.hpp"
 
@@ -272,7 +273,7 @@ void script::push_record(lua_State* vm) {
 
 /// A JSON object or array becomes a table, and anything else a string.
 void script::push_payload(lua_State* vm, std::string_view text, json::value& document) {
-  const auto start = strings::trim(text, " \t\r\n\xEF\xBB\xBF");
+  const auto start = strings::trim(without_byte_order_mark(text), " \t\r\n");
   if (!options_.is_raw && (start.starts_with('{') || start.starts_with('[')))
     reader_.read(text, document);
   else

@@ -44,7 +44,7 @@ private:
       auto& cuts = found_.cuts[input];
       if (!commits || !commits->contains(input) || input.topic == repartition)
         continue;
-      auto mark = parse_crash_mark(commits->at(input).metadata);
+      auto mark = parse_input_mark(commits->at(input).metadata);
       const auto lane = forwarding_lane_of(actor_, former_homes_of(mark.cuts).value_or(homes));
       const auto forwarded = std::max(commits->at(input).next.value(), mark.lanes[lane]);
       found_.ends.gauges[input].done = forwarded;

@@ -10,8 +10,8 @@ namespace troupe::worker {
 
 namespace {
 
-const crash_mark& committed_mark_of(const call_settings& settings, const message& input) {
-  static const crash_mark none;
+const input_mark& committed_mark_of(const call_settings& settings, const message& input) {
+  static const input_mark none;
   if (!settings.marks || settings.marks->empty())
     return none;
   const auto found = settings.marks->find({std::string{input.topic()}, partition_id{input.partition()}});

@@ -66,8 +66,6 @@ void call_state::warn_once(std::string text) {
 
 watermark& call_state::event_time() { return time_->event_time; }
 
-bool call_state::trails_shared_watermark() { return time_->event_time.is_behind(); }
-
 void call_state::end_call() {
   record = nullptr;
   record_time_ms.reset();

@@ -11,11 +11,11 @@
 #include "runtime/base/limits.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/metadata/actor_definition.hpp"
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/failures/failure_tracker.hpp"
 #include "runtime/worker/intake/batch_cursor.hpp"
 #include "runtime/worker/intake/shared_table.hpp"
-#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/time_rows.hpp"
 
 #include <troupe/context.hpp>
 
@@ -90,7 +90,7 @@ struct call_id_source : random_source {
   std::uint64_t sequence = 0; ///< of the latest ordered call
 };
 
-using input_marks = std::map<client::named_partition, crash_mark>;
+using input_marks = std::map<client::named_partition, input_mark>;
 
 struct call_settings {
   metadata::actor_definition definition;
@@ -118,16 +118,14 @@ struct call_settings {
 struct call_progress {
   std::atomic<std::uint64_t> calls{0};
   std::atomic<std::int64_t> record_offset{0};
-  std::atomic<std::uint64_t> timer{0};              ///< the due_row::id() of the current call, or 0
-  std::atomic<bool> is_ask{false};                  ///< the caller waits for a reply to the current record
-  std::atomic<std::size_t> slice{0};                ///< as handler_step::slice
-  std::atomic<bool> should_yield{false};            ///< ends the step after the current call
-  std::atomic<int> thread{0};                       ///< the kernel's id of the handler's own thread
-  std::atomic<std::int64_t> shared_watermark_ms{0}; ///< unused; kept for programs of 0.7.0
-  std::atomic<bool> are_others_idle{false};         ///< unused; kept for programs of 0.5.0
-  std::atomic<bool> has_turn{false};                ///< a source that is a CAF actor wants to be called
-  std::atomic<bool> is_between_turns{false};        ///< the handler is a CAF actor, and none of its calls is open
-  mutable std::atomic<bool> has_late_use{false};    ///< it has used a context or a store after its call
+  std::atomic<std::uint64_t> timer{0};           ///< the due_row::id() of the current call, or 0
+  std::atomic<bool> is_ask{false};               ///< the caller waits for a reply to the current record
+  std::atomic<std::size_t> slice{0};             ///< as handler_step::slice
+  std::atomic<bool> should_yield{false};         ///< ends the step after the current call
+  std::atomic<int> thread{0};                    ///< the kernel's id of the handler's own thread
+  std::atomic<bool> has_turn{false};             ///< a source that is a CAF actor wants to be called
+  std::atomic<bool> is_between_turns{false};     ///< the handler is a CAF actor, and none of its calls is open
+  mutable std::atomic<bool> has_late_use{false}; ///< it has used a context or a store after its call
   // A record that makes a durable call waits while this much is open. The task_runner sets both.
   std::atomic<std::size_t> open_calls_max{SIZE_MAX};
   std::atomic<std::size_t> open_calls_max_bytes{SIZE_MAX};
@@ -164,7 +162,7 @@ struct current_call {
 };
 
 /// The members of call_state that the calls of a step add to, and that the instance takes when the step returns.
-struct step_results {
+struct current_step {
   output_buffer outputs;
   client::offset_map manual_commits; ///< by context::commit()
   std::uint64_t late_records = 0;
@@ -174,17 +172,7 @@ struct step_results {
   bool wants_stop = false;
 };
 
-/// Only for programs written against 0.8.0 or earlier. Troupe neither reads nor writes these.
-struct former_call_state {
-  std::int64_t input_time_ms = 0;
-  std::int64_t timers_cleared_ms = INT64_MAX;
-  std::function<std::int64_t()> clear_timers;
-  bool shares_watermark = false;
-  bool has_rounds = false;
-  bool has_record_events = false;
-};
-
-class call_state : public current_call, public step_results, public former_call_state {
+class call_state : public current_call, public current_step {
 public:
   struct typed_store {
     std::string name;
@@ -209,8 +197,6 @@ public:
   /// The stored timers, the windows and the watermark; see instance_time.hpp.
   instance_time& time() { return *time_; }
   watermark& event_time();
-  /// Whether a step must move the watermark.
-  bool trails_shared_watermark();
 
   const call_settings settings;
   call_progress progress;
@@ -220,7 +206,7 @@ public:
   std::vector<typed_store> typed_stores;
   std::map<std::string, std::int64_t> window_floors; ///< what window_table::apply_grace() has returned, by name
   std::int64_t reached_ms = 0;                       ///< by context::report_progress(); 0: the handler reports none
-  std::int64_t reset_at_ms = 0;                      ///< as crash_mark::reset
+  std::int64_t reset_at_ms = 0;                      ///< as input_mark::reset
   bool has_warned = false;
   bool has_told = false;
   std::deque<std::string> delivered_replies; ///< the ids of those that a caller has read, the oldest first
@@ -238,8 +224,6 @@ public:
   std::optional<std::uint64_t> first_caller;
   std::vector<call_outcome> new_outcomes; ///< belongs to the instance, also during a step
   std::vector<call_outcome> outcomes;     ///< to store in this step
-
-  stored_time times{stores}; ///< only for programs written against 0.8.0 or earlier; use time()
 
 private:
   void end_call();

@@ -50,10 +50,10 @@ void due_delivery::expire() {
 bool due_delivery::fire_next(handler_step& step) {
   if (!time_.tables.is_used())
     return false;
-  const bool is_timer_step = step.what == handler_step::kind::timers;
+  const bool is_timer_step = step.request.what == step_kind::timers;
   if (is_timer_step)
     expire();
-  if (step.is_input_idle)
+  if (step.request.is_input_idle)
     time_.event_time.catch_up(wall_now(state_), expiry_now(state_));
   else if (time_.event_time.is_behind())
     time_.event_time.catch_up(wall_now(state_), std::nullopt);
@@ -86,7 +86,7 @@ bool due_delivery::fire_before(const message& input, arrival kind, event_instant
 }
 
 void due_delivery::note_handled(handler_step& step) {
-  if (!time_.order || step.is_forwarding)
+  if (!time_.order || step.request.is_forwarding)
     return;
   time_.order->pass(lane_at(*step.cursor, state_.settings), step.cursor->position().next + 1);
   if (time_.order->size() == 0)
@@ -103,7 +103,7 @@ std::optional<wall_instant> due_delivery::earliest_to_come(handler_step& step) {
 
 bool due_delivery::fire_of_any_key(wall_instant until, handler_step& step) {
   const auto first_due = time_.tables.timer_due();
-  if (!time_.is_input_in_order || step.is_forwarding || !is_reached(first_due, until))
+  if (!time_.is_input_in_order || step.request.is_forwarding || !is_reached(first_due, until))
     return false;
   // The result of a call is an answer too. A step of timers delivers it first.
   if (!state_.outcomes.empty() || time_.tables.has_result())
@@ -150,17 +150,17 @@ bool due_delivery::fire_of_key(std::string_view key, const due_limits& until, ha
 }
 
 void due_delivery::fire(due_row due, handler_step& step) {
-  ++step.timers_fired;
+  ++step.result.timers_fired;
   const auto id = due.id();
   state_.progress.timer.store(id, std::memory_order_relaxed);
   state_.progress.is_ask.store(false, std::memory_order_relaxed);
   time_.tables.waiting().begin(due);
-  if (auto dead = step.dead_timers.find(id); dead != step.dead_timers.end()) {
-    step.timers_dead_lettered += give_up(state_, due, dead->second) ? 1U : 0U;
-    step.given_up_timer = id;
+  if (auto dead = step.request.dead_timers.find(id); dead != step.request.dead_timers.end()) {
+    step.result.timers_dead_lettered += give_up(state_, due, dead->second) ? 1U : 0U;
+    step.result.given_up_timer = id;
     return;
   }
-  step.needs_newer_node = !due.is_result() && !(due.is_window() ? state_.takes_windows : state_.takes_timers);
+  step.result.needs_newer_node = !due.is_result() && !(due.is_window() ? state_.takes_windows : state_.takes_timers);
   state_.outputs.set_origin(origin_of_timer(id));
   state_.held_row = std::move(due);
   call_handler(state_.held_row);
@@ -196,7 +196,7 @@ void due_delivery::postpone(const retry_later& why, handler_step& step) {
         doubled_backoff(retries - 1, std::max<std::int64_t>(actor.restart_backoff_ms, 1), actor.restart_backoff_max_ms);
     return steady_now(state_) + std::max(backoff_ms, std::min(why.delay().count(), retry_delay_max_ms));
   });
-  step.postponed = state_.held_row.to_string() + ": retrying later: " + why.what();
+  step.result.postponed = state_.held_row.to_string() + ": retrying later: " + why.what();
 }
 
 void due_delivery::give_up_row(const failed_record& failure, handler_step& step) {
@@ -204,7 +204,7 @@ void due_delivery::give_up_row(const failed_record& failure, handler_step& step)
   const auto& row = state_.held_row;
   row.table->erase(row.key);
   state_.outputs.set_origin(origin_of_timer(row.id()));
-  step.timers_dead_lettered += give_up(state_, row, failure) ? 1U : 0U;
+  step.result.timers_dead_lettered += give_up(state_, row, failure) ? 1U : 0U;
 }
 
 void due_delivery::note_failure() {

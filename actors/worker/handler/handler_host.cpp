@@ -78,7 +78,7 @@ private:
     try {
       run_or_fail();
     } catch (const broken_invariant& thrown) { // neither the handler nor its record is at fault
-      step_.broken_invariant = thrown.what();
+      step_.result.broken_invariant = thrown.what();
     }
     state_.progress.thread = 0;
     if (is_awaited())
@@ -107,7 +107,7 @@ private:
   /// On another thread, while this one waits in its signal handler.
   void on_crash(const crash_report& report) {
     handler_crashed crash{.of = &state_, .report = report, .timer = state_.progress.timer};
-    if (step_.cursor && !step_.cursor->is_at_end() && !step_.failure && state_.progress.timer == 0) {
+    if (step_.cursor && !step_.cursor->is_at_end() && !step_.result.failure && state_.progress.timer == 0) {
       crash.input = step_.cursor->input();
       crash.record_offset = step_.cursor->position().next.value();
     }
@@ -143,16 +143,16 @@ private:
   }
 
   void run_step() {
-    using enum handler_step::kind;
+    using enum step_kind;
     if (const auto end = std::exchange(on_response_, nullptr)) {
       actor_->finish_call(context_);
       (this->*end)();
-      if (step_.what == start || should_yield())
+      if (step_.request.what == start || should_yield())
         return;
     }
-    if (actor_ != nullptr && step_.what != stop)
+    if (actor_ != nullptr && step_.request.what != stop)
       actor_->check_alive();
-    switch (step_.what) {
+    switch (step_.request.what) {
     case start:
       return call([this] { create_handler(); });
     case assignment:
@@ -184,7 +184,7 @@ private:
       actor_ = adapter.get();
       handler_ = adapter;
     }
-    step_.has_flush = handler_->has_flush();
+    step_.result.has_flush = handler_->has_flush();
     adopt(actor_ != nullptr);
     migrate();
     handler_->start(context_);
@@ -230,7 +230,7 @@ private:
       return due_.postpone(thrown, step_);
     if (!step_.cursor)
       return on_failure({.error = thrown.what(), .is_instance_fault = true});
-    step_.retry = {thrown.what(), thrown.delay().count()};
+    step_.result.retry = {thrown.what(), thrown.delay().count()};
     state_.roll_back();
   }
 
@@ -238,11 +238,11 @@ private:
   void on_undecodable(const decode_error& thrown) {
     const auto& calls = state_.settings;
     const auto type = state_.record != nullptr ? current_record().header(type_header) : std::nullopt;
-    step_.needs_newer_node =
+    step_.result.needs_newer_node =
         type && !settings_.type.traits().takes(*type) && calls.actors
         && (!step_.cursor
             || calls.actors->is_known_elsewhere(calls.definition.type, *type, client::monotonic_ms(self_->system())));
-    if (step_.needs_newer_node)
+    if (step_.result.needs_newer_node)
       on_retry(
           retry_later{"this node's program does not know the message type '" + printable(type.value_or("")) + "'"});
     else if (is_bad_row_of_intact_handler())
@@ -292,24 +292,24 @@ private:
     }
     if (!migration_.empty())
       failure.error = "cannot migrate the state " + migration_ + ": " + failure.error;
-    step_.failure = std::move(failure);
+    step_.result.failure = std::move(failure);
     destroy_handler();
     state_.roll_back();
-    if (step_.failure->full_at_bytes)
-      step_.failure->full_at_bytes = state_.stores.size_bytes();
+    if (step_.result.failure->full_at_bytes)
+      step_.result.failure->full_at_bytes = state_.stores.size_bytes();
   }
 
   void tell_assignment() {
     for (const auto& one : told_)
-      if (!step_.partitions.contains(one))
+      if (!step_.request.partitions.contains(one))
         call([&] { handler_->revoked(one.topic, one.partition.value()); });
-    for (const auto& one : step_.partitions)
+    for (const auto& one : step_.request.partitions)
       if (!told_.contains(one))
         call([&] {
           if (auto first = handler_->assigned(one.topic, one.partition.value()))
-            step_.starts[one] = offset{*first};
+            step_.result.starts[one] = offset{*first};
         });
-    told_ = step_.partitions;
+    told_ = step_.request.partitions;
   }
 
   /// A record that leaves the handler intact costs neither a restart nor a commit.
@@ -339,8 +339,8 @@ private:
       const failed_record failure{1, handler_failure{thrown.what()}.to_string()};
       undecodable_.add(fmt::format("{}-{} offset {}", input.topic(), input.partition(), input.offset()), failure.error);
       send_dead_letter(input, failure);
-      ++step_.undecodable;
-      return !step_.failed_ask;
+      ++step_.result.undecodable;
+      return !step_.result.failed_ask;
     }
   }
 
@@ -354,13 +354,13 @@ private:
   /// False if the step yields instead, so that a slow prepare() holds up no commit, read or timer.
   bool await_prepared() override {
     auto is_known = [this](const std::string& row) { return state_.stores.table(request_table).find(row) != nullptr; };
-    const auto* yields = step_.records_max == UINT64_MAX ? &state_.progress.should_yield : nullptr;
-    step_.awaits_prepare = settings_.prepared && !settings_.prepared->await(current_record(), is_known, yields);
-    if (step_.awaits_prepare) {
+    const auto* yields = step_.request.records_max == UINT64_MAX ? &state_.progress.should_yield : nullptr;
+    step_.result.awaits_prepare = settings_.prepared && !settings_.prepared->await(current_record(), is_known, yields);
+    if (step_.result.awaits_prepare) {
       state_.roll_back();
       state_.progress.is_ask = ask_id(state_, current_record()).has_value(); // for a timeout
     }
-    return !step_.awaits_prepare;
+    return !step_.result.awaits_prepare;
   }
 
   std::shared_ptr<void> take_prepared(const message& input) override {
@@ -371,14 +371,14 @@ private:
   void fail_ask(const message& input, std::string_view why) {
     fail_request(state_, input, why);
     if (is_or_was_ask(state_, input))
-      step_.failed_ask = input.offset();
+      step_.result.failed_ask = input.offset();
   }
 
   void send_dead_letter(const message& input, const failed_record& failure) override {
     fail_ask(input, failure.error);
     const auto is_kept = give_up(state_, input, failure);
     record_handled();
-    step_.dead_lettered += is_kept ? 1U : 0U;
+    step_.result.dead_lettered += is_kept ? 1U : 0U;
   }
 
   caf::event_based_actor* self_;

@@ -11,7 +11,9 @@ namespace {
 constexpr std::size_t step_output_bytes = 512 * limits::kib;
 constexpr int step_timers_max = 1'000;
 
-bool has_next_slice(const handler_step& step) { return step.slices && step.slice + 1 < step.slices->size(); }
+bool has_next_slice(const handler_step& step) {
+  return step.request.slices && step.slice + 1 < step.request.slices->size();
+}
 
 } // namespace
 
@@ -42,20 +44,20 @@ void record_steps::accept_call() {
       return count_call();
     events_.end_row();
   }
-  step_.dropped_late_records += state_.time().call.dropped_late_records;
+  step_.result.dropped_late_records += state_.time().call.dropped_late_records;
   state_.accept();
   count_call();
 }
 
 bool record_steps::should_yield() const {
   return state_.wants_stop || state_.stores.needs_commit() || state_.outputs.size_bytes() >= step_output_bytes
-         || step_.given_up_timer != 0 || state_.progress.should_yield.load(std::memory_order_relaxed);
+         || step_.result.given_up_timer != 0 || state_.progress.should_yield.load(std::memory_order_relaxed);
 }
 
 void record_steps::fire_timers() {
   // A failure of a type with flush() discards all that is uncommitted, which must not run a task again.
   if (due_.store_outcomes() && handler_->has_flush()) {
-    step_.needs_commit = true;
+    step_.result.needs_commit = true;
     return;
   }
   auto now_ms = state_.monotonic_ms();
@@ -71,13 +73,13 @@ void record_steps::fire_timers() {
 
 void record_steps::handle_records() {
   step_.cursor->use_schemas(state_.settings.schemas);
-  while ((step_.handled == 0 || !should_yield()) && find_record()) {
+  while ((step_.result.handled == 0 || !should_yield()) && find_record()) {
     const auto& input = step_.cursor->current();
-    if (step_.handled == step_.records_max || input.offset() >= step_.end_offset)
+    if (step_.result.handled == step_.request.records_max || input.offset() >= step_.request.end_offset)
       return;
     state_.progress.record_offset.store(input.offset(), std::memory_order_relaxed);
     arrival_ = arrival_of(state_, input);
-    if (auto dead = step_.dead_letters.find(input.offset()); dead != step_.dead_letters.end())
+    if (auto dead = step_.request.dead_letters.find(input.offset()); dead != step_.request.dead_letters.end())
       return send_dead_letter(input, dead->second);
     if (arrival_ == arrival::failed_ask)
       fail_request(state_, input, "an ask at this offset has failed before");
@@ -105,7 +107,7 @@ bool record_steps::take(const message& input) {
   const auto time = events_.observe(input, arrival_);
   if (due_.fire_next(step_) || due_.fire_before(input, arrival_, time, step_))
     return end_call(&record_steps::accept_call) && !should_yield();
-  if (state_.time().awaits_scan && !step_.is_forwarding) {
+  if (state_.time().awaits_scan && !step_.request.is_forwarding) {
     state_.roll_back();
     return false;
   }
@@ -140,7 +142,8 @@ bool record_steps::route(const message& input) {
   const auto& settings = state_.settings;
   events_.note_read(input);
   const auto may_need_key = arrival_ != arrival::replayed_row && !stays_without_key(traits_, input);
-  const auto [needs_key, is_astray, due_ms] = route_of(state_, context_, input, {may_need_key, step_.is_forwarding});
+  const auto [needs_key, is_astray, due_ms] =
+      route_of(state_, context_, input, {may_need_key, step_.request.is_forwarding});
   if (!needs_key && !is_astray && !due_ms)
     return state_.has_come_back ? take(as_input(settings, input)) : take(input);
   note_origin();
@@ -157,10 +160,10 @@ bool record_steps::route(const message& input) {
     if (is_excluded)
       return end_call(&record_steps::record_handled);
     repartition(state_, input,
-                {new_key_, needs_key ? handler_->forwarded_value(input) : std::nullopt, !step_.is_forwarding});
+                {new_key_, needs_key ? handler_->forwarded_value(input) : std::nullopt, !step_.request.is_forwarding});
   }
   record_handled();
-  ++step_.repartitioned;
+  ++step_.result.repartitioned;
   return true;
 }
 
@@ -176,11 +179,12 @@ void record_steps::record_handled() {
     return count_call();
   finish_request(state_);
   events_.end_record(arrival_);
-  step_.has_passed_ask |= (arrival_ == arrival::ask || arrival_ == arrival::failed_ask) && !step_.failed_ask;
+  step_.result.has_passed_ask |=
+      (arrival_ == arrival::ask || arrival_ == arrival::failed_ask) && !step_.result.failed_ask;
   due_.note_handled(step_);
   step_.cursor->advance();
   accept_call();
-  ++step_.handled;
+  ++step_.result.handled;
 }
 
 // --- the cursor ---
@@ -191,9 +195,9 @@ bool record_steps::find_record() {
   if (!step_.cursor->is_at_end())
     return true;
   if (!has_next_slice(step_)
-      || (step_.has_passed_ask && (*step_.slices)[step_.slice + 1].input != step_.cursor->input()))
+      || (step_.result.has_passed_ask && (*step_.request.slices)[step_.slice + 1].input != step_.cursor->input()))
     return false;
-  step_.cursor.emplace((*step_.slices)[++step_.slice]).use_schemas(state_.settings.schemas);
+  step_.cursor.emplace((*step_.request.slices)[++step_.slice]).use_schemas(state_.settings.schemas);
   state_.progress.slice.store(step_.slice, std::memory_order_relaxed);
   return true;
 }
@@ -201,11 +205,12 @@ bool record_steps::find_record() {
 /// The outputs from now on are caused by the record at the cursor.
 void record_steps::note_origin() {
   const auto at = state_.progress.record_offset.load(std::memory_order_relaxed);
-  state_.outputs.set_origin(offset{step_.slices ? at * step_slices_max + static_cast<std::int64_t>(step_.slice) : at});
+  state_.outputs.set_origin(
+      offset{step_.request.slices ? at * step_slices_max + static_cast<std::int64_t>(step_.slice) : at});
 }
 
 std::optional<event_instant> record_steps::readable_time(const message& input) {
-  if (step_.dead_letters.contains(input.offset()) || arrival_of(state_, input) == arrival::replayed_row
+  if (step_.request.dead_letters.contains(input.offset()) || arrival_of(state_, input) == arrival::replayed_row
       || forwarded_timer(state_.settings, input))
     return std::nullopt;
   try {
@@ -219,10 +224,10 @@ std::optional<event_instant> record_steps::readable_time(const message& input) {
 
 void record_steps::read_times() {
   step_.cursor->use_schemas(state_.settings.schemas);
-  for (; (step_.times_ms.empty() || !state_.progress.should_yield) && find_record(); step_.cursor->advance()) {
+  for (; (step_.result.times_ms.empty() || !state_.progress.should_yield) && find_record(); step_.cursor->advance()) {
     const auto& input = step_.cursor->current();
     state_.progress.record_offset.store(input.offset(), std::memory_order_relaxed);
-    step_.times_ms.push_back(to_ms(readable_time(input)).value_or(no_timestamp.value()));
+    step_.result.times_ms.push_back(to_ms(readable_time(input)).value_or(no_timestamp.value()));
     state_.stores.accept();
     count_call();
   }
@@ -233,11 +238,11 @@ std::optional<event_instant> record_steps::next_time() {
   auto next = *step_.cursor;
   next.advance();
   if (next.is_at_end() && has_next_slice(step_))
-    next = batch_cursor{(*step_.slices)[step_.slice + 1]};
+    next = batch_cursor{(*step_.request.slices)[step_.slice + 1]};
   next.use_schemas(state_.settings.schemas);
   // A step with a limit may be looking for the record that crashes the process, so it calls time_of() for no other.
-  const auto is_safe =
-      !next.is_at_end() && step_.records_max == UINT64_MAX && next.current().offset() < step_.end_offset;
+  const auto is_safe = !next.is_at_end() && step_.request.records_max == UINT64_MAX
+                       && next.current().offset() < step_.request.end_offset;
   if (!is_safe || arrival_of(state_, next.current()) != arrival::record)
     return std::nullopt;
   const auto time = readable_time(next.current());

@@ -257,11 +257,6 @@ bool detail::awaits_reply(const context& in) {
          || (topic ? std::ranges::count(in.outputs(), *topic) > 0 : !state.idempotent_key.empty());
 }
 
-void detail::reject_reply(const context& in) {
-  if (in.state_->progress.is_ask && !in.state_->has_replied)
-    throw worker::request_refused{"its operator() returns a type without a codec"};
-}
-
 void context::reply_encoded(std::string_view value) {
   state_->has_replied = true;
   worker::check_reply_size(value);

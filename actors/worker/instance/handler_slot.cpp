@@ -193,16 +193,16 @@ void handler_slot::run(handler_step step) {
   is_busy_ = true;
   ++steps_;
   state_->progress.should_yield = false;
-  state_->verdict = step.verdict;
+  state_->verdict = step.request.verdict;
   std::ranges::move(std::exchange(state_->new_outcomes, {}), std::back_inserter(state_->outcomes));
   input_.reset();
-  slices_ = step.slices;
+  slices_ = step.request.slices;
   state_->progress.slice = 0;
   if (step.cursor) {
     input_ = step.cursor->input();
     state_->progress.record_offset = step.cursor->position().next.value();
   }
-  if (settings_.progress != nullptr && step.what == handler_step::kind::start) // otherwise check_timers() has just run
+  if (settings_.progress != nullptr && step.request.what == step_kind::start) // otherwise check_timers() has just run
     settings_.progress->update(*state_);
   if (!std::exchange(is_watched_, true))
     watch(steps_ + state_->progress.calls, 0);
@@ -216,35 +216,35 @@ bool handler_slot::step_returned(handler_step& step) {
   slices_ = nullptr;
   if (const auto letters = state_->outputs.take_own_letters(); letters > 0)
     settings_.history->status->update([letters](instance_status& status) { status.dead_letters += letters; });
-  if (const auto problem = std::exchange(state_->problem, {}); problem || step.what == handler_step::kind::start)
+  if (const auto problem = std::exchange(state_->problem, {}); problem || step.request.what == step_kind::start)
     settings_.history->status->update([&](instance_status& status) { status.problem = problem.value_or(""); });
   auto& tables = state_->time().tables;
-  step.verdict = state_->verdict;
-  step.manual_commits = std::exchange(state_->manual_commits, {});
-  step.has_outputs = state_->outputs.size_bytes() > 0;
-  step.has_store_changes = state_->stores.has_changes();
-  step.wants_stop = state_->wants_stop;
-  step.store_bytes = state_->stores.size_bytes();
-  step.needs_commit |= state_->stores.needs_commit();
-  step.has_replies = std::exchange(state_->has_new_replies, false);
-  step.stored_timers = tables.pending_count();
-  step.late_records = std::exchange(state_->late_records, 0);
-  step.watermark_ms = to_ms(tables.watermark());
-  step.warning = std::exchange(state_->warning, {});
+  step.result.verdict = state_->verdict;
+  step.result.manual_commits = std::exchange(state_->manual_commits, {});
+  step.result.has_outputs = state_->outputs.size_bytes() > 0;
+  step.result.has_store_changes = state_->stores.has_changes();
+  step.result.wants_stop = state_->wants_stop;
+  step.result.store_bytes = state_->stores.size_bytes();
+  step.result.needs_commit |= state_->stores.needs_commit();
+  step.result.has_replies = std::exchange(state_->has_new_replies, false);
+  step.result.stored_timers = tables.pending_count();
+  step.result.late_records = std::exchange(state_->late_records, 0);
+  step.result.watermark_ms = to_ms(tables.watermark());
+  step.result.warning = std::exchange(state_->warning, {});
   shown_waiting_keys_ = waiting_keys();
-  step.waiting_keys = shown_waiting_keys_;
+  step.result.waiting_keys = shown_waiting_keys_;
   if (const auto oldest = tables.waiting().oldest()) {
-    step.waiting_since_ms = oldest->first.value();
-    step.waiting_timer = oldest->second;
+    step.result.waiting_since_ms = oldest->first.value();
+    step.result.waiting_timer = oldest->second;
   }
-  step.last_timer_ms = state_->timers.last_due_ms();
+  step.result.last_timer_ms = state_->timers.last_due_ms();
   return true;
 }
 
 bool handler_slot::note_wait(const handler_step& step) {
-  if (step.cursor ? step.handled > 0 || !step.awaits_prepare : step.what == handler_step::kind::assignment)
+  if (step.cursor ? step.result.handled > 0 || !step.result.awaits_prepare : step.request.what == step_kind::assignment)
     awaits_prepare_since_ms_.reset();
-  if (!step.awaits_prepare) {
+  if (!step.result.awaits_prepare) {
     if (!awaits_prepare_since_ms_)
       show_slow_call(0);
     return true;

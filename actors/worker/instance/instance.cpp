@@ -121,7 +121,7 @@ private:
     rescale_.load(commit);
     auto is_first = !std::exchange(settings_.history->has_loaded_crashes, true); // else this process has survived
     for (const auto& [input, position] : commit) {
-      const auto mark = parse_crash_mark(position.metadata);
+      const auto mark = parse_input_mark(position.metadata);
       processor_.note_reset(mark.reset);
       // The handler gets only the marks that a record ahead needs.
       if (mark.answered > position.next.value() || !mark.former_names.empty() || former_homes_of(mark.cuts))
@@ -240,11 +240,11 @@ private:
   }
 
   void on_step(handler_step& step) {
-    if (!step.broken_invariant.empty())
-      throw broken_invariant{step.broken_invariant};
+    if (!step.result.broken_invariant.empty())
+      throw broken_invariant{step.result.broken_invariant};
     if (!check_local_state())
       return;
-    if (step.needs_newer_node && settings_.step_aside)
+    if (step.result.needs_newer_node && settings_.step_aside)
       settings_.step_aside("only other nodes know the type of a message");
     offsets_.note_step(step);
     processor_.on_step(step);

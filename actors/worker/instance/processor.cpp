@@ -1,7 +1,5 @@
 #include "actors/worker/instance/processor.hpp"
 
-#include "actors/worker/handler/instance_time.hpp"
-
 namespace troupe::worker {
 
 client::producer_options processor_producer_options() {
@@ -13,8 +11,6 @@ processor::processor(caf::event_based_actor* self, supervision::supervisor& chil
     : self_(self), writer_(writer), owner_(owner), history_(settings.handler.history), trials_(settings.handler.trials),
       machine_(step_settings_of(settings.handler), std::move(settings.stream)),
       driver_(self, children, writer, settings.handler, machine_, [this](step_effect& next) { carry_out(next); }) {}
-
-std::int64_t processor::input_time_ms() { return state().event_time().latest().value_or(event_epoch).value(); }
 
 void processor::carry_out(step_effect& next) {
   if (const auto* batch = std::get_if<effect::release_batch>(&next)) {

@@ -42,15 +42,8 @@ public:
 
   /// Only before start(), during a commit and in serve_reads().
   state_store& stores() { return driver_.state().stores; }
-  /// Likewise. Unused; kept for programs of 0.6.0.
-  std::int64_t input_time_ms();
   /// Before start().
   void note_reset(std::int64_t at_ms) { driver_.state().reset_at_ms = std::max(driver_.state().reset_at_ms, at_ms); }
-  /// Unused; kept for programs of 0.5.0.
-  void share_watermark(std::int64_t time_ms, bool are_others_idle) {
-    driver_.state().progress.shared_watermark_ms = time_ms;
-    driver_.state().progress.are_others_idle = are_others_idle;
-  }
   void divert(std::string topic, client::producer_actor to) { driver_.divert(std::move(topic), std::move(to)); }
 
   void hold_for_commit(client::producer_actor transactions) { driver_.hold_for_commit(std::move(transactions)); }
@@ -100,7 +93,3 @@ private:
 };
 
 } // namespace troupe::worker
-
-#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
-#include "actors/worker/any_thread/restorer.hpp"
-#endif

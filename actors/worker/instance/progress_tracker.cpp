@@ -35,7 +35,7 @@ constexpr std::int64_t scanned_import_wait_ms = 1'000;
 time_mark joined_marks(const client::offset_map& committed, std::int64_t restart_epoch) {
   time_mark all;
   for (const auto& [input, position] : committed) {
-    const auto mark = time_mark_of(parse_crash_mark(position.metadata));
+    const auto mark = time_mark_of(parse_input_mark(position.metadata));
     for (const auto time : {&time_mark::latest, &time_mark::leap, &time_mark::lone_while, &time_mark::closed_until,
                             &time_mark::close_request, &time_mark::cycling_since, &time_mark::output_floor})
       all.*time = std::max(all.*time, mark.*time);

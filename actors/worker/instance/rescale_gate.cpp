@@ -2,7 +2,7 @@
 
 #include "actors/supervision/supervisor.hpp"
 #include "actors/worker/any_thread/input_progress.hpp"
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 namespace troupe::worker {
 
@@ -16,7 +16,7 @@ void rescale_gate::load(const client::offset_map& commits) {
   if (!instance_.actor->has_repartition_topic())
     return;
   for (const auto& [input, position] : commits)
-    for (auto limit = position.next; const auto& [stage, cut] : parse_crash_mark(position.metadata).cuts) {
+    for (auto limit = position.next; const auto& [stage, cut] : parse_input_mark(position.metadata).cuts) {
       limit = std::max(limit, offset{cut});
       stages_[stage][input] = limit;
     }
@@ -91,7 +91,7 @@ bool rescale_gate::has_passed(client::offset_map commits, const partition_offset
     if (input.topic == instance_.actor->definition.inputs.back())
       is_handled &= std::max(commits[input].next, offset{0}) >= end
                     || (!has_lanes && input.partition.value() != instance_.number);
-    else if (parse_crash_mark(commits[input].metadata).cuts.contains(stages_.begin()->first))
+    else if (parse_input_mark(commits[input].metadata).cuts.contains(stages_.begin()->first))
       in_stage.insert(input.partition);
   return is_handled || (has_lanes && std::ssize(in_stage) < instance_.homes);
 }

@@ -55,7 +55,7 @@ void read_router::forward(node_id to, const std::shared_ptr<pending_read>& read)
     else
       read->retry(where + response.error().detail);
   };
-  if (auto id = calls_.open({to, peer_protocol::release_0_3, done}))
+  if (auto id = calls_.open({to, done}))
     self_->send(gate_, peer_send{to, peer_service::worker, encode_read_message({*id, read->request}), {}});
   else
     done(fail(std::move(id)));

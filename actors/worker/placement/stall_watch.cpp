@@ -2,7 +2,7 @@
 
 #include "actors/supervision/supervisor.hpp"
 #include "runtime/base/aligned_delay.hpp"
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 #include <troupe/blocking.hpp>
 
@@ -60,7 +60,7 @@ void stall_watch::judge(client::offset_map commits, const partition_offsets& end
     const record_id next{input.topic, input.partition.value(), std::max(commits[input].next, offset{0}).value()};
     if (!ends.contains(input) || next.offset >= ends.at(input).value() || status.state == instance_state::restoring)
       continue;
-    if (const auto cuts = parse_crash_mark(commits[input].metadata).cuts;
+    if (const auto cuts = parse_input_mark(commits[input].metadata).cuts;
         status.rescale_backlog > 0 && !cuts.empty() && next.offset >= cuts.rbegin()->second)
       continue; // it waits for the backlog of other instances
     const auto has_handled = std::exchange(handled_[input], status.handled) != status.handled;

@@ -387,7 +387,7 @@ private:
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   std::map<std::string, metadata::actor_definition> wanted_;
   std::map<std::string, hosted_actor> hosted_;
-  connected_peers connected_{peer_protocol::features};
+  connected_peers connected_;
   std::shared_ptr<trial_gate> trials_ = std::make_shared<trial_gate>(settings_.gate != nullptr);
   std::map<std::int32_t, trial_claim> claims_;                            ///< of the connected nodes
   std::map<std::int32_t, std::map<std::string, std::uint64_t>> activity_; ///< by node and actor

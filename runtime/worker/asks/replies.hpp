@@ -4,7 +4,7 @@
 //     header troupe.ask = id ' ' actor        row = id -> expires at | 'R' or 'E' (the handler failed) | text
 #pragma once
 
-#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/time_rows.hpp"
 
 #include <troupe/messages.hpp>
 

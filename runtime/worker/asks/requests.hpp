@@ -7,7 +7,7 @@
 #pragma once
 
 #include "runtime/worker/state/sized_text.hpp"
-#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/time_rows.hpp"
 
 namespace troupe::worker {
 

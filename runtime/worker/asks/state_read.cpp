@@ -2,7 +2,7 @@
 
 #include "runtime/worker/asks/replies.hpp"
 #include "runtime/worker/state/sized_text.hpp"
-#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/time_rows.hpp"
 
 #include <algorithm>
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include <boost/algorithm/hex.hpp>
+
 namespace troupe::worker {
 
 namespace {
@@ -10,14 +12,22 @@ namespace {
 /// The digits are 'a' for the first number, 'b' for a random one, and 'v' for the version.
 constexpr std::string_view call_id_pattern = "aaaaaaaa-aaaa-vaaa-8bbb-bbbbbbbbbbbb";
 
+std::string hex_digits_of(std::uint64_t number) {
+  std::string digits;
+  boost::algorithm::hex_lower(&number, &number + 1, std::back_inserter(digits));
+  return digits;
+}
+
+/// The pattern has room for the lowest 15 digits of each number.
 std::string format_call_id(random_source& source, std::uint64_t first, char version) {
-  auto random = source.next();
+  auto first_digits = hex_digits_of(first);
+  auto random_digits = hex_digits_of(source.next());
   std::string id{call_id_pattern};
   for (auto digit = id.rbegin(); digit != id.rend(); ++digit)
     if (*digit == 'a' || *digit == 'b') {
-      auto& bits = *digit == 'a' ? first : random;
-      *digit = "0123456789abcdef"[bits % 16];
-      bits /= 16;
+      auto& digits = *digit == 'a' ? first_digits : random_digits;
+      *digit = digits.back();
+      digits.pop_back();
     }
   id[call_id_pattern.find('v')] = version;
   return id;

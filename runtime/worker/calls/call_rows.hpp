@@ -13,7 +13,7 @@
 #pragma once
 
 #include "runtime/worker/state/sized_text.hpp"
-#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/time_rows.hpp"
 
 #include <troupe/task.hpp>
 

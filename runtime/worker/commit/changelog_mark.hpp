@@ -3,7 +3,7 @@
 //
 //     mark = topic id '@' next offset
 //
-// The words of crash_mark.hpp may follow.
+// The words of input_mark.hpp may follow.
 #pragma once
 
 #include <troupe/group_types.hpp>

@@ -14,7 +14,7 @@ constexpr const char* skipped_text = "skipped by `troupe actor skip`";
 
 std::string times_text(std::int64_t count) { return count == 1 ? "once" : std::to_string(count) + " times"; }
 
-std::string crash_text(const crash_mark& record) {
+std::string crash_text(const input_mark& record) {
   if (record.crashes == 0)
     return "the handler has crashed the process before";
   if (record.signal == 0)
@@ -23,18 +23,18 @@ std::string crash_text(const crash_mark& record) {
          + ")";
 }
 
-void count_crash(crash_mark& record, std::int64_t record_offset, int signal) {
+void count_crash(input_mark& record, std::int64_t record_offset, int signal) {
   record.crashes = record.suspect == record_offset ? record.crashes + 1 : 1;
   record.suspect = record_offset;
   record.signal = signal;
 }
 
-void clear_suspect(crash_mark& record) {
+void clear_suspect(input_mark& record) {
   record.suspect = no_record;
   record.crashes = record.signal = 0;
 }
 
-void forget_below(crash_mark& record, offset next) {
+void forget_below(input_mark& record, offset next) {
   if (record.suspect < next.value())
     clear_suspect(record);
   if (record.trying < next.value())
@@ -50,7 +50,7 @@ std::int64_t crash_tracker::attempts_allowed(bool is_certain) const {
 }
 
 void crash_tracker::load(const client::named_partition& input, const client::group_offset& commit) {
-  auto found = parse_crash_mark(commit.metadata);
+  auto found = parse_input_mark(commit.metadata);
   if (found.trying != no_record)
     count_crash(found, std::exchange(found.trying, no_record), 0);
   if (found.epoch != policy_.epoch) {
@@ -67,9 +67,9 @@ void crash_tracker::load(const client::named_partition& input, const client::gro
   records_[input] = std::move(found);
 }
 
-crash_mark crash_tracker::mark(const client::named_partition& input, offset next) const {
+input_mark crash_tracker::mark(const client::named_partition& input, offset next) const {
   auto found = records_.find(input);
-  auto mark = found == records_.end() ? crash_mark{} : found->second;
+  auto mark = found == records_.end() ? input_mark{} : found->second;
   forget_below(mark, next);
   mark.starts = is_trying() ? 0 : starts_; // if the process ends now, that record explains it
   mark.faults = faults_;

@@ -11,7 +11,7 @@
 // the process, so it needs the trial_gate. Every retry of a suspect record is one.
 #pragma once
 
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/failures/failure_tracker.hpp"
 
 #include <utility>
@@ -54,7 +54,7 @@ public:
   /// Takes over what the previous owner of an input has committed.
   void load(const client::named_partition& input, const client::group_offset& commit);
   /// The mark to commit with the offset `next`.
-  crash_mark mark(const client::named_partition& input, offset next) const;
+  input_mark mark(const client::named_partition& input, offset next) const;
   /// Whether the marks must be committed before the handler continues. Resets that.
   bool take_change() { return std::exchange(has_changed_, false); }
   /// Forgets the records below these offsets.
@@ -115,12 +115,12 @@ private:
   bool is_trying() const;
   /// An end without a signal may have had another cause, so it takes two of them.
   std::int64_t attempts_allowed(bool is_certain) const;
-  bool is_exhausted(const crash_mark& record) const { return record.crashes >= attempts_allowed(record.signal != 0); }
+  bool is_exhausted(const input_mark& record) const { return record.crashes >= attempts_allowed(record.signal != 0); }
 
   crash_policy policy_;
-  std::map<client::named_partition, crash_mark> records_;
+  std::map<client::named_partition, input_mark> records_;
   client::partition_set behind_;
-  std::map<std::int64_t, std::int64_t> calls_; ///< as crash_mark::calls
+  std::map<std::int64_t, std::int64_t> calls_; ///< as input_mark::calls
   std::optional<std::int64_t> blamed_call_;
   std::string exhausted_call_;
   std::int64_t found_starts_ = 0;

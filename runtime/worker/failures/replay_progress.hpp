@@ -4,7 +4,7 @@
 //     metadata = *(' sent=' offset *(',' term) | ' refused=' offset)
 //     term     = ('k' | 'w' | 't') base64    a key, a condition, or the number of instances whose timers were sent
 //
-// Other words are those of crash_mark.hpp.
+// Other words are those of input_mark.hpp.
 #pragma once
 
 #include <cstdint>

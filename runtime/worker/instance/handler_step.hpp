@@ -2,8 +2,8 @@
 //
 // It is a single message that makes a round trip, and whoever has it owns the call_state:
 //
-//     the step machine fills in the request -> the handler's thread makes the calls, and adds what became of them
-//     -> handler_slot::step_returned() adds what it reads from the call_state -> the step machine gets it back
+//     the step machine fills in the request -> the handler's thread makes the calls, and fills in the result
+//     -> handler_slot::step_returned() completes the result from the call_state -> the step machine gets it back
 #pragma once
 
 #include "runtime/worker/failures/failure_tracker.hpp"
@@ -32,37 +32,54 @@ struct retry_request {
   std::int64_t delay_ms = 0;
 };
 
-/// The order of the members is released, because programs may name them in an initializer. So the sections repeat.
-struct handler_step {
-  enum class kind : std::uint8_t { start, assignment, records, timers, flush, stop, times };
+enum class step_kind : std::uint8_t { start, assignment, records, timers, flush, stop, times };
 
-  // --- the request ---
+/// What the step machine asks for. Nothing changes it during the step.
+struct step_request {
+  step_kind what = step_kind::start;
+  client::partition_set partitions{}; ///< assignment: all that are owned now
+  bool is_input_idle = false;         ///< timers: the watermark may follow the clock
+  failed_timers dead_timers{};
 
-  kind what = kind::start;
-  client::partition_set partitions{};   ///< assignment: all that are owned now
-  std::optional<batch_cursor> cursor{}; ///< records: returns at the first one that is not handled
-  failed_records dead_letters{};        ///< without a dead-letter topic they are dropped
+  // For a step that has a cursor.
+  failed_records dead_letters{}; ///< without a dead-letter topic they are dropped
   std::uint64_t records_max = UINT64_MAX;
   std::int64_t end_offset = INT64_MAX;               ///< of the first record to leave
-  std::optional<client::acknowledge_type> verdict{}; ///< of a queue's record; the handler may change it
-  failed_timers dead_timers{};
-  bool is_input_idle = false; ///< timers: the watermark may follow the clock
+  std::optional<client::acknowledge_type> verdict{}; ///< of a queue's record, unless the handler gives another
+  step_slices slices{};                              ///< if an intake merges the records; null: the cursor has them all
+  bool is_forwarding = false;                        ///< the records are of forwarding lanes
+};
 
-  // --- what became of the calls, by the handler's thread ---
+struct step_result {
+  // --- how the step has ended, by the handler's thread ---
 
+  std::string broken_invariant{};           ///< if not empty, nothing else counts, and the instance must end
   std::optional<handler_failure> failure{}; ///< the call was rolled back and the handler destroyed
   std::optional<retry_request> retry{};     ///< the call for the record at the cursor was rolled back
-  bool has_flush = false;                   ///< start: the handler has flush()
+  bool awaits_prepare = false;              ///< it has yielded while prepare() runs for the record at the cursor
+  bool needs_newer_node = false;            ///< only another node's program knows the type of the message
+  std::uint64_t given_up_timer = 0;         ///< one of step_request::dead_timers, which ends the step
+  std::optional<std::int64_t> failed_ask{}; ///< its offset; it ends the step
+
+  // --- what its calls have done, by the handler's thread ---
+
+  bool has_flush = false;               ///< start: the handler has flush()
+  start_offsets starts{};               ///< assignment: returned by assigned()
+  std::vector<std::int64_t> times_ms{}; ///< times: time_of() for the first records, or -1
   std::uint64_t handled = 0;
-  std::uint64_t dead_lettered = 0;
   std::uint64_t repartitioned = 0; ///< of `handled`; they come again
-  std::uint64_t timers_fired = 0;  ///< stored timers and windows, also in a step of records
+  std::uint64_t dead_lettered = 0;
+  std::uint64_t undecodable = 0; ///< those of `dead_lettered` that have not replaced the handler
+  std::uint64_t dropped_late_records = 0;
+  std::uint64_t timers_fired = 0; ///< stored timers and windows, also in a step of records
   std::uint64_t timers_dead_lettered = 0;
-  start_offsets starts{}; ///< returned by assigned()
+  bool has_passed_ask = false; ///< an ask other than `failed_ask` was handled
+  std::string postponed{};     ///< why a row has just begun to wait
 
   // --- the call_state after the step, by the handler_slot ---
 
-  client::offset_map manual_commits{}; ///< by context::commit()
+  std::optional<client::acknowledge_type> verdict{}; ///< of a queue's record
+  client::offset_map manual_commits{};               ///< by context::commit()
   bool has_outputs = false;
   bool has_store_changes = false; ///< since the last commit
   bool wants_stop = false;
@@ -74,37 +91,17 @@ struct handler_step {
   std::optional<std::int64_t> watermark_ms{};
   std::optional<std::int64_t> last_timer_ms{}; ///< start: by then, each timer that it has set is due
   std::string warning{};                       ///< for the log and the status
+  std::uint64_t waiting_keys = 0;              ///< with a row that waits for a retry
+  std::uint64_t waiting_timer = 0;             ///< the row that has waited longest
+  std::int64_t waiting_since_ms = -1;          ///< of that row
+};
 
-  // --- more by the handler's thread ---
-
-  bool awaits_prepare = false;   ///< it has yielded while prepare() runs for the record at the cursor
-  bool needs_newer_node = false; ///< only another node's program knows the type of the message
-  std::uint64_t dropped_late_records = 0;
-  std::uint64_t given_up_timer = 0; ///< one of `dead_timers`, which ends the step
-
-  // --- the rows that wait for a retry, by the handler_slot ---
-
-  std::uint64_t waiting_timer = 0; ///< the one that has waited longest
-  std::int64_t waiting_since_ms = -1;
-  std::uint64_t waiting_keys = 0;
-
-  // --- more by the handler's thread ---
-
-  std::string postponed{};                  ///< why a row has just begun to wait
-  std::optional<std::int64_t> failed_ask{}; ///< its offset; it ends the step
-  bool has_passed_ask = false;              ///< any other ask was handled
-
-  // --- more of the request, if an intake merges the records ---
-
-  step_slices slices{};       ///< null: the cursor has all its records
-  std::size_t slice = 0;      ///< the index of that of the cursor, which moves with it
-  bool is_forwarding = false; ///< the records are of forwarding lanes
-
-  // --- more by the handler's thread ---
-
-  std::vector<std::int64_t> times_ms{}; ///< the result of `times`: time_of() for the first records, or -1
-  std::uint64_t undecodable = 0;        ///< those of `dead_lettered` that have not replaced the handler
-  std::string broken_invariant{};       ///< if not empty, nothing else counts, and the instance must end
+struct handler_step {
+  step_request request{};
+  /// Of a step that reads records. It starts at the first one, and returns at the first that is not handled.
+  std::optional<batch_cursor> cursor{};
+  std::size_t slice = 0; ///< which of request.slices the cursor is in
+  step_result result{};
 };
 
 } // namespace troupe::worker

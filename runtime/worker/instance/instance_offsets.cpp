@@ -8,7 +8,7 @@ void instance_offsets::load(client::offset_map committed, const client::partitio
   positions_ = std::move(committed);
   for (const auto& input : partitions) {
     const auto [position, is_new] = positions_.try_emplace(input, client::group_offset{offset{0}});
-    marks_[input] = is_new ? crash_mark{.unread = 1} : parse_crash_mark(position->second.metadata);
+    marks_[input] = is_new ? input_mark{.unread = 1} : parse_input_mark(position->second.metadata);
   }
 }
 
@@ -17,11 +17,11 @@ void instance_offsets::note_step(const handler_step& step) {
     return;
   const auto& input = step.cursor->input();
   // The lanes of the repartition partition are not handled in the order of their offsets, so they form no runs.
-  if (step.has_passed_ask || input.topic == repartition_topic_)
+  if (step.result.has_passed_ask || input.topic == repartition_topic_)
     open_runs_.erase(input);
-  if (step.failed_ask && *step.failed_ask >= marks_[input].answered) {
-    const auto first = open_runs_.try_emplace(input, *step.failed_ask).first->second;
-    uncommitted_runs_[{input, first}] = *step.failed_ask - first + 1;
+  if (step.result.failed_ask && *step.result.failed_ask >= marks_[input].answered) {
+    const auto first = open_runs_.try_emplace(input, *step.result.failed_ask).first->second;
+    uncommitted_runs_[{input, first}] = *step.result.failed_ask - first + 1;
   }
 }
 
@@ -51,7 +51,7 @@ void instance_offsets::move_to(const client::offset_map& handled, const time_mar
   }
 }
 
-crash_mark instance_offsets::mark(const client::named_partition& input, const crash_tracker& crashes) const {
+input_mark instance_offsets::mark(const client::named_partition& input, const crash_tracker& crashes) const {
   const auto& own = marks_.at(input);
   const auto next = positions_.at(input).next;
   auto mark = crashes.mark(input, next);

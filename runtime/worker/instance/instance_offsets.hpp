@@ -23,12 +23,12 @@ public:
   void note_truncation(const client::named_partition& input, offset next);
   /// These offsets are about to be committed. `lanes` may be null.
   void move_to(const client::offset_map& handled, const time_mark& time, intake* lanes);
-  crash_mark mark(const client::named_partition& input, const crash_tracker& crashes) const;
+  input_mark mark(const client::named_partition& input, const crash_tracker& crashes) const;
 
 private:
   const std::string repartition_topic_;
   client::offset_map positions_;
-  std::map<client::named_partition, crash_mark> marks_;
+  std::map<client::named_partition, input_mark> marks_;
   std::map<client::named_partition, std::int64_t> open_runs_; ///< no ask has succeeded from this offset on
   std::map<std::pair<client::named_partition, std::int64_t>, std::int64_t> uncommitted_runs_;
 };

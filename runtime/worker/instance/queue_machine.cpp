@@ -54,7 +54,7 @@ bool queue_machine::before_step() {
 }
 
 bool queue_machine::run_start() {
-  run({handler_step::kind::start});
+  run({step_kind::start});
   return true;
 }
 
@@ -67,24 +67,22 @@ bool queue_machine::run_records() {
   else if (!enter_trial(record.to_string() + ": the handler has crashed a process", true))
     return false;
   look_ahead();
-  run({.what = handler_step::kind::records,
-       .cursor = batch_cursor{work_.begin(seen().now_ms)},
-       .records_max = 1,
-       .verdict = client::acknowledge_type::accept});
+  run({.what = step_kind::records, .records_max = 1, .verdict = client::acknowledge_type::accept},
+      batch_cursor{work_.begin(seen().now_ms)});
   return true;
 }
 
 std::optional<output_source> queue_machine::take_result(handler_step& step) {
-  if (step.failure)
+  if (step.result.failure)
     return std::nullopt;
-  if (step.what != handler_step::kind::records)
+  if (step.request.what != step_kind::records)
     return output_source{.delivery = work_list::all_handled};
   leave_trial();
-  if (step.retry) {
+  if (step.result.retry) {
     work_.failed(std::nullopt);
     return output_source{};
   }
-  return output_source{.delivery = work_.end(*step.verdict, seen().now_ms)};
+  return output_source{.delivery = work_.end(*step.result.verdict, seen().now_ms)};
 }
 
 // --- acknowledgements ---
@@ -135,7 +133,7 @@ void queue_machine::on_failure(const handler_failure& failure, failure_cause cau
   has_looked_ahead_ = false;
   auto is_to_blame = cause == failure_cause::handler_lost || (failure.input && !failure.is_instance_fault);
   work_.failed(is_to_blame ? std::optional{failure.is_undecodable ? reject : release} : std::nullopt);
-  if (needs_flush() && last_step() != handler_step::kind::records && !failure.is_instance_fault)
+  if (needs_flush() && last_step() != step_kind::records && !failure.is_instance_fault)
     work_.output_failed(work_list::all_handled, false); // repeating them could fail for ever
   if (needs_flush())
     work_.repeat_handled();

@@ -70,14 +70,14 @@ const batch_cursor* slice_turns::choose(restrictions now, std::int64_t now_ms) {
 
 /// A queue that fails replaces the handler, so the other one first does all that it can.
 void slice_turns::note_result(const handler_step& step) {
-  auto& own = step.is_forwarding ? forwarding_ : handling_;
-  const auto& other = step.is_forwarding ? handling_ : forwarding_;
-  own.is_backing_off = step.retry.has_value();
-  own.is_failing = step.failure.has_value();
-  if (step.what == handler_step::kind::times)
-    return source_.add_times(step.times_ms);
+  auto& own = step.request.is_forwarding ? forwarding_ : handling_;
+  const auto& other = step.request.is_forwarding ? handling_ : forwarding_;
+  own.is_backing_off = step.result.retry.has_value();
+  own.is_failing = step.result.failure.has_value();
+  if (step.request.what == step_kind::times)
+    return source_.add_times(step.result.times_ms);
   own.note_result(step);
-  is_forwarding_ = other.is_failing && !own.is_failing ? step.is_forwarding : !step.is_forwarding;
+  is_forwarding_ = other.is_failing && !own.is_failing ? step.request.is_forwarding : !step.request.is_forwarding;
 }
 
 std::optional<std::int64_t> slice_turns::commit_due_ms(std::int64_t now_ms, std::int64_t interval_ms, bool is_held) {

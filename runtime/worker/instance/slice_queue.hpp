@@ -4,6 +4,8 @@
 #include "runtime/worker/instance/handler_step.hpp"
 #include "runtime/worker/intake/intake.hpp"
 
+#include <deque>
+
 namespace troupe::worker {
 
 /// Handling and forwarding have one each, so that a record that fails or waits in one does not block the other.

@@ -60,7 +60,7 @@ struct end {};
 struct release_batch {
   std::uint64_t id = 0;
 };
-using regulate_input = input_merger::flow_change;
+using regulate_input = flow_change;
 /// The handler knows the partitions of the last stream_machine::assign(), and its earlier work is committed.
 struct confirm_assignment {
   start_offsets starts{};

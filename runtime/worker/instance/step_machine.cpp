@@ -57,7 +57,7 @@ void step_machine::decide() {
   if (!goes_on && std::exchange(has_readers_, false))
     return emit(effect::serve_reads{});
   if (phase_ == phase::finishing)
-    return has_started_ ? run({handler_step::kind::stop}) : stop();
+    return has_started_ ? run({step_kind::stop}) : stop();
   if (!is_on_trial())
     leave_trial();
   if (seen_.has_handler)
@@ -76,14 +76,14 @@ void step_machine::run_next() {
   if (run_timers())
     return;
   if (seen_.has_idle_timer && is_caught_up())
-    run({.what = handler_step::kind::timers, .is_input_idle = true});
+    run({.what = step_kind::timers, .is_input_idle = true});
   else if (settings_.commits_when_idle && work_ > 0 && has_uncommitted() && has_read_all())
     commit_when_idle();
 }
 
 bool step_machine::run_timers() {
   if (seen_.has_due_timer)
-    run({handler_step::kind::timers});
+    run({step_kind::timers});
   return seen_.has_due_timer;
 }
 
@@ -94,15 +94,15 @@ void step_machine::wake_at(std::optional<std::int64_t> at_ms) {
 
 // --- steps ---
 
-void step_machine::run(handler_step step) {
-  last_step_ = step.what;
-  if (step.what != handler_step::kind::flush)
-    timers_had_turn_ = step.what == handler_step::kind::timers;
-  step.dead_timers = history_.failures.dead_timers();
-  step.dead_timers.merge(history_.crashes.dead_timers());
+void step_machine::run(step_request request, std::optional<batch_cursor> cursor) {
+  last_step_ = request.what;
+  if (request.what != step_kind::flush)
+    timers_had_turn_ = request.what == step_kind::timers;
+  request.dead_timers = history_.failures.dead_timers();
+  request.dead_timers.merge(history_.crashes.dead_timers());
   is_busy_ = true;
   schedule_commit();
-  emit(effect::run_step{std::move(step)});
+  emit(effect::run_step{{.request = std::move(request), .cursor = std::move(cursor)}});
 }
 
 void step_machine::interrupt() {
@@ -111,43 +111,43 @@ void step_machine::interrupt() {
 }
 
 void step_machine::returned(handler_step step, std::int64_t now_ms) {
-  using enum handler_step::kind;
+  using enum step_kind;
   seen_.now_ms = now_ms;
   is_busy_ = false;
   if (phase_ == phase::ended)
     return;
-  if (step.what == stop)
+  if (step.request.what == stop)
     return step_machine::stop();
   auto source = take_result(step);
   if (!source)
-    return fail_handler(*step.failure, failure_cause::call, true);
-  if (step.what == start) {
+    return fail_handler(*step.result.failure, failure_cause::call, true);
+  if (step.request.what == start) {
     has_started_ = true;
-    has_flush_ = step.has_flush;
+    has_flush_ = step.result.has_flush;
     history_.status->set_state(instance_state::running);
   }
-  work_ +=
-      static_cast<std::int64_t>(step.handled + (step.has_outputs || step.has_store_changes ? step.timers_fired : 0));
-  has_replies_ |= step.has_replies;
-  needs_flush_ = has_flush_ && step.what != flush;
-  if (step.has_outputs)
+  work_ += static_cast<std::int64_t>(
+      step.result.handled + (step.result.has_outputs || step.result.has_store_changes ? step.result.timers_fired : 0));
+  has_replies_ |= step.result.has_replies;
+  needs_flush_ = has_flush_ && step.request.what != flush;
+  if (step.result.has_outputs)
     emit(effect::write_outputs{std::move(*source)});
-  if (step.handled > 0 && step.is_forwarding == is_retrying_forward_)
+  if (step.result.handled > 0 && step.request.is_forwarding == is_retrying_forward_)
     retries_ = 0;
-  if (step.retry)
+  if (step.result.retry)
     back_off(step);
-  else if (step.failure)
-    fail_handler(*step.failure, failure_cause::call, false);
-  else if (step.wants_stop)
+  else if (step.result.failure)
+    fail_handler(*step.result.failure, failure_cause::call, false);
+  else if (step.result.wants_stop)
     on_stop_request();
 }
 
 void step_machine::back_off(const handler_step& step) {
-  is_retrying_forward_ = step.is_forwarding;
+  is_retrying_forward_ = step.request.is_forwarding;
   retry_at_ms_ =
       seen_.now_ms
-      + std::max(history_.failures.backoff_ms(++retries_), std::min(step.retry->delay_ms, retry_delay_max_ms));
-  const handler_failure why{"retrying later: " + step.retry->why, step.cursor->input(),
+      + std::max(history_.failures.backoff_ms(++retries_), std::min(step.result.retry->delay_ms, retry_delay_max_ms));
+  const handler_failure why{"retrying later: " + step.result.retry->why, step.cursor->input(),
                             step.cursor->position().next.value()};
   history_.status->update([&](instance_status& status) { status.last_error = why.to_string(); });
 }
@@ -177,7 +177,7 @@ bool step_machine::checkpoint() {
     return false;
   }
   if (needs_flush_) {
-    run({handler_step::kind::flush});
+    run({step_kind::flush});
     return true;
   }
   checkpoint_since_ms_ = checkpoint_since_ms_.value_or(seen_.now_ms);

@@ -36,7 +36,7 @@ struct step_surroundings {
   bool is_writer_backed_up = false;
   // Needed only if step_machine::is_handler_idle().
   bool has_due_timer = false;
-  std::optional<std::int64_t> next_timer_ms{}; ///< on the clock of handler_step::last_timer_ms
+  std::optional<std::int64_t> next_timer_ms{}; ///< on the clock of step_result::last_timer_ms
   std::size_t store_bytes = 0;
   bool has_idle_timer = false; ///< one that is due once all input is handled
   bool has_held_outputs = false;
@@ -134,7 +134,7 @@ protected:
   // --- what they may do ---
 
   void emit(step_effect what) { effects_.push_back(std::move(what)); }
-  void run(handler_step step);
+  void run(step_request request, std::optional<batch_cursor> cursor = {});
   void interrupt();
   void enter(phase next);
   void wake_at(std::optional<std::int64_t> at_ms);
@@ -157,7 +157,7 @@ protected:
   const step_settings& settings() const noexcept { return settings_; }
   instance_history& history() const noexcept { return history_; }
   const step_surroundings& seen() const noexcept { return seen_; }
-  handler_step::kind last_step() const noexcept { return last_step_; }
+  step_kind last_step() const noexcept { return last_step_; }
   /// The next record has asked for a retry, and no record was handled since.
   bool is_retrying() const noexcept { return retries_ > 0; }
   bool is_backing_off() const noexcept { return seen_.now_ms < retry_at_ms_; }
@@ -185,7 +185,7 @@ private:
   bool must_decide_again_ = false;
 
   // The handler.
-  handler_step::kind last_step_ = handler_step::kind::start;
+  step_kind last_step_ = step_kind::start;
   bool has_started_ = false;
   bool is_busy_ = false;
   bool has_flush_ = false;

@@ -41,7 +41,7 @@ void stream_input::prepare(prepare_query query, const std::function<bool(const b
 }
 
 void stream_input::take_result(const handler_step& step) {
-  if (queue_.current()->is_revoked || step.handled == 0)
+  if (queue_.current()->is_revoked || step.result.handled == 0)
     return;
   queue_.current()->cursor = *step.cursor;
   note_position(*step.cursor);
@@ -81,11 +81,11 @@ public:
 
   void take_result(const handler_step& step) override {
     turns_.note_result(step);
-    if (step.what == handler_step::kind::times)
+    if (step.request.what == step_kind::times)
       return;
-    if (step.handled > 0)
+    if (step.result.handled > 0)
       owner().has_progress();
-    has_new_input_ |= step.is_forwarding && step.handled > 0;
+    has_new_input_ |= step.request.is_forwarding && step.result.handled > 0;
     follow_intake();
   }
 

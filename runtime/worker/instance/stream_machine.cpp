@@ -138,13 +138,13 @@ bool stream_machine::run_start() {
     if (commit_crash_marks())
       return true;
   }
-  run({handler_step::kind::start});
+  run({step_kind::start});
   return true;
 }
 
 bool stream_machine::run_assignment() {
   if (told_partitions_ != partitions_) {
-    run({handler_step::kind::assignment, partitions_});
+    run({step_kind::assignment, partitions_});
     return true;
   }
   if (must_confirm_)
@@ -157,12 +157,11 @@ bool stream_machine::run_times() {
   auto slices = input_->take_untimed({is_backing_off(), seen().holds_records, is_trying_alone_}, seen().now_ms);
   if (slices.empty())
     return false;
-  handler_step step{.what = handler_step::kind::times,
-                    .cursor = batch_cursor{slices.front()},
-                    .dead_letters = dead_letters(slices.front().input)};
-  step.dead_letters.try_emplace(crashes_.mark(slices.front().input, offset{0}).suspect);
-  step.slices = std::make_shared<const std::vector<input_slice>>(std::move(slices));
-  run(std::move(step));
+  const batch_cursor first{slices.front()};
+  step_request request{.what = step_kind::times, .dead_letters = dead_letters(slices.front().input)};
+  request.dead_letters.try_emplace(crashes_.mark(slices.front().input, offset{0}).suspect);
+  request.slices = std::make_shared<const std::vector<input_slice>>(std::move(slices));
+  run(std::move(request), first);
   return true;
 }
 
@@ -209,20 +208,19 @@ bool stream_machine::run_records() {
   }
   if (const auto next_full = history().failures.next_without_room(input, first + 1))
     verdict.end_offset = std::min(verdict.end_offset, next_full->first);
-  handler_step step{.what = handler_step::kind::records,
-                    .cursor = *cursor,
-                    .dead_letters = std::move(dead),
-                    .records_max = is_trying_alone_ ? 1 : verdict.records_max,
-                    .end_offset = verdict.end_offset,
-                    .is_forwarding = input_->is_forwarding()};
+  step_request request{.what = step_kind::records,
+                       .dead_letters = std::move(dead),
+                       .records_max = is_trying_alone_ ? 1 : verdict.records_max,
+                       .end_offset = verdict.end_offset,
+                       .is_forwarding = input_->is_forwarding()};
   std::set<std::uint32_t> ordinary; // partitions
   auto may_follow = [&](const input_slice& next) {
     return !ordinary.insert(next.lane.partition).second || is_ordinary(next.input, 0, INT64_MAX);
   };
-  if (input_->has_lanes() && (step.is_forwarding || settings().concurrency == 0)
+  if (input_->has_lanes() && (request.is_forwarding || settings().concurrency == 0)
       && is_ordinary(input, first, INT64_MAX))
-    step.slices = input_->slices_for_step(seen().now_ms, may_follow);
-  run(std::move(step));
+    request.slices = input_->slices_for_step(seen().now_ms, may_follow);
+  run(std::move(request), *cursor);
   return true;
 }
 
@@ -240,47 +238,47 @@ bool stream_machine::on_idle() {
 }
 
 std::optional<output_source> stream_machine::take_result(handler_step& step) {
-  using enum handler_step::kind;
-  if (step.what == start && !started_ms_)
+  using enum step_kind;
+  if (step.request.what == start && !started_ms_)
     started_ms_ = seen().now_ms;
-  if (step.what == records) {
-    crashes_.survived(step.handled);
+  if (step.request.what == records) {
+    crashes_.survived(step.result.handled);
     is_trying_alone_ = false;
   }
   // Else the next failure could repeat a dead letter.
-  if (step.records_max != UINT64_MAX || step.dead_lettered > step.undecodable || step.given_up_timer != 0
-      || step.needs_commit)
+  if (step.request.records_max != UINT64_MAX || step.result.dead_lettered > step.result.undecodable
+      || step.result.given_up_timer != 0 || step.result.needs_commit)
     request_commit();
-  if (step.given_up_timer != 0) {
+  if (step.result.given_up_timer != 0) {
     history().failures.dead_timers_written();
-    crashes_.gave_up(step.given_up_timer);
+    crashes_.gave_up(step.result.given_up_timer);
   }
-  if (step.failure && has_flush()
-      && (has_uncommitted_ || step.handled > 0 || step.timers_fired > 0 || step.what == timers))
+  if (step.result.failure && has_flush()
+      && (has_uncommitted_ || step.result.handled > 0 || step.result.timers_fired > 0 || step.request.what == timers))
     return std::nullopt; // its buffered work is gone
-  if (step.what == start) {
+  if (step.request.what == start) {
     told_partitions_.clear();
-    first_timers_ms_ = step.last_timer_ms;
-  } else if (step.what == assignment) {
-    told_partitions_ = std::move(step.partitions);
-    starts_ = std::move(step.starts);
+    first_timers_ms_ = step.result.last_timer_ms;
+  } else if (step.request.what == assignment) {
+    told_partitions_ = std::move(step.request.partitions);
+    starts_ = std::move(step.result.starts);
   } else if (step.cursor) {
     input_->take_result(step);
   }
-  if (step.retry)
+  if (step.result.retry)
     show_blocked(record_id{step.cursor->input().topic, step.cursor->input().partition.value(),
                            step.cursor->position().next.value()});
-  has_uncommitted_ |= step.has_outputs || step.has_store_changes || !step.manual_commits.empty();
-  for (auto& [input, position] : step.manual_commits)
+  has_uncommitted_ |= step.result.has_outputs || step.result.has_store_changes || !step.result.manual_commits.empty();
+  for (auto& [input, position] : step.result.manual_commits)
     manual_commits_[input] = std::move(position);
   show_result(step);
-  return output_source{step.cursor ? std::optional{step.cursor->input()} : std::nullopt, 0, step.slices};
+  return output_source{step.cursor ? std::optional{step.cursor->input()} : std::nullopt, 0, step.request.slices};
 }
 
 void stream_machine::show_result(const handler_step& step) {
-  if (!step.warning.empty())
+  if (!step.result.warning.empty())
     emit(effect::warn{"actor " + settings().actor + ": instance " + std::to_string(settings().instance) + ": "
-                      + step.warning});
+                      + step.result.warning});
   history().status->update([&](instance_status& status) { show_step(status, settings().instance, step); });
 }
 

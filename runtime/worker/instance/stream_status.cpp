@@ -16,22 +16,22 @@ std::string describe_input_gap(const client::partition_notice& notice) {
 }
 
 void show_step(instance_status& status, std::int32_t instance, const handler_step& step) {
-  if (!step.warning.empty())
-    status.last_error = step.warning;
-  if (!step.postponed.empty())
-    status.last_error = handler_failure{step.postponed}.to_string();
-  if (step.what != handler_step::kind::start && step.what != handler_step::kind::assignment
+  if (!step.result.warning.empty())
+    status.last_error = step.result.warning;
+  if (!step.result.postponed.empty())
+    status.last_error = handler_failure{step.result.postponed}.to_string();
+  if (step.request.what != step_kind::start && step.request.what != step_kind::assignment
       && (!status.blocked_at || status.blocked_at->topic.empty()))
-    status.blocked_at = timer_id(instance, step.waiting_timer);
-  status.handled += step.handled - step.dead_lettered - step.repartitioned;
-  status.dead_letters += step.dead_lettered + step.timers_dead_lettered;
-  status.timers = step.stored_timers;
-  status.late_records += step.late_records;
-  status.dropped_late_records += step.dropped_late_records;
-  status.waiting_keys = step.waiting_keys;
-  status.waiting_since_ms = step.waiting_since_ms;
-  status.watermark_ms = step.watermark_ms.value_or(-1);
-  status.store_bytes = step.store_bytes;
+    status.blocked_at = timer_id(instance, step.result.waiting_timer);
+  status.handled += step.result.handled - step.result.dead_lettered - step.result.repartitioned;
+  status.dead_letters += step.result.dead_lettered + step.result.timers_dead_lettered;
+  status.timers = step.result.stored_timers;
+  status.late_records += step.result.late_records;
+  status.dropped_late_records += step.result.dropped_late_records;
+  status.waiting_keys = step.result.waiting_keys;
+  status.waiting_since_ms = step.result.waiting_since_ms;
+  status.watermark_ms = step.result.watermark_ms.value_or(-1);
+  status.store_bytes = step.result.store_bytes;
 }
 
 void show_commit(instance_status& status, const client::offset_map& positions) {

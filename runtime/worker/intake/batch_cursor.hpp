@@ -1,7 +1,7 @@
 // A position in a fetched batch.
 #pragma once
 
-#include "runtime/worker/intake/input_merger.hpp"
+#include "runtime/worker/intake/input_slice.hpp"
 
 #include <troupe/group_types.hpp>
 #include <troupe/message.hpp>

@@ -1,7 +1,7 @@
 #include "runtime/worker/intake/input_lanes.hpp"
 
 #include "runtime/worker/asks/replies.hpp"
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/placement/homes.hpp"
 
 namespace troupe::worker {
@@ -58,7 +58,7 @@ bool is_handled_ahead(const lane_offsets& lanes, const client::received_record& 
 }
 
 std::string with_lanes_up_to(const std::string& metadata, offset end) {
-  auto mark = parse_crash_mark(metadata);
+  auto mark = parse_input_mark(metadata);
   if (std::ranges::all_of(mark.lanes, [end](const auto& lane) { return lane.second <= end.value(); }))
     return metadata;
   for (auto& [id, next] : mark.lanes)
@@ -157,7 +157,7 @@ input_lanes::input_lanes(lane_settings settings) : settings_(std::move(settings)
 }
 
 void input_lanes::resume(const client::group_offset& committed) {
-  committed_lanes_ = parse_crash_mark(committed.metadata).lanes;
+  committed_lanes_ = parse_input_mark(committed.metadata).lanes;
   batch_end_ = {committed.next, committed.last_epoch};
   front_ = reader_ = committed.next;
   for (auto& lane : lanes_)
@@ -316,14 +316,14 @@ std::optional<offset> input_lanes::next_to_read(std::int64_t now_ms, bool is_awa
 }
 
 /// The batches in flight must arrive before a seek, because a batch does not say whether it follows the previous one.
-std::optional<input_merger::flow_change> input_lanes::regulate(std::int64_t now_ms, bool is_awaited) {
+std::optional<flow_change> input_lanes::regulate(std::int64_t now_ms, bool is_awaited) {
   using enum reader_state;
   if (!has_read_ || reader_state_ == draining)
     return std::nullopt;
   const auto next = next_to_read(now_ms, is_awaited);
   if (next ? next == reader_ && reader_state_ == reading : reader_state_ != reading)
     return std::nullopt;
-  input_merger::flow_change change{settings_.input, true};
+  flow_change change{settings_.input, true};
   if (!next) {
     reader_state_ = paused;
   } else if (next != reader_ && reader_state_ != drained) {

@@ -3,12 +3,14 @@
 // An input has a lane of the instance's own records, and one of those that it forwards, so forwarding never waits for
 // handling. The repartition partition has a lane for each input partition, so that the intake can merge them by time.
 //
-// The committed offset is that of the slowest lane, and crash_mark::lanes has those of the others. A lane that is full
+// The committed offset is that of the slowest lane, and input_mark::lanes has those of the others. A lane that is full
 // drops its records while the reader goes on for another lane. The reader later goes back for them.
 #pragma once
 
-#include "runtime/worker/intake/input_merger.hpp"
+#include "runtime/worker/intake/input_slice.hpp"
 #include "runtime/worker/intake/record_origin.hpp"
+
+#include <deque>
 
 namespace troupe::worker {
 
@@ -127,7 +129,7 @@ public:
   lane_offsets lanes_ahead_of(offset next) const;
 
   /// What the reader should do, if that has changed. With `is_awaited`, the intake cannot go on for now.
-  std::optional<input_merger::flow_change> regulate(std::int64_t now_ms, bool is_awaited);
+  std::optional<flow_change> regulate(std::int64_t now_ms, bool is_awaited);
   /// When to call regulate() again.
   std::optional<std::int64_t> due_at_ms() const;
   /// After a flow_change that needs a confirmation.

@@ -41,13 +41,6 @@ const input_queue::entry* input_queue::unprepared() {
   return next_unprepared_ < entries_.size() ? &entries_[next_unprepared_] : nullptr;
 }
 
-bool input_queue::has_ahead(std::size_t records) const {
-  std::size_t found = 0;
-  for (auto i = next_ + 1; i < entries_.size() && found < records; ++i)
-    found += static_cast<std::size_t>(entries_[i].cursor.end_offset() - entries_[i].cursor.position().next.value());
-  return found >= records;
-}
-
 std::vector<std::uint64_t> input_queue::release_handled() {
   next_unprepared_ -= std::min(next_unprepared_, next_);
   std::vector<std::uint64_t> ids;

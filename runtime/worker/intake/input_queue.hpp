@@ -34,8 +34,6 @@ public:
   /// The first entry that is neither handled nor prepared; null if there is none.
   const entry* unprepared();
   void leave_unprepared() { ++next_unprepared_; }
-  /// Whether about so many records wait behind the current entry.
-  bool has_ahead(std::size_t records) const;
 
   /// Forgets the handled entries, so rewind() cannot reach them. Returns their batches.
   std::vector<std::uint64_t> release_handled();

@@ -275,8 +275,8 @@ bool intake::is_urgent() const {
 }
 
 /// A round may wait for what this instance has yet to forward, and a barrier for the end of the repartition partition.
-std::vector<input_merger::flow_change> intake::regulate(std::int64_t now_ms) {
-  std::vector<input_merger::flow_change> changes;
+std::vector<flow_change> intake::regulate(std::int64_t now_ms) {
+  std::vector<flow_change> changes;
   for (auto& one : partitions_)
     if (auto change =
             one.regulate(now_ms, is_waiting_ && (!awaited_ || (awaited() == &one && one.settings().is_repartition))))

@@ -13,6 +13,8 @@
 #include "runtime/worker/intake/input_lanes.hpp"
 #include "runtime/worker/intake/rescale_cuts.hpp"
 
+#include <deque>
+
 namespace troupe::worker {
 
 /// When records wait for what the instances forward.
@@ -88,7 +90,7 @@ public:
   bool has_overdue() const { return !overdue_.empty(); }
   /// The partitions that have become so.
   std::vector<client::named_partition> take_overdue() { return std::exchange(newly_overdue_, {}); }
-  std::vector<input_merger::flow_change> regulate(std::int64_t now_ms);
+  std::vector<flow_change> regulate(std::int64_t now_ms);
   /// When take() or regulate() may have a new result without an event.
   std::optional<std::int64_t> due_at_ms() const;
 

@@ -1,6 +1,6 @@
 #include "runtime/worker/intake/rescale_cuts.hpp"
 
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/intake/input_lanes.hpp"
 #include "runtime/worker/placement/homes.hpp"
 
@@ -15,13 +15,13 @@ void add_stage(client::offset_map& commits, std::int32_t stage, const partition_
                std::int32_t former_homes) {
   std::set<std::int32_t> stages;
   for (const auto& [input, position] : commits) {
-    for (const auto& earlier : parse_crash_mark(position.metadata).cuts)
+    for (const auto& earlier : parse_input_mark(position.metadata).cuts)
       stages.insert(earlier.first);
     if (cuts.contains(input) && position.next < cuts.at(input))
       stages.insert(stage);
   }
   for (auto& [input, position] : commits) {
-    auto mark = parse_crash_mark(position.metadata);
+    auto mark = parse_input_mark(position.metadata);
     // A rescale that is repeated keeps the cuts of its input, because it can no longer tell the earlier records.
     if (stages.contains(stage) && cuts.contains(input) && (stage == forwarded_stage || !mark.cuts.contains(stage)))
       mark.cuts[stage] = cuts.at(input).value();
@@ -38,7 +38,7 @@ std::int64_t backlog_of_stage(const client::offset_map& commits, std::int32_t st
   std::int64_t backlog = 0;
   for (const auto& [input, position] : commits)
     if (const auto end = ends.find(input); end != ends.end()) { // a truncated partition may end before its cut
-      const auto cut = std::min(parse_crash_mark(position.metadata).cuts[stage], end->second.value());
+      const auto cut = std::min(parse_input_mark(position.metadata).cuts[stage], end->second.value());
       backlog += std::max<std::int64_t>(cut - position.next.value(), 0);
     }
   return backlog;

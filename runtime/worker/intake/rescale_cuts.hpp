@@ -19,7 +19,7 @@ namespace troupe::worker {
 constexpr std::int32_t forwarded_stage = 0;
 
 using partition_offsets = std::map<client::named_partition, offset>;
-/// The cuts of one partition, as in crash_mark::cuts.
+/// The cuts of one partition, as in input_mark::cuts.
 using cuts_by_stage = std::map<std::int32_t, std::int64_t>;
 
 /// If these cuts begin with a negative stage, the input up to its cut is still divided among so many former homes.

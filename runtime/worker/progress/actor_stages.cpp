@@ -12,12 +12,12 @@ using stage_kind = progress_stage::kind;
 constexpr std::int64_t idle_horizon_ms = 10'000;
 
 /// The commits of former inputs no longer change.
-std::map<client::named_partition, crash_mark> current_marks(const actor_view& actor) {
-  std::map<client::named_partition, crash_mark> marks;
+std::map<client::named_partition, input_mark> current_marks(const actor_view& actor) {
+  std::map<client::named_partition, input_mark> marks;
   if (actor.commits)
     for (const auto& [input, position] : *actor.commits)
       if (actor.inputs.empty() ? input.topic == actor.name + "-changelog" : actor.inputs.contains(input))
-        marks[input] = parse_crash_mark(position.metadata);
+        marks[input] = parse_input_mark(position.metadata);
   return marks;
 }
 

@@ -75,7 +75,7 @@ pending_work decode_pending_work(std::string_view row) {
           .settled = bound_of_number(settled)};
 }
 
-pending_work committed_work(const crash_mark& mark, wall_instant now) {
+pending_work committed_work(const input_mark& mark, wall_instant now) {
   const auto time = time_mark_of(mark);
   // Work that was made by a clock that is ahead of the reader's must count too.
   pending_work work{.now = std::max(now, time.committed_at.value_or(now)),

@@ -27,7 +27,7 @@ std::string encode_pending_work(const pending_work& work);
 /// Accepts any bytes.
 pending_work decode_pending_work(std::string_view row);
 /// What a commit says. `now` is the reader's clock.
-pending_work committed_work(const crash_mark& mark, wall_instant now);
+pending_work committed_work(const input_mark& mark, wall_instant now);
 
 /// Of the results and wall-clock timers. A timer counts from `timer_lead_ms` before it is due.
 std::optional<wall_instant> oldest_row(time_tables& tables, std::int64_t timer_lead_ms);

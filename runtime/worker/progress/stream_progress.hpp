@@ -25,6 +25,8 @@
 #include "runtime/worker/progress/progress_stage.hpp"
 #include "runtime/worker/time/progress_times.hpp"
 
+#include <deque>
+
 namespace troupe::worker {
 
 /// Timers stop waiting for a partition that is unavailable or blocked for this long, because one may unblock it.

@@ -7,7 +7,7 @@
 #include "runtime/worker/state/binary_store.hpp"
 #include "runtime/worker/state/sized_text.hpp"
 #include "runtime/worker/state/state_version.hpp"
-#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/time_rows.hpp"
 #include "runtime/worker/time/window_table.hpp"
 
 namespace troupe::worker {

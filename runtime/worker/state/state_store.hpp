@@ -27,7 +27,7 @@ constexpr std::size_t state_entry_overhead_bytes = 112;
 constexpr std::size_t state_cache_bytes = 4 << 20;
 constexpr std::size_t state_cache_max_bytes = 8 << 20;
 constexpr char state_name_separator = '/';
-/// Starts the names of the tables that hold timers, windows and expiry times (stored_time.hpp).
+/// Starts the names of the tables that hold timers, windows and expiry times (time_rows.hpp).
 constexpr std::string_view reserved_table_prefix = "__troupe.";
 /// Precedes a table's name in the name of the table that holds the expiry times of its keys.
 constexpr std::string_view expiry_table_prefix = "__troupe.expiry.";

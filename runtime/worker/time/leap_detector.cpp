@@ -1,7 +1,7 @@
 #include "runtime/worker/time/leap_detector.hpp"
 
 #include "runtime/worker/time/invariants.hpp"
-#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/time_rows.hpp"
 
 #include <cstdlib>
 #include <utility>

@@ -18,7 +18,7 @@ std::int64_t word_for(std::optional<Instant> time) {
 
 } // namespace
 
-time_mark time_mark_of(const crash_mark& words) {
+time_mark time_mark_of(const input_mark& words) {
   time_mark time{.latest = time_in_word<event_instant>(words.seen),
                  .leap = time_in_word<event_instant>(words.leap),
                  .lone_while = time_in_word<event_instant>(words.lone),
@@ -39,7 +39,7 @@ time_mark time_mark_of(const crash_mark& words) {
   return time;
 }
 
-void store_time_mark(const time_mark& time, crash_mark& words) {
+void store_time_mark(const time_mark& time, input_mark& words) {
   words.seen = word_for(time.latest);
   words.leap = word_for(time.leap);
   words.lone = word_for(time.lone_while);
@@ -59,11 +59,11 @@ void store_time_mark(const time_mark& time, crash_mark& words) {
   words.floor = word_for(time.output_floor);
 }
 
-std::optional<event_instant> latest_event_time(const crash_mark& words) {
+std::optional<event_instant> latest_event_time(const input_mark& words) {
   return time_in_word<event_instant>(std::max(words.seen, words.time));
 }
 
-void forget_event_times(crash_mark& words) {
+void forget_event_times(input_mark& words) {
   words.time = 0;
   words.seen = 0;
   words.leap = 0;

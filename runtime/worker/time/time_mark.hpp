@@ -1,10 +1,10 @@
 // What an instance's commit says about time: to itself after a restart, to the other instances, and to later actors.
 //
-// It is stored as words in the metadata of each input's offset. crash_mark holds those words as integers, with 0 for
+// It is stored as words in the metadata of each input's offset. input_mark holds those words as integers, with 0 for
 // "none"; only time_mark.cpp knows which word stands for which member.
 #pragma once
 
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/time/clocks.hpp"
 
 namespace troupe::worker {
@@ -44,13 +44,13 @@ constexpr Instant storable(Instant time) {
   return std::max(time, Instant{1});
 }
 
-time_mark time_mark_of(const crash_mark& words);
+time_mark time_mark_of(const input_mark& words);
 /// Leaves the other words as they are.
-void store_time_mark(const time_mark& time, crash_mark& words);
+void store_time_mark(const time_mark& time, input_mark& words);
 
 /// As time_mark::latest, but also of a commit by a release up to 0.6.0.
-std::optional<event_instant> latest_event_time(const crash_mark& words);
+std::optional<event_instant> latest_event_time(const input_mark& words);
 /// For a reset of the offsets, after which the records come again.
-void forget_event_times(crash_mark& words);
+void forget_event_times(input_mark& words);
 
 } // namespace troupe::worker

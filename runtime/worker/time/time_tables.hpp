@@ -1,5 +1,5 @@
 // Reads and writes the rows of time: timers, the due times of windows and joins, expiry times and the watermark.
-// stored_time.hpp has their layout. They are rows of the stores, so they commit and roll back with the other state.
+// time_rows.hpp has their layout. They are rows of the stores, so they commit and roll back with the other state.
 //
 // This class says what is due at a given time. It does not decide what time it is: the watermark and the caller do.
 #pragma once

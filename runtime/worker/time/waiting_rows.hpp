@@ -5,7 +5,7 @@
 #pragma once
 
 #include "runtime/worker/time/clocks.hpp"
-#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/time_rows.hpp"
 
 namespace troupe::worker {
 

@@ -4,7 +4,7 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/topology/actor_status.hpp"
 #include "runtime/worker/asks/state_read.hpp"
-#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/time_rows.hpp"
 #include "runtime/worker/time/window_table.hpp"
 
 #include <troupe/test_handler.hpp>

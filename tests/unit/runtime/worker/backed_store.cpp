@@ -5,7 +5,7 @@
 #include "runtime/worker/placement/placement.hpp"
 #include "runtime/worker/state/changelog_copy.hpp"
 #include "runtime/worker/state/simulated_backends.hpp"
-#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/time_tables.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;
@@ -29,7 +29,7 @@ struct disk_instance {
 
   std::unique_ptr<changelog_copy> copy;
   state_store store{SIZE_MAX};
-  stored_time times{store};
+  time_tables times{store};
 };
 
 std::string scanned(state_store& store, key_order order, const std::string& from, int count) {
@@ -40,8 +40,8 @@ std::string scanned(state_store& store, key_order order, const std::string& from
   return text;
 }
 
-std::string next_due(stored_time& times, std::int64_t wall_ms) {
-  auto due = times.take_due(wall_ms);
+std::string next_due(time_tables& times, std::int64_t wall_ms) {
+  auto due = times.take_due(wall_instant{wall_ms});
   return due ? due->key + "@" + std::to_string(due->due_ms()) : "";
 }
 
@@ -53,7 +53,7 @@ CAF_TEST(a store on disk behaves as one in memory through commits and restarts) 
     auto disk = std::make_shared<simulated_backends>();
     auto tested = std::make_unique<disk_instance>(disk);
     state_store model{SIZE_MAX};
-    stored_time model_times{model};
+    time_tables model_times{model};
     auto draw = [&](int bound) { return static_cast<int>(random.below(static_cast<std::uint64_t>(bound))); };
     for (int step = 0; step < 2'500; ++step) {
       const auto key = std::to_string(draw(300) - 100);
@@ -67,8 +67,8 @@ CAF_TEST(a store on disk behaves as one in memory through commits and restarts) 
         tested->store.table("t").erase(key);
       } else if (choice < 70) {
         const auto due_ms = step / 50 + draw(20) - 5;
-        CAF_REQUIRE(model_times.schedule(key, time_domain::wall, due_ms)
-                    && tested->times.schedule(key, time_domain::wall, due_ms));
+        CAF_REQUIRE(model_times.schedule({key}, wall_instant{due_ms})
+                    && tested->times.schedule({key}, wall_instant{due_ms}));
       } else if (choice < 85) {
         CAF_REQUIRE_EQUAL(next_due(tested->times, step / 50), next_due(model_times, step / 50));
       } else if (choice < 92) {
@@ -102,11 +102,11 @@ CAF_TEST(the earliest timer of a key is that of a scan in memory and on disk) {
     const auto due_ms = static_cast<std::int64_t>(random.below(50));
     const auto choice = random.below(20);
     for (auto* store : {&tested.store, &in_memory}) {
-      stored_time times{*store};
+      time_tables times{*store};
       if (choice < 12)
-        CAF_REQUIRE(times.schedule(key, time_domain::wall, due_ms, name));
+        CAF_REQUIRE(times.schedule({key, name}, wall_instant{due_ms}));
       else if (choice < 17)
-        times.unschedule(key, name);
+        times.unschedule({key, name});
       else if (choice < 18)
         store->roll_back();
       else // large, so that the cache is dropped now and then
@@ -114,7 +114,7 @@ CAF_TEST(the earliest timer of a key is that of a scan in memory and on disk) {
       std::pair<std::int64_t, std::string> scanned{30, ""};
       for (const auto& row_key : rows_of_key(*store, named_timer_table, key))
         scanned = std::min(scanned, {read_time(*store->table(named_timer_table).find(row_key)), row_key});
-      CAF_REQUIRE_EQUAL(times.find_due(key, {.timers_ms = 29}).value_or(due_row{}).key, scanned.second);
+      CAF_REQUIRE_EQUAL(times.find_due(key, {.timers = wall_instant{29}}).value_or(due_row{}).key, scanned.second);
     }
     if (choice == 19) {
       tested.commit();

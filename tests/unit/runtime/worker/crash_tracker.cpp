@@ -141,15 +141,15 @@ CAF_TEST(crashes outside a record blame no record and are forgotten in time) {
 CAF_TEST(marks share the metadata with the changelog mark and ignore foreign text) {
   topic_id changelog;
   changelog.bytes[0] = 1;
-  const crash_mark mark{.starts = 2, .suspect = 0, .crashes = 1, .skip = {4, 9}};
+  const input_mark mark{.starts = 2, .suspect = 0, .crashes = 1, .skip = {4, 9}};
   const client::offset_map commit{
       {input, {offset{0}, no_leader_epoch, changelog_mark(changelog, offset{12}) + to_words(mark)}}};
-  CAF_CHECK(parse_crash_mark(commit.at(input).metadata) == mark);
+  CAF_CHECK(parse_input_mark(commit.at(input).metadata) == mark);
   CAF_CHECK(marked_changelog_end(changelog, commit) == offset{12});
   CAF_CHECK(!has_lost_changelog(changelog, commit) && has_lost_changelog(topic_id{}, commit));
   CAF_CHECK(
       !has_lost_changelog(topic_id{}, {{input, {offset{5}, no_leader_epoch, changelog_mark(changelog, offset{0})}}}));
-  CAF_CHECK(parse_crash_mark("starts=1 new=2 crashes=-1 suspect=1x skip= =") == crash_mark{});
+  CAF_CHECK(parse_input_mark("starts=1 new=2 crashes=-1 suspect=1x skip= =") == input_mark{});
 }
 
 CAF_TEST(the crashes of tasks count for each call) {

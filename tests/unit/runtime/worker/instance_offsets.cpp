@@ -11,8 +11,8 @@ CAF_TEST(failed asks are committed in a bounded number of runs) {
   instance_offsets offsets{"a-repartition"};
   offsets.load({{input, {offset{0}, no_leader_epoch, " answered=2"}}}, {input});
   auto fail_at = [&](std::int64_t at, bool follows_success) {
-    offsets.note_step(
-        {.cursor = batch_cursor{input, offset{at + 1}}, .failed_ask = at, .has_passed_ask = follows_success});
+    offsets.note_step({.cursor = batch_cursor{input, offset{at + 1}},
+                       .result = {.failed_ask = at, .has_passed_ask = follows_success}});
   };
   auto mark = [&] { return offsets.mark(input, crash_tracker{{.max_attempts = 3}}); };
   for (const auto at : {1, 3, 6, 9})

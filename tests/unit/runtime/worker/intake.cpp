@@ -2,7 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/base/random.hpp"
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 #include "runtime/worker/intake/intake.hpp"
 #include "runtime/worker/placement/homes.hpp"
 #include "tests/support/seeds.hpp"

@@ -28,20 +28,20 @@ struct scripted {
 
   /// The running step returns after so many records.
   std::string returns(std::uint64_t handled = 0) {
-    for (step.handled = 0; step.handled < handled; ++step.handled)
+    for (step.result.handled = 0; step.result.handled < handled; ++step.result.handled)
       step.cursor->advance();
-    step.has_flush = has_flush;
+    step.result.has_flush = has_flush;
     machine.returned(std::exchange(step, {}), seen.now_ms);
     return effects();
   }
 
   std::string fails_at(std::int64_t record_offset, std::uint64_t handled) {
-    step.failure = {"boom", step_input, record_offset};
+    step.result.failure = {"boom", step_input, record_offset};
     return returns(handled);
   }
 
   std::string retries(std::int64_t delay_ms = 0) {
-    step.retry = {"503", delay_ms};
+    step.result.retry = {"503", delay_ms};
     return returns();
   }
 
@@ -56,11 +56,12 @@ struct scripted {
   }
 
   std::string describe(effect::run_step& run) {
-    using enum handler_step::kind;
+    using enum step_kind;
     step = std::move(run.step);
-    const std::map<handler_step::kind, std::string> names{
+    const std::map<step_kind, std::string> names{
         {start, "start"}, {assignment, "assignment"}, {timers, "timers"}, {flush, "flush"}, {stop, "stop"}};
-    return step.cursor ? "records " + std::to_string(step.cursor->position().next.value()) : names.at(step.what);
+    return step.cursor ? "records " + std::to_string(step.cursor->position().next.value())
+                       : names.at(step.request.what);
   }
   std::string describe(effect::prepare& ahead) {
     return "prepare " + std::to_string(ahead.first.position().next.value()) + ".." + std::to_string(ahead.end_offset);
@@ -136,7 +137,7 @@ CAF_TEST(a commit interrupts the step and waits for the flush and the writes) {
   CAF_CHECK(run.machine.take_deadline_ms() == 100);
   CAF_CHECK_EQUAL(run.after(100), "interrupt");
   CAF_CHECK_EQUAL(run.returns(3), "flush");
-  run.step.has_outputs = true;
+  run.step.result.has_outputs = true;
   CAF_CHECK_EQUAL(run.returns(), "write");
   run.seen.is_writer_idle = true;
   CAF_CHECK_EQUAL(run.effects(), "commit 3");
@@ -148,7 +149,7 @@ CAF_TEST(replies share a commit with the records that have arrived) {
   running_instance run;
   run.receives(0, 1);
   run.receives(1, 1);
-  run.step.has_replies = true;
+  run.step.result.has_replies = true;
   CAF_CHECK_EQUAL(run.returns(1), "records 1");
   CAF_CHECK_EQUAL(run.returns(1), "commit 2");
 }
@@ -156,7 +157,7 @@ CAF_TEST(replies share a commit with the records that have arrived) {
 CAF_TEST(a reply does not wait for the end of a backlog) {
   running_instance run;
   run.receives(0, 5);
-  run.step.has_replies = true;
+  run.step.result.has_replies = true;
   CAF_CHECK_EQUAL(run.returns(1), "records 1");
   CAF_CHECK_EQUAL(run.after(10), "interrupt");
   CAF_CHECK_EQUAL(run.returns(1), "commit 2");
@@ -212,7 +213,7 @@ CAF_TEST(a retry backs off and uses no attempt while commits go on) {
   CAF_CHECK_EQUAL(run.after(499), "commit 1");
   CAF_CHECK_EQUAL(run.committed(), "");
   CAF_CHECK_EQUAL(run.after(1), "records 1");
-  CAF_CHECK(run.step.dead_letters.empty());
+  CAF_CHECK(run.step.request.dead_letters.empty());
   auto status = run.history->status->get();
   CAF_CHECK_EQUAL(status.restarts, 0u);
   CAF_CHECK_EQUAL(status.last_error, "in-0 offset 1: retrying later: 503");
@@ -248,7 +249,7 @@ CAF_TEST(a queue accepts a batch after the flush and the writes) {
   running_queue run{true};
   CAF_CHECK_EQUAL(run.receives_two(), "records 0");
   CAF_CHECK_EQUAL(run.returns(1), "records 1");
-  run.step.has_outputs = true;
+  run.step.result.has_outputs = true;
   CAF_CHECK_EQUAL(run.returns(1), "write, flush");
   CAF_CHECK_EQUAL(run.returns(), "");
   run.seen.is_writer_idle = true;

@@ -219,32 +219,33 @@ private:
   }
 
   void run_step(handler_step step) {
-    if (step.what == handler_step::kind::records)
+    if (step.request.what == step_kind::records)
       handle(step);
-    else if (step.what != handler_step::kind::stop && random_.one_in(20))
-      step.failure = {"a hook or a timer threw"};
-    else if (step.what == handler_step::kind::flush)
+    else if (step.request.what != step_kind::stop && random_.one_in(20))
+      step.result.failure = {"a hook or a timer threw"};
+    else if (step.request.what == step_kind::flush)
       std::ranges::copy(std::exchange(now_.buffered, {}), std::back_inserter(now_.sent));
-    step.has_flush = has_flush_;
-    step.has_outputs = !now_.sent.empty();
-    step.has_store_changes = mode_ == run_mode::instance && now_.store != cluster_.store;
+    step.result.has_flush = has_flush_;
+    step.result.has_outputs = !now_.sent.empty();
+    step.result.has_store_changes = mode_ == run_mode::instance && now_.store != cluster_.store;
     now_.machine->returned(std::move(step), now_ms_);
   }
 
   void handle(handler_step& step) {
-    for (auto& cursor = *step.cursor; !cursor.is_at_end(); cursor.advance(), ++step.handled) {
+    for (auto& cursor = *step.cursor; !cursor.is_at_end(); cursor.advance(), ++step.result.handled) {
       auto record = cursor.position().next.value();
-      if (step.handled == step.records_max || record >= step.end_offset || (step.handled > 0 && random_.one_in(4)))
+      if (step.result.handled == step.request.records_max || record >= step.request.end_offset
+          || (step.result.handled > 0 && random_.one_in(4)))
         return;
-      if (step.dead_letters.contains(record)) {
+      if (step.request.dead_letters.contains(record)) {
         now_.sent.push_back({record, true});
-        ++step.dead_lettered;
+        ++step.result.dead_lettered;
       } else if (record == poison_record || random_.one_in(15)) {
         cluster_.blamed.insert(record);
-        step.failure = {"the handler threw", step_input, record};
+        step.result.failure = {"the handler threw", step_input, record};
         return;
       } else if (random_.one_in(10)) {
-        step.retry = {"503"};
+        step.result.retry = {"503"};
         return;
       } else {
         now_.store.push_back(record);

@@ -2,7 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/base/random.hpp"
-#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/time_tables.hpp"
 #include "runtime/worker/time/window_table.hpp"
 
 #include <algorithm>
@@ -17,12 +17,13 @@ using window_counts = std::map<std::tuple<std::string, std::int64_t, std::int64_
 
 struct counter {
   explicit counter(window_spans spans) : windows(store.table("__troupe.window.w"), spans) {
-    CAF_REQUIRE(times.start_watermark(0, 0));
+    CAF_REQUIRE(times.start_watermark());
   }
 
   void advance(std::int64_t time_ms) {
-    times.observe(time_ms, time_ms);
-    while (auto due = times.take_due(std::nullopt)) {
+    if (event_instant{time_ms} > times.watermark())
+      times.set_watermark(event_instant{time_ms});
+    while (auto due = times.take_due_event()) {
       auto one = parse_window({due->key, due->value});
       CAF_REQUIRE(closed.try_emplace({std::string{one.key}, one.start_ms, one.end_ms}, one.value.size()).second);
     }
@@ -36,11 +37,11 @@ struct counter {
         all += one;
       return all;
     };
-    return windows.add(key, time_ms, *times.watermark(), count).value();
+    return windows.add(key, time_ms, times.watermark()->value(), count).value();
   }
 
   state_store store{1 << 20};
-  stored_time times{store};
+  time_tables times{store};
   window_table windows;
   window_counts closed;
 };

@@ -1,10 +1,8 @@
-// The words in the metadata of an input's committed offset: all that an instance remembers outside its stores. The
-// first ones counted crashes, and the struct has kept its released name.
+// The words in the metadata of an input's committed offset: all that an instance remembers outside its stores.
 //
 //     metadata = [changelog mark] *(' ' name '=' integer)
 //
-// The names are those of the members below. Defaults are left out. Readers skip
-// unknown words, and release 0.2.0 skips all.
+// The names are those of the members below. Defaults are left out. Readers skip unknown words.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +19,7 @@ constexpr std::size_t failed_ask_runs_max = 100;
 constexpr std::size_t crashed_calls_max = 20;
 constexpr std::int64_t no_record = -1;
 
-struct crash_mark {
+struct input_mark {
   // Crashes; see crash_tracker.hpp. The same for all inputs of an instance.
   std::int64_t starts = 0; ///< in a row, none of which caught up, lasted or ended in order
   std::int64_t faults = 0; ///< fatal signals outside a record: in a timer, start() or flush()
@@ -82,15 +80,15 @@ struct crash_mark {
   /// Whether the actor may have had this name when the record was written.
   bool was_named(std::string_view name, std::int64_t record_offset) const;
 
-  friend bool operator==(const crash_mark&, const crash_mark&) = default;
+  friend bool operator==(const input_mark&, const input_mark&) = default;
 };
 
-/// For crash_mark::renamed and crash_mark::calls. Never 0.
+/// For input_mark::renamed and input_mark::calls. Never 0.
 std::int64_t name_hash(std::string_view actor);
 
 /// Ignores whatever is not a valid word.
-crash_mark parse_crash_mark(std::string_view metadata);
+input_mark parse_input_mark(std::string_view metadata);
 /// Each word starts with a space.
-std::string to_words(const crash_mark& mark);
+std::string to_words(const input_mark& mark);
 
 } // namespace troupe::worker

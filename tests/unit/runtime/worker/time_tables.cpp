@@ -1,8 +1,8 @@
-#define CAF_SUITE stored_time
+#define CAF_SUITE time_tables
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/base/random.hpp"
-#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/watermark.hpp"
 
 #include <algorithm>
 
@@ -13,11 +13,16 @@ namespace {
 
 using texts = std::vector<std::string>;
 
-constexpr std::int64_t wall_now_ms = 1'000'000;
+constexpr wall_instant now{1'000'000};
 
 struct timed_store {
   state_store store{1 << 20};
-  stored_time times{store};
+  time_tables times{store};
+  watermark event_time{times};
+
+  void observe(std::int64_t time_ms) {
+    event_time.observe({event_instant{time_ms}}, now, [] { return std::optional<event_instant>{}; });
+  }
 
   texts scan(key_order order) {
     texts keys;
@@ -29,7 +34,7 @@ struct timed_store {
 
   texts take_due(std::optional<std::int64_t> wall_ms) {
     texts keys;
-    while (auto due = times.take_due(wall_ms))
+    while (auto due = times.take_due(to_instant<wall_instant>(wall_ms)))
       keys.push_back(due->key);
     return keys;
   }
@@ -41,7 +46,7 @@ struct timed_store {
 
 } // namespace
 
-CAF_TEST_FIXTURE_SCOPE(stored_time_tests, timed_store)
+CAF_TEST_FIXTURE_SCOPE(time_tables_tests, timed_store)
 
 CAF_TEST(numbers scan in numeric order) {
   for (const auto* key : {"10", "-2", "9", "0", "-11"})
@@ -62,10 +67,11 @@ CAF_TEST(scans and timers follow random changes and roll backs and so does a res
     const auto key = std::to_string(random.below(25));
     if (random.one_in(3)) {
       model.erase(key);
-      times.unschedule(key);
+      times.unschedule({key});
       CAF_REQUIRE(store.table("t").set(key, std::nullopt));
     } else {
-      CAF_REQUIRE(times.schedule(key, time_domain::wall, model[key] = static_cast<std::int64_t>(random.below(50)) - 9));
+      model[key] = static_cast<std::int64_t>(random.below(50)) - 9;
+      CAF_REQUIRE(times.schedule({key}, wall_instant{model[key]}));
       CAF_REQUIRE(store.table("t").set(key, ""));
     }
     if (!random.one_in(4))
@@ -89,39 +95,41 @@ CAF_TEST(scans and timers follow random changes and roll backs and so does a res
 }
 
 CAF_TEST(a key has one timer in either domain) {
-  CAF_REQUIRE(times.start_watermark(5, wall_now_ms));
-  CAF_REQUIRE(times.schedule("k", time_domain::wall, 100));
-  CAF_REQUIRE(times.schedule("k", time_domain::event, 10));
+  CAF_REQUIRE(event_time.begin(event_instant{5}, now));
+  CAF_REQUIRE(times.schedule({"k"}, wall_instant{100}));
+  CAF_REQUIRE(times.schedule({"k"}, event_instant{10}));
   CAF_CHECK_EQUAL(times.pending_count(), 1u);
-  CAF_CHECK(times.scheduled("k") == 10);
+  CAF_CHECK(times.scheduled_ms("k") == 10);
   CAF_CHECK_EQUAL(take_due(1'000), texts{});
-  times.observe(10, wall_now_ms);
+  observe(10);
   CAF_CHECK_EQUAL(take_due(std::nullopt), texts{"k"});
 }
 
 CAF_TEST(the watermark costs nothing until it is used and ignores the far future) {
-  times.observe(7, wall_now_ms);
+  observe(7);
   CAF_CHECK(!times.is_used() && !store.has_changes());
-  CAF_REQUIRE(times.start_watermark(9, wall_now_ms));
-  times.observe(8, wall_now_ms);
-  times.observe(wall_now_ms + event_time_ahead_max_ms + 1, wall_now_ms);
+  CAF_REQUIRE(event_time.begin(event_instant{9}, now));
+  observe(8);
+  observe(now.value() + event_time_ahead_max_ms + 1);
   timed_store copy;
   commit_to(copy);
-  CAF_CHECK(copy.times.watermark() == 9);
+  CAF_CHECK(copy.times.watermark() == event_instant{9});
 }
 
 CAF_TEST(an idle watermark follows the clock as far as the next timer) {
-  CAF_REQUIRE(times.start_watermark(1'000, wall_now_ms));
-  CAF_REQUIRE(times.schedule("near", time_domain::event, 1'010));
-  CAF_REQUIRE(times.schedule("far", time_domain::event, 1'500));
-  times.note_activity(50);
-  CAF_CHECK(!times.idle_due_ms());
+  CAF_REQUIRE(event_time.begin(event_instant{1'000}, now));
+  CAF_REQUIRE(times.schedule({"near"}, event_instant{1'010}));
+  CAF_REQUIRE(times.schedule({"far"}, event_instant{1'500}));
+  event_time.start({}, false, wall_instant{0});
+  observe(1'000);
+  event_time.end_step(wall_instant{50});
+  CAF_CHECK(!event_time.idle_due());
   CAF_REQUIRE(times.set_idle("w", 100));
-  times.advance_idle(149);
+  event_time.catch_up(wall_instant{149}, wall_instant{149});
   CAF_CHECK_EQUAL(take_due(std::nullopt), texts{});
-  times.advance_idle(150);
+  event_time.catch_up(wall_instant{150}, wall_instant{150});
   CAF_CHECK_EQUAL(take_due(std::nullopt), texts{"near"});
-  CAF_CHECK(times.watermark() == 1'010 && times.idle_due_ms() == 550);
+  CAF_CHECK(times.watermark() == event_instant{1'010} && event_time.idle_due() == wall_instant{550});
 }
 
 CAF_TEST(put replaces an expiry time and set keeps it) {
@@ -131,11 +139,11 @@ CAF_TEST(put replaces an expiry time and set keeps it) {
   CAF_REQUIRE(table.set("kept", "new") && table.put("cleared", "new") && table.put("later", "new", 11));
   timed_store copy;
   commit_to(copy);
-  CAF_CHECK(copy.times.wall_due_ms() == 10);
-  copy.times.expire(10);
+  CAF_CHECK(copy.times.expiry_due(wall_bound::unlimited()) == wall_instant{10});
+  copy.times.expire(wall_instant{10}, wall_bound::unlimited());
   CAF_CHECK_EQUAL(copy.scan(key_order::bytes), (texts{"cleared", "later"}));
   CAF_REQUIRE(copy.store.table("t").put("later", std::nullopt));
-  CAF_CHECK(!copy.times.wall_due_ms());
+  CAF_CHECK(!copy.times.expiry_due(wall_bound::unlimited()));
 }
 
 CAF_TEST(an entry whose expiry time has no room is not stored) {

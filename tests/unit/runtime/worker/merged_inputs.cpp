@@ -1,7 +1,7 @@
-#define CAF_SUITE input_merger
+#define CAF_SUITE merged_inputs
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/worker/intake/input_merger.hpp"
+#include "runtime/worker/intake/intake.hpp"
 
 using namespace troupe;
 using namespace troupe::worker;
@@ -16,35 +16,34 @@ client::record_batch batch_at(const client::named_partition& input, std::int64_t
   return client::make_batch(input.topic, input.partition, offset{first}, records).value();
 }
 
-/// "t5 " for a record of the table with the timestamp 5, and "t. " for its end.
-std::string drain(input_merger& merger, std::int64_t now_ms = 0) {
+/// "t5 " for a record of the table with the timestamp 5.
+std::string drain(intake& merger, std::int64_t now_ms = 0) {
   std::string order;
   while (auto slice = merger.take(now_ms)) {
     auto letter = slice->input.topic.substr(0, 1);
-    if (slice->records.empty())
-      order += letter + ". ";
     for (auto at = slice->first; at != slice->records.end() && at->offset < slice->next; ++at)
       order += letter + std::to_string(at->timestamp.value()) + " ";
+    merger.handled(slice->lane, slice->next);
   }
   return order;
 }
 
 CAF_TEST(records go by timestamp and wait for an input that may have earlier ones) {
-  input_merger merger{{table, stream}};
+  intake merger{merging({table, stream})};
   merger.add(batch_at(stream, 0, {2, 3, 1, 9}));
   CAF_CHECK_EQUAL(drain(merger), "");
   merger.add(batch_at(table, 0, {1, 3, 4}));
   CAF_CHECK_EQUAL(drain(merger), "t1 s2 t3 s3 s1 t4 ");
   merger.add_end(table, offset{3});
-  CAF_CHECK_EQUAL(drain(merger), "t. s9 ");
+  CAF_CHECK_EQUAL(drain(merger), "s9 ");
   merger.add(batch_at(stream, 4, {10}));
   merger.add_end(stream, offset{5});
-  CAF_CHECK_EQUAL(drain(merger), "s10 s. ");
+  CAF_CHECK_EQUAL(drain(merger), "s10 ");
   CAF_CHECK(!merger.due_at_ms());
 }
 
 CAF_TEST(a silent input is awaited once and only for a while) {
-  input_merger merger{{table, stream}};
+  intake merger{merging({table, stream})};
   merger.add(batch_at(stream, 0, {1}));
   CAF_CHECK_EQUAL(drain(merger, 5), "");
   CAF_CHECK(merger.due_at_ms() == 5 + merge_patience_ms);
@@ -55,12 +54,12 @@ CAF_TEST(a silent input is awaited once and only for a while) {
 }
 
 CAF_TEST(an input that is ahead is paused) {
-  input_merger merger{{table, stream}};
+  intake merger{merging({table, stream})};
   merger.add(batch_at(stream, 0, {5}));
-  CAF_CHECK(merger.take_flow_changes().empty());
+  CAF_CHECK(merger.regulate(0).empty());
   merger.add(batch_at(stream, 1, std::vector(100'000, 6)));
-  CAF_CHECK(merger.take_flow_changes().at(0).is_paused);
+  CAF_CHECK(merger.regulate(0).at(0).is_paused);
   merger.add_end(table, offset{0});
-  CAF_CHECK(drain(merger).starts_with("t. s5 s6 "));
-  CAF_CHECK(!merger.take_flow_changes().at(0).is_paused);
+  CAF_CHECK(drain(merger).starts_with("s5 s6 "));
+  CAF_CHECK(!merger.regulate(0).at(0).is_paused);
 }

@@ -1,4 +1,4 @@
-#include "runtime/worker/time/stored_time.hpp"
+#include "runtime/worker/time/time_rows.hpp"
 
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/text.hpp"
