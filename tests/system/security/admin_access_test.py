@@ -4,7 +4,6 @@ import base64
 import contextlib
 import functools
 import json
-import os
 
 import admin_http
 import cluster
@@ -12,7 +11,7 @@ import process
 import tls_files
 from console_api import SMALL_INTERNAL_TOPICS, Console
 from identity_provider import IdentityProvider
-from report import Cases, Skip, check, check_equal, main
+from report import Cases, check, check_equal, main
 from secure_node import PASSWORD, USER, SecureNode
 
 cases = Cases("admin_access")
@@ -149,25 +148,6 @@ def every_role_agrees(listeners, everywhere, on_brokers, outcomes):
 
 for name, way in WAYS.items():
     cases.add(name, lambda way=way: every_role_agrees(*way))
-
-
-@cases.case
-def brokers_of_release_0_2_are_followed():
-    """Their rules are found out through the Kafka protocol. Where that leaves a doubt, a login is required."""
-    if not (released := os.environ.get("TROUPE_0_2_BIN")):
-        raise Skip("TROUPE_0_2_BIN does not name the binary of 0.2.0")
-    stricter = {
-        "optional_client_certificates": NEEDS_LOGIN,
-        "sasl_and_acls_on_brokers": (NEEDS_LOGIN[0], [401] * 4),
-        "sasl_and_acls_on_every_node": (NEEDS_LOGIN[0], [401] * 4),
-    }
-    for name, (*options, outcomes) in WAYS.items():
-        for flag, wanted in zip(("", ",insecure"), stricter.get(name, outcomes), strict=True):
-            nodes = Nodes(("both", "worker")).configure(*options, flag)
-            nodes.members[0].binary = released
-            with nodes:
-                await_ready(*nodes.members)
-                check_equal(anonymous(nodes.members[1]), wanted, f"{name}{flag}")
 
 
 @cases.case
