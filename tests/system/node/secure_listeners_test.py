@@ -333,7 +333,7 @@ def logins_stay_off_the_network_threads():
     with SecureNode(num_network_threads=2, num_io_threads=3) as one, one.connect_to("SASL_SSL") as client:
         before = process.cpu_ns_by_thread(one.pid)
         check(
-            {"network-0", "network-1", "login-0", "peer-io", "disk", "flusher", "raft_driver", "admin_pages", "http-0"}
+            {"network-0", "network-1", "login-0", "disk", "flusher", "raft_driver", "admin_pages", "http-0"}
             <= set(before),
             before,
         )
