@@ -31,22 +31,6 @@ constexpr std::uint32_t connections_part = 2;
 /// before its answer arrives.
 bool is_asked_once(const metadata::command& what) { return std::holds_alternative<metadata::change_quorum>(what); }
 
-/// A leader of an older release would drop a newer command without a reply.
-std::int16_t protocol_of(const metadata::command& what) {
-  if (std::holds_alternative<metadata::report_connections>(what))
-    return peer_protocol::release_0_3;
-  return std::holds_alternative<metadata::update_features>(what) ? peer_protocol::features : peer_protocol::initial;
-}
-
-controller_reply feature_update_refusal(node_id leader) {
-  controller_reply reply;
-  reply.what = metadata::update_features_reply{
-      {errc::invalid_argument,
-       "node " + std::to_string(leader.value())
-           + ", the active controller, does not support feature updates: run a newer release on it"}};
-  return reply;
-}
-
 } // namespace
 
 void controller_access_state::start(controller_access_settings settings) {
@@ -79,19 +63,12 @@ void controller_access_state::dispatch(std::uint64_t id, question& of) {
   of.asked = raft::no_node;
   if (leader_ == raft::no_node)
     return;
-  auto call =
-      calls_->open({leader_, protocol_of(of.request.what), [this, id, node = leader_](result<controller_reply> reply) {
-                      on_answer(node, id, std::move(reply));
-                    }});
-  if (!call) {
-    if (call.error() == errc::unsupported_version)
-      answer(id, feature_update_refusal(leader_));
+  auto call = calls_->open(
+      {leader_, [this, id, node = leader_](result<controller_reply> reply) { on_answer(node, id, std::move(reply)); }});
+  if (!call)
     return;
-  }
   of.asked = leader_;
-  auto takes_requester = calls_->peers().speaks(leader_, peer_protocol::release_0_4);
-  auto message =
-      metadata::encode(metadata::command_message{*call, of.request.what, takes_requester ? of.request.requester : ""});
+  auto message = metadata::encode(metadata::command_message{*call, of.request.what, of.request.requester});
   if (!message) // what it leads to would not fit through the quorum either
     calls_->complete(leader_, *call, {{}, errc::too_large, {}, {}});
   else if (leader_ == settings_.self)
@@ -200,8 +177,7 @@ void controller_access_state::look_again(look_at_questions message) {
 
 /// One report is in flight at a time, so that none overtakes another. The active controller knows its own connections.
 void controller_access_state::report_connections() {
-  if (!settings_.reports_links || !connections_changed_ || connections_in_flight_
-      || !calls_->peers().speaks(leader_, peer_protocol::release_0_3))
+  if (!settings_.reports_links || !connections_changed_ || connections_in_flight_ || !calls_->peers().contains(leader_))
     return;
   connections_changed_ = false;
   connections_in_flight_ = true;

@@ -42,13 +42,11 @@ private:
       timer_.set(timer_.now_ms() + first_delay_ms);
     for (const auto& change : update.delta->topics)
       for (auto id : change.partitions)
-        if (const auto* state = image_->find_partition({change.id, id}); state && reports_room())
+        if (const auto* state = image_->find_partition({change.id, id}); state)
           is_urgent_ |= state->leader == settings_.self && !state->adding.empty() && state->move_bytes < 0;
     if (is_urgent_)
       report();
   }
-
-  bool reports_room() const { return image_->level() >= metadata::metadata_level::release_0_4; }
 
   void report() {
     if (interval_ms_ <= 0 && !is_urgent_)
@@ -70,11 +68,7 @@ private:
         load.topics.push_back({one.id, {}});
       load.topics.back().sizes.emplace_back(one.partition, one.counters.size_bytes.value());
     });
-    metadata::command what;
-    if (reports_room())
-      what = metadata::report_directory_load{std::move(load), std::move(room_bytes)};
-    else
-      what = std::move(load);
+    metadata::report_directory_load what{std::move(load), std::move(room_bytes)};
     send(settings_.controller, controller_request{{}, std::move(what), caf::actor_cast<controller_client>(this)});
   }
 

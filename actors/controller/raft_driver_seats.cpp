@@ -17,7 +17,7 @@ constexpr std::int64_t profile_every_ticks = 5'000 / raft_tick_ms;
 
 void raft_driver_state::exchange_profiles(const peer_status& status) {
   replacement_.met(status.node);
-  if (!voter_rack_ || status.protocol < peer_protocol::release_0_3)
+  if (!voter_rack_)
     return;
   raft::message profile;
   profile.type = raft::message_type::profile;
@@ -55,8 +55,8 @@ void raft_driver_state::watch_quorum() {
   if (core_->current().leader != raft::no_node)
     led_at_ticks_ = ticks_;
   // A message that arrives before the other node's driver has subscribed is dropped, so a spare repeats its profile.
-  if (auto leader = core_->current().leader; ticks_ % profile_every_ticks == 0 && !core_->members().has(node_)
-                                             && peers_.speaks(leader, peer_protocol::release_0_3))
+  if (auto leader = core_->current().leader;
+      ticks_ % profile_every_ticks == 0 && !core_->members().has(node_) && peers_.contains(leader))
     exchange_profiles({leader, true, {}, false, {}});
   if (ticks_ % explain_every_ticks != 0)
     return;

@@ -24,8 +24,7 @@ public:
   std::optional<std::uint64_t> open(const topic_partition& partition, completion done) {
     auto leader = leader_of(partition);
     auto id = calls_.open(
-        {leader, peer_protocol::features,
-         [done](result<Response> response) { done(response ? *response : Response{.code = errc::timed_out}); },
+        {leader, [done](result<Response> response) { done(response ? *response : Response{.code = errc::timed_out}); },
          [this, partition, leader] { return leader_of(partition) != leader; }});
     if (id)
       return *id;

@@ -56,7 +56,3 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::producer_id_reply)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::producer_id_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::metadata_update)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::metadata_subscription)
-
-#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
-#include "actors/interface/controller_messages.hpp"
-#endif

@@ -17,8 +17,6 @@ namespace troupe {
 template <class Response>
 struct peer_call {
   node_id to; ///< may be the own node, which is always reachable
-  /// The peer protocol version that added the request.
-  std::int16_t protocol = peer_protocol::initial;
   /// Runs in the actor, and may open further calls. After an error, the request may or may not have been carried out.
   /// Errors: timed_out; io_error if the connection is lost; not_leader if the call is obsolete.
   std::function<void(result<Response>)> done;
@@ -42,12 +40,10 @@ public:
   peer_calls& operator=(const peer_calls&) = delete;
 
   /// The id to send the request with. After an error nothing must be sent, and `done` is not called. Errors: io_error
-  /// if the node is not connected, unsupported_version, busy.
+  /// if the node is not connected, busy.
   result<std::uint64_t> open(peer_call<Response> call) {
     if (call.to != own_ && !peers_.contains(call.to))
       return fail(errc::io_error, "it is not connected to this node");
-    if (call.to != own_ && !peers_.speaks(call.to, call.protocol))
-      return fail(errc::unsupported_version, "its release does not support the request: upgrade it");
     if (in_flight_.size() >= in_flight_max)
       return fail(errc::busy, "too many requests to other nodes are in flight");
     in_flight_.emplace(++last_id_, open_call{std::move(call), timer_.now_ms() + timeout_ms_});

@@ -27,13 +27,13 @@ enum class peer_service : std::uint8_t {
   controller = 1,   // questions to the active controller, and its answers
   replication = 2,  // followers and leaders of partitions: runtime/replication's messages
   directory = 3,    // where the nodes of the cluster are: questions of those that join it, and the answers
-  client = 4,       // Kafka requests of clients inside a node, and the responses; from protocol 5
-  worker = 5,       // placed actors; from protocol 5
-  transactions = 6, // markers and verifications; from metadata.version 8
-  share = 7,        // share-partition state, lag and dead letters; from metadata.version 8
-  admin = 8,        // statistics for the console; from protocol 5
-  registry = 9,     // requests to the schema registry; from protocol 6
-  probe = 10,       // clocks and fencing; from protocol 8
+  client = 4,       // Kafka requests of clients inside a node, and the responses
+  worker = 5,       // placed actors
+  transactions = 6, // markers and verifications
+  share = 7,        // share-partition state, lag and dead letters
+  admin = 8,        // statistics for the console
+  registry = 9,     // requests to the schema registry
+  probe = 10,       // clocks and fencing
 };
 constexpr std::size_t peer_service_count = 11;
 

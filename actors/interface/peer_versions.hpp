@@ -4,33 +4,23 @@
 #include "runtime/metadata/features.hpp"
 
 #include <algorithm>
+#include <string_view>
 
 namespace troupe {
 
 /// Versions of the protocol between nodes. A message is sent only to a peer that shares the version that added it.
 namespace peer_protocol {
-constexpr std::int16_t initial = 4;      ///< the first release
-constexpr std::int16_t features = 5;     ///< version ranges in the handshake; the command update_features
-constexpr std::int16_t release_0_3 = 6;  ///< messages that 0.2.0 cannot read
-constexpr std::int16_t release_0_4 = 7;  ///< messages that 0.3.0 cannot read
-constexpr std::int16_t release_0_5 = 8;  ///< messages that 0.4.0 cannot read
-constexpr std::int16_t release_0_6 = 9;  ///< messages that 0.5.0 cannot read
-constexpr std::int16_t release_0_7 = 10; ///< messages that 0.6.0 cannot read
-constexpr std::int16_t release_0_8 = 11; ///< messages that 0.7.0 cannot read
-constexpr std::int16_t release_0_9 = 12; ///< messages that 0.8.0 cannot read
-constexpr std::int16_t latest = release_0_9;
+/// That of the previous release: a rolling upgrade starts from no older one.
+constexpr std::int16_t lowest = 12;
+constexpr std::int16_t latest = 12;
+/// The oldest release that speaks `lowest`.
+constexpr std::string_view release_of_lowest = "0.9.0";
 } // namespace peer_protocol
 
-/// The default is the first release, which announces nothing.
+/// The default is this release.
 struct peer_versions {
-  metadata::version_range protocol{peer_protocol::initial, peer_protocol::initial};
-  metadata::feature_ranges features = metadata::initial_features();
-
-  static peer_versions of_this_release() {
-    return {{peer_protocol::initial, peer_protocol::latest}, metadata::supported_features()};
-  }
-
-  bool are_announced() const { return protocol.max >= peer_protocol::features; }
+  metadata::version_range protocol{peer_protocol::lowest, peer_protocol::latest};
+  metadata::feature_ranges features = metadata::supported_features();
 
   /// The highest protocol version that both speak, if any.
   std::optional<std::int16_t> shared_protocol(const peer_versions& other) const {

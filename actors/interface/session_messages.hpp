@@ -152,8 +152,7 @@ struct append_request {
   bool transaction_v2 = false;
   /// Built by a coordinator: it may be a marker, or a transactional batch without sequence numbers.
   bool from_coordinator = false;
-  bool from_heavy_user = false; ///< has no effect; kept for programs written against 0.6.0
-  std::uint64_t user = 0;       ///< a memory::producer_pool::user_key
+  std::uint64_t user = 0; ///< a memory::producer_pool::user_key
 };
 
 /// For all partitions of one request together: how much more may be read from disk.

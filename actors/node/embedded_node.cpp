@@ -98,7 +98,7 @@ public:
   parts(std::unique_ptr<node_system_config> config, caf::actor_system* system, embedded_options options)
       : config_(std::move(config)), own_system_(config_ ? std::make_unique<caf::actor_system>(*config_) : nullptr),
         system_(own_system_ ? own_system_.get() : system), options_(std::move(options)), node_(options_of(options_)),
-        clients_(*system_, node_) {}
+        clients_(*system_, node_, remote::open_link) {}
 
   ~parts() {
     if (life_)
@@ -110,8 +110,6 @@ public:
       return fail(errc::in_use, "this node is already running");
     if (auto ended = leave(end_at_once_time); !ended)
       return ended;
-    if (options_.listen && !system_->has_middleman())
-      return fail(errc::invalid_argument, "listeners need an actor system that has loaded caf::io::middleman");
     if (!options_.log_level.empty())
       set_up_logging_once(node_);
     node_ports ports{&storage::posix_file_system(), &the_clock(), system_seed()};

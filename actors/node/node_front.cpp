@@ -231,14 +231,15 @@ node_front_actor::behavior_type node_front(node_front_actor::stateful_pointer<no
   };
 }
 
-node_clients::node_clients(caf::actor_system& system, const config::node_options& options) {
+node_clients::node_clients(caf::actor_system& system, const config::node_options& options,
+                           remote::link_factory sockets) {
   front_settings settings;
   settings.principal.name = options.native_principal;
-  // A socket costs less CPU than the peer link and reaches older releases, but carries no principal.
+  // A socket costs less CPU than the peer link, but carries no principal.
   auto is_plain = std::ranges::none_of(config::effective_listeners(options),
                                        [](auto& one) { return config::has_tls(one) || config::has_sasl(one); });
-  if (system.has_middleman() && is_plain && !options.authorizer_enable)
-    settings.open = remote::open_link;
+  if (is_plain && !options.authorizer_enable)
+    settings.open = std::move(sockets);
   front = system.spawn(node_front, settings);
   if (options.authorizer_enable)
     authorized = remote::connect_in_node(system, caf::actor_cast<caf::actor>(front), settings.principal);

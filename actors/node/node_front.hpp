@@ -107,7 +107,8 @@ inline cluster_access access_by(const node_front_actor& front) {
 /// Owns a front, and the access that the node's options give to clients in its process. With an authorizer they get
 /// no handles to partitions or the controller, so that every request passes the dispatch table.
 struct node_clients {
-  node_clients(caf::actor_system& system, const config::node_options& options);
+  /// `sockets` opens Kafka connections to other brokers. Without it, clients reach them only over the peer links.
+  node_clients(caf::actor_system& system, const config::node_options& options, remote::link_factory sockets = {});
   ~node_clients() { close(); }
   node_clients(const node_clients&) = delete;
   node_clients& operator=(const node_clients&) = delete;

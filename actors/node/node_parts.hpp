@@ -62,7 +62,7 @@ struct node_ports {
   bool own_threads = true; ///< actors that wait for the disk get a thread each
   bool open_listeners = true;
   node_sizes sizes{};
-  /// The gate to the other nodes; empty: CAF's middleman.
+  /// The gate to the other nodes; empty: peer::start_peers().
   std::function<peer_gate_actor(caf::actor_system&, peer_incarnation)> open_peers{};
   descriptor_budget descriptors{};
   std::vector<std::shared_ptr<port_reservation>> reservations{}; ///< for listeners configured with port 0

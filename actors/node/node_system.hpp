@@ -8,7 +8,7 @@ namespace troupe {
 /// `configured` is the option num_io_threads.
 std::size_t worker_threads_for(std::int32_t configured);
 
-/// How CAF runs a node best; measured. Brings the middleman, which listeners need.
+/// How CAF runs a node best; measured.
 struct node_system_config : caf::actor_system_config {
   node_system_config() : node_system_config(0) {}
   /// `workers` is the option num_io_threads.

@@ -220,8 +220,8 @@ void door::accept_some() {
       return;
     const auto& from = (*accepted)->from;
     auto descriptor = (*accepted)->socket.release();
-    auto connection =
-        std::make_shared<transport>(descriptor, settings_.tls ? settings_.tls->accepting() : nullptr, from.to_string());
+    auto connection = std::make_shared<net::transport>(descriptor, settings_.tls ? settings_.tls->accepting() : nullptr,
+                                                       from.to_string());
     attempts_.push_back({next_attempt(),
                          false,
                          node_id{-1},
@@ -263,8 +263,8 @@ void door::start_dial(attempt_id id, node_id to, std::vector<socket_address> add
       why = descriptor.error().detail;
       continue;
     }
-    auto connection = std::make_shared<transport>(*descriptor, settings_.tls ? settings_.tls->connecting() : nullptr,
-                                                  where.to_string());
+    auto connection = std::make_shared<net::transport>(
+        *descriptor, settings_.tls ? settings_.tls->connecting() : nullptr, where.to_string());
     attempts_.push_back({id,
                          true,
                          to,
@@ -336,8 +336,6 @@ void door::on_secured(attempt& one) {
   mine.wanted = one.node;
   mine.session = one.session;
   mine.channel = one.channel;
-  if (one.omits_versions)
-    mine.versions = {};
   one.shake.send(encode(mine));
 }
 
@@ -398,8 +396,6 @@ void door::say(attempt& one, verdict_code code, std::string sentence) {
   }
   auto mine = settings_.self;
   mine.session = one.who.session;
-  if (!one.who.versions.are_announced())
-    mine.versions = {};
   one.shake.send(encode(verdict{code, std::move(sentence), std::move(mine)}));
   advance(one);
 }
@@ -413,7 +409,7 @@ void door::give_way(const attempt& to) {
 
 void door::hand_over(attempt& one) {
   one.over = true;
-  if (one.shake.connection()->has_pending()) { // CAF would not hear of them
+  if (one.shake.connection()->has_pending()) { // the link would not hear of them
     end(one, "the peer sent data before the end of the handshake");
     return;
   }

@@ -8,10 +8,10 @@
 
 #include "actors/peer/handshake.hpp"
 #include "actors/peer/peer_metrics.hpp"
-#include "actors/peer/refusal_log.hpp"
 #include "actors/peer/socket_address.hpp"
 #include "actors/peer/tls.hpp"
 #include "actors/peer/welcome.hpp"
+#include "runtime/net/refusal_log.hpp"
 
 #include <atomic>
 #include <functional>
@@ -31,7 +31,7 @@ using attempt_id = std::uint64_t;
 struct door_event {
   enum class kind : std::uint8_t {
     greeted,   ///< incoming: `answer` is due
-    committed, ///< incoming: `connection` is ready, this side serves
+    committed, ///< incoming: `connection` is ready
     welcomed,  ///< outgoing: `commit` or `drop` is due
     ready,     ///< outgoing: `connection` is ready
     failed,    ///< it is over
@@ -39,11 +39,11 @@ struct door_event {
   kind what;
   attempt_id attempt = 0;
   node_id node;
-  greeting who;             ///< but for failed
-  transport_ptr connection; ///< committed, ready
-  bool refused = false;     ///< failed: nobody listens there
-  bool later = false;       ///< failed: another connection with the same node goes first
-  std::string why;          ///< failed
+  greeting who;                  ///< but for failed
+  net::transport_ptr connection; ///< committed, ready
+  bool refused = false;          ///< failed: nobody listens there
+  bool later = false;            ///< failed: another connection with the same node goes first
+  std::string why;               ///< failed
   bool turned_away = false; ///< failed: the node that was dialed, or this one, found that they do not belong together
   bool by_seed = false;     ///< outgoing: it was not known whom to expect
   socket_address dialed{};  ///< ready
@@ -106,7 +106,6 @@ private:
     bool turned_away = false;
     bool by_seed = false;
     socket_address dialed = {};
-    bool omits_versions = false; ///< outgoing: the other node runs the first release
     std::uint8_t channel = 0;
   };
   using attempt_list = std::list<attempt>;
@@ -135,8 +134,7 @@ private:
   bool own_dial_goes_first(const attempt& incoming) const;
   std::string objection_to(const attempt& one, const greeting& who) const;
   std::string lineage_conflict(const greeting& who) const;
-  std::string version_conflict(node_id node, const peer_versions& versions) const;
-  void redial_without_versions(attempt& one);
+  std::string version_conflict(const greeting& who) const;
   void log_refusal(const attempt& one, const std::string& why);
   attempt* find(attempt_id id);
   std::int64_t now_ns() const;
@@ -154,7 +152,7 @@ private:
 
   // The thread's own.
   attempt_list attempts_;
-  refusal_log said_;
+  net::refusal_log said_;
   std::map<std::string, int> silent_closes_; ///< by dialed address: how many attempts in a row ended so
   metadata::feature_levels finalized_;
   std::int64_t accept_again_ns_ = 0; ///< no descriptors were left

@@ -19,6 +19,8 @@ std::string doubt_of(const greeting& self, const greeting& who) {
          + std::to_string(self.node.value()) + " joins only " + self.expected_cluster;
 }
 
+bool is_outdated(const greeting& who) { return who.versions.protocol.max < peer_protocol::lowest; }
+
 } // namespace
 
 void door::on_greeting(attempt& one) {
@@ -35,7 +37,7 @@ void door::on_greeting(attempt& one) {
     objection = "this is node " + std::to_string(settings_.self.node.value()) + ", not node "
                 + std::to_string(one.who.wanted.value());
   if (objection.empty())
-    objection = version_conflict(one.node, one.who.versions);
+    objection = version_conflict(one.who);
   if (!objection.empty()) {
     say(one, verdict_code::refused, std::move(objection));
   } else if (auto doubt = doubt_of(settings_.self, one.who); !doubt.empty()) {
@@ -57,10 +59,10 @@ void door::on_verdict(attempt& one) {
   auto said = decode_verdict(one.shake.body());
   if (!said) {
     end(one, said.error().detail);
-  } else if (said->code == verdict_code::refused && !said->mine.versions.are_announced() && !one.omits_versions) {
-    redial_without_versions(one);
   } else if (auto fenced = lineage_conflict(said->mine); !fenced.empty()) {
     end(one, std::move(fenced)); // not turned_away: the old quorum must not make a recovered node give up
+  } else if (is_outdated(said->mine)) {
+    end(one, version_conflict(said->mine)); // not turned_away, although it refuses: see below
   } else if (said->code == verdict_code::refused) {
     one.turned_away = true;
     end(one, "it refuses this node: " + said->sentence);
@@ -71,7 +73,7 @@ void door::on_verdict(attempt& one) {
   } else if (auto objection = objection_to(one, said->mine); !objection.empty()) {
     one.turned_away = true;
     end(one, std::move(objection));
-  } else if (auto conflict = version_conflict(said->mine.node, said->mine.versions); !conflict.empty()) {
+  } else if (auto conflict = version_conflict(said->mine); !conflict.empty()) {
     end(one, std::move(conflict)); // not turned_away: outdated peers must not make this node give up
   } else if (auto doubt = doubt_of(settings_.self, said->mine); !doubt.empty()) {
     end(one, std::move(doubt));
@@ -116,9 +118,6 @@ std::string door::objection_to(const attempt& one, const greeting& who) const {
   if ((who.cluster_id.empty() || who.cluster_id != self.cluster_id) && !may_be(who, ours) && !may_be(self, theirs))
     return name + " belongs to the cluster " + shown(who) + ", node " + std::to_string(self.node.value())
            + " to the cluster " + shown(self);
-  if (who.machine_id == self.machine_id)
-    return "CAF takes both processes for the same one (they share a network card and a process id): give the containers"
-           " network cards or process ids of their own";
   return {};
 }
 
@@ -137,20 +136,15 @@ std::string door::lineage_conflict(const greeting& who) const {
 }
 
 /// Empty if the node's release can work with this one and with the cluster's feature levels.
-std::string door::version_conflict(node_id node, const peer_versions& versions) const {
+std::string door::version_conflict(const greeting& who) const {
   const auto& self = settings_.self;
-  if (!self.versions.shared_protocol(versions))
-    return "no common peer protocol version: node " + std::to_string(node.value()) + " speaks "
-           + versions.protocol.to_string() + ", node " + std::to_string(self.node.value()) + " speaks "
-           + self.versions.protocol.to_string();
-  return metadata::feature_mismatch(node, versions.features, finalized_).value_or("");
-}
-
-void door::redial_without_versions(attempt& one) {
-  one.over = true;
-  start_dial(one.id, one.node, {one.dialed}, one.session);
-  if (auto* again = find(one.id))
-    again->omits_versions = true;
+  const auto name = "node " + std::to_string(who.node.value());
+  if (is_outdated(who))
+    return outdated_release(name);
+  if (!self.versions.shared_protocol(who.versions))
+    return "no common peer protocol version: " + name + " speaks " + who.versions.protocol.to_string() + ", node "
+           + std::to_string(self.node.value()) + " speaks " + self.versions.protocol.to_string();
+  return metadata::feature_mismatch(who.node, who.versions.features, finalized_).value_or("");
 }
 
 } // namespace troupe::peer

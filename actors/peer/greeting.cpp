@@ -13,6 +13,14 @@ constexpr std::uint32_t greeting_magic = 0x54725065; // "TrPe"
 
 enum class frame_kind : std::uint8_t { greeting = 1, verdict = 2, commit = 3, channel = 4 };
 
+constexpr std::uint16_t frame_version = 5;
+/// Still that of a commit. Any other frame of this version is from 0.1.0, which announces no protocol range.
+constexpr std::uint16_t first_frame_version = 4;
+
+constexpr std::uint16_t version_of(frame_kind kind) {
+  return kind == frame_kind::commit ? first_frame_version : frame_version;
+}
+
 /// Nobody's sentence or name is longer; what is gets cut, so that a frame always fits.
 constexpr std::size_t text_max_bytes = 256;
 constexpr std::string_view expected_cluster_feature = "cluster=";
@@ -66,9 +74,20 @@ peer_versions take_versions(read_cursor& in) {
     auto feature = take_text(in);
     versions.features[feature] = take_range(in);
   }
-  if (!versions.are_announced())
-    in.fail();
   return versions;
+}
+
+/// In the format of a CAF 0.17 node id: its type, a process id, and a host id of 20 bytes. Neither id may be zero.
+void put_machine_id(write_cursor& out, const greeting& from) {
+  constexpr std::uint64_t default_type = 0x3e9aab9bac79; // caf::atom("default")
+  std::vector<char> id;
+  write_cursor fields{id};
+  fields.number(default_type);
+  fields.number(std::uint32_t{1});
+  fields.number(std::uint64_t{1});
+  fields.number(from.node.value());
+  fields.number(from.incarnation.value());
+  put_text(out, {id.data(), id.size()});
 }
 
 void put_greeting(write_cursor& out, const greeting& from) {
@@ -77,25 +96,22 @@ void put_greeting(write_cursor& out, const greeting& from) {
   out.number(from.incarnation.value());
   out.number(from.session);
   put_text(out, from.cluster_id);
-  put_text(out, from.machine_id);
-  if (!from.versions.are_announced())
-    return;
+  put_machine_id(out, from);
   auto versions = from.versions;
   if (!from.expected_cluster.empty())
     versions.features[std::string{expected_cluster_feature} + from.expected_cluster] = {0, 0};
   put_versions(out, versions);
 }
 
-greeting take_greeting(read_cursor& in, std::uint16_t version) {
+greeting take_greeting(read_cursor& in) {
   greeting from;
   from.node = node_id{in.number<std::int32_t>()};
   from.wanted = node_id{in.number<std::int32_t>()};
   from.incarnation = peer_incarnation{in.number<std::uint64_t>()};
   from.session = in.number<std::uint64_t>();
   from.cluster_id = take_text(in);
-  from.machine_id = take_bytes(in);
-  if (version == ranged_greeting_version)
-    from.versions = take_versions(in);
+  take_bytes(in); // machine_id
+  from.versions = take_versions(in);
   std::erase_if(from.versions.features, [&](const auto& feature) {
     const auto is_cluster = feature.first.starts_with(expected_cluster_feature);
     if (is_cluster)
@@ -106,12 +122,12 @@ greeting take_greeting(read_cursor& in, std::uint16_t version) {
 }
 
 /// An empty frame of this kind, to be finished with `seal`.
-std::vector<char> begin_frame(frame_kind kind, const peer_versions& versions = {}) {
+std::vector<char> begin_frame(frame_kind kind) {
   std::vector<char> frame;
   write_cursor out{frame};
   out.number(std::uint32_t{0});
   out.number(greeting_magic);
-  out.number(versions.are_announced() ? ranged_greeting_version : greeting_version);
+  out.number(version_of(kind));
   out.number(static_cast<std::uint8_t>(kind));
   return frame;
 }
@@ -123,24 +139,20 @@ std::vector<char> seal(std::vector<char> frame) {
   return frame;
 }
 
-struct frame_start {
-  std::uint16_t version = 0;
-  frame_kind kind = frame_kind::greeting;
-};
-
-result<frame_start> take_start(read_cursor& in) {
+result<frame_kind> take_kind(read_cursor& in) {
   if (in.number<std::uint32_t>() != greeting_magic)
     return fail(errc::malformed, "the data received is not a Troupe peer handshake");
-  frame_start start;
-  start.version = in.number<std::uint16_t>();
-  start.kind = static_cast<frame_kind>(in.number<std::uint8_t>());
+  const auto version = in.number<std::uint16_t>();
+  const auto kind = static_cast<frame_kind>(in.number<std::uint8_t>());
   if (!in.ok())
     return fail(errc::malformed, "the handshake message is truncated");
-  if (start.version != greeting_version && start.version != ranged_greeting_version)
-    return fail(errc::unsupported_version,
-                "it speaks version " + std::to_string(start.version) + " of the handshake, this node versions "
-                    + std::to_string(greeting_version) + "-" + std::to_string(ranged_greeting_version));
-  return start;
+  if (version == version_of(kind))
+    return kind;
+  if (version == first_frame_version)
+    return fail(errc::unsupported_version, outdated_release("it"));
+  return fail(errc::unsupported_version, "it speaks version " + std::to_string(version)
+                                             + " of the handshake, this node version "
+                                             + std::to_string(version_of(kind)));
 }
 
 tl::unexpected<error> unexpected_frame() { return fail(errc::malformed, "unexpected handshake message"); }
@@ -152,7 +164,7 @@ bool well_formed(const read_cursor& in, const greeting& from) {
 } // namespace
 
 std::vector<char> encode(const greeting& from) {
-  auto frame = begin_frame(from.channel > 0 ? frame_kind::channel : frame_kind::greeting, from.versions);
+  auto frame = begin_frame(from.channel > 0 ? frame_kind::channel : frame_kind::greeting);
   write_cursor out{frame};
   if (from.channel > 0)
     out.number(from.channel);
@@ -161,7 +173,7 @@ std::vector<char> encode(const greeting& from) {
 }
 
 std::vector<char> encode(const verdict& from) {
-  auto frame = begin_frame(frame_kind::verdict, from.mine.versions);
+  auto frame = begin_frame(frame_kind::verdict);
   write_cursor out{frame};
   out.number(static_cast<std::uint8_t>(from.code));
   put_text(out, from.sentence);
@@ -170,6 +182,12 @@ std::vector<char> encode(const verdict& from) {
 }
 
 std::vector<char> encode_commit() { return seal(begin_frame(frame_kind::commit)); }
+
+std::string outdated_release(std::string_view node) {
+  const std::string previous{peer_protocol::release_of_lowest};
+  return std::string{node} + " runs a release before " + previous + ": upgrade it to " + previous
+         + " first, or stop all nodes and start them with this release";
+}
 
 result<std::size_t> body_size(std::string_view frame_header) {
   CHECK(frame_header.size() == greeting_frame_header_bytes);
@@ -185,13 +203,13 @@ result<std::size_t> body_size(std::string_view frame_header) {
 
 result<greeting> decode_greeting(std::string_view body) {
   read_cursor in{body};
-  auto start = take_start(in);
-  if (!start)
-    return fail(std::move(start));
-  auto channel = start->kind == frame_kind::channel ? in.number<std::uint8_t>() : std::uint8_t{0};
-  if (start->kind != frame_kind::greeting && channel == 0)
+  auto kind = take_kind(in);
+  if (!kind)
+    return fail(std::move(kind));
+  auto channel = *kind == frame_kind::channel ? in.number<std::uint8_t>() : std::uint8_t{0};
+  if (*kind != frame_kind::greeting && channel == 0)
     return unexpected_frame();
-  auto from = take_greeting(in, start->version);
+  auto from = take_greeting(in);
   from.channel = channel;
   if (!well_formed(in, from))
     return fail(errc::malformed, "malformed handshake message");
@@ -200,18 +218,16 @@ result<greeting> decode_greeting(std::string_view body) {
 
 result<verdict> decode_verdict(std::string_view body) {
   read_cursor in{body};
-  auto start = take_start(in);
-  if (!start)
-    return fail(std::move(start));
-  if (start->kind != frame_kind::verdict)
+  auto kind = take_kind(in);
+  if (!kind)
+    return fail(std::move(kind));
+  if (*kind != frame_kind::verdict)
     return unexpected_frame();
   verdict said;
   auto code = in.number<std::uint8_t>();
   said.code = static_cast<verdict_code>(std::min(code, static_cast<std::uint8_t>(verdict_code::refused)));
   said.sentence = take_text(in);
-  if (in.ok() && said.code == verdict_code::refused && start->version == greeting_version)
-    return said;
-  said.mine = take_greeting(in, start->version);
+  said.mine = take_greeting(in);
   if (!well_formed(in, said.mine))
     return fail(errc::malformed, "malformed handshake response");
   return said;
@@ -219,10 +235,10 @@ result<verdict> decode_verdict(std::string_view body) {
 
 result<void> decode_commit(std::string_view body) {
   read_cursor in{body};
-  auto start = take_start(in);
-  if (!start)
-    return fail(std::move(start));
-  if (start->kind != frame_kind::commit || in.remaining() != 0)
+  auto kind = take_kind(in);
+  if (!kind)
+    return fail(std::move(kind));
+  if (*kind != frame_kind::commit || in.remaining() != 0)
     return unexpected_frame();
   return {};
 }

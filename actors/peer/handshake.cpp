@@ -27,7 +27,7 @@ bool is_connected_to_itself(int descriptor) {
 
 } // namespace
 
-handshake::handshake(transport_ptr over, bool connecting)
+handshake::handshake(net::transport_ptr over, bool connecting)
     : over_(std::move(over)), stage_(connecting ? stage::connecting : stage::securing),
       events_(connecting ? POLLOUT : POLLIN) {
   in_.resize(greeting_frame_header_bytes);
@@ -82,7 +82,7 @@ handshake::step handshake::connect() {
 }
 
 handshake::step handshake::secure() {
-  if (auto outcome = over_->secure(); outcome != io_outcome::done)
+  if (auto outcome = over_->secure(); outcome != net::io_outcome::done)
     return block(outcome);
   stage_ = stage::idle;
   return step::secured;
@@ -91,7 +91,8 @@ handshake::step handshake::secure() {
 handshake::step handshake::write() {
   while (written_ < out_.size()) {
     std::size_t put = 0;
-    if (auto outcome = over_->write(out_.data() + written_, out_.size() - written_, put); outcome != io_outcome::done)
+    if (auto outcome = over_->write(out_.data() + written_, out_.size() - written_, put);
+        outcome != net::io_outcome::done)
       return block(outcome);
     written_ += put;
   }
@@ -99,7 +100,7 @@ handshake::step handshake::write() {
   return step::sent;
 }
 
-// Exactly the frame and no byte more: what is behind it is for CAF.
+// Exactly the frame and no byte more: what is behind it is for the link.
 handshake::step handshake::read() {
   bool complete = false;
   if (in_.size() == greeting_frame_header_bytes) {
@@ -119,7 +120,7 @@ handshake::step handshake::read() {
 handshake::step handshake::fill(std::size_t size, bool& complete) {
   while (collected_ < size) {
     std::size_t got = 0;
-    if (auto outcome = over_->read(in_.data() + collected_, size - collected_, got); outcome != io_outcome::done)
+    if (auto outcome = over_->read(in_.data() + collected_, size - collected_, got); outcome != net::io_outcome::done)
       return block(outcome);
     collected_ += got;
   }
@@ -127,10 +128,10 @@ handshake::step handshake::fill(std::size_t size, bool& complete) {
   return step::received;
 }
 
-handshake::step handshake::block(io_outcome outcome) {
-  if (outcome == io_outcome::ended)
+handshake::step handshake::block(net::io_outcome outcome) {
+  if (outcome == net::io_outcome::ended)
     return fail(over_->trouble().empty() ? std::string{closed_by_other} : over_->trouble());
-  events_ = outcome == io_outcome::wants_read ? POLLIN : POLLOUT;
+  events_ = outcome == net::io_outcome::wants_read ? POLLIN : POLLOUT;
   return step::blocked;
 }
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/peer/greeting.hpp"
-#include "actors/peer/transport.hpp"
+#include "runtime/net/transport.hpp"
 
 #include <string>
 #include <string_view>
@@ -23,7 +23,7 @@ public:
   };
 
   /// `connecting`: begin_connect() was called for it, and may be under way.
-  handshake(transport_ptr over, bool connecting);
+  handshake(net::transport_ptr over, bool connecting);
 
   /// Goes on as far as it can without waiting.
   step advance();
@@ -38,7 +38,7 @@ public:
   const std::string& why() const noexcept { return why_; }
   /// Nobody listens there.
   bool refused() const noexcept { return refused_; }
-  const transport_ptr& connection() const noexcept { return over_; }
+  const net::transport_ptr& connection() const noexcept { return over_; }
 
 private:
   enum class stage : std::uint8_t { connecting, securing, idle, sending, receiving, over };
@@ -48,10 +48,10 @@ private:
   step write();
   step read();
   step fill(std::size_t size, bool& complete);
-  step block(io_outcome outcome);
+  step block(net::io_outcome outcome);
   step fail(std::string why);
 
-  transport_ptr over_;
+  net::transport_ptr over_;
   stage stage_;
   short events_ = 0;
   std::vector<char> out_;

@@ -32,8 +32,7 @@ std::uint8_t link_channels::begin(const door_event& connection) {
   hub_ = std::make_shared<channel_hub>();
   hub_->link = link_->address();
   hub_->session = who.session;
-  auto is_supported = environment_->self.versions.shared_protocol(who.versions) >= peer_protocol::release_0_6;
-  return static_cast<std::uint8_t>(is_supported && !has_given_up() ? environment_->connections - 1 : 0);
+  return static_cast<std::uint8_t>(has_given_up() ? 0 : environment_->connections - 1);
 }
 
 void link_channels::open(std::size_t count, const peer_client& subscriber) {

@@ -1,4 +1,4 @@
-// The messages of a link on the wire, from peer protocol 5. Numbers are big-endian.
+// The messages of a link on the wire. Numbers are big-endian.
 //
 //   frame     = size:u32 kind:u8 session:u64 rest       size counts what follows it
 //   hello     = (kind 0), or (kind 4) channels:u8 if that is above 0

@@ -1,15 +1,10 @@
-// What two links say to each other: through BASP in protocol 4, later as link_frames.hpp describes. These four types
-// are all that a node lets CAF build from what comes over the network; how much one may claim is checked before memory
-// is taken for it.
+// What two links say to each other. link_frames.hpp has the encoding.
 #pragma once
 
 #include "actors/interface/peer_messages.hpp"
 #include "runtime/base/limits.hpp"
 
 #include <vector>
-
-#include <caf/all.hpp>
-#include <caf/binary_deserializer.hpp>
 
 namespace troupe::peer {
 
@@ -28,10 +23,10 @@ struct piece_bytes {
   }
 };
 
-/// The first message of the side that dialed: names the connection, so that nothing of an older one is taken for new.
+/// The first message of each side: names the connection, so that nothing of an older one is taken for new.
 struct hello {
   std::uint64_t session = 0;
-  std::uint8_t channels = 0; ///< how many further connections the sender wants; from protocol 9
+  std::uint8_t channels = 0; ///< how many further connections the sender wants
 };
 
 /// A message of a lane, or a part of one; those of a lane come in order.
@@ -57,55 +52,5 @@ struct heartbeat {
   std::int64_t sent_ns = 0;
   bool is_answer = false;
 };
-
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, hello& x) {
-  return f(caf::meta::type_name("hello"), x.session);
-}
-
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, piece_bytes& x) {
-  if constexpr (std::is_same_v<Inspector, caf::serializer>) {
-    auto size = static_cast<std::uint32_t>(x.size());
-    if (auto problem = f(size))
-      return problem;
-    for (auto& part : x.parts)
-      if (!part.empty())
-        if (auto problem = f.apply_raw(part.size(), const_cast<char*>(part.data())))
-          return problem;
-    return caf::error{};
-  } else if constexpr (std::is_same_v<Inspector, caf::deserializer>) {
-    std::uint32_t size = 0;
-    if (auto problem = f(size))
-      return problem;
-    auto* source = dynamic_cast<caf::binary_deserializer*>(&f);
-    if (!source || size > source->remaining() || size > piece_max_bytes)
-      return caf::sec::end_of_stream;
-    x.parts.assign(1, bytes::allocate(size));
-    return size == 0 ? caf::error{} : f.apply_raw(size, x.parts.front().mutable_data());
-  } else {
-    auto size = x.size();
-    return f(caf::meta::type_name("bytes"), size);
-  }
-}
-
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, piece& x) {
-  return f(caf::meta::type_name("piece"), x.session, x.service, x.head_size, x.message_size, x.content);
-}
-
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, credit& x) {
-  return f(caf::meta::type_name("credit"), x.session, x.urgent_bytes, x.bulk_bytes);
-}
-
-template <class Inspector>
-typename Inspector::result_type inspect(Inspector& f, heartbeat& x) {
-  return f(caf::meta::type_name("heartbeat"), x.session, x.sent_ns, x.is_answer);
-}
-
-/// What a link can be sent from another node.
-using remote_link_actor =
-    caf::typed_actor<caf::reacts_to<hello>, caf::reacts_to<piece>, caf::reacts_to<credit>, caf::reacts_to<heartbeat>>;
 
 } // namespace troupe::peer

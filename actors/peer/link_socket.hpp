@@ -1,4 +1,4 @@
-// The connection of a link that speaks peer protocol 5. The link reads and writes it itself, with gather writes.
+// The connection of a link. The link reads and writes it itself, with gather writes.
 #pragma once
 
 #include "actors/peer/link_frames.hpp"

@@ -1,7 +1,6 @@
 #include "actors/peer/peer_link.hpp"
 
 #include "actors/peer/link_channels.hpp"
-#include "actors/peer/peer_scribe.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/net/link_quality.hpp"
 
@@ -9,10 +8,6 @@
 #include <chrono>
 #include <utility>
 
-#include <caf/binary_deserializer.hpp>
-#include <caf/binary_serializer.hpp>
-#include <caf/io/basp_broker.hpp>
-#include <caf/io/middleman.hpp>
 #include <spdlog/spdlog.h>
 
 namespace troupe::peer {
@@ -20,11 +15,6 @@ namespace troupe::peer {
 namespace {
 
 using std::chrono::milliseconds;
-
-/// How often to ask whether CAF has forgotten a connection; it takes it microseconds.
-constexpr auto look_again_after = milliseconds{2};
-/// Published in BASP's handshake, for as long as that takes.
-constexpr std::uint16_t basp_port = 1;
 
 std::int64_t monotonic_ns() { return system_clock{}.monotonic_ns(); }
 
@@ -45,7 +35,7 @@ void peer_link_state::start(node_id peer, std::shared_ptr<const link_environment
                             peer_clients subscribers) {
   peer_ = peer;
   environment_ = std::move(environment);
-  loop_ = environment_->threads ? environment_->threads->assign() : nullptr;
+  loop_ = environment_->threads->assign();
   subscribers_ = std::move(subscribers);
   quality_ = std::make_shared<net::link_quality>();
   counters_ = environment_->metrics->of(peer);
@@ -57,8 +47,6 @@ void peer_link_state::start(node_id peer, std::shared_ptr<const link_environment
 
 // Also when it fails: nobody is left to believe that the node is connected.
 peer_link_state::~peer_link_state() {
-  if (connection_)
-    connection_->over->cut();
   if (environment_)
     drop_attempts();
   if (channels_)
@@ -115,7 +103,6 @@ void peer_link_state::stop() {
   if (is_channel())
     return end_if_drained();
   drop_attempts();
-  next_.reset();
   if (!is_up()) {
     self_->quit(caf::exit_reason::user_shutdown);
     return;
@@ -182,8 +169,7 @@ void peer_link_state::on_door(door_event& event) {
 void peer_link_state::on_greeted(const door_event& event) {
   auto& entrance = *environment_->entrance;
   auto is_other = [&](peer_incarnation known) { return known != event.who.incarnation; };
-  if ((connection_ && is_other(connection_->who.incarnation)) || (welcoming_ != 0 && is_other(welcomed_))
-      || (next_ && is_other(next_->who.incarnation))) {
+  if ((connection_ && is_other(connection_->who.incarnation)) || (welcoming_ != 0 && is_other(welcomed_))) {
     entrance.answer(event.attempt, verdict_code::refused,
                     "another process is connected as " + node_name(peer_)
                         + ": every node of a cluster needs an id of its own");
@@ -191,10 +177,6 @@ void peer_link_state::on_greeted(const door_event& event) {
   }
   if (stopping_) {
     entrance.answer(event.attempt, verdict_code::refused, node_name(environment_->self.node) + " is stopping");
-    return;
-  }
-  if (!parse_machine_id(self_->system(), event.who.machine_id)) {
-    entrance.answer(event.attempt, verdict_code::refused, "malformed handshake message");
     return;
   }
   welcoming_ = event.attempt;
@@ -205,7 +187,7 @@ void peer_link_state::on_greeted(const door_event& event) {
 void peer_link_state::on_welcomed(const door_event& event) {
   if (event.by_seed && dialing_ == 0 && welcoming_ == 0 && !stopping_)
     dialing_ = event.attempt;
-  if (event.attempt == dialing_ && !connection_ && !next_ && parse_machine_id(self_->system(), event.who.machine_id)) {
+  if (event.attempt == dialing_ && !connection_) {
     environment_->entrance->commit(event.attempt);
     return;
   }
@@ -242,90 +224,23 @@ void peer_link_state::on_connection(door_event& event) {
     return; // nobody wants it any more: it is closed with the event
   drop_attempts();
   if (connection_)
-    lose(node_name(peer_) + " has reconnected");
-  if (closing_)
-    next_ = std::move(event);
-  else
-    establish(event);
+    disconnect(node_name(peer_) + " has reconnected");
+  establish(event);
 }
 
-// --- CAF's handshake ---
+// --- the connection ---
 
-caf::actor peer_link_state::basp() const {
-  return self_->system().middleman().named_broker<caf::io::basp_broker>(caf::atom("BASP"));
-}
-
-void peer_link_state::establish(door_event& event) {
-  auto machine = parse_machine_id(self_->system(), event.who.machine_id);
-  auto dialed = event.what == door_event::kind::ready;
-  auto offered_channels = channels_ ? channels_->begin(event) : std::uint8_t{0};
-  connection_ = std::make_unique<connection>(connection{std::move(event.connection), std::move(event.who), dialed,
-                                                        monotonic_ns(), machine.value_or(caf::node_id{})});
-  connection_->offered_channels = offered_channels;
-  if (environment_->self.versions.shared_protocol(connection_->who.versions) > peer_protocol::initial)
-    open_socket();
-  else if (dialed)
-    ask();
-  else
-    serve();
-}
-
-void peer_link_state::serve() {
-  auto self = caf::actor_cast<caf::strong_actor_ptr>(self_);
-  auto scribe = make_scribe(self_->system().middleman().backend(), connection_->over);
-  caf::anon_send(basp(), caf::publish_atom_v, std::move(scribe), basp_port, self, std::set<std::string>{});
-  caf::anon_send(basp(), caf::unpublish_atom_v, self_->address(), basp_port);
-}
-
-void peer_link_state::ask() {
-  auto session = connection_->who.session;
-  auto scribe = make_scribe(self_->system().middleman().backend(), connection_->over);
-  auto is_it = [this, session] { return connection_ && connection_->who.session == session && !connection_->remote; };
-  self_
-      ->request(basp(), milliseconds{environment_->timeouts.greeting_ms}, caf::connect_atom_v, std::move(scribe),
-                basp_port)
-      .then(
-          [this, is_it](const caf::node_id& machine, caf::strong_actor_ptr& remote, const std::set<std::string>&) {
-            if (!is_it())
-              return;
-            if (!remote || machine != connection_->machine) {
-              lose("the CAF node id differs from the one in the handshake");
-              return;
-            }
-            up(std::move(remote));
-            self_->send(connection_->remote, hello{connection_->who.session});
-          },
-          [this, is_it](const caf::error& why) {
-            if (is_it())
-              lose("CAF's handshake failed: " + self_->system().render(why));
-          });
-}
-
-void peer_link_state::on_hello(const hello& message) {
-  auto remote = self_->current_sender();
-  if (!connection_ || connection_->dialed || connection_->remote || connection_->who.session != message.session
-      || !remote)
-    return;
-  if (remote->node() != connection_->machine)
-    lose("the CAF node id differs from the one in the handshake");
-  else
-    up(remote);
-}
-
-void peer_link_state::up(caf::strong_actor_ptr remote) {
-  connection_->remote = caf::actor_cast<remote_link_actor>(std::move(remote));
+void peer_link_state::up() {
   connection_->is_up = true;
   connection_->heard_ns = monotonic_ns();
   if (is_channel())
     return;
-  if (connection_->remote)
-    self_->monitor(connection_->remote);
   ++retry_;
   counters_->connections.add();
   quality_->connected(announced_ && announced_->incarnation == connection_->who.incarnation,
                       monotonic_ns() / ns_per_ms);
   counters_->connected.set(1);
-  spdlog::info("peer_gate: connected with {} at {}{}", node_name(peer_), connection_->over->address(),
+  spdlog::info("peer_gate: connected with {} at {}{}", node_name(peer_), connection_->address,
                channels_ ? fmt::format(" (peer_connections = {})", channels_->size() + 1) : "");
   environment_->welcome->let_in();
   announce(true, false, {});
@@ -334,9 +249,6 @@ void peer_link_state::up(caf::strong_actor_ptr remote) {
 void peer_link_state::on_down(const caf::down_msg& down) {
   if (channels_)
     channels_->on_down(down);
-  if (is_up() && connection_->remote && down.source == connection_->remote)
-    lose(down.reason == caf::exit_reason::remote_link_unreachable ? "the connection was lost"
-                                                                  : "the peer closed the link");
 }
 
 void peer_link_state::end_channel(std::string why) {
@@ -354,6 +266,20 @@ void peer_link_state::on_channel(const channel_ended& ended) {
 }
 
 void peer_link_state::lose(const std::string& why) {
+  const auto lasted_ms = (monotonic_ns() - connection_->since_ns) / ns_per_ms;
+  disconnect(why);
+  if (is_channel())
+    return;
+  // Dialing at once tells whether the process is dead; but not again and again when connections do not last.
+  if (stopping_)
+    self_->quit(caf::exit_reason::user_shutdown);
+  else if (lasted_ms >= environment_->timeouts.steady_ms)
+    dial();
+  else
+    dial_later();
+}
+
+void peer_link_state::disconnect(const std::string& why) {
   count_queued(0);
   counters_->dropped_messages.add(connection_->out.queued_messages());
   if (is_channel()) {
@@ -366,64 +292,14 @@ void peer_link_state::lose(const std::string& why) {
     spdlog::info("peer_gate: {} has disconnected for a shutdown", node_name(peer_));
   else
     spdlog::log(stopping_ ? spdlog::level::debug : spdlog::level::warn, "peer_gate: connection with {} at {}: {}",
-                node_name(peer_), connection_->over->address(), why);
-  connection_->over->cut();
-  if (connection_->remote)
-    self_->demonitor(connection_->remote.address());
+                node_name(peer_), connection_->address, why);
   begin_round();
-  // At once tells whether the process is dead; but not again and again when connections do not last.
-  auto lasted_ms = (monotonic_ns() - connection_->since_ns) / ns_per_ms;
-  dial_at_once_ = lasted_ms >= environment_->timeouts.steady_ms;
-  if (lasted_ms >= environment_->timeouts.retry_last_ms)
+  if (monotonic_ns() - connection_->since_ns >= environment_->timeouts.retry_last_ms * ns_per_ms)
     retry_ms_ = 0;
-  closing_ = true;
-  closing_machine_ = connection_->machine;
   counters_->connected.set(0);
-  auto unheard = connection_->received_bytes() == connection_->heard_bytes;
+  auto unheard = connection_->socket->received_bytes() == connection_->heard_bytes;
   announce(false, false, why, unheard ? (monotonic_ns() - connection_->heard_ns) / ns_per_ms : 0);
   connection_.reset();
-  if (stopping_)
-    self_->quit(caf::exit_reason::user_shutdown);
-  else
-    look_again();
-}
-
-// CAF takes a process for connected, and refuses another connection with it, until it has cleaned up.
-void peer_link_state::look_again() {
-  auto later = [this] { self_->delayed_send(self_, look_again_after, link_look_again{}); };
-  self_->request(basp(), milliseconds{environment_->timeouts.greeting_ms}, caf::get_atom_v, closing_machine_)
-      .then(
-          [this, later](const caf::node_id&, const std::string& address, std::uint16_t) {
-            if (!address.empty()) {
-              later();
-              return;
-            }
-            closing_ = false;
-            if (auto next = std::exchange(next_, std::nullopt))
-              establish(*next);
-            else if (dial_at_once_)
-              dial();
-            else
-              dial_later();
-          },
-          [later](const caf::error&) { later(); });
-}
-
-std::string machine_id_of(caf::actor_system& system, const caf::node_id& machine) {
-  std::vector<char> raw;
-  caf::binary_serializer sink{system, raw};
-  auto named = machine;
-  if (sink(named))
-    raw.clear();
-  return {raw.begin(), raw.end()};
-}
-
-std::optional<caf::node_id> parse_machine_id(caf::actor_system& system, const std::string& text) {
-  caf::node_id machine;
-  caf::binary_deserializer source{system, text.data(), text.size()};
-  if (source(machine) || source.remaining() != 0 || !machine)
-    return std::nullopt;
-  return machine;
 }
 
 } // namespace troupe::peer

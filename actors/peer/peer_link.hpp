@@ -1,8 +1,9 @@
-// One other node: connects with it, holds the one handle of its link, watches over the connection, and passes messages
-// both ways within bounds. Lives as long as the gate, through any number of connections.
+// One other node: connects with it, watches over the connection, and passes messages both ways within bounds. Lives as
+// long as the gate, through any number of connections.
 //
-//   idle --dial--> greeting --> establishing (in protocol 4, CAF's handshake) --hello--> up
-//   up --down, silence, a newer connection--> closing (until CAF has forgotten it) --> idle, and at once dials again
+//   idle --dial--> greeting --commit--> establishing --hello--> up
+//   up --an error, silence--> idle, and dials again
+//   up --a newer connection--> establishing
 //
 // The other side may dial, too: at most one dial and one incoming attempt are under way, and door.hpp's rule says which
 // of the two goes first.
@@ -42,7 +43,7 @@ struct link_environment {
   peer_metrics_ptr metrics;
   welcome_ptr welcome;
   supervision_log_ptr supervision{};
-  std::shared_ptr<loop_threads> threads{}; ///< may be null if `self` speaks only protocol 4
+  std::shared_ptr<loop_threads> threads{};
   std::shared_ptr<metrics::warning_board> warnings{};
   std::size_t connections = 1; ///< to each peer
 };
@@ -71,8 +72,6 @@ struct link_resolved {
 struct link_pump {
   bool of_held = false; ///< sent by the clock, for what can wait
 };
-/// INTERNAL: see whether CAF has forgotten the last connection.
-struct link_look_again {};
 /// INTERNAL: the socket of that connection is ready.
 struct link_ready {
   std::uint64_t session = 0;
@@ -85,11 +84,10 @@ struct channel_ended {
 };
 
 using peer_link_actor =
-    remote_link_actor::extend<caf::reacts_to<peer_send>, caf::reacts_to<peer_subscription>, caf::reacts_to<door_event>,
-                              caf::reacts_to<link_target>, caf::reacts_to<cluster_known>, caf::reacts_to<link_stop>,
-                              caf::reacts_to<link_tick>, caf::reacts_to<link_retry>, caf::reacts_to<link_resolved>,
-                              caf::reacts_to<link_look_again>, caf::reacts_to<link_pump>, caf::reacts_to<link_ready>,
-                              caf::reacts_to<channel_ended>>;
+    caf::typed_actor<caf::reacts_to<peer_send>, caf::reacts_to<peer_subscription>, caf::reacts_to<door_event>,
+                     caf::reacts_to<link_target>, caf::reacts_to<cluster_known>, caf::reacts_to<link_stop>,
+                     caf::reacts_to<link_tick>, caf::reacts_to<link_retry>, caf::reacts_to<link_resolved>,
+                     caf::reacts_to<link_pump>, caf::reacts_to<link_ready>, caf::reacts_to<channel_ended>>;
 
 /// What can wait.
 struct held_message {
@@ -125,32 +123,25 @@ public:
   void on_resolved(link_resolved& message);
   void on_tick();
   void disconnect_if_outdated();
-  void look_again();
   void on_pump(link_pump what);
   void stop();
   bool is_stopping() const { return stopping_; }
   const loop_threads::lease& loop() const { return loop_; }
   void on_ready(link_ready ready);
-
-  void on_hello(const hello& message);
-  void on_piece(piece& message);
-  void on_credit(const credit& message);
-  void on_heartbeat(const heartbeat& message);
   void on_down(const caf::down_msg& down);
 
 private:
-  /// The `sent_ns` of a stopping node's last heartbeat. Older releases echo it like any other.
+  /// The `sent_ns` of a stopping node's last heartbeat.
   static constexpr std::int64_t last_heartbeat_mark = -1;
 
   /// From the end of the greeting to the end of the connection.
   struct connection {
-    transport_ptr over;
+    std::string address; ///< of the other end, for logs
     greeting who;
-    bool dialed;
     std::int64_t since_ns;
-    caf::node_id machine;
-    remote_link_actor remote{};            ///< protocol 4, once CAF's handshake is over
-    std::unique_ptr<link_socket> socket{}; ///< from protocol 5, instead of `over` and `remote`
+    std::unique_ptr<link_socket> socket;      ///< never null
+    std::shared_ptr<net::send_window> window; ///< never null
+    std::uint8_t offered_channels;
     bool is_up = false;
     std::uint64_t heard_bytes = 0;
     std::int64_t heard_ns = 0;
@@ -158,11 +149,7 @@ private:
     inbound_lanes in{};
     std::array<std::uint64_t, lane_count> owed_bytes{}; ///< credit that was not sent yet
     std::map<topic_partition, held_message> held{};     ///< what can wait, by what it is about
-    std::shared_ptr<net::send_window> window{};         ///< with `socket`
-    std::uint8_t offered_channels = 0;
     bool is_peer_stopping = false;
-
-    std::uint64_t received_bytes() const { return socket ? socket->received_bytes() : over->received_bytes(); }
   };
 
   bool is_up() const { return connection_ && connection_->is_up; }
@@ -178,13 +165,14 @@ private:
   void dial_to(result<std::vector<socket_address>> addresses);
   void drop_attempts();
   void establish(door_event& event);
-  void open_socket();
-  void on_socket_hello(const hello& message);
+  void on_hello(const hello& message);
+  void on_piece(piece& message);
+  void on_credit(const credit& message);
+  void on_heartbeat(const heartbeat& message);
   void end_channel(std::string why);
   void count_queued(std::size_t size_bytes);
-  void serve();
-  void ask();
-  void up(caf::strong_actor_ptr remote);
+  void up();
+  void disconnect(const std::string& why);
   void lose(const std::string& why);
   void look_for_silence(std::int64_t now_ns);
   void post_warnings(std::int64_t now_ms);
@@ -199,7 +187,6 @@ private:
   void give_back(std::uint64_t session, lane which, std::uint64_t size_bytes, bool now);
   void announce(bool connected, bool refused, std::string why, std::int64_t silent_ms = -1);
   void end_if_drained();
-  caf::actor basp() const;
 
   peer_link_actor::pointer self_;
   node_id peer_;
@@ -215,13 +202,9 @@ private:
   attempt_id dialing_ = 0;   ///< 0: none
   attempt_id welcoming_ = 0; ///< 0: none
   peer_incarnation welcomed_;
-  bool dial_at_once_ = false; ///< the last connection was a good one
-  std::uint64_t retry_ = 0;   ///< the newest link_retry or link_resolved that counts
+  std::uint64_t retry_ = 0; ///< the newest link_retry or link_resolved that counts
   std::int64_t retry_ms_ = 0;
   std::unique_ptr<connection> connection_;
-  std::optional<door_event> next_; ///< greeted, and waits for the end of the one before
-  bool closing_ = false;           ///< CAF still knows the connection before
-  caf::node_id closing_machine_;
   bool pump_is_due_ = false;
   bool clock_is_set_ = false; ///< for what is held
   std::int64_t ticked_ns_ = 0;
@@ -244,10 +227,6 @@ peer_link_actor spawn_peer_link(caf::scheduled_actor* parent, node_id peer,
                                 std::shared_ptr<const link_environment> environment, peer_clients subscribers,
                                 std::shared_ptr<channel_hub> hub = nullptr);
 
-/// The name that CAF has for a process, as bytes, and back; nothing if they are none.
-std::string machine_id_of(caf::actor_system& system, const caf::node_id& machine);
-std::optional<caf::node_id> parse_machine_id(caf::actor_system& system, const std::string& text);
-
 } // namespace troupe::peer
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::door_event)
@@ -256,7 +235,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::link_stop)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::link_tick)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::link_retry)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::link_resolved)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::link_look_again)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::link_pump)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::link_ready)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::peer::channel_ended)

@@ -47,10 +47,6 @@ peer_link_actor::behavior_type peer_link(peer_link_actor::stateful_pointer<peer_
       [state](peer_send& m) { state->send(m); },
       [state](link_pump m) { state->on_pump(m); },
       [state](link_ready m) { state->on_ready(m); },
-      [state](const hello& m) { state->on_hello(m); },
-      [state](piece& m) { state->on_piece(m); },
-      [state](const credit& m) { state->on_credit(m); },
-      [state](const heartbeat& m) { state->on_heartbeat(m); },
       [state](const peer_subscription& m) { state->subscribe(m); },
       [state](door_event& m) { state->on_door(m); },
       [state](const link_target& m) { state->aim(m); },
@@ -68,7 +64,6 @@ peer_link_actor::behavior_type peer_link(peer_link_actor::stateful_pointer<peer_
       [state](const channel_ended& m) { state->on_channel(m); },
       [state](link_retry m) { state->on_retry(m); },
       [state](link_resolved& m) { state->on_resolved(m); },
-      [state](link_look_again) { state->look_again(); },
   };
 }
 

@@ -26,7 +26,7 @@ void peer_link_state::on_retry(link_retry message) {
 }
 
 void peer_link_state::dial() {
-  if (stopping_ || targets_.empty() || connection_ || next_ || closing_ || dialing_ != 0 || welcoming_ != 0)
+  if (stopping_ || targets_.empty() || connection_ || dialing_ != 0 || welcoming_ != 0)
     return;
   auto& target = targets_[target_];
   auto written = resolve(target.host, target.port, false);
@@ -67,7 +67,7 @@ void peer_link_state::dial_failed(bool refused, const std::string& why) {
     dial();
     return;
   }
-  if (!connection_ && !next_)
+  if (!connection_)
     announce(false, all_refused_, why);
   dial_later();
 }

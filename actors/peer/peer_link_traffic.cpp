@@ -29,10 +29,16 @@ std::int64_t traffic_now_ns() { return system_clock{}.monotonic_ns(); }
 
 // --- frames ---
 
-void peer_link_state::open_socket() {
-  auto session = connection_->who.session;
-  connection_->socket = std::make_unique<link_socket>(*connection_->over);
-  connection_->window = std::make_shared<net::send_window>(default_lane_limits[1].window_bytes);
+void peer_link_state::establish(door_event& event) {
+  const auto session = event.who.session;
+  const auto offered_channels = channels_ ? channels_->begin(event) : std::uint8_t{0};
+  connection_ = std::make_unique<connection>(
+      connection{.address = event.connection->address(),
+                 .who = std::move(event.who),
+                 .since_ns = traffic_now_ns(),
+                 .socket = std::make_unique<link_socket>(*event.connection),
+                 .window = std::make_shared<net::send_window>(default_lane_limits[1].window_bytes),
+                 .offered_channels = offered_channels});
   auto watched = connection_->socket->watch(loop_, [address = self_->address(), session](net::socket_event event) {
     if (auto link = caf::actor_cast<peer_link_actor>(address))
       caf::anon_send<caf::message_priority::high>(link, link_ready{session, event});
@@ -45,16 +51,12 @@ void peer_link_state::open_socket() {
 
 /// Never loses the connection: the write comes later.
 void peer_link_state::transmit(link_frame frame) {
-  if (connection_->socket) {
-    connection_->socket->push(std::move(frame));
-    pump_after_mailbox();
-  } else {
-    std::visit([this](auto& message) { caf::anon_send(connection_->remote, std::move(message)); }, frame);
-  }
+  connection_->socket->push(std::move(frame));
+  pump_after_mailbox();
 }
 
 void peer_link_state::on_ready(link_ready ready) {
-  if (!connection_ || !connection_->socket || connection_->who.session != ready.session)
+  if (!connection_ || connection_->who.session != ready.session)
     return;
   if (ready.event == net::socket_event::writable) {
     connection_->socket->on_writable();
@@ -74,15 +76,15 @@ void peer_link_state::on_ready(link_ready ready) {
     else if (auto* beat = std::get_if<heartbeat>(&frame))
       on_heartbeat(*beat);
     else if (connection_ && !is_up() && std::get<hello>(frame).session == ready.session)
-      on_socket_hello(std::get<hello>(frame));
+      on_hello(std::get<hello>(frame));
 }
 
 // Senders must find the channels once they hear of the connection, and must hear of it before a channel delivers.
-void peer_link_state::on_socket_hello(const hello& message) {
+void peer_link_state::on_hello(const hello& message) {
   if (channels_)
     channels_->open(std::min(message.channels, connection_->offered_channels),
                     subscriber_of(peer_service::replication));
-  up(nullptr);
+  up();
   if (channels_)
     channels_->connect();
   auto is_stopping = std::exchange(stopping_, false);
@@ -133,7 +135,7 @@ void peer_link_state::on_pump(link_pump what) {
     pump();
   if (!what.of_held)
     pump_is_due_ = false;
-  if (connection_ && connection_->socket)
+  if (connection_)
     if (auto flushed = connection_->socket->flush(); !flushed)
       lose(flushed.error().detail);
   if (is_up() && connection_->out.queued_messages() > 0)
@@ -173,7 +175,7 @@ void peer_link_state::let_go() {
 void peer_link_state::pump() {
   auto& out = connection_->out;
   auto waiting = out.queued_messages();
-  while (auto next = out.next(connection_->socket && connection_->socket->is_congested())) {
+  while (auto next = out.next(connection_->socket->is_congested())) {
     next->session = connection_->who.session;
     counters_->sent_bytes.add(next->content.size());
     transmit(std::move(*next));
@@ -193,10 +195,8 @@ void peer_link_state::on_credit(const credit& message) {
     return;
   connection_->out.give_back(lane::urgent, message.urgent_bytes);
   connection_->out.give_back(lane::bulk, message.bulk_bytes);
-  if (auto& window = connection_->window) {
-    window->on_delivered(message.bulk_bytes, traffic_now_ns());
-    connection_->out.set_window(lane::bulk, window->size_bytes());
-  }
+  connection_->window->on_delivered(message.bulk_bytes, traffic_now_ns());
+  connection_->out.set_window(lane::bulk, connection_->window->size_bytes());
   pump();
 }
 
@@ -271,10 +271,8 @@ void peer_link_state::on_heartbeat(const heartbeat& message) {
   if (has_sent_last_heartbeat_ && message.sent_ns == last_heartbeat_mark)
     return is_channel() ? end_channel({}) : lose("this node is stopping");
   counters_->round_trips.observe(traffic_now_ns() - message.sent_ns);
-  if (auto& window = connection_->window) {
-    window->on_round_trip(message.sent_ns, traffic_now_ns());
-    connection_->out.set_window(lane::bulk, window->size_bytes());
-  }
+  connection_->window->on_round_trip(message.sent_ns, traffic_now_ns());
+  connection_->out.set_window(lane::bulk, connection_->window->size_bytes());
 }
 
 void peer_link_state::on_tick() {
@@ -297,7 +295,7 @@ void peer_link_state::post_warnings(std::int64_t now_ms) {
     if (!text.empty() && environment_->warnings->post(subject, text, now_ms))
       spdlog::warn("peer_gate: {}: {}", subject, text);
   };
-  if (is_up() && connection_->socket)
+  if (is_up())
     quality_->observe(net::segment_counts_of(connection_->socket->descriptor()), now_ms);
   post("link to node ", quality_->problem(now_ms));
   if (is_up() && channels_ && channels_->has_given_up())
@@ -311,7 +309,7 @@ void peer_link_state::post_warnings(std::int64_t now_ms) {
 void peer_link_state::look_for_silence(std::int64_t now) {
   auto& timeouts = environment_->timeouts;
   auto silence_ms = timeouts.silence_ms * (is_channel() ? channel_silence_factor : 1);
-  auto received = connection_->received_bytes();
+  auto received = connection_->socket->received_bytes();
   auto slept = now - ticked_ns_ > 3 * timeouts.heartbeat_ms * ns_per_ms;
   if (received != connection_->heard_bytes || slept) {
     connection_->heard_bytes = received;

@@ -18,7 +18,7 @@ struct peer_timeouts {
   std::int64_t heartbeat_ms = 200;
   std::int64_t silence_ms = 1'000;  ///< after which a connection is cut
   std::int64_t connect_ms = 1'000;  ///< TCP
-  std::int64_t greeting_ms = 1'000; ///< TLS and the greeting; again for CAF's handshake
+  std::int64_t greeting_ms = 1'000; ///< TLS and the greeting; again for the link's hello
   std::int64_t retry_first_ms = 20; ///< between attempts to connect, doubled each time
   std::int64_t retry_last_ms = 500;
   std::int64_t steady_ms = 50; ///< where a connection ends that lasted for so long, the next attempt comes at once
@@ -38,7 +38,7 @@ struct peer_settings {
   welcome_ptr welcome = std::make_shared<peer::welcome>(); ///< filled in
   std::size_t handshakes_max = SIZE_MAX; ///< file descriptors for incoming connections that have not been identified
   supervision_log_ptr supervision{};     ///< records the restarts of links; may be null
-  peer_versions versions = peer_versions::of_this_release();
+  peer_versions versions{};
   std::shared_ptr<metrics::warning_board> warnings{}; ///< of bad links and failing lookups; may be null
   bool allows_plaintext = false;                      ///< also beyond loopback
   std::size_t connections = 1;                        ///< to each peer, unless the peer wants fewer
@@ -56,9 +56,6 @@ struct started_peers {
   started_gate_actor gate; ///< what a node's actors are given as their peer_gate_actor
   std::uint16_t port;      ///< where it listens
 };
-
-/// For the configuration of the actor system that start_peers() will be given, which also needs caf::io::middleman.
-void add_peer_messages(caf::actor_system_config& to);
 
 /// Listens, and starts the gate. An error is one sentence, and says what to do about it. The gate is told to end by an
 /// exit message, ends its links in order, and is gone within `timeouts.stop_ms` or little more; if it dies, its links

@@ -3,28 +3,13 @@
 
 #include <algorithm>
 
-#include <csignal>
-
-#include <caf/io/middleman.hpp>
 #include <spdlog/spdlog.h>
 
 namespace troupe::peer {
 
 namespace {
 
-// They travel with each message, so they are short.
-constexpr auto piece_name = "tP";
 constexpr std::size_t peer_threads_max = 8;
-
-result<void> check_system(caf::actor_system& system) {
-  if (!system.has_middleman())
-    return fail(errc::invalid_argument,
-                "the actor system has no middleman, which peer connections need: load caf::io::middleman");
-  if (!system.types().make_value(piece_name))
-    return fail(errc::invalid_argument, "the actor system lacks the peer message types: call "
-                                        "troupe::peer::add_peer_messages for its configuration");
-  return {};
-}
 
 result<socket_address> listening_address(const peer_settings& settings) {
   auto addresses = resolve(settings.host, settings.port, true);
@@ -60,28 +45,9 @@ result<tls_context_ptr> load_tls(const peer_settings& settings) {
   return tls_context::load(files, settings.self);
 }
 
-/// OpenSSL writes to a socket that the other side may have closed, on the thread of CAF's event loop.
-void ignore_broken_pipes(caf::actor_system& system) {
-  system.middleman().backend().post([] {
-    sigset_t broken_pipe;
-    sigemptyset(&broken_pipe);
-    sigaddset(&broken_pipe, SIGPIPE);
-    ::pthread_sigmask(SIG_BLOCK, &broken_pipe, nullptr);
-  });
-}
-
 } // namespace
 
-void add_peer_messages(caf::actor_system_config& to) {
-  to.add_message_type<piece>(piece_name);
-  to.add_message_type<hello>("tH");
-  to.add_message_type<credit>("tC");
-  to.add_message_type<heartbeat>("tB");
-}
-
 result<started_peers> start_peers(caf::actor_system& system, peer_settings settings) {
-  if (auto fit = check_system(system); !fit)
-    return fail(std::move(fit));
   auto where = listening_address(settings);
   if (!where)
     return fail(std::move(where));
@@ -89,8 +55,7 @@ result<started_peers> start_peers(caf::actor_system& system, peer_settings setti
   if (!tls)
     return fail(std::move(tls));
   auto environment = std::make_shared<link_environment>();
-  environment->self = {
-      settings.self, node_id{-1}, settings.incarnation, 0, settings.cluster_id, machine_id_of(system, system.node())};
+  environment->self = {settings.self, node_id{-1}, settings.incarnation, 0, settings.cluster_id};
   environment->self.versions = settings.versions;
   environment->self.expected_cluster = settings.expected_cluster;
   environment->threads = std::make_shared<loop_threads>(system, "peer");
@@ -117,8 +82,6 @@ result<started_peers> start_peers(caf::actor_system& system, peer_settings setti
   auto opened = door::open(std::move(entrance));
   if (!opened)
     return fail(std::move(opened));
-  if (*tls)
-    ignore_broken_pipes(system);
   if (*tls && settings.metrics)
     settings.metrics->certificate_expires_s.set((*tls)->expires_at_s());
   environment->entrance = std::move(*opened);

@@ -3,8 +3,8 @@
 // connection.
 #pragma once
 
-#include "actors/peer/transport.hpp"
 #include "runtime/base/types.hpp"
+#include "runtime/net/tls.hpp"
 
 #include <memory>
 #include <optional>

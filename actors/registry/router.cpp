@@ -111,7 +111,7 @@ private:
       finish(call, reply ? std::move(*reply) : unreachable(call_fate::unknown, to, reply.error()));
     };
     auto is_obsolete = [this, to, is_repeatable = call.is_repeatable()] { return is_repeatable && target_ != to; };
-    auto id = calls_->open({to, peer_protocol::release_0_3, done, is_obsolete});
+    auto id = calls_->open({to, done, is_obsolete});
     if (!id)
       return finish(call, unreachable(call_fate::not_attempted, to, id.error()));
     if (to != settings_.self)

@@ -99,10 +99,8 @@ private:
       auto set = [pages = request.pages, node](result<std::string> page) { pages->set(node, std::move(page)); };
       if (node == environment_.self)
         set(render(request.target));
-      else if (auto id = calls_->open({node, peer_protocol::features, set}))
+      else if (auto id = calls_->open({node, set}))
         send(node, false, *id, request.target);
-      else if (id.error() == errc::unsupported_version)
-        set(fail(errc::unsupported_version, "its release sends no statistics: upgrade it"));
       else
         set(fail(std::move(id)));
     }

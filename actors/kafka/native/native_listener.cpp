@@ -113,8 +113,7 @@ private:
   node_id any_broker() {
     std::vector<node_id> usable;
     for (auto node : peers_.nodes())
-      if (auto* broker = image_->find_broker(node);
-          broker && !broker->fenced && peers_.speaks(node, peer_protocol::features))
+      if (auto* broker = image_->find_broker(node); broker && !broker->fenced)
         usable.push_back(node);
     return broker_ || usable.empty() ? here_ : usable[rotation_++ % usable.size()];
   }
@@ -133,8 +132,6 @@ private:
     }
     if (!peers_.contains(node))
       return refuse("the peer link is down");
-    if (!peers_.speaks(node, peer_protocol::features))
-      return refuse("its release serves no clients over the peer link: upgrade it");
     stream_key key{node, request.client.id(), false};
     self_->monitor(request.client);
     add(key, {request.client, 1, 0});

@@ -201,13 +201,15 @@ CAF_TEST(the number of connections is changed while they come) {
   CAF_CHECK(becomes(true));
 }
 
-CAF_TEST(listeners need a middleman) {
+CAF_TEST(a node listens on a system without any module) {
   caf::actor_system_config config;
   caf::actor_system system{config};
   auto listening = options();
   listening.listen = true;
+  listening.node.listeners[0].port = test::free_port();
   embedded_node node{system, listening};
-  CAF_CHECK(node.start().error() == errc::invalid_argument);
+  CAF_REQUIRE(node.start());
+  CAF_CHECK(client_socket{listening.node.listeners[0].port}.is_served());
 }
 
 CAF_TEST(a stop without time is as a crash and nothing is lost) {

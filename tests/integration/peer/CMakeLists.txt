@@ -1,7 +1,7 @@
 # Real sockets on loopback, and real time: every wait has a deadline, and ends as soon as what it waits for has happened.
 troupe_test(peer REAL_TIME EXCEPT child.cpp
   ROOMS actors/peer actors/interface runtime/base runtime/security runtime/metrics
-  LINK CAF::io spdlog::spdlog)
+  LINK spdlog::spdlog)
 
 # A node as a process, to be stopped and killed.
 add_executable(peer-child child.cpp)

@@ -87,14 +87,6 @@ CAF_TEST(channels use TLS) {
   exchange_over(4, one, two);
 }
 
-CAF_TEST(an older release gets one connection) {
-  auto older = with_connections(2, 4);
-  older.versions.protocol.max = peer_protocol::release_0_5;
-  exchange_over(1, with_connections(1, 4), older);
-  older.versions = {};
-  exchange_over(1, older, with_connections(1, 4));
-}
-
 CAF_TEST(losing any connection is announced once and replaces them all) {
   peer_node one{with_connections(1, 4)};
   peer_node two{with_connections(2, 4)};
@@ -125,13 +117,7 @@ CAF_TEST(a stop drains every channel) {
 CAF_TEST(a link does without channels after they have failed to connect three times) {
   peer_node one{with_connections(1, 4)};
   peer_node two{settings_of(2)};
-  greeting who{two.id(),
-               one.id(),
-               peer_incarnation{2},
-               0,
-               "test",
-               machine_id_of(two.system(), two.system().node()),
-               peer_versions::of_this_release()};
+  greeting who{two.id(), one.id(), peer_incarnation{2}, 0, "test"};
   for (const int offer : {3, 3, 3, 0, 3}) {
     raw_client client{one.port()};
     ++who.session;

@@ -21,9 +21,7 @@ peer_settings patient(int node) {
 /// The test plays node 2, connected with node 1 in session 7.
 struct scripted_peer {
   scripted_peer() {
-    auto machine = machine_id_of(two.system(), two.system().node());
-    client.send(encode(
-        greeting{two.id(), one.id(), peer_incarnation{2}, 7, "test", machine, peer_versions::of_this_release()}));
+    client.send(encode(greeting{two.id(), one.id(), peer_incarnation{2}, 7, "test"}));
     client.read_frame();
     client.send(encode_commit());
     CAF_CHECK(client.read_frame() == "\0\0\0\0\0\0\0\0\7"sv);
@@ -57,22 +55,4 @@ CAF_TEST(an invalid frame ends the connection with its cause) {
     CAF_CHECK(link.one.in().wait_for_sentence(link.two.id(), cause));
     CAF_CHECK(link.client.is_closed());
   }
-}
-
-CAF_TEST(a node of protocol 4 exchanges more than a window over BASP) {
-  auto released = patient(2);
-  released.versions = {};
-  peer_node one{patient(1)};
-  peer_node two{released};
-  two.want({one.address()});
-  CAF_REQUIRE(one.in().wait_for(two.id(), true) && two.in().wait_for(one.id(), true));
-  CAF_CHECK(one.in().statuses().back().protocol == peer_protocol::initial);
-  auto body = bytes::copy_of(std::string(3'000'000, 'a'));
-  for (auto [from, to] : {std::pair{&one, &two}, std::pair{&two, &one}}) {
-    from->send(to->id(), peer_service::replication, "head", {body});
-    CAF_REQUIRE(to->in().wait_for_messages(1));
-    CAF_CHECK(to->in().received().front().body == body);
-  }
-  two.kill();
-  CAF_CHECK(one.in().wait_for(two.id(), false));
 }

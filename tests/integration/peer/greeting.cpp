@@ -10,9 +10,7 @@ using namespace troupe::peer;
 
 namespace {
 
-greeting some_greeting() {
-  return {node_id{3}, node_id{1}, peer_incarnation{0xfedcba9876543210}, 42, "cluster", std::string("\0\1\xff", 3)};
-}
+greeting some_greeting() { return {node_id{3}, node_id{1}, peer_incarnation{0xfedcba9876543210}, 42, "cluster"}; }
 
 std::string_view body_of(const std::vector<char>& frame) {
   return {frame.data() + greeting_frame_header_bytes, frame.size() - greeting_frame_header_bytes};

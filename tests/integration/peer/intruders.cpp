@@ -19,23 +19,12 @@ using namespace std::chrono_literals;
 
 namespace {
 
-greeting greeting_of(int node) {
-  return {node_id{node}, node_id{-1}, peer_incarnation{5}, 99, "test", "not a machine"};
-}
+greeting greeting_of(int node) { return {node_id{node}, node_id{-1}, peer_incarnation{5}, 99, "test"}; }
 
 bool still_serves(peer_node& node) {
   peer_node other{settings_of(7)};
   other.want({node.address()});
   return other.in().wait_for(node.id(), true) && node.in().wait_for(other.id(), true);
-}
-
-/// CAF's own bytes for the name of a process.
-std::string machine_id(caf::actor_system& system) {
-  std::vector<char> raw;
-  caf::binary_serializer sink{system, raw};
-  auto name = system.node();
-  static_cast<void>(sink(name));
-  return {raw.begin(), raw.end()};
 }
 
 } // namespace
@@ -105,21 +94,11 @@ CAF_TEST(who greets and does not go on is closed) {
   settings.timeouts.greeting_ms = 200;
   peer_node node{settings};
   raw_client client{node.port()};
-  auto greeting = greeting_of(2);
-  greeting.machine_id = machine_id(node.system());
-  client.send(encode(greeting));
+  client.send(encode(greeting_of(2)));
   auto said = decode_verdict(client.read_frame());
   CAF_REQUIRE(said);
-  CAF_CHECK(said->code == verdict_code::refused); // it claims to be this very process
-  raw_client second{node.port()};
-  peer_system_config config;
-  caf::actor_system elsewhere{config};
-  greeting.machine_id = machine_id(elsewhere);
-  second.send(encode(greeting));
-  said = decode_verdict(second.read_frame());
-  CAF_REQUIRE(said);
   CAF_CHECK(said->code == verdict_code::welcome);
-  CAF_CHECK(second.is_closed());
+  CAF_CHECK(client.is_closed());
   CAF_CHECK(still_serves(node));
 }
 
@@ -144,22 +123,15 @@ CAF_TEST(a frame of four gigabytes behind a good greeting is not believed) {
   peer_node node{settings_of(1)};
   CAF_REQUIRE(still_serves(node));
   auto before = resident_bytes();
-  peer_system_config config;
-  caf::actor_system elsewhere{config};
-  auto greeting = greeting_of(2);
-  greeting.machine_id = machine_id(elsewhere);
   raw_client client{node.port()};
-  client.send(encode(greeting));
+  client.send(encode(greeting_of(2)));
   auto said = decode_verdict(client.read_frame());
   CAF_REQUIRE(said);
   CAF_REQUIRE(said->code == verdict_code::welcome);
   client.send(encode_commit());
   std::vector<char> header;
   write_cursor out{header};
-  out.number(std::uint32_t{0x02000000}); // a direct message
-  out.number(std::uint32_t{0xffffffff}); // of so many bytes
-  for (auto field : {0u, 0u, 6u})
-    out.number(std::uint64_t{field});
+  out.number(std::uint32_t{0xffffffff});
   client.send(header);
   CAF_CHECK(client.is_closed());
   CAF_CHECK(!test::memory_tells || resident_bytes() < before + 16 * limits::mib);

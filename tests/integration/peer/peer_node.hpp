@@ -12,7 +12,6 @@
 #include <vector>
 
 #include <caf/all.hpp>
-#include <caf/io/middleman.hpp>
 
 namespace troupe::peer {
 
@@ -84,11 +83,8 @@ inline peer_client::behavior_type record(peer_client::pointer, std::shared_ptr<i
 
 struct peer_system_config : caf::actor_system_config {
   peer_system_config() {
-    load<caf::io::middleman>();
-    add_peer_messages(*this);
     set("scheduler.max-threads", std::size_t{1});
     set("scheduler.policy", caf::atom("sharing"));
-    set("middleman.workers", std::size_t{0});
   }
 };
 

@@ -70,7 +70,7 @@ public:
 
   /// What is answered to this greeting; nothing if the connection ends.
   std::optional<verdict> greet_as(int node) {
-    auto frame = encode(greeting{node_id{node}, node_id{-1}, peer_incarnation{5}, 99, "test", "machine"});
+    auto frame = encode(greeting{node_id{node}, node_id{-1}, peer_incarnation{5}, 99, "test"});
     SSL_write(ssl_, frame.data(), static_cast<int>(frame.size()));
     auto header = read(greeting_frame_header_bytes);
     if (header.size() < greeting_frame_header_bytes)

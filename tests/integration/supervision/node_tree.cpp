@@ -285,7 +285,7 @@ CAF_TEST(killing each kind of actor causes exactly the declared restarts) {
   for (const auto& [kind, actors] : actor_census::running())
     if (!actors.empty() && kind != tree::node.name && kind != "scheduled_actor") // CAF's default name
       if (std::ranges::count(all_kinds, std::string_view{kind}, &child_spec::name) != 1)
-        CAF_CHECK(kind == "config_server" || kind == "spawn_server" || kind == "middleman_actor"); // CAF's own
+        CAF_CHECK(kind == "config_server" || kind == "spawn_server"); // CAF's own
   for (const auto* victim : all_kinds) {
     CAF_MESSAGE("killing " << std::string{victim->name});
     check_failure_of(*victim);

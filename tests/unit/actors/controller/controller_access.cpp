@@ -283,15 +283,6 @@ CAF_TEST(bytes that are no message change nothing) {
   CAF_CHECK_EQUAL(nodes[2].controller.asked.size(), 1u);
 }
 
-CAF_TEST(a feature update is refused instead of being sent to a leader of the first release) {
-  caf::anon_send(nodes[1].access, peer_status{node_id{2}, true, {}, false, {}, -1, peer_protocol::initial});
-  leads(2);
-  caf::anon_send(nodes[1].access, controller_request{{}, metadata::update_features{}, client});
-  pass(std::chrono::milliseconds{10});
-  CAF_CHECK(nodes[2].controller.asked.empty());
-  CAF_CHECK(std::get<metadata::update_features_reply>(box.replies.at(0).what).what.detail.starts_with("node 2,"));
-}
-
 CAF_TEST(each active controller learns of the links of the other nodes) {
   auto links_at = [this](std::size_t at, int of) { return nodes[at].controller.links[node_id{of}]; };
   leads(1);

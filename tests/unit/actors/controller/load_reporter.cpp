@@ -12,7 +12,7 @@ namespace {
 controller_actor::behavior_type collecting(controller_actor::pointer self,
                                            std::vector<metadata::report_load>* reports) {
   return {[self, reports](const controller_request& m) {
-    reports->push_back(std::get<metadata::report_load>(m.what));
+    reports->push_back(std::get<metadata::report_directory_load>(m.what).load);
     self->send(m.reply_to, controller_reply{m.tag, errc::none, metadata::fencing_reply{}, {}});
   }};
 }

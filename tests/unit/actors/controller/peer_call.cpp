@@ -10,8 +10,8 @@ namespace {
 
 using outcomes = std::vector<std::string>;
 
-peer_status up(int node, std::int16_t protocol = peer_protocol::latest, std::uint64_t incarnation = 1) {
-  return {node_id{node}, true, peer_incarnation{incarnation}, false, {}, -1, protocol};
+peer_status up(int node, std::uint64_t incarnation = 1) {
+  return {node_id{node}, true, peer_incarnation{incarnation}, false, {}};
 }
 
 peer_status down(int node) { return {node_id{node}, false, {}, false, {}}; }
@@ -36,8 +36,8 @@ struct fixture : test_coordinator_fixture<> {
     calls->on(up(3));
   }
 
-  peer_call<std::string> call_to(int node, std::int16_t protocol = peer_protocol::initial) {
-    return {node_id{node}, protocol, [this, node](result<std::string> response) {
+  peer_call<std::string> call_to(int node) {
+    return {node_id{node}, [this, node](result<std::string> response) {
               seen.push_back(std::to_string(node) + ":"
                              + (response ? *response : std::string{name(response.error().code)}));
             }};
@@ -94,10 +94,9 @@ CAF_TEST(a lost peer fails its calls at once and no others) {
 }
 
 CAF_TEST(a call that cannot be sent is refused and never completed) {
-  calls->on(up(5, peer_protocol::features));
+  calls->on(up(5));
   CAF_CHECK(calls->open(call_to(4)).error() == errc::io_error);
-  CAF_CHECK(calls->open(call_to(5, peer_protocol::release_0_3)).error() == errc::unsupported_version);
-  CAF_CHECK(calls->open(call_to(5, peer_protocol::features)).has_value());
+  CAF_CHECK(calls->open(call_to(5)).has_value());
   pass(1s);
   CAF_CHECK_EQUAL(seen, outcomes{"5:timed_out"});
 }
@@ -126,8 +125,8 @@ CAF_TEST(only obsolete calls are failed as such) {
 
 CAF_TEST(a completion may retry) {
   auto retry = [this](const result<std::string>&) { open(3); };
-  CAF_REQUIRE(calls->open({node_id{2}, peer_protocol::initial, retry}).has_value());
-  CAF_REQUIRE(calls->open({node_id{1}, peer_protocol::initial, retry}).has_value());
+  CAF_REQUIRE(calls->open({node_id{2}, retry}).has_value());
+  CAF_REQUIRE(calls->open({node_id{1}, retry}).has_value());
   calls->on(down(2));
   pass(1s);
   CAF_CHECK_EQUAL(seen, outcomes{"3:timed_out"});
@@ -145,13 +144,12 @@ CAF_TEST(a response to an earlier incarnation matches nothing) {
 }
 
 CAF_TEST(the tracker reports each loss once and remembers the last process) {
-  connected_peers peers{peer_protocol::features};
+  connected_peers peers;
   CAF_CHECK(!peers.update(down(2)) && !peers.last_incarnation(node_id{2}));
-  CAF_CHECK(!peers.update(up(4, peer_protocol::initial)) && peers.empty());
+  CAF_CHECK(peers.empty());
   peers.update(up(3));
-  peers.update(up(2, peer_protocol::features, 7));
+  peers.update(up(2, 7));
   CAF_CHECK(peers.nodes() == (std::vector{node_id{2}, node_id{3}}));
-  CAF_CHECK(peers.speaks(node_id{2}, peer_protocol::features) && !peers.speaks(node_id{2}, peer_protocol::latest));
   CAF_CHECK(peers.update(down(2)));
   CAF_CHECK(!peers.update(down(2)));
   CAF_CHECK(!peers.contains(node_id{2}) && peers.last_incarnation(node_id{2}) == peer_incarnation{7});
