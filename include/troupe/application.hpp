@@ -31,7 +31,7 @@ public:
     static_assert(detail::entity_code<T>, "an entity needs a default constructor and a public `void operator()(const "
                                           "troupe::message&, troupe::context&)`; see <troupe/entity.hpp>");
     if constexpr (detail::entity_code<T>) {
-      detail::warn_of_near_misses<T>();
+      detail::check_signatures<T>();
       add<detail::entity_handler<T>>(std::move(name));
     }
     return *this;

@@ -34,9 +34,6 @@ namespace detail {
 /// Whether the sender of the current record waits for a reply that the handler has not given.
 bool awaits_reply(const context& in);
 
-/// Fails the call if its record is an ask without a reply.
-void reject_reply(const context& in);
-
 class byte_join;
 class byte_windows;
 class entity_rows;
@@ -218,8 +215,6 @@ private:
   friend void detail::reject_use(const context& in, const std::string& why);
 
   friend bool detail::awaits_reply(const context& in);
-
-  friend void detail::reject_reply(const context& in);
 
   friend class actor_calls;
   friend class detail::byte_join;

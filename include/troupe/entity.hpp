@@ -78,13 +78,13 @@ public:
       keyless_.revoked(topic, partition);
   }
 
-  new_key key_of(const message& input) requires has_key_of<T> { return {key_bytes(keyless_.key_of(input))}; }
+  new_key key_of(const message& input) requires has_key_of<T> { return keyless_.key_of(input); }
 
   event_time time_of(const message& input) requires has_time_of<T> {
     if constexpr (requires { T::time_of(input); })
-      return {to_ms(T::time_of(input))};
+      return T::time_of(input);
     else
-      return {to_ms(load(input.key(), context_).time_of(input))};
+      return load(input.key(), context_).time_of(input);
   }
 
   auto prepare(const message& input) const requires entity_prepares<T> { return T{}.prepare(input); }

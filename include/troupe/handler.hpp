@@ -180,12 +180,22 @@ template <class T>
 using key_of_result = std::remove_cvref_t<decltype(std::declval<T&>().key_of(std::declval<const message&>()))>;
 
 template <class T>
-concept has_time_of = std::same_as<time_of_result<T>, event_time>
-                      || (std::integral<time_of_result<T>> && sizeof(time_of_result<T>) == sizeof(std::int64_t));
+concept has_time_of = std::same_as<time_of_result<T>, event_time>;
 
 template <class T>
-concept has_key_of = std::same_as<key_of_result<T>, new_key>
-                     || (std::convertible_to<key_of_result<T>, std::string_view> && !prepares<T>);
+concept has_key_of = std::same_as<key_of_result<T>, new_key>;
+
+template <class T>
+concept names_time_of = requires { typename time_of_result<T>; } || requires { &T::time_of; };
+
+template <class T>
+concept names_key_of = requires { typename key_of_result<T>; } || requires { &T::key_of; };
+
+template <class T>
+concept names_migrate = requires { &T::migrate; };
+
+template <class T>
+concept reply_type = std::convertible_to<T, std::string_view> || has_codec<T> || std::is_empty_v<T>;
 
 template <class T>
 concept has_forwarded_value = requires(T& code, const message& input) {
@@ -195,17 +205,6 @@ concept has_forwarded_value = requires(T& code, const message& input) {
 template <class T>
 concept has_version = std::integral<decltype(T::version)> && std::bool_constant<(T::version >= 1)>::value;
 // clang-format on
-
-inline std::int64_t to_ms(event_time time) { return time.ms; }
-inline std::int64_t to_ms(std::integral auto ms) { return static_cast<std::int64_t>(ms); }
-inline std::string key_bytes(new_key key) { return std::move(key.bytes); }
-inline std::string key_bytes(std::string_view key) { return std::string{key}; }
-
-template <class Returned>
-[[deprecated("operator() returns a type without a codec, so an ask fails: give it one, or return void")]] void
-reply_without_codec(const context& in) {
-  reject_reply(in);
-}
 
 /// Calls code(arguments..., in), or without `in`, and replies with the result unless the call has replied itself.
 template <class T, class... Arguments>
@@ -219,13 +218,11 @@ void call_and_reply(T& code, context& in, Arguments&&... arguments) {
   using returned = std::remove_cvref_t<decltype(call())>;
   if constexpr (std::is_void_v<returned>) {
     call();
-  } else if constexpr (std::convertible_to<returned,
-                                           std::string_view> || has_codec<returned> || std::is_empty_v<returned>) {
+  } else if constexpr (reply_type<returned>) {
     if (const auto& reply = call(); awaits_reply(in))
       in.reply(reply);
   } else {
-    static_cast<void>(call());
-    reply_without_codec<returned>(in);
+    static_assert(reply_type<returned>, "operator() returns a type without a codec: give it one, or return void");
   }
 }
 
@@ -268,38 +265,15 @@ void call_for_record(T& code, const message& input, context& in) {
 template <class T>
 constexpr bool is_entity_handler = false;
 
-// A member that is almost right only gets a warning, since programs of earlier releases must still compile.
+/// A member with one of these names and another signature would silently never be called.
 template <class T>
-struct near_miss {
-  [[deprecated("key_of() repartitions this actor: make it return troupe::new_key, or rename it")]] static void
-  key_as_text() {}
-  [[deprecated("key_of() is never called: declare `troupe::new_key key_of(const troupe::message&)`")]] static void
-  unused_key_of() {}
-  [[deprecated("time_of() is taken as milliseconds: make it return troupe::event_time, or rename it")]] static void
-  time_as_number() {}
-  [[deprecated("time_of() is never called: declare `troupe::event_time time_of(const troupe::message&)`")]] static void
-  unused_time_of() {}
-  [[deprecated("migrate() is never called: declare `static constexpr int version` and `void migrate(int from, "
-               "troupe::context&)`")]] static void
-  unused_migrate() {}
-};
-
-template <class T>
-void warn_of_near_misses() {
-  if constexpr (has_key_of<T>) {
-    if constexpr (!std::same_as<key_of_result<T>, new_key>)
-      near_miss<T>::key_as_text();
-  } else if constexpr (requires { &T::key_of; }) {
-    near_miss<T>::unused_key_of();
-  }
-  if constexpr (has_time_of<T>) {
-    if constexpr (!std::same_as<time_of_result<T>, event_time>)
-      near_miss<T>::time_as_number();
-  } else if constexpr (requires { &T::time_of; }) {
-    near_miss<T>::unused_time_of();
-  }
-  if constexpr (!migrates<T> && requires { &T::migrate; })
-    near_miss<T>::unused_migrate();
+void check_signatures() {
+  static_assert(has_key_of<T> || !names_key_of<T>,
+                "declare `troupe::new_key key_of(const troupe::message&)`, or rename key_of()");
+  static_assert(has_time_of<T> || !names_time_of<T>,
+                "declare `troupe::event_time time_of(const troupe::message&)`, or rename time_of()");
+  static_assert(migrates<T> || !names_migrate<T>, "declare `static constexpr int version` and `void migrate(int from, "
+                                                  "troupe::context&)`, or rename migrate()");
 }
 
 template <class T>
@@ -385,13 +359,13 @@ public:
   bool has_closed() const override { return takes_windows<T>; }
   std::string key_of(const message& input) override {
     if constexpr (has_key_of<T>)
-      return key_bytes(code_.key_of(input));
+      return code_.key_of(input).bytes;
     else
       return any_handler::key_of(input);
   }
   std::int64_t time_of(const message& input) override {
     if constexpr (has_time_of<T>)
-      return to_ms(code_.time_of(input));
+      return code_.time_of(input).ms;
     else
       return input.timestamp();
   }
@@ -443,8 +417,7 @@ constexpr handler_traits traits_of() {
     static_assert(
         !requires { requires T::stateless; }, "a stateless type has nothing to migrate");
     traits.version = static_cast<int>(T::version);
-  } else if constexpr (
-      has_version<T> && !requires { requires T::stateless; } && !requires { &T::migrate; }) {
+  } else if constexpr (has_version<T> && !requires { requires T::stateless; }) {
     traits.version = static_cast<int>(T::version);
   }
   return traits;
@@ -474,7 +447,7 @@ public:
     using code = std::invoke_result_t<Factory>;
     handler_type type{[make = std::move(make)] { return std::make_unique<detail::handler_of<code>>(make); }, false};
     type.traits_ = detail::traits_of<code>();
-    detail::warn_of_near_misses<code>();
+    detail::check_signatures<code>();
     return type;
   }
 

@@ -4,8 +4,8 @@ import pathlib
 import sys
 
 import report
-from commands import BINARY, ROOT, run
-from report import check_contains, check_equal
+from commands import ROOT, run
+from report import check_equal
 
 SOURCE = pathlib.Path(__file__).with_name("mistakes.cpp.in")
 ERRORS = [
@@ -14,27 +14,25 @@ ERRORS = [
     "an entity needs a default constructor",
     "does not take this message",
     "a task is a function",
-]
-WARNINGS = [
     "returns a type without a codec",
-    "key_of() repartitions this actor",
-    "time_of() is taken as milliseconds",
-    "migrate() is never called",
-    "key_of() is never called",
-    "time_of() is never called",
+    "or rename key_of()",
+    "or rename key_of()",
+    "or rename time_of()",
+    "or rename time_of()",
+    "or rename migrate()",
 ]
 cases = report.Cases("compile errors")
 
 
 @cases.case
 def each_mistake_gets_one_line_that_says_what_to_write():
-    includes = [f"-I{folder}" for folder in (ROOT, ROOT / "include", pathlib.Path(BINARY).parent / "forwarding")]
+    includes = [f"-I{folder}" for folder in (ROOT, ROOT / "include")]
     output = run("c++", "-std=c++20", "-fsyntax-only", *includes, "-x", "c++", SOURCE, code=1, deadline_s=120).err
-    for kind, texts in {"error": ERRORS, "warning": WARNINGS}.items():
-        lines = [line for line in output.splitlines() if f": {kind}: " in line]
-        check_equal(len(lines), len(texts), f"the number of {kind}s in {output}")
-        for text in texts:
-            check_contains("\n".join(lines), text)
+    errors = [line for line in output.splitlines() if ": error: " in line]
+    check_equal(len(errors), len(ERRORS), f"the number of errors in {output}")
+    for text in ERRORS:
+        check_equal(sum(text in line for line in errors), ERRORS.count(text), f"errors with '{text}' in {output}")
+    check_equal(output.count(": warning: "), 0, f"the number of warnings in {output}")
 
 
 if __name__ == "__main__":
