@@ -11,7 +11,3 @@ target_link_libraries(troupe PRIVATE troupe_cli troupe_actors_node)
 troupe_precompile(troupe optimized)
 set_target_properties(troupe PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 install(TARGETS troupe RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
-
-# The released names of this library.
-set_target_properties(troupe_cli PROPERTIES OUTPUT_NAME troupe_actors_node_command EXPORT_NAME actors_node_command)
-add_library(troupe_actors_node_command ALIAS troupe_cli)

@@ -1,5 +1,5 @@
-# What `cmake --install` lays down: the public headers in include/troupe, the internal ones of install_headers.cmake below it, the libraries,
-# the binary, the licence and a CMake package `troupe` whose target troupe::troupe stands for all rooms together.
+# What `cmake --install` lays down: include/troupe and the headers that it includes, the libraries, the binary, the licence
+# and a CMake package `troupe` with the target troupe::troupe.
 include(CMakePackageConfigHelpers)
 
 set(package_dir ${CMAKE_INSTALL_LIBDIR}/cmake/troupe)
@@ -11,18 +11,8 @@ target_link_libraries(troupe_rooms INTERFACE ${rooms})
 add_library(troupe::troupe ALIAS troupe_rooms)
 install(TARGETS troupe_rooms EXPORT troupe)
 
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS cmake/moved_headers.txt)
-file(STRINGS cmake/moved_headers.txt moves REGEX "^[^#]")
-foreach(headers ${moves})
-  separate_arguments(headers)
-  list(POP_FRONT headers released)
-  list(TRANSFORM headers REPLACE "(.+)" "#include \"\\1\"\n")
-  string(CONCAT text "#pragma once\n" ${headers})
-  file(CONFIGURE OUTPUT forwarding/${released} CONTENT "${text}")
-endforeach()
 install(CODE "
   set(source \"${PROJECT_SOURCE_DIR}\")
-  set(forwarding \"${PROJECT_BINARY_DIR}/forwarding\")
   set(destination \"${CMAKE_INSTALL_INCLUDEDIR}/troupe\")
   if(NOT IS_ABSOLUTE \"\${destination}\")
     string(PREPEND destination \"\${CMAKE_INSTALL_PREFIX}/\")

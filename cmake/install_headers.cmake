@@ -1,15 +1,7 @@
-# Run by `cmake --install`: installs the public headers, the headers that a release has installed, and what those include.
-# The caller sets `source` and `forwarding`, the folders that hold them, and `destination`.
+# Run by `cmake --install`: installs the headers of include/troupe, and below them the internal ones that they include.
+# The caller sets `source`, the root of the repository, and `destination`.
 cmake_policy(VERSION 3.25)
-file(STRINGS ${source}/cmake/released_headers.txt waiting REGEX "^[^#]")
-file(GLOB_RECURSE forwarded RELATIVE ${forwarding} ${forwarding}/*.hpp)
-file(GLOB public RELATIVE ${source}/include ${source}/include/troupe/*.hpp)
-foreach(header ${waiting})
-  if(NOT EXISTS ${source}/${header} AND NOT header IN_LIST forwarded)
-    message(FATAL_ERROR "the released header ${header} is gone: name its replacement in cmake/moved_headers.txt")
-  endif()
-endforeach()
-list(APPEND waiting ${forwarded} ${public})
+file(GLOB waiting RELATIVE ${source}/include ${source}/include/troupe/*.hpp)
 
 while(waiting)
   list(POP_BACK waiting header)
@@ -17,7 +9,7 @@ while(waiting)
     continue()
   endif()
   set(seen_${header} TRUE)
-  foreach(root ${source} ${source}/include ${forwarding})
+  foreach(root ${source} ${source}/include)
     if(EXISTS ${root}/${header})
       string(REGEX REPLACE "^troupe/" "" path ${header})
       get_filename_component(folder ${destination}/${path} DIRECTORY)

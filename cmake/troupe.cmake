@@ -6,7 +6,7 @@ add_library(troupe_flags INTERFACE)
 target_include_directories(troupe_flags INTERFACE
   $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/troupe>
   $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>
-  $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/forwarding>)
+  $<BUILD_INTERFACE:${PROJECT_BINARY_DIR}/generated>)
 target_compile_features(troupe_flags INTERFACE cxx_std_20)
 target_compile_options(troupe_flags INTERFACE $<BUILD_INTERFACE:-Wall;-Wextra;-Wpedantic>)
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
@@ -60,8 +60,6 @@ function(troupe_library room)
   add_library(${target} STATIC ${arg_SOURCES})
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${name})
   troupe_group_sources(${target})
-  # Released headers keep their former includes for other programs, whose code may rely on them.
-  target_compile_definitions(${target} PRIVATE TROUPE_NO_TRANSITIVE_INCLUDES)
   if(room MATCHES "^(actors/|cli)")
     troupe_precompile(${target} optimized)
   endif()

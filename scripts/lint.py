@@ -91,7 +91,6 @@ def main() -> int:
             for path in new
             if path.endswith("/go.mod")
         ),
-        "released members": passes([sys.executable, "-B", "scripts/released_members.py"], [str(CONFIGURED)]),
         **lint_console(),
         "clang-tidy": check_cpp(cpp),
     }

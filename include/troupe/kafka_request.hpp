@@ -1,4 +1,4 @@
-// Sends any request of the Kafka protocol (runtime/wire) to a cluster, remote or in this process.
+// Sends any request of <troupe/kafka_messages.hpp> to a cluster, remote or in this process.
 //
 //     auto groups = client::call<wire::list_groups_response>(cluster, client::destination::broker(node_id{1}),
 //                                                            wire::list_groups_request{});

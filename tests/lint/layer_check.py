@@ -13,7 +13,7 @@ import tempfile
 
 import folder_rules
 from rooms import (FEATURE_HEADERS, FEATURE_WORDS, FEATURES, HEADER_ONLY, OPT_IN, OUTSIDE, PARTITION, PLAIN_PATHS,
-                   RELEASED_SECTION, ROOMS, SERVER_ONLY, USERS, allowed, may_link, room_of)
+                   ROOMS, SERVER_ONLY, USERS, allowed, may_link, room_of)
 from runtime_rules import plain_structs, violations
 
 SOURCES = (".cpp", ".hpp")
@@ -129,7 +129,7 @@ def feature_of(path):
 def check_features(root):
     problems = []
     for path in (path for path in files(root, SOURCES) if inside(path, [PARTITION])):
-        text = re.sub(RELEASED_SECTION, lambda section: "\n" * section.group().count("\n"), read(root, path))
+        text = read(root, path)
         found = {}
         if inside(path, PLAIN_PATHS):
             for match in re.finditer(FEATURE_WORDS, text, re.I):
@@ -200,7 +200,6 @@ GOOD = {
     "runtime/tier/a.hpp": "",
     "actors/partition/reads/a.hpp": "case list_offset::latest_tiered: // at the frontier\n",
     "actors/partition/features/tiering/a.hpp": '#include "actors/partition/reads/a.hpp"\n#include "runtime/tier/a.hpp"\n',
-    "actors/partition/log/a.hpp": "  // --- only for programs written against 0.3.0 ---\n  void follow_tier();\n};\n",
     "actors/partition/features/a.cpp": '#include "actors/partition/features/tiering/a.hpp"\n',
     "actors/node/a.hpp": '#include "actors/kafka/a.hpp"\n#include "actors/partition/a.hpp"\n',
     "actors/client/producer_actor.hpp": "struct tick {\n  int round = 0; // of caf::actor\n};\nstruct retired {\n  caf::actor proxy;\n};\n",
@@ -236,8 +235,6 @@ BAD = {
     "a feature in the manager": ("actors/partition/manager/b.cpp", '#include "actors/partition/features/tiering/a.hpp"\n'),
     "a feature's module in the partition": ("actors/partition/b.hpp", '#include "runtime/tier/a.hpp"\n'),
     "a feature's name in the log": ("actors/partition/log/b.cpp", "if (context_.is_tiered())\n"),
-    "a feature after the released members": ("actors/partition/log/b.hpp",
-                                             "// --- only for programs written against 0.3.0 ---\n}; void follow_tier();\n};\n"),
     "a feature in another": ("actors/partition/features/mirror/b.cpp", '#include "actors/partition/features/tiering/a.hpp"\n'),
     "an actor in a command": ("cli/b.cpp", '#include "actors/kafka/a.hpp"\n'),
     "a header that is not one of the allowed": ("cli/b.cpp", '#include "actors/client/producer_actor.hpp"\n'),

@@ -169,6 +169,7 @@ FOLDER_CYCLES = {
 
 # The headers of include/troupe. Each follows the rules of the room that implements it.
 PUBLIC = {
+    "runtime/wire": ["kafka_messages"],
     "runtime/client": ["assignor", "consumer_options", "group_options", "group_types", "new_record", "producer_options",
                        "record_batch", "share_types"],
     "actors/interface": ["blocking", "cluster_access"],
@@ -209,8 +210,6 @@ FEATURE_HEADERS = (FEATURES + "/", "actors/tier/", "runtime/mirror/", "runtime/r
 # The paths of a produce and a fetch do not even name one. latest_tiered is a constant of Kafka's ListOffsets.
 PLAIN_PATHS = [f"{PARTITION}/{name}" for name in ("follower", "leader", "log", "partition.cpp", "reads", "repair")]
 FEATURE_WORDS = r"(?<![a-z])(?<!latest_)tier|mirror|schema|write.cach|cached_topics"
-# Exempt from both rules, up to the end of its class or its #if.
-RELEASED_SECTION = r"(?ms)// --- only for programs written against .*?^(};|#endif)"
 
 # These use the rooms; no room uses them.
 USERS = ["tests", "examples"]

@@ -11,7 +11,7 @@ function(run)
   endif()
 endfunction()
 
-foreach(pattern include/troupe/runtime/base/bytes.hpp include/troupe/config/*.hpp
+foreach(pattern include/troupe/runtime/base/bytes.hpp include/troupe/node_options.hpp
                 include/troupe/producer.hpp include/troupe/consumer.hpp include/troupe/embedded_node.hpp
                 include/troupe/remote_cluster.hpp include/troupe/test_node.hpp lib/*troupe_runtime_base.a share/troupe/topologies/three-nodes.toml
                 share/doc/troupe/LICENSE
@@ -26,9 +26,11 @@ if(others)
   message(FATAL_ERROR "does not belong into a package: ${others}")
 endif()
 
-if(EXISTS ${prefix}/include/troupe/cli/help/kafka_spellings.hpp)
-  message(FATAL_ERROR "an internal header that no release had and no installed header includes was installed")
-endif()
+foreach(header runtime/metadata/image.hpp actors/interface/session_messages.hpp cli/help/kafka_spellings.hpp)
+  if(EXISTS ${prefix}/include/troupe/${header})
+    message(FATAL_ERROR "the internal header ${header} was installed")
+  endif()
+endforeach()
 
 file(GLOB_RECURSE libraries ${prefix}/libtroupe_lua.a ${prefix}/libtroupe_actors_builtin.a)
 execute_process(COMMAND nm --extern-only ${libraries} OUTPUT_VARIABLE symbols COMMAND_ERROR_IS_FATAL ANY)

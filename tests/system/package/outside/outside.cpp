@@ -1,14 +1,16 @@
-// What somebody else's project does with Troupe: records, a node inside of this process, a producer, a
-// consumer, a test node.
-#include "runtime/record/batch_view.hpp"
-#include "runtime/record/builder.hpp"
+// What somebody else's project does with Troupe: a node inside of this process, a producer, a consumer, a test node,
+// a Kafka request.
+#include <troupe/check.hpp>
 #include <troupe/consumer.hpp>
 #include <troupe/embedded_node.hpp>
+#include <troupe/kafka_messages.hpp>
+#include <troupe/kafka_request.hpp>
 #include <troupe/producer.hpp>
 #include <troupe/remote_cluster.hpp>
 #include <troupe/test_cluster.hpp>
 #include <troupe/test_node.hpp>
 
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
 
@@ -18,14 +20,6 @@
 using namespace troupe;
 
 namespace {
-
-bool builds_records() {
-  record::batch_builder builder;
-  auto added = builder.add(timestamp_ms{1}, "key", "value");
-  auto batch = builder.build();
-  auto view = record::batch_view::parse(batch.view());
-  return added && view && view->crc_ok() && view->record_count() == 1;
-}
 
 client::batch_handler::behavior_type reader(client::batch_handler::pointer self, caf::actor boss) {
   return {
@@ -62,6 +56,14 @@ bool tests_without_a_disk() {
   return node.create_topic("t") && node.write("t", {{"key", "value"}}) && node.records("t").size() == 1;
 }
 
+bool sends_a_kafka_request() {
+  testing::test_node node;
+  CHECK(node.create_topic("t"));
+  const auto response =
+      client::call<wire::metadata_response>(node.access(), client::destination::any_broker(), wire::metadata_request{});
+  return response && std::ranges::any_of(response->topics, [](const auto& topic) { return topic.name == "t"; });
+}
+
 bool says_what_is_wrong() {
   caf::actor_system_config config;
   caf::actor_system system{config};
@@ -84,8 +86,8 @@ bool runs_a_script_beside_its_own_lua() {
 int main() {
   auto folder = std::filesystem::temp_directory_path() / "troupe-outside";
   std::filesystem::remove_all(folder);
-  auto passed = builds_records() && produces_and_consumes(folder) && tests_without_a_disk() && says_what_is_wrong()
-                && runs_a_script_beside_its_own_lua();
+  auto passed = produces_and_consumes(folder) && tests_without_a_disk() && sends_a_kafka_request()
+                && says_what_is_wrong() && runs_a_script_beside_its_own_lua();
   std::filesystem::remove_all(folder);
   std::puts(passed ? "ok" : "failed");
   return passed ? 0 : 1;
