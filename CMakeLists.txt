@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(troupe VERSION 0.9.0 LANGUAGES CXX
+project(troupe VERSION 0.10.0 LANGUAGES CXX
         DESCRIPTION "A distributed event-streaming platform as an actor-model runtime")
 
 option(TROUPE_TESTS "Configure the tests and examples" ${PROJECT_IS_TOP_LEVEL})
