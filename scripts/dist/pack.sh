@@ -48,7 +48,7 @@ owners=$(dpkg-query -S "${patterns[@]}") || echo "pack: add the licences of thos
 mapfile -t packages < <({
   grep -v diversion <<< "$owners" | sed 's/: .*//'
   "$source/scripts/install-dependencies.sh" --list libraries # their headers are compiled in
-  printf '%s\n' libjs-chart.js libc-bin ca-certificates tzdata
+  printf '%s\n' libjs-chart.js libutfcpp-dev libc-bin ca-certificates tzdata
   dpkg-query -S /usr/include/boost/version.hpp | sed 's/: .*//'
 } | sort -u)
 {
