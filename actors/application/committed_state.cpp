@@ -5,7 +5,7 @@
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/wire/api_versions.hpp"
 #include "runtime/worker/commit/changelog_mark.hpp"
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 #include <troupe/blocking.hpp>
 
@@ -123,7 +123,7 @@ client::offset_map with_marks(client::offset_map commits, const admin_client::to
   for (auto& [input, position] : commits) {
     const auto end = ends.contains(input.partition) ? ends.at(input.partition) : offset{0};
     position.metadata =
-        worker::changelog_mark(changelog.id, end) + to_words(worker::parse_crash_mark(position.metadata));
+        worker::changelog_mark(changelog.id, end) + to_words(worker::parse_input_mark(position.metadata));
     if (input.topic == changelog.name) // of an actor without inputs
       position.next = end;
   }

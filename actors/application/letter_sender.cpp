@@ -199,7 +199,7 @@ private:
   client::named_partition letters_;
   client::group_offset committed_;
   offset end_;
-  worker::crash_mark mark_ = worker::parse_crash_mark(committed_.metadata);
+  worker::input_mark mark_ = worker::parse_input_mark(committed_.metadata);
   worker::replay_progress progress_ = worker::parse_replay_progress(committed_.metadata);
   std::map<std::string, letter_selection> selections_; ///< by their terms
   std::vector<pending_copy> pending_;

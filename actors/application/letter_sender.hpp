@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/application/actor_replay.hpp"
-#include "runtime/worker/commit/crash_mark.hpp"
+#include "runtime/worker/commit/input_mark.hpp"
 
 #include <troupe/record_batch.hpp>
 
@@ -20,7 +20,7 @@ struct letter_source {
   std::string transactional_id;
   std::string position_group;
   /// Also gets the mark of the committed position in the letter's partition.
-  std::function<result<letter_copy>(const client::received_record&, const worker::crash_mark&)> copy;
+  std::function<result<letter_copy>(const client::received_record&, const worker::input_mark&)> copy;
   std::int64_t records_max = INT64_MAX; ///< to read in each partition
   /// Only the instances below this number have an input that takes timers and windows. Nothing: all have one.
   std::optional<std::size_t> timer_instances{};

@@ -125,7 +125,7 @@ public:
 
   std::optional<text_pair> fire_next_timer() {
     std::optional<text_pair> failure;
-    step_ = {.what = worker::handler_step::kind::timers};
+    step_ = {.request = {.what = worker::step_kind::timers}};
     state_.progress.should_yield = true;
     try {
       run([this] { fire_timers(); });
@@ -221,7 +221,7 @@ private:
   /// Also handles what the record forwards to this instance.
   void handle(worker::batch_cursor cursor) {
     has_new_records_ = true;
-    for (step_ = {.what = worker::handler_step::kind::records, .cursor = std::move(cursor)};
+    for (step_ = {.request = {.what = worker::step_kind::records}, .cursor = std::move(cursor)};
          !step_.cursor->is_at_end();)
       run([this] { handle_records(); });
     if (state_.settings.repartitions)
@@ -231,8 +231,8 @@ private:
 
   void fire(bool is_input_idle) {
     for (auto calls = UINT64_MAX;
-         std::exchange(calls, state_.progress.calls) != state_.progress.calls || step_.needs_commit;) {
-      step_ = {.what = worker::handler_step::kind::timers, .is_input_idle = is_input_idle};
+         std::exchange(calls, state_.progress.calls) != state_.progress.calls || step_.result.needs_commit;) {
+      step_ = {.request = {.what = worker::step_kind::timers, .is_input_idle = is_input_idle}};
       run([this] { fire_timers(); });
     }
   }

@@ -49,8 +49,7 @@ class embedded_node {
 public:
   /// On an actor system of its own. Nothing runs yet.
   explicit embedded_node(embedded_options options);
-  /// On yours, which must outlive the node; with `listen` it must have loaded caf::io::middleman. Pass its
-  /// configuration to use_nonblocking_clock().
+  /// On yours, which must outlive the node. Pass its configuration to use_nonblocking_clock().
   embedded_node(caf::actor_system& system, embedded_options options);
   /// Stops, if stop() was not called: within node.shutdown_timeout_ms.
   ~embedded_node();

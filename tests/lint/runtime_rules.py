@@ -29,12 +29,8 @@ UNDER_TEST = re.compile(
     r"|\bgetenv\s*\(\s*\"\w*(?:TEST|SIMULAT)|(?:->|\.)run_until\b(?!\s*\(|[^;]*run_until\s*\()",
     re.M,
 )
-SETS_WATERMARK = re.compile(
-    r"\b(?:set_watermark|start_watermark|advance_idle)\s*\(|\btimes_?\.(?:observe|set_progress)\b"
-)
-WATERMARK_OWNERS = tuple(
-    f"runtime/worker/time/{name}." for name in ("watermark", "time_tables", "stored_time", "released_time")
-)
+SETS_WATERMARK = re.compile(r"\b(?:set_watermark|start_watermark)\s*\(")
+WATERMARK_OWNERS = ("runtime/worker/time/watermark.", "runtime/worker/time/time_tables.")
 COMMENT = re.compile(r"//[^\n]*")
 
 DELAYED_SEND = re.compile(
