@@ -3,4 +3,4 @@ troupe_limit_groups(20)
 troupe_library(actors/kafka
   DEPENDS runtime/mirror runtime/directories runtime/client runtime/security actors/security actors/interface runtime/base runtime/memory runtime/net runtime/object_store runtime/record runtime/wire runtime/metadata runtime/coordinator runtime/metrics runtime/share runtime/tier runtime/worker
           actors/scheduler actors/supervision
-  LINK CAF::io spdlog::spdlog ${RE2_LIBRARY})
+  LINK CAF::core spdlog::spdlog ${RE2_LIBRARY})

@@ -7,6 +7,7 @@
 #include "config/kafka/kafka_network.hpp"
 #include "config/node/listener_security.hpp"
 #include "config/options/option_table.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/broker_config.hpp"
 
 #include <spdlog/spdlog.h>
@@ -28,7 +29,7 @@ result<void> override_option(config::node_options& options, const std::string& k
     return {};
   auto valid = metadata::validate_value(known->is, value);
   if (valid)
-    metadata::write_member(row->member, options, metadata::trimmed(value));
+    metadata::write_member(row->member, options, strings::trim(value));
   return valid;
 }
 

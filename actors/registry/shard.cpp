@@ -152,7 +152,7 @@ private:
 
   /// Also sets the timer. Returns whether changes may go on.
   bool advance_mark() {
-    if (open_mark_ && !advance_mark_ && context().image->level() >= metadata::metadata_level::release_0_4)
+    if (open_mark_ && !advance_mark_)
       advance_mark_ = open_mark_(context(), self_->address(), [this] { wake_at(now().ms); });
     if (advance_mark_)
       mark_ = advance_mark_((group_ && group_->is_committed ? group_->state : state_).highest_id());

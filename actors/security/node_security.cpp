@@ -5,6 +5,7 @@
 #include "actors/security/jwks_source.hpp"
 #include "config/node/host_checks.hpp"
 #include "config/node/security_checks.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/security/authorizer.hpp"
 #include "runtime/security/crypto.hpp"
@@ -144,7 +145,7 @@ sasl_step node_security::authenticate_http(std::string_view authorization, const
     auto first = exchange.step("n,,\1auth=" + std::string{authorization} + "\1\1", image, now);
     return first.outcome == sasl_step::status::challenge ? exchange.step("\1", image, now) : first;
   }
-  auto credentials = from_base64(metadata::trimmed(authorization.substr(scheme.size()))).value_or("");
+  auto credentials = from_base64(strings::trim(authorization.substr(scheme.size()))).value_or("");
   auto colon = credentials.find(':');
   if (!is_same_name(scheme, "Basic") || colon == std::string::npos)
     return {sasl_step::status::failure, "Authentication failed", {}, "malformed Authorization header"};

@@ -1,5 +1,6 @@
 #include "runtime/metadata/actor_definition.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/group_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
 
@@ -91,7 +92,7 @@ void visit_actor_members(Actor& a, Visitor visit) {
 template <class T>
 void read_actor_member(const config_option& option, std::string_view value, T& member) {
   if constexpr (std::is_same_v<T, std::string>) {
-    member = trimmed(value);
+    member = strings::trim(value);
   } else if constexpr (std::is_same_v<T, std::int64_t>) {
     member = to_int64(value).value_or(0);
   } else if constexpr (std::is_class_v<T>) {
@@ -99,7 +100,7 @@ void read_actor_member(const config_option& option, std::string_view value, T& m
       member.emplace_back(part);
   } else {
     auto choices = split_list(option.choices);
-    member = static_cast<T>(std::find(choices.begin(), choices.end(), trimmed(value)) - choices.begin());
+    member = static_cast<T>(std::find(choices.begin(), choices.end(), strings::trim(value)) - choices.begin());
   }
 }
 
@@ -184,11 +185,6 @@ result<void> check_actor(const actor_definition& actor) {
 }
 
 } // namespace
-
-bool is_actor_option_of_0_2(std::string_view key) {
-  constexpr std::array<std::string_view, 5> added{"store", "standbys", "tables", "table.max.bytes", "timestamps"};
-  return std::ranges::count(added, key) == 0;
-}
 
 std::span<const config_option> actor_options() { return actor_option_rows; }
 

@@ -96,9 +96,6 @@ constexpr bool is_actor_state(std::string_view key) {
   return key == actor_paused_key || key == actor_restart_epoch_key;
 }
 
-/// Whether release 0.2.0 knows the key.
-bool is_actor_option_of_0_2(std::string_view key);
-
 std::span<const config_option> actor_options();
 /// Also accepts every key with actor_option_prefix. Null for an unknown key.
 const config_option* find_actor_option(std::string_view key);

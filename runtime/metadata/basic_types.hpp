@@ -20,7 +20,7 @@ using partition_epoch = named<struct partition_epoch_tag, std::int32_t>;
 using metadata_version = named<struct metadata_version_tag, std::uint64_t>;
 
 /// Tells copies of one cluster apart in the object store. The controller draws a new one whenever all brokers have
-/// restarted, which is how every copy begins. 0: the cluster is below metadata.version 10.
+/// restarted, which is how every copy begins. 0: none has been drawn yet.
 using writer_token = named<struct writer_token_tag, std::uint32_t>;
 
 constexpr node_id no_leader{-1};

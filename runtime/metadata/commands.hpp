@@ -47,7 +47,7 @@ struct register_broker {
   /// a later one, the directory is an older copy, and `storage_kept` means nothing. 0: not known.
   broker_epoch last_epoch = {};
 };
-/// The registration of a broker that stopped uncleanly while it used write caching. Since metadata.version 9.
+/// The registration of a broker that stopped uncleanly while it used write caching.
 struct register_unsynced_broker {
   register_broker broker;
   std::vector<topic_id> topics; ///< its replicas of these may lack acknowledged records; empty: of any topic
@@ -97,8 +97,8 @@ struct report_room {
 };
 
 /// A broker is sick. Repeat it about once a second while that lasts, because other replicas may catch up meanwhile.
-/// The cause network does not replace another cause. Answered with a fencing_reply. Since metadata.version 9.
-/// Errors: unknown_broker, stale_broker_epoch, unsupported_version.
+/// The cause network does not replace another cause. Answered with a fencing_reply.
+/// Errors: unknown_broker, stale_broker_epoch.
 struct report_sickness {
   node_id node;
   broker_epoch epoch;
@@ -107,13 +107,11 @@ struct report_sickness {
 };
 
 /// The nodes that a node is connected with, sent after each change and to each new active controller. Answered with a
-/// fencing_reply. Since peer protocol 6.
+/// fencing_reply.
 struct report_connections {
   node_id node;
   std::vector<node_id> connected;
 };
-/// Its name in release 0.3.0.
-using report_links = report_connections;
 
 /// Forgets a broker for good. Errors: unknown_broker; invalid_request: it is alive.
 struct unregister_broker {
@@ -348,7 +346,7 @@ struct feature_update {
   upgrade_kind kind = upgrade_kind::upgrade; // any number: others are refused
 };
 
-/// Finalizes feature levels, all or none (KIP-584). Error: invalid_argument. Since peer protocol 5.
+/// Finalizes feature levels, all or none (KIP-584). Error: invalid_argument.
 struct update_features {
   std::vector<feature_update> updates;
   bool validate_only = false;
@@ -357,8 +355,8 @@ struct update_features_reply {
   error what;
 };
 
-/// Changes ACLs, users and quotas, whose values the broker has validated. Since metadata.version 8.
-/// Errors: unsupported_version, policy_violation (a limit of security_image.hpp).
+/// Changes ACLs, users and quotas, whose values the broker has validated.
+/// Error: policy_violation (a limit of security_image.hpp).
 struct alter_security {
   std::vector<acl_binding> new_acls = {};
   std::vector<acl_filter> acl_deletions = {};
@@ -377,7 +375,7 @@ enum class replica_state : std::uint8_t {
   online,  ///< it runs again and may join the ISR
 };
 
-/// A broker reports changes of its replicas. Since metadata.version 9. Answered with a fencing_reply.
+/// A broker reports changes of its replicas. Answered with a fencing_reply.
 struct report_replicas {
   struct item {
     topic_id topic;
@@ -390,14 +388,14 @@ struct report_replicas {
 };
 
 /// A reassignment that a program computed: unlike alter_reassignments, it pins nothing. Answered with an
-/// alter_reassignments_reply. Other nodes may send it, and the next three, from metadata.version 9 on.
+/// alter_reassignments_reply.
 struct move_replicas {
   alter_reassignments what;
   move_cause cause = move_cause::manual;
 };
 
-/// All or nothing. Errors: unknown_topic_or_partition; invalid_request: an unknown broker, too few brokers would
-/// remain, or metadata.version is too low.
+/// All or nothing. Errors: unknown_topic_or_partition; invalid_request: an unknown broker, or too few brokers would
+/// remain.
 struct alter_placement {
   static constexpr partition_id every_partition{-1};
 
@@ -424,8 +422,7 @@ struct report_load {
   std::vector<topic_sizes> topics = {};
 };
 
-/// Takes the place of report_load. This command and the next two are answered with a fencing_reply, and exist since
-/// metadata.version 10.
+/// What a broker sends in place of a bare report_load. This command and the next two are answered with a fencing_reply.
 struct report_directory_load {
   report_load load;
   std::vector<std::int64_t> room_bytes = {}; ///< for more replicas, in each data directory that takes new ones
@@ -449,8 +446,7 @@ struct report_cordon {
   bool cordoned = true;
 };
 
-/// A broker's logs of the partitions that have no leader. Answered with a fencing_reply. Since
-/// metadata.version 10.
+/// A broker's logs of the partitions that have no leader. Answered with a fencing_reply.
 struct report_logs {
   struct item {
     topic_id topic;
@@ -483,7 +479,7 @@ struct tier_commit {
 };
 
 /// Commits that do not apply are dropped: a leader repeats one until its metadata decide it. Answered with a
-/// fencing_reply. Since metadata.version 9.
+/// fencing_reply.
 struct commit_tiers {
   node_id node;
   broker_epoch epoch;
@@ -492,7 +488,7 @@ struct commit_tiers {
 };
 
 /// Raises partition::local_start, but not above the tiered end. Only the current leader may, and it repeats the command
-/// until its metadata show the result. Answered with a fencing_reply. Since metadata.version 14.
+/// until its metadata show the result. Answered with a fencing_reply.
 struct commit_local_starts {
   struct item {
     topic_id topic;
@@ -538,8 +534,7 @@ struct foreign_head {
   std::uint64_t sequence = 0;
 };
 
-/// What a broker has seen in the object store. This command and the next are answered with a fencing_reply, and exist
-/// since metadata.version 11.
+/// What a broker has seen in the object store. This command and the next are answered with a fencing_reply.
 struct report_store {
   std::vector<store_claim> claims = {}; ///< the highest ones of one listing
   timestamp_ms listed_at{0};
@@ -552,7 +547,7 @@ struct attach_store {
   std::uint64_t highest_generation = 0; ///< in the store, when the operator decided
 };
 
-/// An attachment that also records whose histories the operator has given up. Since metadata.version 13.
+/// An attachment that also records whose histories the operator has given up.
 struct abandon_histories {
   static constexpr const char* kind = "writer"; ///< in metadata_image::deleted_names()
 
@@ -560,8 +555,7 @@ struct abandon_histories {
   std::vector<writer_token> writers = {};
 };
 
-/// Creates a topic whose partitions have records in the object store. Answered with a create_topics_reply. Since
-/// metadata.version 9.
+/// Creates a topic whose partitions have records in the object store. Answered with a create_topics_reply.
 struct restore_topic {
   struct item {
     partition_id partition;

@@ -171,9 +171,7 @@ public:
 
   writer_token store_writer() const { return store_writer_; }
   const metadata::store_ownership& store_ownership() const { return store_ownership_; }
-  bool owns_store() const {
-    return level() < metadata_level::release_0_5 || store_ownership_.status == store_status::owner;
-  }
+  bool owns_store() const { return store_ownership_.status == store_status::owner; }
   /// They may have been created again since.
   const deleted_name_table& deleted_names() const { return deleted_names_; }
   const link_table& links() const { return links_; }
@@ -286,7 +284,3 @@ bytes encode_snapshot(const metadata_image& image);
 result<image_ptr> decode_snapshot(std::string_view data);
 
 } // namespace troupe::metadata
-
-#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
-#include "runtime/metadata/records.hpp"
-#endif

@@ -1,4 +1,4 @@
-// What the controller is asked about cluster links. All of it needs metadata.version 9.
+// What the controller is asked about cluster links.
 #pragma once
 
 #include "runtime/base/error.hpp"
@@ -24,8 +24,8 @@ struct mirror_restart {
   topic_id source_topic{};
   std::int32_t partitions = 0; ///< at the source
   std::vector<offset> cuts{};  ///< for each local partition, where it is truncated; empty: the topic is created again
-  /// For a topic that is created again, from metadata.version 10 on: by partition, the offset up to which the source
-  /// has the same records. Empty: it is another topic, so the groups' offsets are deleted.
+  /// For a topic that is created again: by partition, the offset up to which the source has the same records. Empty: it
+  /// is another topic, so the groups' offsets are deleted.
   std::vector<offset> shared_ends{};
 };
 
@@ -37,12 +37,12 @@ struct alter_link {
   link_source source{};              ///< for create and alter; the broker's link_manager fills it in
   std::vector<std::string> topics{}; ///< for pause to repair; empty: the whole link
   std::vector<mirror_restart> restarts{};
-  timestamp_ms now{0}; ///< the wall clock, for repair and restart
+  timestamp_ms now{0}; ///< the wall clock; it is part of the message, but logical_time() dates the cuts
   bool deletes_mirrors = false;
   bool validate_only = false;
 };
 
-/// Errors: not_found, already_exists, unknown_topic_or_partition, invalid_request, unsupported_version.
+/// Errors: not_found, already_exists, unknown_topic_or_partition, invalid_request.
 struct link_reply {
   error what{};
   /// Of sync_link: the topics that could not be created or changed.

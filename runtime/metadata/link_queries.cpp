@@ -38,7 +38,7 @@ bool inherits_offsets(const topic& t) {
 
 timestamp_ms logical_time(const metadata_image& image) {
   constexpr timestamp_ms begin{std::int64_t{1} << 62};
-  return image.level() < metadata_level::release_0_6 ? no_timestamp : begin + image.next_producer_id().value();
+  return begin + image.next_producer_id().value();
 }
 
 offset highest_kept_offset(const partition& p, timestamp_ms committed_at) {

@@ -17,15 +17,12 @@ node_id coordinator_of_link(const metadata_image& image, std::string_view link);
 /// may be in the object store: such a topic is copied again.
 bool can_truncate(const topic& t, const topic_options& options);
 
-/// Whether repairs and failbacks keep the groups' offsets, and move those beyond a cut back to it.
-inline bool rewinds_groups(const metadata_image& image) { return image.level() >= metadata_level::release_0_4; }
-
 /// Whether a repair or failback has created the topic in place of one with the same offsets.
 bool inherits_offsets(const topic& t);
 
-/// From metadata.version 12 on, a logical time orders repairs and failbacks with the groups' commits. It is above every
-/// wall time, and log_cut::time and topic_mirror::since hold either. It counts with the producer ids, because those do
-/// not go back after a recovery or a restore. Returns no_timestamp below that version.
+/// A logical time orders repairs and failbacks with the groups' commits. It is above every wall time, and log_cut::time
+/// and topic_mirror::since hold either. It counts with the producer ids, because those do not go back after a recovery
+/// or a restore.
 timestamp_ms logical_time(const metadata_image& image);
 
 /// The highest offset that a commit of that time can still name. Later repairs and failbacks have discarded the rest.

@@ -52,7 +52,3 @@ private:
 };
 
 } // namespace troupe::metadata
-
-#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
-#include "runtime/metadata/link_state.hpp"
-#endif

@@ -46,7 +46,3 @@ std::vector<reassignment> ongoing_reassignments(const metadata_image& image,
                                                 const std::optional<std::vector<named_partition>>& of = std::nullopt);
 
 } // namespace troupe::metadata
-
-#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
-#include "runtime/metadata/commands.hpp"
-#endif

@@ -55,13 +55,4 @@ private:
   bool had_users_ = false;
 };
 
-class metadata_image;
-
-/// unsupported_version if the cluster's metadata.version cannot store these records.
-error check_security_level(const metadata_image& image);
-
 } // namespace troupe::metadata
-
-#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
-#include "runtime/metadata/records.hpp"
-#endif

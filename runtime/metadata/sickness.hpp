@@ -16,7 +16,7 @@ enum class sickness_cause : std::int8_t {
   hung_disk = 3,
   stale_metadata = 4,
   network = 5,
-  clock = 6, ///< from metadata.version 11; the broker stays in the ISR and keeps its replicas
+  clock = 6, ///< the broker stays in the ISR and keeps its replicas
 };
 
 /// The controller truncates longer details.

@@ -54,7 +54,7 @@ wire::describe_links_response describe_links(const link_knowledge& broker,
     auto coordinator = metadata::coordinator_of_link(broker.image, name);
     response.links.push_back({name, convert_settings<wire::link_settings_fields>(link->settings),
                               link->source.cluster_id, link->is_paused, link->is_promoted, coordinator.value()});
-    response.links.back().rewinds_groups = metadata::rewinds_groups(broker.image);
+    response.links.back().rewinds_groups = true;
     if (coordinator == broker.self)
       response.links.back().sync = broker.board.sync_of(name, broker.now_ms);
     for (const auto& topic : metadata::topics_of_link(broker.image, name))

@@ -16,9 +16,9 @@ std::optional<wire::restart_offer> failback_offer(const topic_context& context, 
   wire::restart_offer offer{local.id, copy.topic_id, static_cast<std::int32_t>(copy.partitions.size())};
   auto options = context.defaults.resolve(local.configs, context.image.overrides_of(metadata::every_broker));
   auto is_prefix = local.partitions.size() <= copy.partitions.size();
-  // A compacted or tiered topic can stay if it has nothing to discard. An older controller would refuse that.
+  // A compacted or tiered topic can stay if it has nothing to discard.
   auto can_truncate = metadata::can_truncate(local, options);
-  auto is_complete = context.image.level() >= metadata::metadata_level::release_0_4;
+  auto is_complete = true;
   named_partition name{local.name, partition_id{0}};
   for (const auto& partition : local.partitions) {
     auto index = offer.promoted_offsets.size();

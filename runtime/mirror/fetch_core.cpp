@@ -76,7 +76,6 @@ void fetch_core::take_topic(const metadata::metadata_image& image, const metadat
   mirror_orders orders{phase_of(*link_, *topic), {}, !link_->settings.keeps_deleted, link_->source.has_legacy_batches};
   if (options.cleanup_compact)
     orders.delete_retention_ms = options.delete_retention_ms;
-  orders.stores_caught_up_end = image.level() >= metadata::metadata_level::release_0_4;
   topic_partition name{topic->id, partition_id{0}};
   for (const auto& state : topic->partitions) {
     auto known = partitions_.find(name);

@@ -88,8 +88,7 @@ private:
     const auto* state = topic.find_partition(partition.partition);
     if (!state || state->mirror->failure || !is_copying(context_.link, topic))
       return;
-    if (local.is_share_group || context_.link.settings.keeps_deleted
-        || context_.image.level() < metadata::metadata_level::release_0_4) {
+    if (local.is_share_group || context_.link.settings.keeps_deleted) {
       plan.keeps_missing = true;
       return;
     }

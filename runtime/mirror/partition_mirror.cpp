@@ -97,11 +97,10 @@ void partition_mirror::propose_changes() {
     next.failure = failure_;
   if (current_at > next.caught_up_at) {
     next.caught_up_at = current_at;
-    next.caught_up_end = orders_.stores_caught_up_end ? current_end : offset{0};
+    next.caught_up_end = current_end;
   }
   // A compacted mirror needs its end more than the mark of a first copy.
-  if (orders_.stores_caught_up_end && is_first_copy_
-      && (!orders_.delete_retention_ms || next.caught_up_end <= offset{0}))
+  if (is_first_copy_ && (!orders_.delete_retention_ms || next.caught_up_end <= offset{0}))
     next.caught_up_end = no_offset;
   else
     next.caught_up_end = std::max(next.caught_up_end, offset{0});

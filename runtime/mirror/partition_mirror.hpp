@@ -26,7 +26,6 @@ struct mirror_orders {
   bool follows_start = true;
   bool has_legacy_batches = false;
   std::optional<std::int64_t> delete_retention_ms{}; ///< of a compacted topic
-  bool stores_caught_up_end = false;
 };
 
 struct mirror_step {

@@ -1,5 +1,6 @@
 #include "runtime/security/authorizer.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/net/ip_range.hpp"
 #include "runtime/security/text.hpp"
@@ -70,11 +71,11 @@ void add_prefixed_acls(const security_image& image, acl_resource resource, std::
 
 result<std::set<std::string>> parse_super_users(std::string text) {
   for (std::size_t i = 0; i < text.size(); ++i)
-    if (text[i] == ',' && metadata::trimmed(std::string_view{text}.substr(i + 1)).starts_with(user_prefix))
+    if (text[i] == ',' && strings::trim(std::string_view{text}.substr(i + 1)).starts_with(user_prefix))
       text[i] = ';';
   std::set<std::string> users;
-  for (auto field : split_fields(text, ';')) {
-    auto user = metadata::trimmed(field);
+  for (auto field : strings::split(text, ';')) {
+    auto user = strings::trim(field);
     if (user.starts_with(user_prefix) && user != user_prefix)
       users.emplace(user);
     else if (!user.empty())

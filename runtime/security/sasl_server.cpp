@@ -1,5 +1,6 @@
 #include "runtime/security/sasl_server.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/security/crypto.hpp"
@@ -16,7 +17,7 @@ using metadata::security_image;
 std::string decode_sasl_name(std::string_view attribute, std::string_view prefix) {
   if (!attribute.starts_with(prefix))
     return {};
-  auto pieces = split_fields(attribute.substr(prefix.size()), '=');
+  auto pieces = strings::split(attribute.substr(prefix.size()), '=');
   std::string decoded{pieces.front()};
   for (auto piece : std::span{pieces}.subspan(1)) {
     if (!piece.starts_with("2C") && !piece.starts_with("3D"))
@@ -50,7 +51,7 @@ std::string_view bearer_token_in(const std::vector<std::string_view>& pairs) {
   constexpr std::string_view prefix = "auth=bearer ";
   for (auto pair : pairs)
     if (is_same_name(pair.substr(0, prefix.size()), prefix))
-      return metadata::trimmed(pair.substr(prefix.size()));
+      return strings::trim(pair.substr(prefix.size()));
   return {};
 }
 
@@ -90,7 +91,7 @@ sasl_step sasl_server::reject(std::string reason) const {
 }
 
 sasl_step sasl_server::scram_first(std::string_view message, const security_image& image) {
-  auto fields = split_fields(message, ',');
+  auto fields = strings::split(message, ',');
   if (fields.size() >= 4)
     user_ = decode_sasl_name(fields[2], "n=");
   if (user_.empty() || !fields[3].starts_with("r=") || fields[3] == "r=")
@@ -109,7 +110,7 @@ sasl_step sasl_server::scram_first(std::string_view message, const security_imag
 }
 
 sasl_step sasl_server::scram_final(std::string_view message, const security_image& image) {
-  auto fields = split_fields(message, ',');
+  auto fields = strings::split(message, ',');
   auto proof = fields.back().starts_with("p=") ? from_base64(fields.back().substr(2)) : std::nullopt;
   if (fields.size() < 3 || !proof || fields[0] != "c=" + to_base64(gs2_header_))
     return reject("malformed client-final message");
@@ -127,7 +128,7 @@ sasl_step sasl_server::scram_final(std::string_view message, const security_imag
 }
 
 sasl_step sasl_server::plain(std::string_view message, const security_image& image) {
-  auto fields = split_fields(message, '\0');
+  auto fields = strings::split(message, '\0');
   if (fields.size() != 3 || fields[1].empty() || fields[2].empty())
     return reject("malformed PLAIN message");
   user_ = fields[1];
@@ -145,7 +146,7 @@ sasl_step sasl_server::plain(std::string_view message, const security_image& ima
 sasl_step sasl_server::bearer(std::string_view message, timestamp_ms now) {
   if (!token_error_.empty())
     return reject(token_error_);
-  auto pairs = split_fields(message, '\1');
+  auto pairs = strings::split(message, '\1');
   auto token = bearer_token_in(pairs);
   if (token.empty() || !message.ends_with("\1\1"))
     return reject("malformed OAUTHBEARER message");
@@ -157,7 +158,7 @@ sasl_step sasl_server::bearer(std::string_view message, timestamp_ms now) {
     return {sasl_step::status::challenge, R"({"status":"invalid_token"})"};
   }
   user_ = session->user;
-  if (!is_acceptable_gs2_header(split_fields(pairs.front(), ','), user_))
+  if (!is_acceptable_gs2_header(strings::split(pairs.front(), ','), user_))
     return reject("the authorization id differs from the token's subject");
   return {sasl_step::status::success, {}, std::move(*session)};
 }

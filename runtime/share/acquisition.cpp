@@ -122,7 +122,6 @@ std::vector<data_batch> admit_batches(delivery_window& window, offset from, cons
 void acquire_records(delivery_window& window, std::span<const data_batch> batches, const request& asked,
                      const window_context& context, outcome& into) {
   auto& budget = *asked.fetch;
-  const auto postpones = budget.postpones && context.config.stores_retries;
   auto left = budget.records.exchange(0);
   std::vector<used_batch> used;
   for (auto from = batches.front().first; left > 0;) {
@@ -130,7 +129,7 @@ void acquire_records(delivery_window& window, std::span<const data_batch> batche
     auto batch = run ? std::ranges::upper_bound(batches, run->first, {}, &data_batch::end) : batches.end();
     if (batch == batches.end())
       break;
-    auto suspects = suspects_max(*run, context.config.delivery_limit, postpones);
+    auto suspects = suspects_max(*run, context.config.delivery_limit, budget.postpones);
     const auto is_new_batch = used.empty() || used.back().batch != &*batch;
     auto size_bytes = is_new_batch ? std::ssize(batch->data) : 0;
     if (!used.empty() && (suspects || size_bytes > std::max<std::int64_t>(budget.size_bytes, 0)))
@@ -140,10 +139,10 @@ void acquire_records(delivery_window& window, std::span<const data_batch> batche
       end = std::min(end, window.limit(context.config) + (budget.is_exact ? 0 : batch_overshoot_max));
     if (budget.is_exact || suspects)
       end = std::min(end, run->first + std::min(left, suspects.value_or(left)));
-    window.acquire(run->first, end, asked.member, context, postpones && budget.runs_in_parallel);
+    window.acquire(run->first, end, asked.member, context, budget.postpones && budget.runs_in_parallel);
     add_range(into.acquired, {run->first, offset{end.value() - 1}, static_cast<std::int16_t>(run->deliveries + 1),
-                              postpones ? run->retries.postponed : -1,
-                              postpones && run->retries.postponed > 0 ? context.wall - run->retries.first : 0});
+                              budget.postpones ? run->retries.postponed : -1,
+                              budget.postpones && run->retries.postponed > 0 ? context.wall - run->retries.first : 0});
     if (is_new_batch)
       used.push_back({&*batch});
     used.back().acquired += end - run->first;

@@ -63,10 +63,10 @@ bool has_dead_records(const coordinator::share_state& state) {
 
 std::optional<std::string> delivery_window::take_snapshot() { return parts_->snapshots.take_snapshot(parts_->table); }
 
-void delivery_window::store(coordinator::share_state& into, bool stores_retries) const {
+void delivery_window::store(coordinator::share_state& into) const {
   const auto& index = parts_->table.index();
-  const auto has_waiting = stores_retries && !index.first_failures.empty();
-  stored_totals totals{.failures = failures_, .awaits_start = stores_retries && awaits_start_, .spent = parts_->spent};
+  const auto has_waiting = !index.first_failures.empty();
+  stored_totals totals{.failures = failures_, .awaits_start = awaits_start_, .spent = parts_->spent};
   totals.failures.waiting = index.failing;
   totals.failures.waiting_since = has_waiting ? index.first_failures.begin()->first : no_timestamp;
   into.start = start();
@@ -82,8 +82,7 @@ void delivery_window::check_invariants() const { parts_->table.check_invariants(
 
 offset delivery_window::limit(const metadata::share_config& config) const {
   const auto& index = parts_->table.index();
-  const auto waiting_max = config.stores_retries ? waiting_records_max : retry_limit_factor * config.record_locks_max;
-  const auto exempt = index.finished + std::min(index.awaiting_retry, waiting_max);
+  const auto exempt = index.finished + std::min(index.awaiting_retry, waiting_records_max);
   return std::min(start() + exempt, offset{max_offset.value() - config.record_locks_max}) + config.record_locks_max;
 }
 
@@ -152,16 +151,13 @@ void delivery_window::finish(run_status& one) {
 
 void delivery_window::discard(run_status& one, std::uint64_t size, const window_context& context) {
   CHECK(one.is_dead());
-  if (context.config.counts_failures) {
-    failures_.discarded = wrapping_sum(failures_.discarded, size);
-    failures_.discarded_at = context.wall;
-  }
+  failures_.discarded = wrapping_sum(failures_.discarded, size);
+  failures_.discarded_at = context.wall;
   finish(one);
 }
 
 void delivery_window::give_up(run_status& one, std::uint64_t size, record_state why, const window_context& context) {
-  if (context.config.counts_failures)
-    failures_.failed = wrapping_sum(failures_.failed, size);
+  failures_.failed = wrapping_sum(failures_.failed, size);
   if (why == record_state::rejected)
     context.counts.rejected += size;
   else
@@ -193,11 +189,9 @@ void delivery_window::delay(run_status& one, const window_context& context) {
          .deliveries = one.deliveries,
          .retries = one.retries,
          .write = context.next_write};
-  if (config.stores_retries) {
-    if (one.retries.first == no_timestamp)
-      one.retries.first = context.wall;
-    one.retries.last = context.wall;
-  }
+  if (one.retries.first == no_timestamp)
+    one.retries.first = context.wall;
+  one.retries.last = context.wall;
   one.delayed_at_ms = context.now_ms;
   one.due_ms = one.delayed_at_ms + one.pause_ms(config);
   has_changed_ = true;
@@ -228,8 +222,6 @@ result<void> delivery_window::check(const std::string& member, const acknowledge
   if (one.last >= end())
     return fail(runs.empty() ? errc::invalid_record_state : errc::invalid_request,
                 "offset " + std::to_string(one.last.value()) + " has not been delivered");
-  if (one.type >= acknowledge_type::postpone && !context.config.stores_retries)
-    return fail(errc::invalid_request, "this acknowledge type needs a higher metadata.version");
   if (one.type == acknowledge_type::renew && !context.config.allows_renewal)
     return fail(errc::invalid_record_state, "share.renew.acknowledge.enable is false");
   for (auto at = runs.upper_bound(one.first); at != runs.end() && at->second.first <= one.last; ++at)

@@ -41,8 +41,6 @@ struct delivery_counts {
 
 /// This many records may wait for a retry, without counting against the lock limit.
 constexpr std::int64_t waiting_records_max = 100'000;
-/// Without share_config::stores_retries, only this many times the lock limit may.
-constexpr std::int64_t retry_limit_factor = 5;
 
 /// Since the group's offsets were last reset.
 struct failure_totals {
@@ -63,7 +61,7 @@ struct spent_records {
   friend bool operator==(const spent_records&, const spent_records&) = default;
 };
 
-/// The failed deliveries of a record. It stays empty without share_config::stores_retries.
+/// The failed deliveries of a record.
 struct retry_history {
   std::int32_t postponed = 0; ///< the deliveries up to the last one that was postponed
   timestamp_ms first = no_timestamp;
@@ -114,7 +112,7 @@ public:
   static result<delivery_window> restore(const coordinator::share_state& state, const window_context& context);
   /// Call it before store(), and store both together. Nothing: the last one still serves. Empty: none is needed.
   std::optional<std::string> take_snapshot();
-  void store(coordinator::share_state& into, bool stores_retries = true) const;
+  void store(coordinator::share_state& into) const;
   /// Whether something that must be stored has happened since the last call.
   bool take_change() { return std::exchange(has_changed_, false); }
 
@@ -184,8 +182,8 @@ private:
   void count_losses(const window_context& context);
   void sum_up_spent(const metadata::share_config& config);
 
-  std::unique_ptr<parts> parts_; ///< behind a pointer, because this header is installed and theirs are not
-  failure_totals failures_;      ///< except for the waiting records, which the table counts
+  std::unique_ptr<parts> parts_;
+  failure_totals failures_; ///< except for the waiting records, which the table counts
   bool awaits_commit_ = false;
   bool awaits_start_ = false;
   bool has_changed_ = false;
@@ -199,8 +197,3 @@ std::optional<spent_records> spent_records_of(const coordinator::share_state& st
 bool has_dead_records(const coordinator::share_state& state);
 
 } // namespace troupe::share
-
-#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
-#include <map>
-#include <set>
-#endif

@@ -1,8 +1,6 @@
 // What brokers send each other for share groups. Numbers are big-endian; `state` is that of share_records.hpp.
 //
 //     message   kind:int16 request:uint64 topic:uuid partition:int32 errc:uint8 group:string state [ snapshot:bytes ]
-//
-// No snapshot exists below metadata_level::release_0_8.
 #pragma once
 
 #include "runtime/coordinator/group_commands.hpp"

@@ -358,10 +358,10 @@ void share_partition::plan_write() {
     return;
   update_.is_in_flight = true;
   out_.update = {epoch_, owner_, ++issued_};
-  if (auto snapshot = config_.stores_retries ? window_->take_snapshot() : std::nullopt)
+  if (auto snapshot = window_->take_snapshot())
     snapshot_ = std::move(snapshot);
   out_.update->snapshot = snapshot_;
-  window_->store(*out_.update, config_.stores_retries);
+  window_->store(*out_.update);
 }
 
 } // namespace troupe::share

@@ -5,6 +5,7 @@
 #include "runtime/metadata/controller/controller_core.hpp"
 #include "tests/fuzz/fuzz.hpp"
 #include "tests/unit/runtime/metadata/random_commands.hpp"
+#include "tests/unit/runtime/metadata/served_image.hpp"
 
 #include <string>
 
@@ -19,6 +20,7 @@ constexpr std::size_t command_header_bytes = 10;
 /// A cluster with something to lose.
 controller_core with_partitions() {
   controller_core core{controller_config{}};
+  core.restore(lowest_served_image());
   metadata_version version;
   auto run = [&](const command& what) {
     auto made = core.decide(what);

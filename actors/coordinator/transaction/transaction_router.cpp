@@ -62,8 +62,6 @@ private:
       caf::anon_send(to, transaction_reply{tag, response.code, {.coordinator_epoch = response.coordinator_epoch}});
     };
     auto& image = *view_->image;
-    if (image.find_partition(request.partition) && image.level() < metadata::metadata_level::transactions)
-      return done({errc::unsupported_version});
     if (request.transactional_id.size() > coordinator::text_max_bytes)
       return done({errc::invalid_producer_id_mapping});
     auto* log = image.find_topic(metadata::transaction_topic_name);

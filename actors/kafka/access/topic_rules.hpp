@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/kafka/access/partition_errors.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/commands.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
@@ -185,7 +186,7 @@ void screen_configs(auto& call, auto results, op operation) {
       if constexpr (requires { resource.configs; }) // brokers write dead letters on this client's authority
         for (const auto& config : resource.configs)
           if (config.name == metadata::dead_letter_topic_config && !config.value.value_or("").empty()
-              && !call.client.check(op::write, on::topic, metadata::trimmed(*config.value)))
+              && !call.client.check(op::write, on::topic, strings::trim(*config.value)))
             return denial_code(on::topic);
       return call.denial(operation, on::group, resource.resource_name);
     case metadata::resource_kind::actor:

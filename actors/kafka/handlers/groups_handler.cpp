@@ -14,8 +14,6 @@
 
 #include <set>
 
-#include <spdlog/spdlog.h>
-
 namespace troupe::kafka {
 
 namespace {
@@ -26,7 +24,7 @@ constexpr wire::api_version unknown_group_is_error_since = 6;
 /// Whether a filter lets it pass; an empty one does with everything.
 bool passes(const std::vector<std::string>& filter, std::string_view word) {
   return filter.empty() || std::any_of(filter.begin(), filter.end(), [&](auto& wanted) {
-           return strings::equal_ignoring_case(metadata::trimmed(wanted), word);
+           return strings::equal_ignoring_case(strings::trim(wanted), word);
          });
 }
 
@@ -45,7 +43,7 @@ public:
       else if (is_share_key) // "group:topic id:partition"; the group's coordinator has the state
         ask(context, key.substr(0, key.rfind(':', key.rfind(':') - 1)), coordinator::find_coordinator{});
       else if (request.key_type == transactions)
-        find_transaction_coordinator(context, header, response_.coordinators.back());
+        find_transaction_coordinator(context, response_.coordinators.back());
       else
         refuse(response_.coordinators.back(), errc::invalid_request);
     }
@@ -78,14 +76,9 @@ private:
       tell_alone();
   }
 
-  static void find_transaction_coordinator(const operation_context& context, const wire::request_header& header,
+  static void find_transaction_coordinator(const operation_context& context,
                                            wire::find_coordinator_response::coordinator& answer) {
-    if (!has_transactions(context)) {
-      refuse(answer, errc::unsupported_version);
-      answer.error_message = "transactions need metadata.version 8: " + std::string{metadata::finalize_upgrade_hint};
-      if (auto client = context.environment.without_coordinator->first(header.client_id.value_or("")))
-        spdlog::warn("kafka: refused client '{}': {}", *client, *answer.error_message);
-    } else if (context.doubts_coordinator(metadata::transaction_topic_name, answer.key)) {
+    if (context.doubts_coordinator(metadata::transaction_topic_name, answer.key)) {
       refuse(answer, errc::coordinator_not_available);
     } else if (auto* log = context.view.image->find_topic(metadata::transaction_topic_name)) {
       auto index = coordinator::partition_of(answer.key, static_cast<std::int32_t>(log->partitions.size()));

@@ -23,9 +23,6 @@ wire::alter_link_response link_response(const error& what) {
 /// The command must fit into a message to the controller.
 error check_link_request(const operation_context& context, const metadata::alter_link& what) {
   using metadata::link_action;
-  if (context.view.image->level() < metadata::metadata_level::release_0_3) // the controller may not know the command
-    return {errc::unsupported_version,
-            "cluster links need metadata.version 9: " + std::string{metadata::finalize_upgrade_hint}};
   if (!context.environment.link_manager || what.action > link_action::restart)
     return {errc::invalid_request, "this broker does not support that action"};
   auto is_long = [](const std::string& name) { return name.size() > limits::topic_name_max_bytes; };
@@ -77,7 +74,7 @@ result<operation_ptr> handle_alter_link(const operation_context& context, const 
   for (const auto& one : request->restarts) {
     what.restarts.push_back(
         {one.topic, one.source_topic, one.partitions, std::vector<offset>(one.cuts.begin(), one.cuts.end())});
-    if (one.cuts.empty() && context.view.image->level() >= metadata::metadata_level::release_0_4)
+    if (one.cuts.empty())
       what.restarts.back().shared_ends = std::vector<offset>(one.promoted_offsets.begin(), one.promoted_offsets.end());
   }
   if (auto wrong = check_link_request(context, what); wrong != errc::none)

@@ -113,7 +113,7 @@ public:
         for (auto node : *partition.replicas)
           item.replicas->emplace_back(node);
       }
-    if (request.is_computed && context.view.image->level() >= metadata::metadata_level::release_0_3)
+    if (request.is_computed)
       ask(context, metadata::move_replicas{std::move(what)}, request.timeout_ms);
     else
       ask(context, std::move(what), request.timeout_ms);

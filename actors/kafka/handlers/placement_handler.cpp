@@ -9,11 +9,6 @@ namespace troupe::kafka {
 
 namespace {
 
-/// Below it, the active controller may be of a release that drops these commands.
-bool has_balancer(const metadata::metadata_image& image) {
-  return image.level() >= metadata::metadata_level::release_0_3;
-}
-
 class placement_operation final : public controller_operation<wire::alter_partition_reassignments_response> {
 public:
   void start(const operation_context& context, const wire::alter_partition_reassignments_request& request) {
@@ -120,12 +115,10 @@ private:
 
 operation_ptr alter_placement(const operation_context& context,
                               const wire::alter_partition_reassignments_request& request) {
-  if (!has_balancer(*context.view.image) || !request.topics.empty()) {
+  if (!request.topics.empty()) {
     wire::alter_partition_reassignments_response refusal;
     refusal.error_code = wire::number(wire::error_code::invalid_request);
-    refusal.error_message = request.topics.empty() ? "drains and pins require metadata.version 9: "
-                                                         + std::string{metadata::finalize_upgrade_hint}
-                                                   : "a request cannot both reassign partitions and drain or pin";
+    refusal.error_message = "a request cannot both reassign partitions and drain or pin";
     return answer(std::move(refusal));
   }
   auto work = std::make_unique<placement_operation>();
@@ -134,13 +127,6 @@ operation_ptr alter_placement(const operation_context& context,
 }
 
 operation_ptr report_moves(const operation_context& context, std::int32_t timeout_ms) {
-  if (!has_balancer(*context.view.image)) {
-    wire::list_partition_reassignments_response response;
-    response.progress = local_move_report(*context.view.image);
-    response.progress.state = state_name(metadata::balancer_state::off);
-    response.progress.reason = "it needs metadata.version 9: " + std::string{metadata::finalize_upgrade_hint};
-    return answer(std::move(response));
-  }
   auto work = std::make_unique<move_report_operation>();
   work->start(context, timeout_ms);
   return work;

@@ -156,7 +156,6 @@ private:
                                               transactional_id_,
                                               version >= produce_adds_partition_since,
                                               false,
-                                              false,
                                               user_});
   }
 

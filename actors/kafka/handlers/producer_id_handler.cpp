@@ -88,8 +88,6 @@ result<operation_ptr> handle_init_producer_id(const operation_context& context, 
   if (request->transactional_id) {
     if (request->transactional_id->empty() || (request->producer_id == -1) != (request->producer_epoch == -1))
       return answer(refusal(errc::invalid_request));
-    if (!has_transactions(context))
-      return answer(refusal(errc::unsupported_version));
     auto init = std::make_unique<init_transactions_operation>();
     init->start(context, header.version, *request);
     return init;

@@ -22,11 +22,8 @@ public:
 protected:
   auto& results() { return this->response_.*Results; }
 
-  /// The level is checked here as well, because the controller of an older release would not reply.
   void submit(const operation_context& context, metadata::alter_security change) {
     constexpr std::int32_t timeout_ms = 30'000;
-    if (auto refused = metadata::check_security_level(*context.view.image); refused != errc::none)
-      fail_pending(refused);
     is_submitted_ = std::any_of(results().begin(), results().end(), [](auto& item) { return item.error_code == 0; });
     if (is_submitted_)
       this->ask(context, std::move(change), timeout_ms);

@@ -76,9 +76,6 @@ private:
 /// whether it has applied.
 result<metadata::command> repair_command(const metadata::metadata_image& image,
                                          const wire::restore_topic_request& request) {
-  if (image.level() < metadata::metadata_level::release_0_4)
-    return fail(errc::unsupported_version,
-                "a repair needs metadata.version 10: " + std::string{metadata::finalize_upgrade_hint});
   const auto* topic = image.find_topic(request.name);
   const auto index = request.repairs.front().partition_index;
   const auto previous = request.repairs.front().previous_sequence;
@@ -110,13 +107,10 @@ result<metadata::command> repair_command(const metadata::metadata_image& image,
       {{topic->id, partition_id{index}, known->leader_epoch, *state, static_cast<std::uint64_t>(previous)}}};
 }
 
-result<metadata::command> attach_command(const metadata::metadata_image& image,
-                                         const wire::restore_topic_request& request) {
-  if (image.level() < metadata::metadata_level::release_0_5 || request.validate_only)
-    return fail(errc::invalid_request, "attaching needs metadata.version 11, and cannot only be validated");
+result<metadata::command> attach_command(const wire::restore_topic_request& request) {
+  if (request.validate_only)
+    return fail(errc::invalid_request, "attaching cannot only be validated");
   const metadata::attach_store attach{static_cast<std::uint64_t>(request.highest_generation)};
-  if (image.level() < metadata::metadata_level::release_0_7)
-    return attach;
   metadata::abandon_histories abandon{attach};
   for (auto token : request.abandoned_writers)
     abandon.writers.emplace_back(static_cast<std::uint32_t>(token));
@@ -141,7 +135,7 @@ result<metadata::command> upkeep_command_of(const metadata::metadata_image& imag
                                             const wire::restore_topic_request& request) {
   if (!request.repairs.empty())
     return repair_command(image, request);
-  return request.attaches ? attach_command(image, request) : copy_command(image, request);
+  return request.attaches ? attach_command(request) : copy_command(image, request);
 }
 
 class repair_operation final : public controller_operation<wire::restore_topic_response> {
@@ -321,9 +315,6 @@ result<operation_ptr> handle_restore_topic(const operation_context& context, con
     return fail(std::move(request));
   if (!context.environment.tiers)
     return answer(without_store<response>(context));
-  if (context.view.image->level() < metadata::metadata_level::release_0_3) // the controller may not know the command
-    return answer(response{0, wire::number(wire::error_code::unsupported_version),
-                           "a restore needs metadata.version 9: " + std::string{metadata::finalize_upgrade_hint}});
   if (!request->object_keys.empty())
     return std::make_unique<object_operation>(context, std::move(*request));
   if (!request->repairs.empty() || request->attaches || request->copies_borrowed)
@@ -370,8 +361,6 @@ result<operation_ptr> handle_describe_tiers(const operation_context& context, co
           "with --topic, --as and --writer reads it, and `troupe tier clean` removes it");
     for (const auto& held : description.lending().warnings())
       response.warnings.push_back(held);
-    if (auto warning = context.environment.tiers->warning(); !warning.empty())
-      response.warnings.push_back(std::move(warning));
     auto [reading, cluster] = context.environment.tiers->current_problems();
     if (!cluster.empty())
       response.problems.push_back(std::move(cluster));

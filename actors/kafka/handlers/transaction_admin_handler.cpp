@@ -37,8 +37,6 @@ private:
               const topic_match& topic, wire::topic_errors::partition_error& outcome) {
     auto fill = [&outcome](errc code) { outcome.error_code = wire::number(wire::to_error_code(code)); };
     auto leader = find_partition(context.view, topic, outcome.partition_index);
-    if (!has_transactions(context))
-      return fill(errc::unsupported_version);
     if (leader.code != errc::none)
       return fill(leader.code);
     if (wanted.producer_id < 0 || wanted.producer_epoch < 0)

@@ -15,13 +15,13 @@ request_tag transaction_steps::expect(const operation_context& context, continua
 void transaction_steps::ask(const operation_context& context, std::string id, coordinator::transaction_command command,
                             continuation then) {
   auto tag = expect(context, std::move(then));
-  auto is_in_doubt = context.doubts_coordinator(metadata::transaction_topic_name, id);
-  if ((has_transactions(context) && !is_in_doubt) || std::holds_alternative<coordinator::list_transactions>(command)) {
+  if (!context.doubts_coordinator(metadata::transaction_topic_name, id)
+      || std::holds_alternative<coordinator::list_transactions>(command)) {
     caf::anon_send(context.environment.transactions,
                    transaction_request{tag, std::move(id), std::move(command), context.environment.self});
     return;
   }
-  transaction_reply refusal{tag, is_in_doubt ? errc::not_coordinator : errc::unsupported_version};
+  transaction_reply refusal{tag, errc::not_coordinator};
   on(context, refusal);
 }
 

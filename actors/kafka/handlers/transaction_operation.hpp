@@ -8,10 +8,6 @@
 
 namespace troupe::kafka {
 
-inline bool has_transactions(const operation_context& context) {
-  return context.view.image->level() >= metadata::metadata_level::transactions;
-}
-
 /// Versions before KIP-588 do not know PRODUCER_FENCED.
 inline std::int16_t transaction_error_number(errc code, bool knows_fenced = true) {
   return group_error_number(code == errc::producer_fenced && !knows_fenced ? errc::invalid_producer_epoch : code);

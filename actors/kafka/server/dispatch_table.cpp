@@ -153,11 +153,6 @@ const api_row* find_api_row(wire::api_key key) noexcept {
   return row == std::end(extension_rows) ? nullptr : row;
 }
 
-handler find_handler(wire::api_key key) noexcept {
-  const auto* row = find_api_row(key);
-  return row ? row->handle : nullptr;
-}
-
 result<operation_ptr> allow_all(const operation_context& context, const wire::request_header& header, const bytes& body,
                                 handler next) {
   return next(context, header, body);

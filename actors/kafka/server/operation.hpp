@@ -123,7 +123,4 @@ operation_ptr answer(Response response) {
 /// Starts the operation of a request. An error means that the request makes no sense: the connection closes.
 using handler = result<operation_ptr> (*)(const operation_context&, const wire::request_header&, const bytes& body);
 
-/// The handler of an API, or null if this node does not answer it.
-handler find_handler(wire::api_key key) noexcept;
-
 } // namespace troupe::kafka

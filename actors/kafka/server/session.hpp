@@ -10,7 +10,6 @@
 #include "actors/kafka/access/topic_grants.hpp"
 #include "actors/kafka/handlers/fetch_sessions.hpp"
 #include "actors/kafka/server/kafka_metrics.hpp"
-#include "actors/kafka/server/once_by_client.hpp"
 #include "actors/kafka/server/operation.hpp"
 #include "actors/kafka/server/outbox.hpp"
 #include "actors/kafka/server/parked_output.hpp"
@@ -97,8 +96,7 @@ struct session_environment {
   group_actor groups;
   std::shared_ptr<byte_budget> budget;
   std::shared_ptr<kafka_metrics> metrics = kafka_metrics::unwatched();
-  std::shared_ptr<fetch_session_cache> fetch_sessions;                                      ///< null: none are kept
-  std::shared_ptr<once_by_client> without_coordinator = std::make_shared<once_by_client>(); ///< who was told in the log
+  std::shared_ptr<fetch_session_cache> fetch_sessions; ///< null: none are kept
   std::shared_ptr<const session_options> options;
   std::shared_ptr<const broker_lease> lease; ///< null: nobody else could lead what this node leads
   std::shared_ptr<const lost_peers> lost;    ///< null: there are no others

@@ -18,7 +18,7 @@ public:
   void start(const operation_context& context, const wire::request_header& header,
              wire::describe_share_group_offsets_request& request) {
     wants_lag_ = header.version > 0;
-    wants_failures_ = request.include_failures && context.view.image->level() >= metadata::metadata_level::release_0_7;
+    wants_failures_ = request.include_failures;
     std::set<std::string> seen;
     for (auto& query : request.groups) {
       if (!seen.insert(query.group_id).second)

@@ -24,7 +24,7 @@ constexpr std::size_t controller_message_max_bytes = 8 * 1024 * 1024;
 struct command_message {
   std::uint64_t correlation = 0; // the asker's; the reply has the same
   command what;
-  std::string requester{}; // see controller_request; needs peer_protocol::release_0_4
+  std::string requester{}; // see controller_request
 };
 
 struct reply_message {

@@ -33,7 +33,7 @@ constexpr own_broker_config throttle(std::string_view name, option_effect effect
 constexpr own_broker_config jvm_tuning(std::string_view name, option_type type, std::string_view value) {
   return {{name, type, value, 0, type == option_type::int32 ? INT32_MAX : INT64_MAX, "", option_effect::none,
            "Tunes Kafka's JVM broker."},
-          {.access = config_access::dynamic, .since = metadata_level::large_batches}};
+          {.access = config_access::dynamic}};
 }
 
 constexpr own_broker_config own_broker_configs[] = {
@@ -48,11 +48,11 @@ constexpr own_broker_config own_broker_configs[] = {
              "Selects the replica that consumers with client.rack fetch from: the nearest one, if brokers have racks."),
     {{dead_letter_creation_config, option_type::boolean, "false", 0, 0, "true,false", option_effect::full,
       "Whether a share group's missing dead-letter topic is created. A node's file accepts it too."},
-     {.access = config_access::dynamic, .since = metadata_level::release_0_4}},
+     {.access = config_access::dynamic}},
     {{dead_letter_prefix_config, option_type::text, "dlq.", 0, 0, "", option_effect::full,
       "The required prefix of a share group's dead-letter topic. The default applies only to topics with "
       "errors.deadletterqueue.group.enable. A node's file accepts it too."},
-     {.access = config_access::dynamic, .since = metadata_level::release_0_4}},
+     {.access = config_access::dynamic}},
     throttle("follower.replication.throttled.rate", option_effect::full,
              "Total bytes per second that this broker's throttled follower replicas may fetch; 0 counts as 1."),
     throttle("leader.replication.throttled.rate", option_effect::full,

@@ -1,5 +1,7 @@
 #include "runtime/metadata/configs/client_metrics_config.hpp"
 
+#include "runtime/base/strings.hpp"
+
 #include <re2/re2.h>
 
 #include <algorithm>
@@ -28,9 +30,9 @@ result<void> validate_client_match(std::string_view pattern) {
   if (std::ranges::count(pattern, '=') != 1 || pattern.ends_with('='))
     return refuse("must be SELECTOR=REGEX");
   const auto equals = pattern.find('=');
-  if (std::ranges::count(split_list(client_selectors), trimmed(pattern.substr(0, equals))) == 0)
+  if (std::ranges::count(split_list(client_selectors), strings::trim(pattern.substr(0, equals))) == 0)
     return refuse("the selector must be one of " + std::string{client_selectors});
-  if (const RE2 regex{std::string{trimmed(pattern.substr(equals + 1))}, RE2::Quiet}; !regex.ok())
+  if (const RE2 regex{std::string{strings::trim(pattern.substr(equals + 1))}, RE2::Quiet}; !regex.ok())
     return refuse("not an RE2 regular expression: " + regex.error().substr(0, 200));
   return {};
 }

@@ -18,7 +18,7 @@ constexpr std::size_t quoted_max_bytes = 200;
 
 template <class T>
 std::optional<T> to_number(std::string_view text) {
-  text = trimmed(text);
+  text = strings::trim(text);
   if (text.size() > 1 && text[0] == '+' && text[1] != '-')
     text.remove_prefix(1);
   T value{};
@@ -28,11 +28,6 @@ std::optional<T> to_number(std::string_view text) {
   return value;
 }
 
-bool equal_ignoring_case(std::string_view a, std::string_view b) {
-  auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; };
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(), [&](char x, char y) { return lower(x) == lower(y); });
-}
-
 bool is_choice(const config_option& option, std::string_view word) {
   auto choices = split_list(option.choices);
   return std::find(choices.begin(), choices.end(), word) != choices.end();
@@ -40,7 +35,7 @@ bool is_choice(const config_option& option, std::string_view word) {
 
 bool is_boolean(const config_option& option, std::string_view value) {
   for (auto choice : split_list(option.choices))
-    if (equal_ignoring_case(trimmed(value), choice))
+    if (strings::equal_ignoring_case(strings::trim(value), choice))
       return true;
   return false;
 }
@@ -71,8 +66,8 @@ bool is_valid(const config_option& option, std::string_view value) {
   }
   case option_type::text:
     if (is_topic_prefix(option))
-      return check_topic_name(std::string{trimmed(value)} + 'x') == errc::none;
-    return option.choices.empty() || is_choice(option, trimmed(value));
+      return check_topic_name(std::string{strings::trim(value)} + 'x') == errc::none;
+    return option.choices.empty() || is_choice(option, strings::trim(value));
   case option_type::list:
     return is_list(option, value);
   }
@@ -81,15 +76,13 @@ bool is_valid(const config_option& option, std::string_view value) {
 
 } // namespace
 
-std::string_view trimmed(std::string_view text) { return strings::trim(text); }
-
 std::vector<std::string_view> split_list(std::string_view text) {
   std::vector<std::string_view> parts;
-  if (trimmed(text).empty())
+  if (strings::trim(text).empty())
     return parts;
   for (std::size_t begin = 0;;) {
     auto end = text.find(',', begin);
-    parts.push_back(trimmed(text.substr(begin, end - begin)));
+    parts.push_back(strings::trim(text.substr(begin, end - begin)));
     if (end == text.npos)
       return parts;
     begin = end + 1;
@@ -100,7 +93,7 @@ std::optional<double> to_float64(std::string_view text) { return to_number<doubl
 
 std::optional<std::int64_t> to_int64(std::string_view text) { return to_number<std::int64_t>(text); }
 
-bool to_flag(std::string_view text) { return equal_ignoring_case(trimmed(text), "true"); }
+bool to_flag(std::string_view text) { return strings::equal_ignoring_case(strings::trim(text), "true"); }
 
 std::string allowed_values(const config_option& option) {
   switch (option.type) {
@@ -133,10 +126,6 @@ result<void> validate_value(const config_option& option, std::string_view value)
   return fail(errc::invalid_config, std::string{option.name} + " = " + std::string{value.substr(0, quoted_max_bytes)}
                                         + ": must be " + allowed_values(option) + unit_hint(option.name, value)
                                         + reason);
-}
-
-std::string near_option(std::string_view wanted, const std::vector<std::string_view>& names) {
-  return hint_suffix(suggest_option(wanted, {}, names));
 }
 
 std::string hint_suffix(const option_hint& hint) { return hint.name.empty() ? std::string{} : ", " + hint.question(); }

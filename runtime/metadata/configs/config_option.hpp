@@ -40,7 +40,6 @@ result<void> validate_value(const config_option& option, std::string_view value)
 
 // --- reading values that are valid ---
 
-std::string_view trimmed(std::string_view text);
 /// The parts of a comma-separated list, without the blanks around them. They are parts of `text`.
 std::vector<std::string_view> split_list(std::string_view text);
 /// Nothing if it is no whole number.
@@ -51,8 +50,6 @@ std::optional<double> to_float64(std::string_view text);
 bool to_flag(std::string_view text);
 
 /// What is said of an option that nobody knows: ", did you mean retention.ms?" or nothing.
-std::string near_option(std::string_view wanted, const std::vector<std::string_view>& names);
-/// The same for a hint that was already found.
 std::string hint_suffix(const option_hint& hint);
 
 } // namespace troupe::metadata

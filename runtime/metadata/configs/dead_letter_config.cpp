@@ -1,5 +1,6 @@
 #include "runtime/metadata/configs/dead_letter_config.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/group_config.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
@@ -14,7 +15,7 @@ std::optional<std::string_view> broker_override(std::string_view key, broker_ove
                                                 const broker_settings& node) {
   for (const auto* configs : {&dynamic.one, &dynamic.all, &node.set})
     if (auto found = configs->find(key); found != configs->end())
-      return trimmed(found->second);
+      return strings::trim(found->second);
   return std::nullopt;
 }
 
@@ -48,7 +49,7 @@ bool has_kafka_dead_letters(const feature_levels& features) {
 
 std::string dead_letter_topic_of(const config_overrides& group) {
   auto found = group.find(dead_letter_topic_config);
-  return std::string{found == group.end() ? "" : trimmed(found->second)};
+  return std::string{found == group.end() ? "" : strings::trim(found->second)};
 }
 
 bool follows_kafka_rules(const metadata_image& image, const std::string& dead_letter_topic) {

@@ -1,5 +1,6 @@
 #include "runtime/metadata/configs/group_config.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/dead_letter_config.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/configs/share_config.hpp"
@@ -201,7 +202,7 @@ result<void> validate_group_configs(const config_overrides& configs, const broke
                                 + std::string{option.most_from} + ")";
       return valid;
     }
-    if (auto valid = validate_share_text(option.is.name, trimmed(config.value)); !valid)
+    if (auto valid = validate_share_text(option.is.name, strings::trim(config.value)); !valid)
       return valid;
     values[option.is.name] = to_int64(config.value).value_or(0);
   }

@@ -68,8 +68,8 @@ enum class config_access : std::uint8_t {
 /// A node option as a broker config, whose name has dots for the underscores.
 struct broker_view {
   config_access access = config_access::hidden;
-  /// The metadata.version from which every broker knows a dynamic config.
-  metadata_level since = metadata_level::initial;
+  /// The metadata.version from which every broker knows a dynamic config. Zero: at every level that is served.
+  metadata_level since = {};
   /// Kafka's type, where it does not follow from the kind and the range.
   std::optional<option_type> type = {};
   /// The lowest value for AlterConfigs, where that is above a file's.

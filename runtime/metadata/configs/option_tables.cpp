@@ -68,7 +68,7 @@ metadata_level level_of_config(std::string_view name) {
   if (const auto* topic = find_topic_option(name))
     return topic_rows()[static_cast<std::size_t>(topic - topic_options_table().data())].since;
   const auto* broker = find_broker_option(name);
-  return broker ? source_of(*broker).since : metadata_level::initial;
+  return broker ? source_of(*broker).since : metadata_level{};
 }
 
 std::string with_underscores(std::string_view name) { return with_separator(name, '.', '_'); }

@@ -37,8 +37,8 @@ struct topic_row {
   option_member<topic_options> member = {};
   /// Only for the options that node_options has a member for. That member holds the default.
   option_member<config::node_options> node_member = {};
-  /// The metadata.version from which every node knows the option.
-  metadata_level since = metadata_level::initial;
+  /// The metadata.version from which every node knows the option. Zero: at every level that is served.
+  metadata_level since = {};
 };
 
 /// In the order of topic_options_table().
@@ -48,7 +48,7 @@ std::span<const topic_row> topic_rows();
 struct broker_source {
   const node_row* node = nullptr; ///< holds its value in a node's configuration
   config_access access = config_access::read_only;
-  metadata_level since = metadata_level::initial;
+  metadata_level since = {};
 };
 
 /// `option` is an element of broker_options_table().

@@ -8,9 +8,7 @@ namespace troupe::metadata {
 struct replica_rules {
   std::int32_t min_insync_replicas = 0; // 0: a majority
   bool unclean_election = false;
-  bool marks_losses = false;      ///< an election that may lose records leaves a gap in the leader epochs
-  bool compares_logs = false;     ///< brokers report their logs when all have lost their write caches
-  bool compares_all_logs = false; ///< and whenever there is no leader
+  bool marks_losses = false; ///< an election that may lose records leaves a gap in the leader epochs
 };
 
 /// min.insync.replicas as it holds for this partition: never more than it is to have replicas.

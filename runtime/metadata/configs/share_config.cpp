@@ -2,6 +2,7 @@
 
 #include "runtime/base/backoff.hpp"
 #include "runtime/base/random.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/group_config.hpp"
 #include "runtime/metadata/image.hpp"
 
@@ -28,7 +29,7 @@ std::int64_t shortened_pause(const share_config& config, std::int64_t failures, 
 share_config share_config_of(const metadata_image& image, const std::string& group, const broker_settings& node) {
   const auto all = describe_group_configs(image, group, node).value();
   auto value = [&](std::string_view name) {
-    return trimmed(std::ranges::find(all, name, [](const auto& one) { return one.option->name; })->value);
+    return strings::trim(std::ranges::find(all, name, [](const auto& one) { return one.option->name; })->value);
   };
   auto number = [&](std::string_view name) { return to_int64(value(name)).value_or(0); };
   return {.lock_ms = number("share.record.lock.duration.ms"),
@@ -41,8 +42,6 @@ share_config share_config_of(const metadata_image& image, const std::string& gro
           .backoff_ms = number("share.delivery.backoff.ms"),
           .backoff_max_ms = number("share.delivery.backoff.max.ms"),
           .dead_letter_topic = std::string{value(dead_letter_topic_config)},
-          .counts_failures = image.level() >= metadata_level::release_0_7,
-          .stores_retries = image.level() >= metadata_level::release_0_8,
           .has_own_limit = group_overrides(image, group).contains(share_delivery_limit_config),
           .stores_spent_and_lost = image.level() >= metadata_level::release_0_9};
 }

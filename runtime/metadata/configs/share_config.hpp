@@ -30,8 +30,6 @@ struct share_config {
   std::int64_t backoff_ms = 0;
   std::int64_t backoff_max_ms = 60'000;
   std::string dead_letter_topic = {}; ///< empty: none
-  bool counts_failures = true;        ///< false while metadata.version does not allow storing the counts
-  bool stores_retries = true;         ///< likewise for the history of a record, and for snapshots
   bool has_own_limit = false;         ///< the group sets delivery_limit, which then also counts postponed deliveries
   bool stores_spent_and_lost = true;  ///< false while metadata.version does not allow storing these totals
 

@@ -1,7 +1,7 @@
 #include "runtime/metadata/configs/topic_config.hpp"
 
 #include "runtime/base/check.hpp"
-#include "runtime/base/limits.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
@@ -90,7 +90,7 @@ bool is_replica_name(std::string_view part) {
 
 result<void> validate_replica_list(const config_option& option, std::string_view value) {
   auto parts = split_list(value);
-  if (trimmed(value) == "*" || std::all_of(parts.begin(), parts.end(), is_replica_name))
+  if (strings::trim(value) == "*" || std::all_of(parts.begin(), parts.end(), is_replica_name))
     return {};
   return fail(errc::invalid_config, std::string{option.name} + " = " + std::string{value.substr(0, 200)}
                                         + ": must be * or a list of partition:broker, as in 0:1,0:2");
@@ -157,24 +157,10 @@ result<void> validate_topic_options(const config_overrides& overrides, bool with
 }
 
 result<void> check_config_level(const config_overrides& overrides, metadata_level level) {
-  constexpr std::int64_t initial_message_max_bytes = limits::batch_max_bytes;
-  auto refuse = [](const std::string& what) {
-    return fail(errc::invalid_config, what + " needs a newer metadata.version: " + std::string{finalize_upgrade_hint});
-  };
-  for (auto& [key, value] : overrides) {
+  for (const auto& [key, value] : overrides)
     if (level < level_of_config(key))
-      return refuse("altering " + key); // an older broker would ignore it
-    if (level < metadata_level::release_0_3 && key == remote_storage_key && to_flag(value))
-      return refuse("tiered storage");
-    if (level >= metadata_level::large_batches)
-      continue;
-    auto* broker = find_broker_option(key);
-    auto name = broker && broker->topic ? broker->topic->name : std::string_view{key};
-    if (name == "max.message.bytes" && to_int64(value) > initial_message_max_bytes)
-      return refuse(key + " above " + std::to_string(initial_message_max_bytes));
-    if (name == "cleanup.policy" && trimmed(value).empty())
-      return refuse("an empty " + key);
-  }
+      return fail(errc::invalid_config,
+                  "altering " + key + " needs a newer metadata.version: " + std::string{finalize_upgrade_hint});
   return {};
 }
 
@@ -237,8 +223,7 @@ topic_options topic_defaults::resolve(const config_overrides& topic, broker_over
 replica_rules topic_defaults::rules_of(const topic& t, const metadata_image& image) const {
   resolver from{t.configs, image.overrides_of(every_broker), node_, t.name};
   return {from.number32("min.insync.replicas"), to_flag(from.text(unclean_election_key)),
-          traits_of(t.name).gives_out_ids, image.level() >= metadata_level::release_0_4,
-          image.level() >= metadata_level::release_0_5};
+          traits_of(t.name).gives_out_ids};
 }
 
 std::vector<effective_config> topic_defaults::describe(const config_overrides& topic, std::int32_t replication_factor,

@@ -1,5 +1,6 @@
 // The declarations of the topic options, sorted by name.
 #include "runtime/base/limits.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/dead_letter_config.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
@@ -45,7 +46,7 @@ compression_option to_compression(std::string_view value) {
   constexpr std::pair<std::string_view, compression_option> names[] = {
       {"gzip", gzip}, {"lz4", lz4}, {"snappy", snappy}, {"uncompressed", uncompressed}, {"zstd", zstd}};
   for (auto& [name, option] : names)
-    if (name == trimmed(value))
+    if (name == strings::trim(value))
       return option;
   return producer;
 }
@@ -54,7 +55,7 @@ void set_compression(topic_options& to, std::string_view value) { to.compression
 
 void set_timestamp_type(topic_options& to, std::string_view value) {
   to.message_timestamp_type =
-      trimmed(value) == "LogAppendTime" ? timestamp_type::log_append_time : timestamp_type::create_time;
+      strings::trim(value) == "LogAppendTime" ? timestamp_type::log_append_time : timestamp_type::create_time;
 }
 
 constexpr std::string_view topic_name_strategy = "io.confluent.kafka.serializers.subject.TopicNameStrategy";
@@ -64,9 +65,9 @@ constexpr std::string_view subject_strategies = "io.confluent.kafka.serializers.
 
 template <subject_strategy topic_options::*Member>
 void set_subject_strategy(topic_options& to, std::string_view value) {
-  if (trimmed(value).ends_with(".TopicRecordNameStrategy"))
+  if (strings::trim(value).ends_with(".TopicRecordNameStrategy"))
     to.*Member = subject_strategy::topic_record_name;
-  else if (trimmed(value).ends_with(".RecordNameStrategy"))
+  else if (strings::trim(value).ends_with(".RecordNameStrategy"))
     to.*Member = subject_strategy::record_name;
 }
 
@@ -94,47 +95,29 @@ constexpr topic_row topic_table[] = {
      "compression.zstd.level", &topic_options::zstd_level},
     {flag("confluent.key.schema.validation", "false", full,
           "Whether each record's key must have the id of a schema that is registered under its subject."),
-     "",
-     &topic_options::key_schema_validation,
-     {},
-     metadata_level::release_0_3},
+     "", &topic_options::key_schema_validation},
     {words("confluent.key.subject.name.strategy", text, topic_name_strategy, subject_strategies, full,
            "How confluent.key.schema.validation names the subject: after the topic, the record's type, or both."),
-     "",
-     set_subject_strategy<&topic_options::key_subject_strategy>,
-     {},
-     metadata_level::release_0_3},
+     "", set_subject_strategy<&topic_options::key_subject_strategy>},
     {flag("confluent.value.schema.validation", "false", full,
           "Whether each record's value must have the id of a schema that is registered under its subject."),
-     "",
-     &topic_options::value_schema_validation,
-     {},
-     metadata_level::release_0_3},
+     "", &topic_options::value_schema_validation},
     {words("confluent.value.subject.name.strategy", text, topic_name_strategy, subject_strategies, full,
            "How confluent.value.schema.validation names the subject: after the topic, the record's type, or both."),
-     "",
-     set_subject_strategy<&topic_options::value_subject_strategy>,
-     {},
-     metadata_level::release_0_3},
+     "", set_subject_strategy<&topic_options::value_subject_strategy>},
     {number("delete.retention.ms", int64, "86400000", 0, any64, full,
             "How long a tombstone is retained after compaction; slower consumers may miss it."),
      "log.cleaner.delete.retention.ms", &topic_options::delete_retention_ms},
     {flag(dead_letter_enable_config, "false", full,
           "true makes this a dead-letter topic of share groups under Kafka's rules, and false refuses dead letters. "
           "Unless it is set, the topic gets whole records."),
-     "",
-     {},
-     {},
-     metadata_level::release_0_4},
+     ""},
     {number("file.delete.delay.ms", int64, "60000", 0, any64, none,
             "Delay before a removed segment file is deleted. Troupe's readers do not need one."),
      "log.segment.delete.delay.ms"},
     {number("flush.bytes", int64, "33554432", 0, any64, full,
             "With write.caching, the most bytes that a replica acknowledges before they are synced."),
-     "log.flush.interval.bytes",
-     &topic_options::flush_bytes,
-     {},
-     metadata_level::release_0_3},
+     "log.flush.interval.bytes", &topic_options::flush_bytes},
     {number("flush.messages", int64, "9223372036854775807", 1, any64, full,
             "With write.caching, a replica acknowledges fewer records than this before they are synced."),
      "log.flush.interval.messages", &topic_options::flush_messages},
@@ -166,10 +149,7 @@ constexpr topic_row topic_table[] = {
     {number("max.decompressed.message.bytes", int32, "2147483639", limits::decompressed_large_batch_max_bytes,
             2147483639, none,
             "A whole batch may decompress to 128 MiB; a smaller limit for each record is not supported."),
-     "max.decompressed.message.bytes",
-     {},
-     {},
-     metadata_level::release_0_4},
+     "max.decompressed.message.bytes"},
     {number("max.message.bytes", int32, of_node, 0, any32, full,
             "The largest record batch that is accepted, as it is on the wire. A batch must also fit into a request "
             "(socket.request.max.bytes)."),
@@ -198,22 +178,13 @@ constexpr topic_row topic_table[] = {
     {flag("read.verification", "true", full,
           "Whether the checksum of every batch that a consumer reads from a segment is verified. Otherwise plaintext "
           "responses use sendfile, as in Kafka."),
-     "read.verification",
-     &topic_options::read_verification,
-     {},
-     metadata_level::release_0_8},
+     "read.verification", &topic_options::read_verification},
     {number("remote.copy.lag.bytes", int64, "-1", -1, any64, none,
             "Delays uploads in Kafka. Troupe's uploads are also its backup, and follow remote_object_bytes."),
-     "log.remote.copy.lag.bytes",
-     {},
-     {},
-     metadata_level::release_0_4},
+     "log.remote.copy.lag.bytes"},
     {number("remote.copy.lag.ms", int64, "0", -1, any64, none,
             "Delays uploads in Kafka. Troupe's uploads are also its backup, and follow remote_upload_interval_ms."),
-     "log.remote.copy.lag.ms",
-     {},
-     {},
-     metadata_level::release_0_4},
+     "log.remote.copy.lag.ms"},
     {flag("remote.log.copy.disable", "false", full,
           "Stops uploads. What a tiered topic has in the object store stays readable; a compacted topic's backup is "
           "deleted."),
@@ -223,17 +194,11 @@ constexpr topic_row topic_table[] = {
      "", &topic_options::remote_delete_on_disable},
     {flag("remote.log.delete.restored", "false", full,
           "Whether a restored topic deletes the objects of its source when it no longer needs them."),
-     "",
-     &topic_options::remote_delete_restored,
-     {},
-     metadata_level::release_0_3},
+     "", &topic_options::remote_delete_restored},
     {words("remote.log.restored.from", text, "", "", full,
            "Set by `troupe restore` to the source's CLUSTER-ID/TOPIC-ID, by which a repeated restore recognizes the "
            "topic."),
-     "",
-     {},
-     {},
-     metadata_level::release_0_3},
+     ""},
     {flag("remote.storage.enable", "false", full,
           "Whether records are uploaded to the object store, and read from there once they have left the local disks."),
      "", &topic_options::remote_storage},
@@ -261,10 +226,7 @@ constexpr topic_row topic_table[] = {
     {flag("write.caching", "false", full,
           "Whether records are acknowledged from memory and synced later, within flush.ms and flush.bytes. Losing all "
           "replicas at once then loses what was not synced."),
-     "write.caching",
-     &topic_options::write_caching,
-     {},
-     metadata_level::release_0_3},
+     "write.caching", &topic_options::write_caching},
 };
 
 static_assert(std::ranges::is_sorted(topic_table, {}, [](const topic_row& row) { return row.is.name; }));

@@ -75,8 +75,6 @@ alter_placement_reply balance_control::decide(const alter_placement& what) {
 }
 
 error balance_control::change_placement(const alter_placement& what) {
-  if (image().level() < metadata_level::release_0_3)
-    return {errc::invalid_request, "drains and pins require metadata.version 9: " + std::string{finalize_upgrade_hint}};
   std::vector<record> records;
   for (auto is_set : {false, true}) {
     if (auto wrong = add_drains(image(), is_set ? what.drain : what.undrain, is_set, records); wrong != errc::none)
@@ -100,14 +98,14 @@ fencing_reply balance_control::decide(const report_load& what) {
 }
 
 fencing_reply balance_control::decide(const report_directory_load& what) {
-  auto refusal = check_directory_report(what.load.node, what.load.epoch);
+  auto refusal = check_broker(what.load.node, what.load.epoch);
   if (refusal == errc::none)
     add(balancer_.take(what, image(), now_ms()));
   return {std::move(refusal)};
 }
 
 fencing_reply balance_control::decide(const report_cordon& what) {
-  auto refusal = check_directory_report(what.node, what.epoch);
+  auto refusal = check_broker(what.node, what.epoch);
   if (refusal == errc::none && image().find_broker(what.node)->cordoned != what.cordoned)
     add({broker_cordon_record{what.node, what.cordoned}});
   return {std::move(refusal)};

@@ -112,12 +112,6 @@ struct balancer::round {
 balancer::step balancer::advance(const image_ptr& image, const balancer_options& options, std::int64_t now_ms) {
   round now{*image, options, now_ms};
   auto reason_before = reason_;
-  if (image->level() < metadata_level::release_0_3) {
-    state_ = balancer_state::blocked;
-    reason_ = "balancing needs metadata.version 9: " + std::string{finalize_upgrade_hint};
-    last_ms_ = now_ms;
-    return {};
-  }
   image->for_each_broker([&](const broker& b) { now.drains |= b.drained; });
   auto is_needed = options.auto_balance || now.drains;
   for_each_partition(*image, [&](const topic& t, partition_id id, const partition& p) {
@@ -436,7 +430,7 @@ move_status balancer::describe(const metadata_image& image, const balancer_optio
     status.time_left_ms = std::max({longest_ms, copying_ms, queued_ * 1000 / options.moves_max});
   }
   auto is_notable = state_ == balancer_state::paused || state_ == balancer_state::blocked;
-  if (!options.auto_balance && (!is_notable || image.level() < metadata_level::release_0_3))
+  if (!options.auto_balance && !is_notable)
     status.state = balancer_state::off;
   else if (image.broker_count() == 1 && state_ == balancer_state::waiting)
     status.state = balancer_state::balanced;

@@ -1,5 +1,6 @@
 #include "runtime/metadata/controller/config_control.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/actor_definition.hpp"
 #include "runtime/metadata/configs/client_metrics_config.hpp"
 #include "runtime/metadata/configs/dead_letter_config.hpp"
@@ -145,7 +146,7 @@ bool refuses_every_address(const config_overrides& configs) {
   auto limit = configs.find("max.connections.per.ip");
   auto exceptions = configs.find("max.connections.per.ip.overrides");
   return limit != configs.end() && to_int64(limit->second) == 0
-         && (exceptions == configs.end() || trimmed(exceptions->second).empty());
+         && (exceptions == configs.end() || strings::trim(exceptions->second).empty());
 }
 
 result<node_id> broker_of(const metadata_image& image, const std::string& name) {
@@ -219,8 +220,6 @@ error config_control::alter_topic(const altered_resource& wanted) {
 }
 
 error config_control::alter_group(const altered_resource& wanted) {
-  if (image().level() < metadata_level::large_batches)
-    return {errc::invalid_request, "group configs require metadata.version 8: " + std::string{finalize_upgrade_hint}};
   auto effective = describe_group_configs(image(), wanted.name, config().defaults.node());
   if (!effective)
     return std::move(effective).error();
@@ -232,10 +231,6 @@ error config_control::alter_group(const altered_resource& wanted) {
   if (after->contains(dead_letter_copy_config) && !has_kafka_dead_letters(image().features()))
     return {errc::invalid_config,
             std::string{dead_letter_copy_config} + " requires share.version 2: " + std::string{finalize_upgrade_hint}};
-  if (image().level() < metadata_level::release_0_4
-      && std::ranges::any_of(*after, [](const auto& one) { return one.first.starts_with("streams."); }))
-    return {errc::invalid_config,
-            "streams.* configs require metadata.version 10: " + std::string{finalize_upgrade_hint}};
   if (auto valid = validate_group_configs(*after, config().defaults.node()); !valid)
     return std::move(valid).error();
   for_each_difference(owner.current, *after, [&](auto& key, auto value) {
@@ -245,8 +240,6 @@ error config_control::alter_group(const altered_resource& wanted) {
 }
 
 error config_control::alter_client_metrics(const altered_resource& wanted) {
-  if (image().level() < metadata_level::large_batches)
-    return {errc::invalid_request, "client metrics require metadata.version 8: " + std::string{finalize_upgrade_hint}};
   auto effective = describe_client_metrics(image(), wanted.name);
   if (!effective)
     return std::move(effective).error();
@@ -303,8 +296,6 @@ error config_control::alter_broker(const altered_resource& wanted) {
 }
 
 error config_control::alter_actor(const altered_resource& wanted) {
-  if (image().level() < metadata_level::large_batches)
-    return {errc::invalid_request, "actors require metadata.version 8: " + std::string{finalize_upgrade_hint}};
   auto& actors = image().actors();
   auto known = actors.find(wanted.name);
   option_owner owner{known == actors.end() ? config_overrides{} : known->second,
@@ -321,14 +312,7 @@ error config_control::alter_actor(const altered_resource& wanted) {
       return std::move(actor).error();
     if (known == actors.end() && actors.size() >= actors_max)
       return {errc::policy_violation, "a cluster can have at most " + std::to_string(actors_max) + " actors"};
-    if (actor->wait_for_upstream && image().level() < metadata_level::release_0_8)
-      return {errc::invalid_config,
-              "wait.for.upstream requires metadata.version 14: " + std::string{finalize_upgrade_hint}};
-    actor->states_default_timestamps &= image().level() >= metadata_level::release_0_3;
     after = to_configs(*actor);
-    for (const auto& [key, value] : *after)
-      if (image().level() < metadata_level::release_0_3 && !is_actor_option_of_0_2(key))
-        return {errc::invalid_config, key + " requires metadata.version 9: " + std::string{finalize_upgrade_hint}};
   }
   if (*after != owner.current)
     add({actor_record{wanted.name, {after->begin(), after->end()}}});

@@ -49,12 +49,6 @@ error subject_control::check_broker(node_id node, broker_epoch epoch) const {
   return {};
 }
 
-error subject_control::check_directory_report(node_id node, broker_epoch epoch) const {
-  if (image().level() < metadata_level::release_0_4)
-    return {errc::unsupported_version, "reports on data directories require metadata.version 10"};
-  return check_broker(node, epoch);
-}
-
 topic_id subject_control::random_topic_id() {
   for (;;) {
     topic_id id;

@@ -90,8 +90,6 @@ protected:
 
   /// Errors: unknown_broker, stale_broker_epoch.
   error check_broker(node_id node, broker_epoch epoch) const;
-  /// The same, and unsupported_version below metadata.version 10.
-  error check_directory_report(node_id node, broker_epoch epoch) const;
   /// Not zero, and not the id of a topic.
   topic_id random_topic_id();
   replica_rules rules_of(const topic& t) const { return config().defaults.rules_of(t, image()); }

@@ -85,7 +85,7 @@ error link_control::alter(const alter_link& what) {
     return remove(link, what.deletes_mirrors);
   case link_action::restart:
     for (const auto& one : what.restarts)
-      if (auto wrong = restart(link, one, what.now); wrong != errc::none)
+      if (auto wrong = restart(link, one); wrong != errc::none)
         return wrong;
     if (!what.restarts.empty() && std::exchange(link.is_promoted, false))
       add({link_record{std::move(link)}});
@@ -182,7 +182,7 @@ error link_control::change_topic(const alter_link& what, const cluster_link& lin
     if (!has_seen_failures(what, t))
       return {errc::invalid_request, "nothing was changed, because another partition of topic " + t.name
                                          + " has just failed; run the command again"};
-    return is_open && has_failed(t) ? repair(t, next_cut_time(what.now)) : error{};
+    return is_open && has_failed(t) ? repair(t, next_cut_time()) : error{};
   default:
     return {errc::invalid_request, "unknown action " + std::to_string(static_cast<int>(action))};
   }
@@ -214,7 +214,7 @@ error link_control::repair(const topic& t, timestamp_ms now) {
     if (failure.fault == mirror_fault::records_lost) {
       progress.skip_until = failure.until;
     } else if (needs_cut(failure)) {
-      progress.add_cut(cut_for_operator(failure.from, epoch, now));
+      progress.add_cut({failure.from, epoch, now});
       progress.own_end = std::min(progress.own_end, failure.from);
       progress.skip_until = no_offset;
     }
@@ -223,7 +223,7 @@ error link_control::repair(const topic& t, timestamp_ms now) {
   return {};
 }
 
-error link_control::restart(const cluster_link& link, const mirror_restart& what, timestamp_ms now) {
+error link_control::restart(const cluster_link& link, const mirror_restart& what) {
   auto t = image().share_topic(what.topic);
   if (!t || !traits_of(t->name).is_mirrored)
     return {errc::unknown_topic_or_partition, "topic " + what.topic.to_string() + " was deleted or copied again"};
@@ -231,7 +231,7 @@ error link_control::restart(const cluster_link& link, const mirror_restart& what
     return {errc::invalid_request, "topic " + t->name + " is being promoted, or is a mirror of another link"};
   if (t->is_mirror() && t->mirror->source_topic == what.source_topic)
     return {};
-  now = next_cut_time(now);
+  const auto now = next_cut_time();
   topic_mirror mirror{link.name, link.source.cluster_id, what.source_topic, mirror_state::mirroring, now};
   if (t->is_mirror()) {
     mirror.since = t->mirror->since;
@@ -245,7 +245,7 @@ error link_control::restart(const cluster_link& link, const mirror_restart& what
   begin_epochs(*t, [&](mirror_progress& progress, partition_id id, leader_epoch epoch) {
     auto at = what.cuts[static_cast<std::size_t>(id.value())];
     progress = {.cuts = progress.cuts, .caught_up_at = timestamp_ms{0}, .own_end = at}; // at an unknown time
-    progress.add_cut(cut_for_operator(at, epoch, now));
+    progress.add_cut({at, epoch, now});
   });
   add({topic_mirror_record{t->id, std::move(mirror)}});
   return {};

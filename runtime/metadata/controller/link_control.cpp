@@ -8,9 +8,6 @@
 namespace troupe::metadata {
 
 link_reply link_control::decide(const alter_link& what) {
-  if (image().level() < metadata_level::release_0_3)
-    return {
-        {errc::unsupported_version, "cluster links need metadata.version 9: " + std::string{finalize_upgrade_hint}}};
   return {into().all_or_nothing([&] { return alter(what); })};
 }
 
@@ -34,7 +31,7 @@ error link_control::copy_again(const topic& t, topic_mirror mirror, const mirror
                             + ": restart the nodes without that setting, or leave the topic out with --topics"};
   if (auto wrong = create_mirror(wanted, std::move(mirror)); wrong != errc::none)
     return wrong;
-  if (what.shared_ends.empty() || !rewinds_groups(image()))
+  if (what.shared_ends.empty())
     return {};
   // No log is older than epoch 0, so these cuts concern only the groups: see inherits_offsets().
   const auto fresh = image().find_topic(t.name)->id;
@@ -53,15 +50,9 @@ error link_control::copy_again(const topic& t, topic_mirror mirror, const mirror
   return {};
 }
 
-timestamp_ms link_control::next_cut_time(timestamp_ms now) {
-  if (logical_time(image()) == no_timestamp)
-    return now;
+timestamp_ms link_control::next_cut_time() {
   add({producer_ids_record{image().next_producer_id() + 1}});
   return logical_time(image());
-}
-
-log_cut link_control::cut_for_operator(offset at, leader_epoch epoch, timestamp_ms now) const {
-  return {at, epoch, rewinds_groups(image()) ? now : no_timestamp};
 }
 
 void link_control::set_state(const topic& t, mirror_state state) {

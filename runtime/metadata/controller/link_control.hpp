@@ -27,7 +27,7 @@ private:
   error change_topic(const alter_link& what, const cluster_link& link, const topic& t);
   error promote(const cluster_link& link, const topic& t);
   error repair(const topic& t, timestamp_ms now);
-  error restart(const cluster_link& link, const mirror_restart& what, timestamp_ms now);
+  error restart(const cluster_link& link, const mirror_restart& what);
 
   // link_sync.cpp: what brokers report
   error sync_topic(const cluster_link& link, const sync_link::topic& wanted);
@@ -37,9 +37,8 @@ private:
   // link_control.cpp
   error create_mirror(const new_topic& wanted, topic_mirror mirror);
   error copy_again(const topic& t, topic_mirror mirror, const mirror_restart& what, timestamp_ms now);
-  /// Advances logical_time() and returns it. Returns `now` if metadata.version does not allow that.
-  timestamp_ms next_cut_time(timestamp_ms now);
-  log_cut cut_for_operator(offset at, leader_epoch epoch, timestamp_ms now) const;
+  /// Advances logical_time() and returns it.
+  timestamp_ms next_cut_time();
   void set_state(const topic& t, mirror_state state);
   /// Starts a new leader epoch in every partition, which fences what is in flight.
   void begin_epochs(const topic& t, const progress_change& change = {}, bool marks_loss = false);

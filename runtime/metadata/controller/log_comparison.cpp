@@ -10,8 +10,6 @@ namespace {
 
 /// A new replica that waits for room never reports, nor does one on a hung disk.
 constexpr std::int64_t log_report_patience_ms = 30'000;
-/// Below metadata.version 11, a broker may be of a release that does not report its log.
-constexpr std::int64_t older_release_patience_ms = 2'000;
 
 } // namespace
 
@@ -83,14 +81,10 @@ void log_comparison::prune(const metadata_image& image) {
 errc partition_control::elect_best_log(const topic_partition& name, const broker_standing& brokers,
                                        partition_change& change) {
   change.allow_unclean();
-  if (image().level() < metadata_level::release_0_4 || !logs_)
-    return errc::none;
-  const auto all = logs_->count(name, image(), brokers, now_ms());
-  auto all_can_report = image().level() >= metadata_level::release_0_5;
-  if (all.silence_ms < (all_can_report ? log_report_patience_ms : older_release_patience_ms)
-      && all.silent + all.logs.size() > 1)
+  const auto all = logs_.count(name, image(), brokers, now_ms());
+  if (all.silence_ms < log_report_patience_ms && all.silent + all.logs.size() > 1)
     return errc::busy;
-  if (!all.logs.empty() && (all_can_report || all.silent == 0))
+  if (!all.logs.empty())
     change.elect_unclean(all.best(*image().find_partition(name)));
   return errc::none;
 }
@@ -98,9 +92,7 @@ errc partition_control::elect_best_log(const topic_partition& name, const broker
 fencing_reply partition_control::decide(const report_logs& what) {
   if (auto wrong = check_broker(what.node, what.epoch); wrong.code != errc::none)
     return {std::move(wrong)};
-  if (image().level() < metadata_level::release_0_4 || !logs_)
-    return {{errc::unsupported_version, "comparing logs requires metadata.version 10"}};
-  logs_->prune(image());
+  logs_.prune(image());
   partition_round round{into()};
   for (const auto& log : what.logs) {
     round.make_room({log.topic, log.partition});
@@ -108,8 +100,8 @@ fencing_reply partition_control::decide(const report_logs& what) {
     const auto* known = t ? t->find_partition(log.partition) : nullptr;
     if (!known || known->leader_epoch != log.leader_epoch || known->leader != no_leader)
       continue;
-    logs_->note(*image().find_broker(what.node), log, now_ms());
-    const auto all = logs_->count({log.topic, log.partition}, image(), round.standing(), now_ms());
+    logs_.note(*image().find_broker(what.node), log, now_ms());
+    const auto all = logs_.count({log.topic, log.partition}, image(), round.standing(), now_ms());
     auto may_wait = all.silent + all.absent > 0 && all.waited_ms < config().unclean_recovery_timeout_ms;
     auto longest = awaits_longest_log(*known) && !may_wait ? all.longest_unsynced(*known) : no_leader;
     auto rules = rules_of(*t);

@@ -174,8 +174,6 @@ std::optional<report_sickness> network_watch::on_clear(const broker& of, std::in
 std::vector<report_sickness> network_watch::review(const metadata_image& image, const broker_watch& sessions,
                                                    std::int64_t now_ms) {
   std::vector<report_sickness> reports;
-  if (image.level() < metadata_level::release_0_3)
-    return reports;
   find_broken(image, now_ms);
   std::erase_if(blames_, [&](const auto& entry) { return !image.find_broker(entry.first); });
   auto blamed = culprits(image);

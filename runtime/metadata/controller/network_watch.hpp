@@ -68,7 +68,4 @@ private:
   std::optional<std::int64_t> handed_over_ms_;
 };
 
-/// Its name in release 0.3.0.
-using link_watch = network_watch;
-
 } // namespace troupe::metadata

@@ -37,8 +37,6 @@ void partition_control::report_one(node_id node, const report_replicas::item& re
 
 fencing_reply partition_control::decide(const report_replicas& what) {
   auto wrong = check_broker(what.node, what.epoch);
-  if (wrong.code == errc::none && image().level() < metadata_level::release_0_3)
-    wrong = {errc::unsupported_version, "offline replicas require metadata.version 9"};
   partition_round round{into()};
   if (wrong.code == errc::none)
     for (const auto& replica : what.replicas)

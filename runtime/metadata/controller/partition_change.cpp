@@ -197,20 +197,18 @@ bool partition_change::is_electable(node_id node) const {
   return brokers_.is_ready(node) && !contains(after_.offline, node);
 }
 
-/// no_leader as long as any replica has everything, even one that is down, and if there are logs to compare.
-node_id partition_change::best_unsynced() const {
-  if (rules_.compares_logs && after_.replicas.size() > 1)
+/// The only replica, if it has lost no more than its write cache. Among several, log_comparison.hpp decides.
+node_id partition_change::sole_unsynced() const {
+  if (after_.replicas.size() != 1)
     return no_leader;
-  if (std::ranges::any_of(after_.replicas, [this](node_id node) { return holds_everything(node); }))
-    return no_leader;
-  auto found = std::ranges::find_if(after_.unsynced, [this](node_id node) { return contains(after_.replicas, node); });
-  return found == after_.unsynced.end() ? no_leader : *found;
+  const auto node = after_.replicas.front();
+  return !holds_everything(node) && contains(after_.unsynced, node) ? node : no_leader;
 }
 
 void partition_change::lead_alone(node_id node) {
-  if (rules_.marks_losses && !holds_everything(node))
-    after_.leader_epoch = after_loss(after_.leader_epoch);
-  if (rules_.compares_all_logs && !holds_everything(node)) {
+  if (!holds_everything(node)) {
+    if (rules_.marks_losses)
+      after_.leader_epoch = after_loss(after_.leader_epoch);
     if (!contains(after_.unsynced, node))
       after_.leader_epoch = after_unclean_election(after_.leader_epoch);
     after_.unclean_epoch = after_.leader_epoch + 1;
@@ -233,9 +231,9 @@ void partition_change::choose_leader() {
   for (auto node : after_.replicas)
     if (holds_everything(node) && is_electable(node))
       return lead_alone(node);
-  if (auto node = best_unsynced(); node != no_leader && is_electable(node))
+  if (auto node = sole_unsynced(); node != no_leader && is_electable(node))
     return lead_alone(node);
-  if (unclean_ || (rules_.unclean_election && !(rules_.compares_all_logs && after_.replicas.size() > 1)))
+  if (unclean_ || (rules_.unclean_election && after_.replicas.size() <= 1))
     for (auto& candidates : {after_.unsynced, after_.last_known_elr, after_.replicas})
       for (auto node : candidates)
         if (contains(after_.replicas, node) && is_electable(node))

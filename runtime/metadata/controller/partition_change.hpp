@@ -7,7 +7,7 @@
 //             acknowledged. Empty while the in-sync set is large enough
 //   last known elr   left one of both because they lost what they had on disk
 //   unsynced  those of them that lost only their write cache. Once no replica is left that has everything, the longest
-//             log is elected (log_comparison.hpp); below metadata.version 10, the first of them
+//             log is elected (log_comparison.hpp)
 //
 // The leader is chosen among the in-sync replicas, healthy ones first, then among the eligible ones, in the order of
 // `replicas`; and only where the topic allows it (unclean.leader.election.enable) or somebody asks for it, among all
@@ -115,7 +115,7 @@ private:
   bool holds_everything(node_id node) const;
   node_id successor_of(node_id node) const;
   bool is_electable(node_id node) const;
-  node_id best_unsynced() const;
+  node_id sole_unsynced() const;
   void choose_leader();
   void keep_last();
   void settle_eligible();

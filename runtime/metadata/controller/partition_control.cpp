@@ -145,8 +145,7 @@ elect_leaders_reply partition_control::elect_all(election_kind kind, partition_r
 elect_leaders_reply partition_control::decide(const elect_leaders& what) {
   elect_leaders_reply answer;
   partition_round round{into()};
-  if (logs_)
-    logs_->prune(image());
+  logs_.prune(image());
   if (what.kind != election_kind::preferred && what.kind != election_kind::unclean) {
     answer.what = {errc::invalid_request, "unknown election type " + std::to_string(static_cast<int>(what.kind))
                                               + ": 0 is preferred, 1 is unclean"};

@@ -11,7 +11,7 @@ class log_comparison;
 
 class partition_control : public subject_control {
 public:
-  partition_control(draft& into, const network_watch& network, log_comparison* logs = nullptr)
+  partition_control(draft& into, const network_watch& network, log_comparison& logs)
       : subject_control(into), network_(network), logs_(logs) {}
 
   alter_partition_reply decide(const alter_partition& what);
@@ -30,7 +30,7 @@ private:
   void report_one(node_id node, const report_replicas::item& replica, partition_round& round);
 
   const network_watch& network_;
-  log_comparison* logs_;
+  log_comparison& logs_;
 };
 
 } // namespace troupe::metadata

@@ -59,8 +59,7 @@ error balance_control::reassign_one(const alter_reassignments::item& wanted, boo
   if (after)
     round.changes().push_back(
         to_record(t->id, static_cast<std::size_t>(wanted.partition.partition.value()), std::move(*after)));
-  if (image().level() >= metadata_level::release_0_3
-      && (placement.pinned != before->pinned || placement.cause != cause_before))
+  if (placement.pinned != before->pinned || placement.cause != cause_before)
     round.changes().push_back(placement);
   return {};
 }

@@ -47,17 +47,9 @@ std::vector<record> security_records(const security_image& image, const alter_se
 
 } // namespace
 
-error check_security_level(const metadata_image& image) {
-  if (image.level() >= metadata_level::large_batches)
-    return {};
-  return {errc::unsupported_version,
-          "users, ACLs and quotas require metadata.version 8: " + std::string{finalize_upgrade_hint}};
-}
-
 alter_security_reply security_control::decide(const alter_security& what) {
-  for (auto& refused : {check_security_level(image()), exceeded_security_limit(image().security(), what)})
-    if (refused != errc::none)
-      return {refused};
+  if (auto refused = exceeded_security_limit(image().security(), what); refused != errc::none)
+    return {refused};
   alter_security_reply answer;
   auto records = security_records(image().security(), what, answer);
   if (records.size() > security_changes_max)
@@ -69,7 +61,7 @@ alter_security_reply security_control::decide(const alter_security& what) {
 
 void security_control::bootstrap_users() {
   const auto& credentials = config().bootstrap_credentials;
-  if (!credentials.empty() && !image().security().had_users() && check_security_level(image()) == errc::none)
+  if (!credentials.empty() && !image().cluster_id().empty() && !image().security().had_users())
     add(std::vector<record>(credentials.begin(), credentials.end()));
 }
 

@@ -68,19 +68,16 @@ bool directories_step_aside(const metadata_image& image, const broker& which) {
   return is_reason_to_step_aside(image, which.directory_sickness);
 }
 
-// A partition has eligible replicas only below min.insync.replicas. report_room would remove the broker again.
+// A partition has eligible replicas only below min.insync.replicas.
 bool is_too_sick_for_isr(const metadata_image& image, const broker& which, const partition& of) {
-  auto is_needed = (!of.elr.empty() || !of.last_known_elr.empty()) && image.level() >= metadata_level::release_0_3;
+  auto is_needed = !of.elr.empty() || !of.last_known_elr.empty();
   return !is_needed
          && (is_too_sick_to_follow(image, which)
              || (contains(of.sick, which.node) && directories_step_aside(image, which)));
 }
 
 fencing_reply broker_control::decide(const report_sickness& what) {
-  auto wrong = check_broker(what.node, what.epoch);
-  if (wrong.code == errc::none && image().level() < metadata_level::release_0_3)
-    wrong = {errc::unsupported_version, "reporting a sick broker needs metadata.version 9"};
-  if (wrong.code != errc::none)
+  if (auto wrong = check_broker(what.node, what.epoch); wrong != errc::none)
     return {std::move(wrong)};
   auto before = image().find_broker(what.node)->sickness;
   auto after = sickness_after(before, what);
@@ -106,7 +103,7 @@ fencing_reply broker_control::decide(const report_sickness& what) {
 }
 
 fencing_reply broker_control::decide(const report_sick_directories& what) {
-  if (auto refusal = check_directory_report(what.node, what.epoch); refusal != errc::none)
+  if (auto refusal = check_broker(what.node, what.epoch); refusal != errc::none)
     return {std::move(refusal)};
   const auto& before = *into().base().find_broker(what.node);
   const sickness after{what.what.cause, what.what.detail.substr(0, sickness_detail_max_bytes)};

@@ -9,13 +9,6 @@ namespace {
 
 constexpr std::uint64_t attached_generation_max = INT64_MAX / 2;
 
-error check_ownership_level(const metadata_image& image) {
-  if (image.level() >= metadata_level::release_0_5)
-    return {};
-  return {errc::unsupported_version,
-          "owning the store needs metadata.version 11: " + std::string{finalize_upgrade_hint}};
-}
-
 void begin_generation(store_ownership& own, std::uint64_t generation, writer_token writer) {
   own.generation = generation;
   own.claimants = {writer};
@@ -34,7 +27,7 @@ store_ownership after_cold_start(const metadata_image& image) {
     own.claimants.erase(own.claimants.begin());
   own.status = own.is_detached() ? store_status::detached : store_status::starting;
   // While an earlier wait is unfinished, its time stays. The brokers bound the waits in a row by it.
-  if (own.owned_since == timestamp_ms{0} || image.level() < metadata_level::release_0_7)
+  if (own.owned_since == timestamp_ms{0})
     own.owned_since = no_timestamp;
   return own;
 }
@@ -72,16 +65,12 @@ store_ownership after_store_report(const metadata_image& image, const report_sto
 } // namespace
 
 void tier_control::draw_store_writer() {
-  if (image().level() < metadata_level::release_0_4)
-    return;
   add({store_writer_record{writer_token{static_cast<std::uint32_t>(1 + into().random().below(UINT32_MAX))}}});
   if (image().store_ownership().generation > 0)
     add({store_ownership_record{after_cold_start(image())}});
 }
 
 fencing_reply tier_control::decide(const report_store& what) {
-  if (auto wrong = check_ownership_level(image()); wrong != errc::none)
-    return {std::move(wrong)};
   if (image().store_writer() == writer_token{0})
     draw_store_writer();
   if (auto next = after_store_report(image(), what); next != image().store_ownership()) {
@@ -93,8 +82,6 @@ fencing_reply tier_control::decide(const report_store& what) {
 }
 
 fencing_reply tier_control::decide(const attach_store& what) {
-  if (auto wrong = check_ownership_level(image()); wrong != errc::none)
-    return {std::move(wrong)};
   if (what.highest_generation > attached_generation_max)
     return {{errc::invalid_request, "the generation is out of range"}};
   auto own = image().store_ownership();
@@ -111,8 +98,6 @@ fencing_reply tier_control::decide(const attach_store& what) {
 }
 
 fencing_reply tier_control::decide(const abandon_histories& what) {
-  if (image().level() < metadata_level::release_0_7)
-    return decide(what.attach);
   for (auto writer : what.writers) {
     const auto name = std::to_string(writer.value());
     const auto known = image().deleted_names().find(abandon_histories::kind);

@@ -38,13 +38,6 @@ bool allows_disabling(const topic& of) {
   return !is_set(of.configs, remote_storage_key) && is_set(of.configs, "remote.log.delete.on.disable");
 }
 
-error check_tier_level(const metadata_image& image) {
-  if (image.level() >= metadata_level::release_0_3)
-    return {};
-  return {errc::unsupported_version,
-          "the object store needs metadata.version 9: " + std::string{finalize_upgrade_hint}};
-}
-
 error check_restored(const restore_topic& what, const topic& created, const topic_options& options) {
   if (what.next_producer_id > restored_producer_id_max)
     return {errc::invalid_request, "the next producer id is out of range"};
@@ -94,10 +87,7 @@ void tier_control::skip_epochs(std::string_view only_topic) {
 }
 
 fencing_reply tier_control::decide(const commit_tiers& what) {
-  auto wrong = check_broker(what.node, what.epoch);
-  if (wrong.code == errc::none)
-    wrong = check_tier_level(image());
-  if (wrong.code != errc::none)
+  if (auto wrong = check_broker(what.node, what.epoch); wrong != errc::none)
     return {std::move(wrong)};
   std::vector<record> records;
   std::set<topic_partition> changed;
@@ -134,10 +124,7 @@ fencing_reply tier_control::decide(const commit_tiers& what) {
 }
 
 fencing_reply tier_control::decide(const commit_local_starts& what) {
-  auto wrong = check_broker(what.node, what.epoch);
-  if (wrong.code == errc::none && image().level() < metadata_level::release_0_8)
-    wrong = {errc::unsupported_version, "a committed local start needs metadata.version 14"};
-  if (wrong.code != errc::none)
+  if (auto wrong = check_broker(what.node, what.epoch); wrong != errc::none)
     return {std::move(wrong)};
   std::vector<record> records;
   std::set<topic_partition> changed;
@@ -152,10 +139,10 @@ fencing_reply tier_control::decide(const commit_local_starts& what) {
 }
 
 create_topics_reply tier_control::decide(const restore_topic& what) {
-  created_topic answer{what.topic.name, check_tier_level(image()), {}, -1, -1, {}};
-  if (answer.what == errc::none && !config().defaults.node().set.contains("object.store"))
+  created_topic answer{what.topic.name, {}, {}, -1, -1, {}};
+  if (!config().defaults.node().set.contains("object.store"))
     answer.what = {errc::invalid_config, "the controller has no object store; set object_store on every node"};
-  if (answer.what == errc::none)
+  else
     answer.what = into().all_or_nothing([&] { return restore(what, answer); });
   if (answer.what != errc::none || what.validate_only)
     answer.id = {};

@@ -19,7 +19,7 @@ public:
   fencing_reply decide(const abandon_histories& what);
   create_topics_reply decide(const restore_topic& what);
 
-  /// Replaces metadata_image::store_writer(), if metadata.version allows. The store must then be claimed again.
+  /// Replaces metadata_image::store_writer(). The store must then be claimed again.
   void draw_store_writer();
 
   /// Every partition skips the leader epochs that another history may have used. A name limits that to one topic.

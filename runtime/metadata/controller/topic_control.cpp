@@ -143,7 +143,7 @@ void add_partitions(const metadata_image& image, const topic_id& topic, std::siz
                     const placed_replicas& placed, bool by_hand, std::vector<record>& records) {
   for (std::size_t i = 0; i < placed.size(); ++i) {
     records.push_back(new_partition(image, topic, first + i, placed[i]));
-    if (by_hand && image.level() >= metadata_level::release_0_3)
+    if (by_hand)
       records.push_back(partition_placement_record{topic, partition_id{static_cast<std::int32_t>(first + i)}, true});
   }
 }

@@ -123,8 +123,7 @@ public:
       return !deleted && deleted.error() == errc::not_found ? result<void>{} : deleted;
     });
     driver_.run_for(3 * driver_.drawn.link->sync_interval_ms);
-    await_copy(driver_.drawn.link->keeps_deleted
-               || link.mirror.image().level() < metadata::metadata_level::release_0_4);
+    await_copy(driver_.drawn.link->keeps_deleted);
   }
 
   void restart_clients() {

@@ -71,8 +71,8 @@ void queue_checker::stored(const coordinator::share_state& state) {
     for (int number = 0; number < 3 && (code & history_follows) != 0; ++number)
       from.varlong();
   }
-  const auto waiting_max =
-      histories > 0 ? share::waiting_records_max : share::retry_limit_factor * simulated_lock_limit;
+  constexpr auto without_history_max = 5 * simulated_lock_limit; // a record that waits for a retry has a history
+  const auto waiting_max = histories > 0 ? share::waiting_records_max : without_history_max;
   constexpr auto recent_changes_bytes = 400; // of finished runs between those that a snapshot has
   const auto bytes_max =
       16 + totals_bytes + 8 * unfinished + 12 * histories + (in_snapshot > 0 ? recent_changes_bytes : 0);

@@ -14,10 +14,9 @@ constexpr std::int64_t step_ms = 250;
 
 /// A worker and a share-partition in virtual time. Every run and every fetch takes one step.
 struct simulated_queue : share::share_rig {
-  /// `can_postpone` is false for Kafka, and before an upgrade is finalized.
+  /// `can_postpone` is false for Kafka.
   simulated_queue(int count, const job_options& given, bool can_postpone) : options(given) {
-    postpones = true;
-    config.stores_retries = can_postpone;
+    postpones = can_postpone;
     config.lock_ms = 1'000 * minute_ms; // in place of renewals
     append(count);
   }

@@ -8,12 +8,12 @@ namespace {
 constexpr node_row network_rows[] = {
     node_row{"num_network_threads", integer, &node_options::num_network_threads, 0, 256, "",
              "Threads that serve client connections; 0 uses half of the available CPUs, at most 16.",
-             broker_view{.access = dynamic, .since = large_batches, .least_dynamic = 1}},
+             broker_view{.access = dynamic, .least_dynamic = 1}},
     node_row{"max_connections_per_ip", integer, &node_options::max_connections_per_ip, 0, int32_max, "",
-             "Maximum number of Kafka client connections from one IP address.", dynamic_since(large_batches)},
+             "Maximum number of Kafka client connections from one IP address.", alterable},
     node_row{"max_connections_per_ip_overrides", option_kind::list, &node_options::max_connections_per_ip_overrides, 0,
              0, "", "Exceptions to max_connections_per_ip, each as IP:COUNT.",
-             broker_view{.access = dynamic, .since = large_batches, .type = option_type::text}},
+             broker_view{.access = dynamic, .type = option_type::text}},
     node_row{"connections_max", integer, &node_options::connections_max, 1, int32_max, "",
              "Maximum number of Kafka client connections to the node, capped by the open-file limit; further "
              "connections are closed."},
@@ -27,8 +27,7 @@ constexpr node_row network_rows[] = {
              &node_options::max_incremental_fetch_session_cache_slots, 0, 1'000'000, "",
              "Maximum number of cached incremental fetch sessions; 0 disables them.", described},
     node_row{"max_connection_creation_rate", integer, &node_options::max_connection_creation_rate, 1, int32_max, "",
-             "Kafka client connections that the node accepts per second; further ones wait.",
-             dynamic_since(large_batches)},
+             "Kafka client connections that the node accepts per second; further ones wait.", alterable},
 };
 
 } // namespace

@@ -8,7 +8,6 @@ namespace troupe::metadata::rows {
 using config::node_options;
 using enum option_kind;
 using enum config_access;
-using enum metadata_level;
 
 constexpr std::int64_t int32_max = INT32_MAX;
 constexpr std::int64_t int64_max = INT64_MAX;
@@ -16,7 +15,7 @@ constexpr auto kib = static_cast<std::int64_t>(limits::kib);
 constexpr auto gib = static_cast<std::int64_t>(limits::gib);
 
 constexpr broker_view described{read_only};
-constexpr broker_view dynamic_since(metadata_level level) { return {dynamic, level}; }
+constexpr broker_view alterable{dynamic};
 
 std::span<const node_row> general_options() noexcept;
 std::span<const node_row> network_options() noexcept;

@@ -2,8 +2,6 @@
 #include "tests/unit/actors/kafka/kafka_node.hpp"
 
 #include "runtime/wire/alter_replica_log_dirs.hpp"
-#include "runtime/wire/find_coordinator.hpp"
-#include "tests/support/captured_log.hpp"
 
 using namespace troupe;
 using namespace troupe::wire;
@@ -49,11 +47,6 @@ struct fixture : kafka_node {
     }
     return codes;
   }
-
-  void find_coordinator(std::string client) {
-    send_as(std::move(client), find_coordinator_request{"transaction", 1, {}}, 3);
-    CAF_CHECK_EQUAL(take<find_coordinator_response>().error_code, number(error_code::unsupported_version));
-  }
 };
 
 std::vector<std::int16_t> codes(std::initializer_list<error_code> all) {
@@ -86,19 +79,6 @@ CAF_TEST(replicas are where they are to be or there is no such directory) {
   CAF_CHECK_EQUAL(told[0].partitions[0].error_code, 0);
   CAF_CHECK_EQUAL(told[0].partitions[1].error_code, number(error_code::log_dir_not_found));
   CAF_CHECK(call<alter_replica_log_dirs_response>(alter_replica_log_dirs_request{}, 2).results.empty());
-}
-
-CAF_TEST(who asks for a coordinator is named in the log once) {
-  test::captured_log log;
-  for (int i = 0; i < 3; ++i)
-    find_coordinator("consumer-1");
-  CAF_CHECK_EQUAL(log.count("transactions need metadata.version 8"), 1u);
-  CAF_CHECK_EQUAL(log.count("'consumer-1'"), 1u);
-  find_coordinator("two\nlines" + std::string(1000, 'x'));
-  CAF_CHECK_EQUAL(log.count("'two?lines" + std::string(91, 'x') + "'"), 1u);
-  for (int i = 0; i < 300; ++i)
-    find_coordinator("client-" + std::to_string(i));
-  CAF_CHECK_EQUAL(log.count("transactions need metadata.version 8"), kafka::once_by_client::clients_max);
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

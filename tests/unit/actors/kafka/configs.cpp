@@ -237,9 +237,6 @@ CAF_TEST(client metrics subscriptions are validated and stored and listed) {
     request.resource_types.assign(static_cast<std::size_t>(at), client_metrics_resource);
     return call<list_config_resources_response>(request, at).config_resources.size();
   };
-  CAF_CHECK(put("metrics", "*") == error_code::invalid_request && message.find("metadata.version 8") != message.npos);
-  CAF_REQUIRE(
-      core.replay(std::vector<metadata::record>{metadata::feature_level_record{"metadata.version", 8}}, ++version));
   CAF_CHECK(put("interval", "100") == error_code::invalid_request);
   CAF_CHECK(put("interval.ms", "99") == error_code::invalid_request);
   CAF_CHECK(put("interval.ms", "soon") == error_code::invalid_config);
@@ -264,16 +261,10 @@ CAF_TEST(a broker lists its times in hours and minutes) {
   CAF_CHECK(message.ends_with("did you mean log.retention.ms=7200000?"));
 }
 
-CAF_TEST(large batches and an empty cleanup policy wait for the metadata version) {
-  auto check_all = [&](error_code expected) {
-    CAF_CHECK(alter(topic, "t", "max.message.bytes", set, "50000000") == expected);
-    CAF_CHECK(alter(topic, "t", "cleanup.policy", set, "") == expected);
-    CAF_CHECK(alter(broker, "", "message.max.bytes", set, "2147483647") == expected);
-  };
-  check_all(error_code::invalid_config);
-  std::vector<metadata::record> upgrade{metadata::feature_level_record{"metadata.version", 8}};
-  CAF_REQUIRE(core.replay(upgrade, ++version));
-  check_all(error_code::none);
+CAF_TEST(large batches and an empty cleanup policy are accepted) {
+  CAF_CHECK(alter(topic, "t", "max.message.bytes", set, "50000000") == error_code::none);
+  CAF_CHECK(alter(topic, "t", "cleanup.policy", set, "") == error_code::none);
+  CAF_CHECK(alter(broker, "", "message.max.bytes", set, "2147483647") == error_code::none);
   CAF_CHECK_EQUAL(value(topic, "t", "cleanup.policy"), " from 1");
 }
 

@@ -93,8 +93,6 @@ CAF_TEST(a fetch asks only the partitions that woke it or its connection) {
 CAF_TEST(a revoked ACL ends the wait for idle partitions) {
   for (auto uses_session : {false, true}) {
     idle_consumer consumer{uses_session};
-    CAF_REQUIRE(consumer.core.replay(
-        std::vector<metadata::record>{metadata::feature_level_record{"metadata.version", 11}}, ++consumer.version));
     consumer.decide(metadata::alter_security{{{.name = "t", .principal = "User:other"}}});
     consumer.session->on(view_update{consumer.view()});
     auto refused = consumer.take<wire::fetch_response>().responses.at(0).partitions;

@@ -7,6 +7,7 @@
 #include "actors/kafka/server/session.hpp"
 #include "runtime/base/check.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
+#include "tests/unit/runtime/metadata/served_image.hpp"
 
 #include <limits>
 #include <memory>
@@ -42,6 +43,7 @@ inline caf::behavior deaf_client(caf::event_based_actor* self) {
 
 struct kafka_node : test_coordinator_fixture<> {
   explicit kafka_node(metadata::broker_settings settings = {}) : core(config_with(settings)) {
+    core.restore(metadata::lowest_served_image());
     auto options = std::make_shared<kafka::session_options>();
     options->self = node_id{1};
     options->data_directory = "/data";

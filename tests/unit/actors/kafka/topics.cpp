@@ -206,8 +206,7 @@ CAF_TEST(new topics tell what holds for them) {
   CAF_CHECK(!made.topic_id.is_zero());
   CAF_CHECK_EQUAL(made.num_partitions, 2);
   CAF_REQUIRE(made.configs);
-  // This cluster's metadata.version is too low for the eight configs of level 9, four of level 10 and one of level 14.
-  CAF_CHECK_EQUAL(made.configs->size(), metadata::topic_options_table().size() - 13);
+  CAF_CHECK_EQUAL(made.configs->size(), metadata::topic_options_table().size());
   auto own = std::find_if(made.configs->begin(), made.configs->end(), [](auto& c) { return c.name == "retention.ms"; });
   CAF_CHECK(own->value == "5" && own->config_source == 1);
 }

@@ -21,11 +21,11 @@ CAF_TEST(an upload leaves fetch sessions alone and other changes do not ) {
     request.max_wait_ms = request.min_bytes = 1;
     return session->environment().idle->watcher_for(request);
   };
-  auto first = watcher_after(metadata::feature_level_record{"metadata.version", 10});
+  auto first = watcher_after(metadata::feature_level_record{"metadata.version", 14});
   const metadata::tier_record upload{
       view.image->find_topic("t")->id, partition_id{0}, {metadata::tier_kind::tiered, 1}};
   CAF_CHECK_EQUAL(watcher_after(upload), first);
-  CAF_CHECK_NOT_EQUAL(watcher_after(metadata::feature_level_record{"metadata.version", 11}), first);
+  CAF_CHECK_NOT_EQUAL(watcher_after(metadata::feature_level_record{"metadata.version", 15}), first);
 }
 
 CAF_TEST(a lost route interrupts requests and a new one does not ) {

@@ -26,18 +26,10 @@ struct tiered_node : secured_node {
     environment.options = options;
     environment.tiers = board;
     reconnect(with_x);
-    decide_level();
     add_acl(op::alter, on::cluster);
     add_acl(op::all, on::topic, security::acl_permission::allow, "restored");
     request.configs = {{"remote.storage.enable", "true"}};
     request.partitions = {{1, 7, {1, 10, 50, 6, tier::object_key(source_folder, {}, tier::manifest_suffix), 900}}};
-  }
-
-  void decide_level(metadata::metadata_level wanted = metadata::metadata_level::release_0_3) {
-    const std::vector<metadata::record> level{
-        metadata::feature_level_record{"metadata.version", static_cast<std::int16_t>(wanted)}};
-    core.restore(metadata::apply(core.image(), level, core.image()->version())->image);
-    show();
   }
 
   int restore() { return call<wire::restore_topic_response>(request, 0).error_code; }
@@ -120,8 +112,6 @@ CAF_TEST(a repair only replaces the manifest of the state that it names) {
     request.repairs = {{partition, 1, tier::encode_head(state)}};
     return restore();
   };
-  CAF_CHECK_EQUAL(repair([](auto&) {}), wire::number(code::unsupported_version));
-  decide_level(metadata::metadata_level::release_0_4);
   CAF_CHECK_EQUAL(repair([](auto&) {}, 2), wire::number(code::unknown_topic_or_partition));
   const auto invalid = wire::number(code::invalid_request);
   CAF_CHECK_EQUAL(repair([](auto&) {}, 0), invalid);

@@ -338,21 +338,6 @@ CAF_TEST(its options are for the whole cluster) {
   CAF_CHECK(cluster.set("balance.moves.max", "0") == errc::invalid_config);
 }
 
-CAF_TEST(nothing is written below metadata version 9) {
-  controller_config config;
-  config.defaults = *topic_defaults::make({{{"auto.balance", "true"}}, {}});
-  controller_fixture old{config};
-  old.add_broker(1);
-  old.spread("pinned", {1});
-  old.create("t", 8, 1);
-  old.add_broker(2);
-  CAF_REQUIRE(old.image().level() < metadata_level::release_0_3);
-  CAF_CHECK(!old.first("pinned").pinned);
-  CAF_CHECK(old.core.balance(60'000).records.empty());
-  CAF_CHECK(says(old.core.moves(60'000).reason, "metadata.version 9"));
-  CAF_CHECK(old.run<alter_placement_reply>(alter_placement{.drain = nodes({1})}).what == errc::invalid_request);
-}
-
 CAF_TEST(after random changes the cluster settles with even counts and stays so) {
   for (std::uint64_t seed = 1; seed <= 12; ++seed) {
     CAF_MESSAGE("seed " << seed);

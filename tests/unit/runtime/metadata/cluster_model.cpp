@@ -25,6 +25,7 @@ std::vector<node_id> nodes_of(const std::vector<in_sync_member>& members) {
 cluster_model::cluster_model(std::uint64_t seed) : random_(seed) {
   options_.seed = seed;
   core_.emplace(options_);
+  core_->restore(replayed_);
   for (int n = 1; n <= model_brokers; ++n) {
     nodes_[node_id{n}].up = true;
     nodes_[node_id{n}].incarnation = broker_incarnation{next_incarnation_++};
@@ -153,7 +154,7 @@ void cluster_model::happen_to_admin() {
     decide(elect_leaders{election_kind::preferred, preferred_leaders_due(*core_->image())}, nothing);
     break;
   case 1:
-    decide(elect_leaders{election_kind::unclean, {{some_partition()}}}, nothing);
+    elect_unclean(some_partition());
     break;
   case 2:
   case 3: {
@@ -175,6 +176,21 @@ void cluster_model::happen_to_admin() {
     if (random_.one_in(5))
       replace_controller();
   }
+}
+
+/// The election waits for the logs of the replicas that serve.
+void cluster_model::elect_unclean(const named_partition& named) {
+  auto nothing = [](auto&, auto) {};
+  const topic_partition tp{replayed_->find_topic(named.topic)->id, named.partition};
+  const auto& state = *replayed_->find_partition(tp);
+  for (auto id : state.replicas)
+    if (auto& n = nodes_[id]; state.leader == no_leader && serves(id, n)) {
+      const auto& own = n.logs[tp];
+      const report_logs::item item{tp.topic, tp.partition, state.leader_epoch,
+                                   own.empty() ? no_leader_epoch : own.back().epoch, offset{std::ssize(own)}};
+      decide(report_logs{id, *n.epoch, {item}}, nothing);
+    }
+  decide(elect_leaders{election_kind::unclean, {{named}}}, nothing);
 }
 
 /// The quorum has another leader: what was not committed never was, or is after all.

@@ -6,6 +6,7 @@
 #include "runtime/base/random.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
 #include "runtime/metadata/node_list.hpp"
+#include "tests/unit/runtime/metadata/served_image.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -78,6 +79,7 @@ private:
   void step();
   void happen_to_process(node_id id, node& n);
   void happen_to_admin();
+  void elect_unclean(const named_partition& named);
   void crash(node& n);
   void send(command what, std::function<void(const reply&, metadata_version)> then);
   void deliver();
@@ -112,7 +114,7 @@ private:
   controller_config options_;
   topic_defaults defaults_; // what leaders go by
   std::optional<controller_core> core_;
-  image_ptr replayed_ = metadata_image::empty(); // all records, applied one batch after the other
+  image_ptr replayed_ = lowest_served_image(); // all records, applied one batch after the other
   metadata_version version_;
   std::map<node_id, node> nodes_;
   std::deque<undecided> uncommitted_;

@@ -54,8 +54,11 @@ void cluster_model::check_partition(const metadata_image& image, const topic& t,
     wrong("a leader that is not in sync", tp);
   if (!before)
     return;
+  auto unchanged = *before; // its placement is not part of the state that the partition epoch counts
+  unchanged.pinned = after.pinned;
+  unchanged.cause = after.cause;
   if (after.leader_epoch < before->leader_epoch || after.partition_epoch < before->partition_epoch
-      || (!(after == *before) && after.partition_epoch == before->partition_epoch))
+      || (!(after == unchanged) && after.partition_epoch == before->partition_epoch))
     wrong("an epoch that does not grow", tp);
   auto& eligible = eligible_[tp];
   auto taken_over = is_new && after.leader != no_leader && !contains(before->isr, after.leader) && !why.is_by_leader;

@@ -41,10 +41,6 @@ struct configured_cluster : controller_fixture {
     return alter(resource_kind::broker, std::move(name), std::move(changes));
   }
 
-  std::string finalize_upgrade(std::int16_t to = 8) {
-    return run<update_features_reply>(update_features{{{"metadata.version", to, upgrade_kind::upgrade}}}).what.detail;
-  }
-
   const config_overrides& of_topic(std::string_view name = "t") const { return image().find_topic(name)->configs; }
   const config_overrides& of_broker(int node) const { return image().broker_configs(node_id{node}); }
 };
@@ -90,7 +86,8 @@ CAF_TEST(lists are appended to and subtracted from starting with what holds) {
   CAF_CHECK_EQUAL(text(of_topic()), "cleanup.policy=compact,delete");
   CAF_CHECK(topic({{"cleanup.policy", op::subtract, "compact"}}).code == errc::none);
   CAF_CHECK_EQUAL(text(of_topic()), "cleanup.policy=delete");
-  CAF_CHECK(topic({{"cleanup.policy", op::subtract, "delete"}}).code == errc::invalid_config); // nothing is left
+  CAF_CHECK(topic({{"cleanup.policy", op::subtract, "delete"}}).code == errc::none);
+  CAF_CHECK_EQUAL(text(of_topic()), "cleanup.policy=");
   CAF_CHECK(topic({{"leader.replication.throttled.replicas", op::append, "0:1, 1:1"}}).code == errc::none);
   CAF_CHECK_EQUAL(of_topic().at("leader.replication.throttled.replicas"), "0:1,1:1");
   CAF_CHECK(topic({{"leader.replication.throttled.replicas", op::subtract, "0:1,1:1"}}).code == errc::none);
@@ -184,9 +181,6 @@ CAF_TEST(brokers refuse what they cannot change while they run) {
 }
 
 CAF_TEST(every option of a broker can be set or says that it cannot) {
-  for (auto node : {1, 2})
-    core.features().connected(node_id{node}, supported_features());
-  CAF_REQUIRE_EQUAL(finalize_upgrade(14), "");
   for (auto& option : broker_options_table()) {
     std::string name{option.is.name};
     if (!option.dynamic) {

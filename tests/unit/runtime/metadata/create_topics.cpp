@@ -176,7 +176,6 @@ CAF_TEST(all partitions together are limited) {
 }
 
 CAF_TEST(options are stored and shown with where they come from) {
-  commit({feature_level_record{"metadata.version", 14}}); // newer options are left out below their level
   auto made = create(configured("t", "retention.ms", "1000"));
   CAF_CHECK(made.what.code == errc::none);
   CAF_CHECK_EQUAL(image().find_topic("t")->configs.at("retention.ms"), "1000");

@@ -90,6 +90,8 @@ CAF_TEST(the last one in sync that lost its storage leads only if somebody insis
   unfence(1);
   unfence(3);
   CAF_CHECK(first("t").leader == no_leader);
+  CAF_CHECK(elect(election_kind::unclean) == errc::busy);
+  now_ms += 30'000; // neither reports its log
   CAF_CHECK(elect(election_kind::unclean) == errc::none);
   CAF_CHECK_EQUAL(first("t").leader.value(), 1); // rather than the one that fell behind
   CAF_CHECK(first("t").isr == nodes({1}) && first("t").last_known_elr.empty());
@@ -111,18 +113,22 @@ CAF_TEST(an unclean election happens by itself where the topic allows it) {
   fence(2);
   unfence(3);
   fence(1);
+  CAF_CHECK(first("t").leader == no_leader);
+  report_log("t", 3, 0, 10);
   CAF_CHECK_EQUAL(first("t").leader.value(), 3);
   CAF_CHECK(first("t").isr == nodes({3}) && first("t").elr.empty());
 }
 
-CAF_TEST(allowing unclean elections elects at once) {
+CAF_TEST(allowing unclean elections elects at the next report) {
   spread("t", {1, 2, 3});
   fence(3);
   fence(2);
   fence(1);
   unfence(3);
+  report_log("t", 3, 0, 10);
   CAF_CHECK(first("t").leader == no_leader);
   set("unclean.leader.election.enable", "true");
+  report_log("t", 3, 0, 10);
   CAF_CHECK_EQUAL(first("t").leader.value(), 3);
 }
 

@@ -3,6 +3,7 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
+#include "tests/unit/runtime/metadata/served_image.hpp"
 
 namespace troupe::metadata {
 
@@ -15,7 +16,9 @@ inline std::vector<node_id> nodes(std::vector<int> list) {
 
 class controller_fixture {
 public:
-  explicit controller_fixture(controller_config options = {}) : core(std::move(options)) {}
+  explicit controller_fixture(controller_config options = {}) : core(std::move(options)) {
+    core.restore(lowest_served_image());
+  }
 
   /// Decides, and commits at once.
   template <class Reply>
@@ -84,6 +87,13 @@ public:
     if (answer.partitions.empty())
       answer.partitions.emplace_back().what = answer.what;
     return answer.partitions[0];
+  }
+
+  /// A broker reports its log of a topic's first partition, which has no leader.
+  error report_log(std::string_view topic, int node, int last_epoch, std::int64_t end) {
+    const report_logs::item log{image().find_topic(topic)->id, partition_id{0}, first(topic).leader_epoch,
+                                leader_epoch{last_epoch}, offset{end}};
+    return run<fencing_reply>(report_logs{node_id{node}, epoch_of(node), {log}}).what;
   }
 
   created_topic create(new_topic wanted, bool validate_only = false) {

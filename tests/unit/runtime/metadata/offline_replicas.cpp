@@ -10,7 +10,6 @@ namespace {
 
 struct reporting : controller_fixture {
   reporting() {
-    commit({feature_level_record{"metadata.version", 9}});
     for (int n : {1, 2, 3})
       add_broker(n);
     spread("t", {1, 2, 3});

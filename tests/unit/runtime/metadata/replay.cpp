@@ -176,7 +176,8 @@ CAF_TEST(the image from a snapshot and the tail is the image from all records) {
     controller_config options;
     options.seed = seed;
     controller_core live{options};
-    auto all = metadata_image::empty();
+    auto all = lowest_served_image();
+    live.restore(all);
     image_ptr resumed;
     metadata_version version;
     auto same = true;
@@ -209,6 +210,8 @@ CAF_TEST(many decisions under way come to the same as one after the other) {
     controller_config options;
     options.seed = seed;
     controller_core piped{options}, waiting{options};
+    piped.restore(lowest_served_image());
+    waiting.restore(lowest_served_image());
     std::vector<std::vector<record>> under_way;
     metadata_version version, other;
     auto same = true;

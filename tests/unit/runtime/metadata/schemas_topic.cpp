@@ -20,7 +20,6 @@ controller_config with_unclean_default() {
 
 struct two_brokers : controller_fixture {
   two_brokers() : controller_fixture(with_unclean_default()) {
-    commit({feature_level_record{"metadata.version", 9}});
     commit({cluster_record{"here"}});
     add_broker(1);
     add_broker(2);
@@ -60,8 +59,12 @@ CAF_TEST(an unclean election needs its own config and leaves a gap) {
     alter(name, {1});
   }
   fence(1);
+  for (const auto* name : {"_schemas", "other"})
+    report_log(name, 2, 0, 10);
   CAF_CHECK(first("_schemas").leader == no_leader && first("other").leader == node_id{2});
-  CAF_CHECK(set("unclean.leader.election.enable", "true") == errc::none && first("_schemas").leader == node_id{2});
+  CAF_CHECK(set("unclean.leader.election.enable", "true") == errc::none);
+  report_log("_schemas", 2, 0, 10);
+  CAF_CHECK(first("_schemas").leader == node_id{2});
   CAF_CHECK(skipped("_schemas") == loss_epoch_gap && skipped("other") == 0);
 }
 

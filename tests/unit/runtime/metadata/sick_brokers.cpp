@@ -94,11 +94,3 @@ CAF_TEST(a report needs the current epoch and its text is bounded) {
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()
-
-CAF_TEST(sickness is not recorded before the upgrade is finalized) {
-  controller_fixture old;
-  old.commit({cluster_record{"old"}, feature_level_record{"metadata.version", 8}});
-  auto epoch = old.add_broker(1);
-  auto refused = old.run<fencing_reply>(report_sickness{node_id{1}, epoch, {sickness_cause::slow_disk}});
-  CAF_CHECK(refused.what == errc::unsupported_version && old.last.empty());
-}

@@ -24,7 +24,6 @@ tier_state stored(std::uint64_t sequence, std::int64_t start, std::int64_t end) 
 
 struct tiers : controller_fixture {
   tiers() : controller_fixture(with_store()) {
-    commit({feature_level_record{"metadata.version", 9}});
     add_broker(1);
     add_broker(2);
     id = spread("t", {1, 2}, {tiering_on}).id;
@@ -56,16 +55,11 @@ struct tiers : controller_fixture {
 
 } // namespace
 
-CAF_TEST(tiering needs a store and the metadata version) {
+CAF_TEST(tiering needs a store) {
   controller_fixture plain;
-  plain.commit({feature_level_record{"metadata.version", 9}});
   plain.add_broker(1);
   CAF_CHECK_EQUAL(plain.spread("t", {1}, {tiering_on}).what.detail,
                   "remote.storage.enable = true: the controller has no object store; set object_store on every node");
-  controller_fixture old{with_store()};
-  old.add_broker(1);
-  CAF_CHECK(
-      old.spread("t", {1}, {tiering_on}).what.detail.starts_with("tiered storage needs a newer metadata.version"));
 }
 
 CAF_TEST(local retention resolves within the total) {
@@ -102,8 +96,6 @@ CAF_TEST(only the leader raises the local start and disabling makes it the log s
     return first("t").local_start == offset{start};
   };
   CAF_REQUIRE(send(1, 0, stored(1, 0, 10), 0));
-  CAF_CHECK(!raises(1, 0, 6));
-  commit({feature_level_record{"metadata.version", 14}});
   CAF_CHECK(!raises(2, 0, 6) && !raises(1, 1, 6) && !raises(1, 0, 11));
   CAF_CHECK(raises(1, 0, 8) && !raises(1, 0, 6));
   CAF_REQUIRE(send(1, 0, stored(2, 0, 7), 1)); // a repair
@@ -116,7 +108,6 @@ CAF_TEST(only the leader raises the local start and disabling makes it the log s
 }
 
 CAF_TEST(the local start outlasts changes of the ISR and of the leader) {
-  commit({feature_level_record{"metadata.version", 14}});
   CAF_REQUIRE(send(1, 0, stored(1, 0, 10), 0));
   run<fencing_reply>(commit_local_starts{node_id{1}, epoch_of(1), {{id, partition_id{0}, leader_epoch{0}, offset{8}}}});
   for (const auto node : {2, 1}) {

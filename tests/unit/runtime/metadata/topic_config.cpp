@@ -290,20 +290,6 @@ CAF_TEST(a hint across units converts the value or names the unit) {
   CAF_CHECK(unknown_broker_option("retention.days", true, "1").detail.ends_with("mean log.retention.ms=86400000?"));
 }
 
-CAF_TEST(values that the first release ignores need the newer metadata version) {
-  for (auto [key, value] : {std::pair{"max.message.bytes", "8323073"},
-                            {"message.max.bytes", " 50000000"},
-                            {"cleanup.policy", ""},
-                            {"log.cleanup.policy", " "}}) {
-    config_overrides overrides;
-    overrides[key] = value;
-    auto refused = check_config_level(overrides, metadata_level::initial);
-    CAF_CHECK(!refused && refused.error().detail.ends_with(finalize_upgrade_hint));
-    CAF_CHECK(check_config_level(overrides, metadata_level::large_batches).has_value());
-  }
-  CAF_CHECK(check_config_level({{"max.message.bytes", "8323072"}}, metadata_level::initial).has_value());
-}
-
 CAF_TEST(an empty cleanup policy neither deletes nor compacts) {
   auto options = topic_defaults{}.resolve({{"cleanup.policy", ""}});
   CAF_CHECK(!options.cleanup_delete && !options.cleanup_compact);

@@ -11,7 +11,6 @@ namespace {
 /// Broker 1 had left the ISR and is down. Brokers 2 and 3 are back without their disks.
 struct two_lost_disks : controller_fixture {
   two_lost_disks() {
-    commit({feature_level_record{"metadata.version", 11}});
     for (int n : {1, 2, 3})
       add_broker(n);
     spread("t", {3, 2, 1});

@@ -10,7 +10,6 @@ namespace {
 
 struct caching : controller_fixture {
   caching() {
-    commit({feature_level_record{"metadata.version", 9}});
     for (int n : {1, 2, 3})
       add_broker(n);
     spread("t", {1, 2, 3}, {{"write.caching", "true"}});
@@ -30,23 +29,20 @@ struct caching : controller_fixture {
       fence(n);
   }
 
+  void report(int node, int last_epoch, std::int64_t end, std::int64_t at_ms = 0) {
+    now_ms = at_ms;
+    CAF_CHECK(report_log("t", node, last_epoch, end) == errc::none);
+  }
+
   std::uint64_t processes = 1;
 };
 
 /// Brokers 2 and 3 were the last in the ISR, and are back without their caches.
 struct comparing : caching {
   comparing() {
-    commit({feature_level_record{"metadata.version", 10}});
     lose_all();
     restart_unclean(2);
     restart_unclean(3);
-  }
-
-  void report(int node, int last_epoch, std::int64_t end, std::int64_t at_ms = 0) {
-    const report_logs::item log{image().find_topic("t")->id, partition_id{0}, first("t").leader_epoch,
-                                leader_epoch{last_epoch}, offset{end}};
-    now_ms = at_ms;
-    CAF_CHECK(run<fencing_reply>(report_logs{node_id{node}, epoch_of(node), {log}}).what == errc::none);
   }
 };
 
@@ -71,11 +67,6 @@ CAF_TEST(the node default leaves internal topics and changelogs synced) {
   }
 }
 
-CAF_TEST(caching needs a finalized upgrade) {
-  CAF_CHECK(!check_config_level({{"write.caching", "true"}}, metadata_level::large_batches));
-  CAF_CHECK(check_config_level({{"flush.ms", "5"}}, metadata_level::initial).has_value());
-}
-
 CAF_TEST_FIXTURE_SCOPE(caching_tests, caching)
 
 CAF_TEST(a changelog cannot be made to cache) {
@@ -95,14 +86,16 @@ CAF_TEST(an unclean replica waits for one that has everything) {
   CAF_CHECK(first("t").unsynced.empty());
 }
 
-CAF_TEST(when all are unclean the last one in the ISR leads in a new epoch) {
+CAF_TEST(when all are unclean and their logs are equal the last one in the ISR leads in a new epoch) {
   for (auto order : {std::pair{2, 3}, {3, 2}}) {
     lose_all();
     auto epoch = first("t").leader_epoch;
     restart_unclean(1);
     restart_unclean(order.first);
-    CAF_CHECK(first("t").leader == no_leader);
     restart_unclean(order.second);
+    CAF_CHECK(first("t").leader == no_leader);
+    for (int n : {1, 2, 3})
+      report(n, 0, 10);
     CAF_CHECK(first("t").leader == node_id{3} && first("t").leader_epoch > epoch);
     CAF_CHECK(alter("t", {1, 2, 3}).what.code == errc::none);
   }
@@ -115,14 +108,22 @@ CAF_TEST(a replica with an empty disk never beats one that lost only its cache) 
   run<register_broker_reply>(next_process(3, false));
   unfence(3);
   restart_unclean(2);
+  restart_unclean(1);
+  report(3, -1, 0);
+  report(1, -1, 0);
+  report(2, -1, 0);
   CAF_CHECK(first("t").leader == node_id{2});
 }
 
-CAF_TEST(an unclean election prefers a replica that lost only its cache) {
+CAF_TEST(without reports an unclean election prefers a replica that lost only its cache) {
   lose_all();
   restart_unclean(1);
   restart_unclean(2);
-  run<elect_leaders_reply>(elect_leaders{election_kind::unclean, std::nullopt});
+  const elect_leaders all{election_kind::unclean, std::nullopt};
+  run<elect_leaders_reply>(all);
+  CAF_CHECK(first("t").leader == no_leader);
+  now_ms += 30'000;
+  run<elect_leaders_reply>(all);
   CAF_CHECK(first("t").leader == node_id{2});
 }
 

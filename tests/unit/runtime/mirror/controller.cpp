@@ -9,13 +9,6 @@ using namespace troupe;
 using namespace troupe::metadata;
 using mirror::source_id;
 
-CAF_TEST(links need the metadata version) {
-  controller_fixture old;
-  old.add_broker(1);
-  CAF_CHECK(old.run<link_reply>(alter_link{link_action::create, "old", {"a:1"}, {"there"}}).what
-            == errc::unsupported_version);
-}
-
 CAF_TEST_FIXTURE_SCOPE(links, mirror::linked_cluster)
 
 CAF_TEST(a wrong link is refused with the cause) {
@@ -86,7 +79,9 @@ CAF_TEST(a repair truncates or skips or copies again) {
   report("compact", {.failure = {mirror_fault::source_behind, offset{7}}});
   auto compacted = topic("compact").id;
   CAF_CHECK(act(action::repair) == errc::none);
-  CAF_CHECK(first("cut").mirror->cuts == (std::vector<log_cut>{{offset{7}, first("cut").leader_epoch}}));
+  const auto cuts = first("cut").mirror->cuts;
+  CAF_REQUIRE_EQUAL(cuts.size(), 1u);
+  CAF_CHECK(cuts[0].at == offset{7} && cuts[0].epoch == first("cut").leader_epoch);
   CAF_CHECK(first("skip").mirror->skip_until == offset{9} && !first("skip").mirror->failure);
   CAF_CHECK(topic("compact").id != compacted && topic("compact").is_mirror());
   compacted = topic("compact").id;
@@ -109,22 +104,20 @@ CAF_TEST(a repair discards nothing that the operator has not seen) {
 }
 
 CAF_TEST(repairs and failbacks say how far the offsets of groups stay valid) {
-  commit({feature_level_record{"metadata.version", 10}});
-  const timestamp_ms before{76};
-  const timestamp_ms then{77};
+  const auto before = logical_time(image());
   mirror("cut");
   mirror("compact", 2, {{"cleanup.policy", "compact"}});
   for (const auto* name : {"cut", "compact"})
     report(name, {.failure = {mirror_fault::diverged, offset{7}}, .caught_up_end = offset{3}});
-  CAF_CHECK(change({.action = action::repair, .name = "old", .now = then}) == errc::none);
+  CAF_CHECK(change({.action = action::repair, .name = "old"}) == errc::none);
   const alter_link back{
       .action = action::restart,
       .name = "old",
-      .restarts = {{create("back").id, source_id(2), 1, {}, {offset{7}}}, {create("other").id, source_id(3), 1}},
-      .now = then};
+      .restarts = {{create("back").id, source_id(2), 1, {}, {offset{7}}}, {create("other").id, source_id(3), 1}}};
   auto sent = decode_controller_message(encode(command_message{1, back, "User:a"}).value().view()).value();
   CAF_CHECK_EQUAL(std::get<command_message>(sent).requester, "User:a");
   CAF_CHECK(change(std::get<alter_link>(std::get<command_message>(sent).what)) == errc::none);
+  const auto then = logical_time(image());
   for (const auto* name : {"cut", "compact", "back"})
     CAF_CHECK(highest_kept_offset(first(name), before) == offset{7}
               && highest_kept_offset(first(name), then) > offset{7});
@@ -134,9 +127,7 @@ CAF_TEST(repairs and failbacks say how far the offsets of groups stay valid) {
   CAF_CHECK(*decode_snapshot(encode_snapshot(image()).view()).value() == image());
 }
 
-CAF_TEST(from version 12 on no clock orders a cut and a commit) {
-  CAF_CHECK(logical_time(image()) == no_timestamp);
-  commit({feature_level_record{"metadata.version", 12}});
+CAF_TEST(no clock orders a cut and a commit) {
   const timestamp_ms far_ahead{9'000'000'000'000};
   auto check_cut = [&](const alter_link& what, offset at) {
     const auto before = logical_time(image());
@@ -165,13 +156,10 @@ CAF_TEST(with keep deleted no config that deletes records follows the source) {
 
 CAF_TEST(a failback makes a topic a mirror below a cut) {
   auto id = create("t").id;
-  const alter_link back{.action = action::restart,
-                        .name = "old",
-                        .restarts = {{id, source_id(2), 1, {offset{5}}}},
-                        .now = timestamp_ms{77}};
+  const alter_link back{.action = action::restart, .name = "old", .restarts = {{id, source_id(2), 1, {offset{5}}}}};
   CAF_CHECK(change(back) == errc::none);
-  CAF_CHECK(topic("t").is_mirror() && topic("t").id == id && topic("t").mirror->since == timestamp_ms{77});
-  CAF_CHECK(first("t").mirror->cuts == (std::vector<log_cut>{{offset{5}, leader_epoch{1}}}));
+  CAF_CHECK(topic("t").is_mirror() && topic("t").id == id && topic("t").mirror->since == logical_time(image()));
+  CAF_CHECK(first("t").mirror->cuts == (std::vector<log_cut>{{offset{5}, leader_epoch{1}, logical_time(image())}}));
   CAF_CHECK(change(back) == errc::none && last.empty());
 }
 

@@ -55,7 +55,6 @@ std::string table_of(const std::vector<bytes>& batches) {
 struct compacted_story : mirror_story {
   compacted_story() {
     orders.delete_retention_ms = retention_ms;
-    orders.stores_caught_up_end = true;
     elect();
   }
 

@@ -17,7 +17,6 @@ struct linked_cluster : metadata::controller_fixture {
 
   linked_cluster() {
     run<metadata::form_cluster_reply>(metadata::form_cluster{"here"});
-    commit({metadata::feature_level_record{"metadata.version", 9}});
     add_broker(1);
     CHECK(change({action::create, "old", {"127.0.0.1:1"}, {"there"}}) == errc::none);
   }

@@ -76,7 +76,6 @@ CAF_TEST(a source that has skipped offsets again has diverged) {
   for (auto [is_gap_written, first_end] : {std::pair{false, 3}, {true, 3}, {false, 9}}) { // 9: it never caught up
     mirror_story story;
     story.orders.follows_start = false;
-    story.orders.stores_caught_up_end = true;
     story.elect();
     story.fetch(source_batch(0, 3), first_end);
     story.orders.progress.skip_until = offset{10};
@@ -104,7 +103,6 @@ CAF_TEST(an empty mirror notices that the source has its skipped offsets again) 
 }
 
 CAF_TEST(a first copy follows retention until it has reached the end of the source) {
-  orders.stores_caught_up_end = true;
   elect();
   fetch(source_batch(0, 3, 0, 1, true), 30);
   out_of_range(10, 30);
@@ -128,11 +126,10 @@ CAF_TEST(a first copy that keeps deleted records skips only while it is empty) {
   fetch(source_batch(10, 1), 30, 10);
   out_of_range(20, 30);
   CAF_CHECK(orders.progress.failure == (mirror_failure{mirror_fault::records_lost, offset{11}, offset{20}}));
-  CAF_CHECK(orders.progress.caught_up_end == offset{0});
+  CAF_CHECK(orders.progress.caught_up_end == no_offset);
 }
 
 CAF_TEST(a first copy does not skip the records of a lost promotion) {
-  orders.stores_caught_up_end = true;
   elect();
   fetch(source_batch(0, 3), 30);
   apply({.batches = {bytes::copy_of(source_batch(3, 2, epoch + 1))}});

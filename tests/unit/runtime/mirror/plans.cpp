@@ -118,7 +118,6 @@ CAF_TEST(a failback truncates only a common history) {
 }
 
 CAF_TEST(a failback keeps a compacted topic that has nothing to discard) {
-  commit({metadata::feature_level_record{"metadata.version", 10}});
   run<metadata::create_topics_reply>(metadata::create_topics{{{"t", 1, 1, {}, {{"cleanup.policy", "compact"}}}}});
   promote_at_source(12);
   CAF_CHECK(topics().reports.at(0).restart.value().cuts.empty());
@@ -245,8 +244,6 @@ CAF_TEST(an offset is deleted only if the source confirms twice that it is gone)
     auto plans = plan_groups(context(), {}, {{"g", {t0}}});
     return !plans.empty() && plans[0].writes.contains(t0) && plans[0].writes.at(t0).at == no_offset;
   };
-  CAF_CHECK(!deletes() && group().keeps_missing);
-  commit({metadata::feature_level_record{"metadata.version", 10}});
   CAF_CHECK(deletes() && group().writes.empty());
   const std::vector<std::function<void()>> doubts{
       [this] { survey.source_groups.clear(); },
@@ -263,6 +260,9 @@ CAF_TEST(an offset is deleted only if the source confirms twice that it is gone)
     CAF_CHECK(!deletes());
     survey = certain;
   }
+  change({action::alter, "old", {.source = "127.0.0.1:1", .keeps_deleted = true}, {"there"}});
+  CAF_CHECK(!deletes() && group().keeps_missing);
+  change({action::alter, "old", {"127.0.0.1:1"}, {"there"}});
   act(action::pause);
   CAF_CHECK(!deletes());
   act(action::resume);

@@ -37,10 +37,10 @@ struct secured_controller {
 
 CAF_TEST_FIXTURE_SCOPE(controller_tests, secured_controller)
 
-CAF_TEST(nothing is written before the upgrade is finalized) {
-  CAF_CHECK(alter({.new_acls = {acl}}).what.detail.ends_with(finalize_upgrade_hint));
+CAF_TEST(the bootstrap users are created with the cluster) {
+  commit(allocate_producer_ids{});
   CAF_CHECK(state().snapshot().empty());
-  commit(update_features{{{"metadata.version", 8}}});
+  commit(form_cluster{});
   CAF_CHECK(state().find_credential("admin", scram_hash::sha_256));
 }
 

@@ -83,32 +83,12 @@ CAF_TEST(the lock limit counts unfinished records) {
   CAF_CHECK_EQUAL(fetch(), "0-0#1 991-1089#1");
 }
 
-CAF_TEST(records that wait for a retry have a bound of their own) {
-  config.record_locks_max = 100;
-  config.backoff_ms = 60'000;
-  config.stores_retries = false;
-  max_records = 1;
-  append(1'000);
-  auto count = 0;
-  for (; !fetch().empty(); ++count) {
-    acknowledge(count, count, release);
-    run(1);
-  }
-  CAF_CHECK_EQUAL(count, 600);
-  CAF_CHECK_LESS(stored_state().runs.size(), 10u);
-  run(60'000);
-  CAF_CHECK_EQUAL(fetch(), "0-0#2");
-}
-
 CAF_TEST(failures are counted once and survive a failover) {
   config.delivery_limit = 1;
   postpones = true; // so that one fetch gets all records
   append(6);
   fetch();
-  config.counts_failures = false;
   acknowledge(0, 0, reject);
-  CAF_CHECK_EQUAL(stored_state().runs, ""); // as release 0.6.0 reads it
-  config.counts_failures = true;
   acknowledge(1, 2, release);
   config.dead_letter_topic = "dead";
   letters_per_batch = 0;
@@ -117,7 +97,7 @@ CAF_TEST(failures are counted once and survive a failover) {
   letters_per_batch = 3;
   fetch();
   const auto totals = share::failures_of(stored_state());
-  CAF_CHECK(totals.failed == 5 && totals.discarded == 2 && totals.discarded_at == now.wall && letters == 3);
+  CAF_CHECK(totals.failed == 6 && totals.discarded == 3 && totals.discarded_at == now.wall && letters == 3);
 }
 
 CAF_TEST(a member can close without using up deliveries) {

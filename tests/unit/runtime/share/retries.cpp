@@ -103,20 +103,6 @@ CAF_TEST(the limit that a group sets counts every delivery) {
   }
 }
 
-CAF_TEST(nothing new is stored before the upgrade is finalized) {
-  config.stores_retries = false;
-  append(200);
-  fetch();
-  CAF_CHECK_EQUAL(replies[last].acquired.at(0).postponed, -1);
-  CAF_CHECK(acknowledge(0, 0, verdict::postpone) == errc::invalid_request);
-  std::string runs;
-  for (int at = 0; at < 200; ++at) {
-    acknowledge(at, at, at % 2 == 0 ? verdict::release : verdict::accept);
-    runs += at % 2 == 0 ? std::string{"\2\0\1", 3} : std::string{"\2\1\0", 3};
-  }
-  CAF_CHECK(stored_state().runs == runs && !has_snapshot());
-}
-
 CAF_TEST(the records of a dead worker are delivered singly) {
   append(3);
   fetch();

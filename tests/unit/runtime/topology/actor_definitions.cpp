@@ -11,8 +11,6 @@ using namespace troupe::metadata;
 namespace {
 
 struct fixture : controller_fixture {
-  void upgrade() { commit({feature_level_record{std::string{metadata_version_feature}, 8}}); }
-
   error alter(const actor_configs& configs, bool replace = false) {
     altered_resource actor{resource_kind::actor, "a", {}, replace};
     for (auto& [key, value] : configs)
@@ -27,13 +25,7 @@ CAF_TEST_FIXTURE_SCOPE(definitions, fixture)
 
 CAF_TEST(the defaults of the struct are those of the table) { CAF_CHECK(to_configs({}).empty()); }
 
-CAF_TEST(a cluster that can still roll back stores no actor) {
-  CAF_CHECK(alter({{"type", "copy"}}).detail.ends_with(finalize_upgrade_hint));
-  CAF_CHECK(last.empty());
-}
-
 CAF_TEST(a definition is stored and changed and deleted) {
-  upgrade();
   CAF_CHECK(alter({{"type", "copy"}, {"inputs", "x, y"}, {"restart", "always"}}) == errc::none);
   CAF_CHECK(alter({{"paused", "true"}}) == errc::none);
   auto restored = decode_snapshot(encode_snapshot(image()).view()).value();
@@ -43,7 +35,6 @@ CAF_TEST(a definition is stored and changed and deleted) {
 }
 
 CAF_TEST(an invalid definition changes nothing) {
-  upgrade();
   for (auto& [key, value] : actor_configs{{"type", ""},
                                           {"inputs", "x,x"},
                                           {"outputs", "a/b"},
