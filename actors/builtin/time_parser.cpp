@@ -1,8 +1,8 @@
 #include "actors/builtin/time_parser.hpp"
 
 #include "runtime/base/strings.hpp"
+#include "runtime/base/time_text.hpp"
 #include "runtime/schema/fault.hpp"
-#include "runtime/schema_client/record_filter.hpp"
 
 #include <cmath>
 
@@ -229,7 +229,7 @@ std::optional<std::int64_t> time_parser::parse_number(std::string_view text) con
 
 /// scan() reads it too, but takes many times as long.
 std::optional<std::int64_t> time_parser::parse_rfc_3339(std::string_view text) const {
-  const auto time_ns = format_.empty() ? schema_client::parse_instant(text, 9).value_or(-1) : -1;
+  const auto time_ns = format_.empty() ? rfc3339::parse_timestamp(text, 9).value_or(-1) : -1;
   return time_ns >= 0 ? std::optional{time_ns / 1'000'000} : std::nullopt;
 }
 

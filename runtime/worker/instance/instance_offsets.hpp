@@ -7,6 +7,8 @@
 
 namespace troupe::worker {
 
+class intake;
+
 class instance_offsets {
 public:
   explicit instance_offsets(std::string repartition_topic) : repartition_topic_(std::move(repartition_topic)) {}

@@ -8,6 +8,7 @@
 
 namespace troupe::worker {
 
+class intake;
 class stream_input;
 
 struct stream_settings {

@@ -113,14 +113,19 @@ def check_names_the_fix(folder):
 
 @cases.case
 def notes_do_not_fail_a_strict_check(folder):
-    own_actor = "topic = [{{name = 'in'}}]\nactor = [{{name = 'a', type = '{}', inputs = ['in'], options.seconds = 5}}]"
-    for text, note in [
-        ('remote_deletion_delay_ms = "7d"', "has no effect"),
-        (own_actor.format("delay"), "a type of your own"),
-        (own_actor.format("lua"), "a type of your own"),
-    ]:
-        said = troupe("config", "check", written(folder / "noted.toml", text), "--strict").err
-        check("note: " in said and note in said, said)
+    file = written(folder / "noted.toml", 'remote_deletion_delay_ms = "7d"')
+    said = troupe("config", "check", file, "--strict").err
+    check("note: " in said and "has no effect" in said, said)
+
+
+@cases.case
+def an_own_type_with_a_built_in_name_must_say_so(folder):
+    actor = "[[topic]]\nname = 'in'\n[[actor]]\nname = 'a'\ntype = '{}'\ninputs = ['in']\noptions.seconds = 5\n"
+    for name, mistake in [("delay", "delay requires outputs"), ("lua", "options.script_file is required")]:
+        text = actor.format(name)
+        said = troupe("config", "check", written(folder / "own.toml", text), code=1).err
+        check(mistake in said, said)
+        troupe("config", "check", written(folder / "own.toml", text + "options.troupe_own_type = true"), "--strict")
 
 
 @cases.case

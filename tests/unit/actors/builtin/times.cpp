@@ -1,6 +1,7 @@
 #define CAF_SUITE times
 
 #include "actors/builtin/time_parser.hpp"
+#include "runtime/base/time_text.hpp"
 
 #include "caf/test/unit_test.hpp"
 
@@ -9,7 +10,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-std::int64_t utc_ms(const std::string& text) { return schema_client::parse_instant(text + 'Z', 3).value(); }
+std::int64_t utc_ms(const std::string& text) { return rfc3339::parse_timestamp(text + 'Z', 3).value(); }
 
 /// In UTC, or the error.
 std::string parsed(std::string_view text, const std::string& format = "", const std::string& zone = "UTC",
