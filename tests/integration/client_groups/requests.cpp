@@ -1,6 +1,7 @@
 #define CAF_SUITE kafka_requests
 #include "tests/integration/client_groups/client_kit.hpp"
 
+#include "actors/interface/controller_messages.hpp"
 #include "actors/remote/partition_calls.hpp"
 #include "runtime/record/builder.hpp"
 #include "runtime/wire/api_versions.hpp"

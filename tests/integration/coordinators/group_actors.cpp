@@ -3,6 +3,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/coordinator/group_coordinator.hpp"
+#include "runtime/metadata/records.hpp"
 #include "runtime/record/transaction_marker.hpp"
 
 #include <caf/scheduler/test_coordinator.hpp>

@@ -2,6 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "actors/node/node_system.hpp"
+#include "runtime/metadata/commands.hpp"
 #include "runtime/storage/fs/file_system.hpp"
 #include "tests/integration/remote/asker.hpp"
 #include "tests/integration/remote/relay.hpp"

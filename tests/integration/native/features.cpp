@@ -1,6 +1,8 @@
 #define CAF_SUITE features
 #include "caf/test/unit_test.hpp"
 
+#include "actors/interface/controller_messages.hpp"
+#include "runtime/metadata/commands.hpp"
 #include "tests/integration/native/places.hpp"
 #include "tests/integration/native/position_wanted.hpp"
 #include <troupe/consumer.hpp>

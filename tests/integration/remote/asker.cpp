@@ -1,5 +1,6 @@
 #include "tests/integration/remote/asker.hpp"
 
+#include "runtime/metadata/commands.hpp"
 #include "runtime/record/builder.hpp"
 
 namespace troupe::test {

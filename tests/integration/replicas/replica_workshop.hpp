@@ -3,6 +3,7 @@
 // at once.
 #pragma once
 
+#include "actors/interface/controller_messages.hpp"
 #include "actors/partition/manager/partition_manager.hpp"
 #include "actors/simulated/simulated_peers.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"

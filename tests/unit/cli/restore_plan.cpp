@@ -4,6 +4,8 @@
 #include "actors/operations/restore/actor_state.hpp"
 #include "actors/operations/restore/source_choice.hpp"
 #include "runtime/metadata/id_gaps.hpp"
+#include "runtime/metadata/link_state.hpp"
+#include "runtime/metadata/records.hpp"
 #include "runtime/worker/commit/changelog_mark.hpp"
 
 #include "caf/test/unit_test.hpp"

@@ -1,5 +1,6 @@
 #include "tests/unit/actors/client/fake_cluster.hpp"
 
+#include "actors/interface/controller_messages.hpp"
 #include "runtime/record/builder.hpp"
 
 #include <algorithm>

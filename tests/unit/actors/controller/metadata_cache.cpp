@@ -1,5 +1,6 @@
 #define CAF_SUITE metadata_cache
 #include "actors/controller/metadata_cache.hpp"
+#include "runtime/metadata/records.hpp"
 
 #include "caf/test/dsl.hpp" // last: its macros have everyday names
 

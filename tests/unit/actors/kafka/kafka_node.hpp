@@ -4,6 +4,7 @@
 
 #include "caf/test/dsl.hpp"
 
+#include "actors/interface/controller_messages.hpp"
 #include "actors/kafka/server/session.hpp"
 #include "runtime/base/check.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"

@@ -3,6 +3,8 @@
 
 #include <troupe/test_node.hpp>
 
+#include "actors/interface/controller_messages.hpp"
+#include "runtime/metadata/commands.hpp"
 #include <caf/all.hpp>
 
 using namespace troupe;

@@ -1,6 +1,7 @@
 #define CAF_SUITE partition_deletions
 #include "caf/test/dsl.hpp"
 
+#include "runtime/metadata/link_state.hpp"
 #include "tests/unit/actors/partition/partition_workshop.hpp"
 
 using namespace troupe;

@@ -3,6 +3,7 @@
 
 #include "runtime/client/consumer_protocol.hpp"
 #include "runtime/client/group/member_core.hpp"
+#include "runtime/metadata/records.hpp"
 #include "runtime/wire/error_code.hpp"
 
 using namespace troupe;

@@ -2,6 +2,7 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/client/share/share_core.hpp"
+#include "runtime/metadata/records.hpp"
 #include "runtime/record/builder.hpp"
 #include "runtime/wire/error_code.hpp"
 

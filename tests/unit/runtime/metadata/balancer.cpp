@@ -1,6 +1,7 @@
 #define CAF_SUITE balancer
 
 #include "runtime/base/limits.hpp"
+#include "runtime/base/random.hpp"
 #include "tests/unit/runtime/metadata/balanced_cluster.hpp"
 
 #include <set>

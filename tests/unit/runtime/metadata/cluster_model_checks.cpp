@@ -6,6 +6,7 @@
 //   - a partition never waits for a leader while a live broker could lead it
 //   - only live brokers come into the in-sync set
 //   - the image is what all records make, also by way of a snapshot
+#include "runtime/metadata/controller/partition_change.hpp"
 #include "tests/unit/runtime/metadata/cluster_model.hpp"
 
 #include <algorithm>

@@ -1,6 +1,7 @@
 #define CAF_SUITE overload
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/metadata/controller/partition_change.hpp"
 #include "tests/unit/runtime/metadata/liveness_fixture.hpp"
 
 using namespace troupe;

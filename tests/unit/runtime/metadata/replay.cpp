@@ -1,6 +1,7 @@
 #define CAF_SUITE replay
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/base/random.hpp"
 #include "tests/unit/runtime/metadata/helpers.hpp"
 
 using namespace troupe;

@@ -1,6 +1,7 @@
 #define CAF_SUITE sampled_metrics
 #include "caf/test/unit_test.hpp"
 
+#include "runtime/metadata/records.hpp"
 #include "runtime/metrics/snapshot.hpp"
 #include "runtime/monitoring/actor_metrics.hpp"
 #include "runtime/monitoring/isr_metrics.hpp"
