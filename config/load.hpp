@@ -1,4 +1,4 @@
-// Reads a node's configuration: a TOML file, and what the command line changes in it.
+// What the command line changes in a node's configuration.
 #pragma once
 
 #include "config/node_options.hpp"
@@ -6,7 +6,6 @@
 
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace troupe::config {
@@ -19,14 +18,5 @@ struct overrides {
   /// "name=value", for the options at the top of the file.
   std::vector<std::string> settings;
 };
-
-/// Every mistake there is, in the order of the text; `source` is the file's name for the messages. In the file of a
-/// cluster `name` chooses the node, which the changes are for; see topology.hpp.
-checked<node_options> parse_node_options(std::string_view text, const std::string& source,
-                                         const overrides& changes = {}, const std::string& name = {});
-
-/// The same for a file, or for none at all if `path` is empty: then everything has its default.
-checked<node_options> load_node_options(const std::string& path, const overrides& changes = {},
-                                        const std::string& name = {});
 
 } // namespace troupe::config

@@ -9,6 +9,7 @@
 #include "config/node/store_checks.hpp"
 #include "config/text/overlay.hpp"
 #include "config/text/text.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metadata/security_image.hpp"
 
@@ -432,12 +433,9 @@ void read_cluster(topology_reading& state, const topology_request& request, topo
 /// An error leaves nothing to read; lesser ones are part of the value. Properties go straight into `state.top`.
 checked<toml_text> read_document(topology_reading& state, std::string_view text, const std::string& source,
                                  const topology_request& request) {
-  if (constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF"; text.starts_with(byte_order_mark))
-    text.remove_prefix(byte_order_mark.size());
-  if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF"))
-    return refuse({{source, 1, 1}, "the file is encoded as UTF-16", "save it as UTF-8"});
+  text = without_byte_order_mark(text);
   if (text.find('\0') != text.npos)
-    return refuse({{source}, "the file is not text", "it contains a NUL byte; save it as UTF-8"});
+    return refuse({{source}, "the file is not text", "it contains a NUL byte, as UTF-16 does; save it as UTF-8"});
   if (is_properties(text, source)) {
     if (source != state.source())
       return refuse({{source}, "an overlay cannot be a properties file", "write it in TOML, or use --set"});

@@ -112,8 +112,6 @@ struct topology_request {
   std::string host_name = {};
   /// Without `name`, select a node by the environment or the host name.
   bool selects_node = false;
-  /// The file is only checked, and may be meant for a program with other actor types.
-  bool is_for_any_program = false;
 };
 
 /// Makes a request validate topic configs and convert units.

@@ -11,7 +11,7 @@ namespace {
 constexpr std::int32_t progress_timeout_ms = 2'000;
 
 tl::unexpected<error> lacks_balancer() {
-  return fail(errc::unsupported_version, "the broker has no balancer: it is Apache Kafka, or older than Troupe 0.3.0");
+  return fail(errc::unsupported_version, "the broker has no balancer: it is Apache Kafka");
 }
 
 result<void> alter_placement(admin_client& admin, wire::alter_partition_reassignments_request request) {

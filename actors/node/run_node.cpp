@@ -274,8 +274,4 @@ int run_node(const config::node_options& options, const application& types, cons
   return run_node_process(options, &types, when_ready);
 }
 
-int run_node_without_actors(const config::node_options& options, const std::function<void()>& when_ready) {
-  return run_node_process(options, nullptr, when_ready);
-}
-
 } // namespace troupe

@@ -20,8 +20,6 @@ class declared_acls;
 int run_node(const config::node_options& options, const std::function<void()>& when_ready);
 /// With actor types besides the built-in ones.
 int run_node(const config::node_options& options, const application& types, const std::function<void()>& when_ready);
-/// The node has no actor types at all, so it runs no placed actor.
-int run_node_without_actors(const config::node_options& options, const std::function<void()>& when_ready);
 /// With the ACLs, topics and actors of the node's file. Without `types` it runs no actors.
 int run_node_process(const config::node_options& options, const application* types,
                      const std::function<void()>& when_ready, std::shared_ptr<security::declared_acls> acls = nullptr,

@@ -6,12 +6,12 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/directories/catalog.hpp"
 #include "runtime/directories/directory_paths.hpp"
+#include "runtime/memory/mount_table.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/object_store/file_store.hpp"
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 
 #include <unistd.h>
 
@@ -29,7 +29,7 @@ std::string_view service_variable(const char* name) {
 bool is_systemd_service() {
   return !service_variable("INVOCATION_ID").empty()
          && (service_variable("SYSTEMD_EXEC_PID") == std::to_string(::getpid())
-             || mount_holding("/var/tmp").source.find("-troupe.service-") != std::string::npos);
+             || memory::mount_holding("/var/tmp").source.find("-troupe.service-") != std::string::npos);
 }
 
 /// The setting of the unit that deletes `path`, or nothing.
@@ -37,7 +37,7 @@ std::string deleting_unit_setting(std::string path) {
   if (std::error_code ignored; objects::is_responsive(path))
     path = std::filesystem::weakly_canonical(std::filesystem::absolute(path, ignored), ignored).string();
   path += '/';
-  if (mount_holding(path).source.find("/systemd-private-") != std::string::npos)
+  if (memory::mount_holding(path).source.find("/systemd-private-") != std::string::npos)
     return "PrivateTmp";
   for (auto directory : strings::split(service_variable("RUNTIME_DIRECTORY"), ':'))
     if (!directory.empty() && path.starts_with(std::string{directory} + '/'))
@@ -54,16 +54,6 @@ bool has_used_data_directory(const config::node_options& options, const std::str
 }
 
 } // namespace
-
-mount_entry mount_holding(const std::string& path) {
-  std::ifstream mounts{"/proc/self/mountinfo"};
-  mount_entry found;
-  for (std::string line; std::getline(mounts, line);)
-    if (const auto fields = strings::split(line, ' ');
-        fields.size() > 4 && (path + '/').starts_with(std::string{fields[4]} + '/'))
-      found = {std::string{fields[3]}, std::string{fields[4]}};
-  return found;
-}
 
 result<std::string> check_temporary_storage(const config::node_options& options) {
   if (!is_systemd_service())

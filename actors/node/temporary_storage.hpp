@@ -6,14 +6,6 @@
 
 namespace troupe {
 
-struct mount_entry {
-  std::string source; ///< the directory of the file system that is mounted
-  std::string target;
-};
-
-/// The mount that holds an absolute path. Empty for the root's.
-mount_entry mount_holding(const std::string& path);
-
 /// Fails if the node would begin to store records in such a place. Otherwise returns a warning, which is empty unless
 /// the node already does so, or keeps other files there.
 result<std::string> check_temporary_storage(const config::node_options& options);

@@ -3,8 +3,6 @@
 #include "runtime/base/strings.hpp"
 #include "runtime/security/crypto.hpp"
 
-#include <boost/algorithm/hex.hpp>
-
 namespace troupe::command {
 
 namespace {
@@ -13,11 +11,11 @@ std::size_t integer_bytes(byte_format format) {
   return std::size_t{2} << (static_cast<unsigned>(format) - static_cast<unsigned>(byte_format::int16));
 }
 
-result<std::string> bytes_of_hex(std::string_view text) try {
+result<std::string> bytes_of_hex(std::string_view text) {
   auto digits = strings::lower(text);
   std::erase(digits, ' ');
-  return boost::algorithm::unhex(digits.substr(digits.starts_with("0x") ? 2 : 0));
-} catch (const boost::algorithm::hex_decode_error&) {
+  if (auto data = strings::from_hex(digits.substr(digits.starts_with("0x") ? 2 : 0)))
+    return std::move(*data);
   return fail(errc::invalid_argument, "is not pairs of hexadecimal digits");
 }
 

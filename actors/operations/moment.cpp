@@ -1,14 +1,13 @@
 #include "actors/operations/moment.hpp"
 
 #include "runtime/base/clock.hpp"
+#include "runtime/base/time_text.hpp"
 
 #include <troupe/admin.hpp>
 #include <troupe/cluster_access.hpp>
 
 #include <algorithm>
 #include <chrono>
-#include <cstdio>
-#include <ctime>
 #include <thread>
 
 namespace troupe::command {
@@ -25,16 +24,7 @@ timestamp_ms wall_time() noexcept {
   return clock.wall();
 }
 
-std::string utc_text(timestamp_ms time) {
-  auto seconds = static_cast<std::time_t>(time.value() / 1000);
-  std::tm parts{};
-  ::gmtime_r(&seconds, &parts);
-  char text[32];
-  auto size = std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%S", &parts);
-  char fraction[8];
-  std::snprintf(fraction, sizeof fraction, ".%03dZ", static_cast<int>(time.value() % 1000));
-  return std::string{text, size} + fraction;
-}
+std::string utc_text(timestamp_ms time) { return format_utc("%Y-%m-%dT%H:%M:%E3SZ", time); }
 
 int remaining_ms(std::int64_t deadline_ms, std::int64_t at_most) noexcept {
   return static_cast<int>(std::clamp<std::int64_t>(deadline_ms - monotonic_ms(), 0, at_most));

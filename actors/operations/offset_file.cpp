@@ -17,7 +17,7 @@ constexpr std::array offset_columns{"topic", "partition", "offset"};
 
 /// The default is that of a file without a header.
 struct offset_layout {
-  std::string_view separators = ",;|\t ";
+  std::string_view separators = ",;\t";
   offset_cells columns{offset_columns.begin(), offset_columns.end()};
 };
 
@@ -28,18 +28,17 @@ std::string_view take_rest_of_line(std::string_view& text) {
   return line;
 }
 
-/// A quoted cell may span lines. Empty cells are dropped at the end, and everywhere if blanks separate the cells.
+/// A quoted cell may span lines. Empty cells at the end are dropped.
 result<offset_cells> take_table_row(std::string_view& text, std::string_view separators) {
   offset_cells cells;
   const auto ends = std::string{separators} + "#\r\n";
   for (;; text.remove_prefix(1)) {
-    auto size = separators.ends_with(' ') ? 0 : std::min(text.find_first_not_of(' '), text.size());
+    auto size = std::min(text.find_first_not_of(' '), text.size());
     for (; text.substr(size).starts_with('"'); ++size)
       if (size = text.find('"', size + 1); size == text.npos)
         return fail(errc::invalid_argument, "has a quotation mark that is not closed");
     size = std::min(text.find_first_of(ends, size), text.size());
-    if (const auto cell = strings::trim(text.substr(0, size), " \t\""); !cell.empty() || !separators.ends_with(' '))
-      cells.emplace_back(cell);
+    cells.emplace_back(strings::trim(text.substr(0, size), " \t\""));
     text.remove_prefix(size);
     if (text.empty() || separators.find(text.front()) == separators.npos)
       break;
@@ -48,15 +47,6 @@ result<offset_cells> take_table_row(std::string_view& text, std::string_view sep
   while (!cells.empty() && cells.back().empty())
     cells.pop_back();
   return cells;
-}
-
-/// Below a header of just the three usual columns, a row may also be separated by commas and blanks.
-result<offset_cells> take_offset_row(std::string_view& text, const offset_layout& layout) {
-  auto rest = text;
-  auto row = take_table_row(text, layout.separators);
-  if (!row || row->size() >= offset_columns.size() || !std::ranges::equal(layout.columns, offset_columns))
-    return row;
-  return take_table_row(rest, ",\t ");
 }
 
 result<offset_cells> take_json_row(std::string_view& text) {
@@ -68,7 +58,7 @@ result<offset_cells> take_json_row(std::string_view& text) {
 }
 
 std::optional<offset_layout> take_offset_header(std::string_view& text) {
-  for (const auto* separators : {",", ";", "|", "\t", "\t ", ",\t "}) {
+  for (const auto* separators : {",", ";", "\t"}) {
     auto rest = text;
     auto names = take_table_row(rest, separators).value_or(offset_cells{});
     std::ranges::transform(names, names.begin(), strings::lower);
@@ -123,7 +113,8 @@ result<admin_client::topic_offsets> parse_offset_lines(std::string_view text) {
     static const offset_layout plain;
     static const offset_layout json_lines{.columns = {"topic", "partition", "offset", "group"}};
     const auto& layout = header ? *header : is_json ? json_lines : plain;
-    const auto row = is_json && text.find_first_of("\r\n") != 0 ? take_json_row(text) : take_offset_row(text, layout);
+    const auto row =
+        is_json && text.find_first_of("\r\n") != 0 ? take_json_row(text) : take_table_row(text, layout.separators);
     const auto added = row.and_then([&](const offset_cells& cells) {
       return cells.empty() ? result<void>{} : add_offset_row(offsets, cells, layout.columns, group);
     });

@@ -72,7 +72,7 @@ result<leader_epoch> begin_refill(admin_client& admin, const refill_target& targ
   auto response = admin.call_broker<wire::refill_replica_response>(
       target.broker, wire::refill_replica_request{target.topic, target.partition.value()});
   if (!response && response.error() == errc::unsupported_version)
-    return refuse_refill(target, "that broker is older than 0.8.0; upgrade it first");
+    return refuse_refill(target, "that broker does not support refills");
   if (!response)
     return fail(std::move(response));
   if (const auto begun = kafka_result(response->error_code, response->error_message); !begun)

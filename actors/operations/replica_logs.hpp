@@ -10,7 +10,7 @@ namespace troupe::command {
 /// By topic, partition and broker.
 using replica_logs = std::map<std::tuple<std::string, partition_id, std::int32_t>, storage::log_outline>;
 
-/// Leaves out the brokers that do not respond, or are not of Troupe 0.5.0 or later.
+/// Leaves out the brokers that do not respond, or are Apache Kafka.
 replica_logs describe_replica_logs(admin_client& admin, const admin_client::partitions_by_topic& partitions);
 
 /// "10 to 19", or "none".

@@ -1,6 +1,6 @@
 #include "actors/operations/moment.hpp"
 #include "config/text/quantity.hpp"
-#include "runtime/schema_client/record_filter.hpp"
+#include "runtime/base/time_text.hpp"
 
 #include <algorithm>
 
@@ -10,7 +10,7 @@ std::optional<std::int64_t> parse_date(std::string_view text) {
   if (text.ends_with('Z'))
     text.remove_suffix(1);
   for (const auto* omitted : {"", "Z", "T00:00Z"})
-    if (auto time_us = schema_client::parse_instant(std::string{text} + omitted, 6))
+    if (auto time_us = rfc3339::parse_timestamp(std::string{text} + omitted, 6))
       return *time_us / 1000;
   return std::nullopt;
 }

@@ -15,31 +15,9 @@ bool is_below_delete(std::string_view text) {
   return std::ranges::all_of(text, [](unsigned char c) { return c < 0x7f; });
 }
 
-/// nlohmann-json rejects malformed UTF-8.
-void repair_strings(json& value) {
-  if (value.is_structured())
-    for (auto& child : value)
-      repair_strings(child);
-  auto* text = value.get_ptr<std::string*>();
-  if (!text || is_utf8(*text))
-    return;
-  std::string repaired;
-  for (std::string_view rest = *text; !rest.empty();) {
-    auto character = first_character(rest);
-    auto byte = static_cast<unsigned char>(rest.front());
-    if (character)
-      repaired += rest.substr(0, character->size_bytes);
-    else
-      repaired += {static_cast<char>(0xc0 | byte >> 6), static_cast<char>(0x80 | (byte & 0x3f))};
-    rest.remove_prefix(character ? character->size_bytes : 1);
-  }
-  *text = std::move(repaired);
-}
-
 } // namespace
 
-std::string dump(json value) {
-  repair_strings(value);
+std::string dump(const json& value) {
   return escape_controls(value.dump(-1, ' ', false, json::error_handler_t::replace));
 }
 

@@ -12,9 +12,9 @@ namespace troupe::command {
 
 using json = nlohmann::ordered_json;
 
-/// On one line and safe for a terminal: all control characters are escaped. Bytes that are not UTF-8 count as Latin-1.
-std::string dump(json value);
-inline std::string to_line(json value) { return dump(std::move(value)) + '\n'; }
+/// On one line and safe for a terminal: all control characters are escaped. Bytes that are not UTF-8 become U+FFFD.
+std::string dump(const json& value);
+inline std::string to_line(const json& value) { return dump(value) + '\n'; }
 
 /// Makes JSON text safe for a terminal in the same way.
 std::string escape_controls(std::string text);
@@ -33,7 +33,5 @@ json rounded(double value);
 
 /// Sets NAME to the text or to null, or NAME_base64 if the bytes are not UTF-8.
 void set_bytes(json& object, const std::string& name, std::optional<std::string_view> value);
-
-using troupe::is_utf8; // programs written for 0.7.0 and earlier find it here
 
 } // namespace troupe::command

@@ -48,7 +48,6 @@ std::string to_json(const config::mistake& wrong) {
 
 int check_file(const config_arguments& arguments, const streams& to) {
   auto request = with_environment(arguments.request);
-  request.is_for_any_program = true;
   auto options = load_cluster_file(arguments.file, request);
   if (options) {
     auto local = check_on_this_host(*options);

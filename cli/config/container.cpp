@@ -1,6 +1,6 @@
 #include "cli/config/container.hpp"
 
-#include "actors/node/temporary_storage.hpp"
+#include "runtime/memory/mount_table.hpp"
 
 #include <array>
 #include <filesystem>
@@ -26,7 +26,7 @@ bool is_present(const std::string& path) {
 
 mount_kind mount_of(const std::string& directory) {
   std::error_code unused;
-  const auto mount = mount_holding(std::filesystem::absolute(directory, unused).string());
+  const auto mount = memory::mount_holding(std::filesystem::absolute(directory, unused).string());
   if (mount.target.empty() || mount.target == "/tmp")
     return mount_kind::none;
   const auto volume = std::filesystem::path{mount.source}.parent_path().filename().string();

@@ -12,13 +12,6 @@ namespace {
 
 constexpr std::string_view placeholders = "tpoTkKsSh%";
 
-std::optional<int> hex_digit(char c) {
-  if (c >= '0' && c <= '9')
-    return c - '0';
-  auto lower = static_cast<char>(c | 0x20);
-  return lower >= 'a' && lower <= 'f' ? std::optional{lower - 'a' + 10} : std::nullopt;
-}
-
 /// The character of the escape at the front of `text`, which is behind the backslash, and takes it away.
 std::optional<char> take_escape(std::string_view& text) {
   if (text.empty())
@@ -37,12 +30,11 @@ std::optional<char> take_escape(std::string_view& text) {
   case '\\':
     return '\\';
   case 'x': {
-    auto high = text.size() < 2 ? std::nullopt : hex_digit(text[0]);
-    auto low = text.size() < 2 ? std::nullopt : hex_digit(text[1]);
-    if (!high || !low)
+    const auto byte = strings::from_hex(text.substr(0, 2));
+    if (!byte || byte->empty())
       return std::nullopt;
     text.remove_prefix(2);
-    return static_cast<char>(*high * 16 + *low);
+    return byte->front();
   }
   default:
     return std::nullopt;

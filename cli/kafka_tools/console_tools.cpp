@@ -17,7 +17,7 @@ namespace {
 using tool_properties = std::map<std::string, std::string>;
 
 bool is_property_on(const tool_properties& all, const std::string& name) {
-  return all.contains(name) && config::lower_case(all.at(name)) == "true";
+  return all.contains(name) && strings::lower(all.at(name)) == "true";
 }
 
 std::string console_line(const tool_properties& format, partition_id partition, const client::received_record& record) {

@@ -183,8 +183,8 @@ result<std::string_view> input_format::clean(std::string_view line, bool is_firs
                                         + "`, or use --input-format whole");
   if (is_first && is_utf16(line))
     return fail(errc::wrong_format, "the input is UTF-16: convert it with `iconv -f UTF-16 -t UTF-8`, or use --raw");
-  if (is_first && line.starts_with("\xef\xbb\xbf"))
-    line.remove_prefix(3);
+  if (is_first)
+    line = without_byte_order_mark(line);
   if (line.ends_with('\r'))
     line.remove_suffix(1);
   return line;

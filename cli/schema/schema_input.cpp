@@ -4,6 +4,7 @@
 #include "config/text/text.hpp"
 #include "runtime/base/input_file.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/schema/limits.hpp"
 
 #include <algorithm>
@@ -15,7 +16,7 @@ namespace troupe::command {
 namespace {
 
 std::string as_identifier(std::string_view text) {
-  auto word = config::lower_case(config::trim(text));
+  auto word = strings::lower(config::trim(text));
   std::ranges::replace(word, '-', '_');
   std::ranges::replace(word, ' ', '_');
   return word;
@@ -41,7 +42,7 @@ std::optional<schema::format> format_of_content(const std::string& text) {
 }
 
 result<schema::format> infer_format(const std::string& text, const std::string& path) {
-  auto extension = config::lower_case(std::filesystem::path{path}.extension().string());
+  auto extension = strings::lower(std::filesystem::path{path}.extension().string());
   if (extension == ".avsc" || extension == ".avro")
     return schema::format::avro;
   if (extension == ".proto")
@@ -58,10 +59,7 @@ result<schema::format> infer_format(const std::string& text, const std::string& 
 }
 
 result<void> clean_schema_text(std::string& text) {
-  if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff"))
-    return fail(errc::invalid_argument, "the file is encoded as UTF-16: save it as UTF-8");
-  if (text.starts_with("\xef\xbb\xbf"))
-    text.erase(0, 3);
+  text = std::string{without_byte_order_mark(text)};
   RE2::GlobalReplace(&text, "\r\n?", "\n");
   if (text.find_first_not_of(" \t\n") == text.npos)
     return fail(errc::invalid_argument, "the schema is empty");

@@ -5,6 +5,7 @@
 #include "config/node/listener.hpp"
 #include "config/text/text.hpp"
 #include "config/topology.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/security/crypto.hpp"
 #include "runtime/security/text.hpp"
@@ -102,7 +103,7 @@ void add_initial_credentials(const std::filesystem::path& root, cluster_files& f
             "password=\""
           + password + "\";\n";
   java += "ssl.truststore.type=PEM\nssl.truststore.certificates=";
-  for (auto line : security::split_fields(files["certs/ca.pem"], '\n'))
+  for (auto line : strings::split(files["certs/ca.pem"], '\n'))
     java += line.empty() ? "\n" : "\\\n  " + std::string{line} + "\\n";
 }
 

@@ -3,6 +3,7 @@
 #include "config/node/node_reading.hpp"
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/unit_hint.hpp"
 
 #include <cctype>
@@ -87,7 +88,7 @@ bool has_acl_grant(section_context& context, const toml::table& table) {
   auto is_granted = false;
   for (auto& [key, node] : flatten(table, {}))
     if (with_underscores(key.str()) == "grant_acls") {
-      const auto text = lower_case(to_config_text(*node).value_or(""));
+      const auto text = strings::lower(to_config_text(*node).value_or(""));
       is_granted = text == "true";
       if (!is_granted && text != "false")
         context.found.push_back(

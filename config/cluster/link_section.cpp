@@ -3,6 +3,7 @@
 #include "config/node/listener.hpp"
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/metadata/link_settings.hpp"
 
@@ -70,7 +71,7 @@ metadata::link_settings take_link_settings(entry_reader& entry) {
 } // namespace
 
 std::optional<std::int64_t> parse_rate_bytes(std::string_view text) {
-  auto lower = lower_case(trim(text));
+  auto lower = strings::lower(trim(text));
   return parse_size_bytes(lower.ends_with("/s") ? lower.substr(0, lower.size() - 2) : lower);
 }
 

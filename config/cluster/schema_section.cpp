@@ -2,6 +2,7 @@
 #include "config/cluster/entry_reader.hpp"
 #include "config/node/node_reading.hpp"
 #include "config/text/text.hpp"
+#include "runtime/base/strings.hpp"
 
 #include <filesystem>
 
@@ -12,7 +13,7 @@ namespace {
 void take_schema_reference(section_context& context, const toml::table& table, schema_entry& schema) {
   entry_reader entry{context, table, "schema.references"};
   schema_reference_entry reference{entry.text("name").value_or(""), entry.text("subject").value_or(""), {}};
-  auto is_latest = lower_case(table["version"].value_or(std::string_view{})) == "latest";
+  auto is_latest = strings::lower(table["version"].value_or(std::string_view{})) == "latest";
   if (is_latest) {
     entry.find("version");
   } else if (auto version = entry.get<std::int64_t>("version", "an integer")) {

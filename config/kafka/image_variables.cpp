@@ -96,9 +96,9 @@ private:
 
   /// As in Kafka, it does not apply to SASL_SSL.
   void take_bitnami_client_auth(const setting& general) {
-    const auto listeners = lower_case(find("listeners").value_or(setting{}).value);
+    const auto listeners = strings::lower(find("listeners").value_or(setting{}).value);
     const auto protocols =
-        lower_case(find("listener.security.protocol.map").value_or(setting{{}, "sasl_ssl:sasl_ssl", {}}).value);
+        strings::lower(find("listener.security.protocol.map").value_or(setting{{}, "sasl_ssl:sasl_ssl", {}}).value);
     for (const auto entry : split_trimmed(listeners, ',')) {
       const std::string name{entry.substr(0, entry.find(':'))};
       const auto own = take("tls." + with_dots(name) + ".client.auth");
@@ -181,7 +181,7 @@ private:
     const auto host = find("advertised.host.name");
     const auto port = find("advertised.port");
     const auto listeners = find("listeners");
-    const auto has_plaintext = !listeners || matches_any("plaintext:* *,plaintext:*", lower_case(listeners->value));
+    const auto has_plaintext = !listeners || matches_any("plaintext:* *,plaintext:*", strings::lower(listeners->value));
     if ((host || port) && has_plaintext && !find("advertised.listeners")) {
       const auto name = take("advertised.host.name").value_or(setting{}).value;
       const auto number = take("advertised.port").value_or(setting{{}, "0", {}}).value; // 0 is the listener's own

@@ -1,6 +1,7 @@
 #include "config/kafka/kafka_keys.hpp"
 
 #include "config/text/text.hpp"
+#include "runtime/base/strings.hpp"
 
 namespace troupe::config {
 
@@ -90,7 +91,7 @@ constexpr kafka_key_rule key_rules[] = {
 } // namespace
 
 bool kafka_key_rule::ignores(std::string_view value) const {
-  return value.empty() || matches_any(ignored_values, lower_case(value));
+  return value.empty() || matches_any(ignored_values, strings::lower(value));
 }
 
 std::span<const kafka_key_rule> kafka_key_rules() noexcept { return key_rules; }

@@ -3,6 +3,7 @@
 #include "config/node/listener_security.hpp"
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
+#include "runtime/base/strings.hpp"
 
 namespace troupe::config {
 
@@ -38,7 +39,7 @@ tl::expected<raw_value, refusal> translate(const kafka_alias& alias, std::string
   auto what = "'" + std::string{written_name} + "' is " + (text.empty() ? "empty" : text);
   if (alias.unit_ms != 0)
     return to_milliseconds(alias, text, std::move(what));
-  text = lower_case(text);
+  text = strings::lower(text);
   if (alias.option == "authorizer_enable") {
     if (text.empty() || matches_any("org.apache.kafka.*.standardauthorizer kafka.security.*.aclauthorizer", text))
       return raw_value{!text.empty()};

@@ -5,6 +5,7 @@
 #include "config/node/node_reading.hpp"
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
+#include "runtime/base/strings.hpp"
 
 namespace troupe::config {
 
@@ -33,11 +34,11 @@ std::optional<named_address> parse_named_address(std::string_view text) {
   auto where = parse_address(has_host ? rest : "0.0.0.0" + rest);
   if (!where)
     return std::nullopt;
-  return named_address{lower_case(text.substr(0, scheme)), {has_host ? where->host : "", where->port}};
+  return named_address{strings::lower(text.substr(0, scheme)), {has_host ? where->host : "", where->port}};
 }
 
 std::optional<address> address_named(const std::vector<named_address>& all, std::string_view name) {
-  auto found = std::ranges::find(all, lower_case(name), &named_address::name);
+  auto found = std::ranges::find(all, strings::lower(name), &named_address::name);
   return found == all.end() ? std::nullopt : std::optional{found->where};
 }
 
@@ -89,9 +90,9 @@ private:
   /// Empty if it is unknown.
   std::string protocol_of(std::string_view name) const {
     for (auto entry : entries_of(value("listener.security.protocol.map")))
-      if (auto pair = split_trimmed(entry, ':'); pair.size() == 2 && lower_case(pair[0]) == lower_case(name))
+      if (auto pair = split_trimmed(entry, ':'); pair.size() == 2 && strings::lower(pair[0]) == strings::lower(name))
         return std::string{pair[1]};
-    if (lower_case(name) == "plaintext_host") // the image confluent-local maps it by default
+    if (strings::lower(name) == "plaintext_host") // the image confluent-local maps it by default
       return "PLAINTEXT";
     return std::string{find_choice({"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, name).value_or("")};
   }
@@ -152,7 +153,7 @@ private:
     auto named = effective_listeners(options_);
     for (std::size_t i = 0; i < named.size(); ++i) {
       auto& listener = options_.listeners[i];
-      auto name = lower_case(named[i].name);
+      auto name = strings::lower(named[i].name);
       if (auto advertised = address_named(unused, name)) {
         listener.advertised_host = advertised->host.empty() ? node_.host_name : advertised->host;
         listener.advertised_port = advertised->port;
@@ -174,7 +175,7 @@ private:
         reject("advertised.listeners", "names the unknown listener '" + one.name + "'", "add it to 'listeners'");
     for (const auto& [key, given] : node_.kafka_network) {
       auto owns = [&key = key](auto& one) {
-        return key.starts_with("listener.name." + with_dots(lower_case(one.name)) + ".ssl.");
+        return key.starts_with("listener.name." + with_dots(strings::lower(one.name)) + ".ssl.");
       };
       if (key.starts_with("listener.name.") && std::ranges::none_of(named, owns))
         reject(key, "names no listener for clients", "correct the name; controllers use tls_directory");
@@ -210,7 +211,7 @@ private:
       become_voter();
     else
       join_quorum();
-    auto protocol = lower_case(protocol_of(controller_names().front()));
+    auto protocol = strings::lower(protocol_of(controller_names().front()));
     if (!options_.peer_listener.empty() && !options_.has_tls() && !protocol.empty() && protocol != "plaintext")
       reject("listener.security.protocol.map",
              "secures the controller listener, but TLS between nodes is not configured", tls_remedy());
@@ -254,7 +255,7 @@ private:
     auto servers = parse_addresses(value("controller.quorum.bootstrap.servers"));
     // Other loopback addresses, such as 127.0.0.2, let several controllers share one machine and one port.
     auto is_localhost = [&](const std::string& host) {
-      return host == "127.0.0.1" || host == "::1" || lower_case(host) == "localhost" || host == node_.host_name;
+      return host == "127.0.0.1" || host == "::1" || strings::lower(host) == "localhost" || host == node_.host_name;
     };
     auto is_own = [&](const address& server) {
       auto is_alias = is_localhost(server.host) && (!has_host || !is_loopback(own.host) || is_localhost(own.host));
@@ -310,8 +311,8 @@ private:
     auto listeners = effective_listeners(options_);
     if (!options_.joins() || node_.has("peer_listener") || listeners.empty())
       return;
-    auto named = std::ranges::find(listeners, lower_case(value("inter.broker.listener.name")),
-                                   [](auto& one) { return lower_case(one.name); });
+    auto named = std::ranges::find(listeners, strings::lower(value("inter.broker.listener.name")),
+                                   [](auto& one) { return strings::lower(one.name); });
     const auto& base = named == listeners.end() ? listeners.front() : *named;
     if (base.port == 0 || base.port > UINT16_MAX - peer_port_distance)
       return; // node_reading::check() asks for peer_listener

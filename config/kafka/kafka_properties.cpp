@@ -2,6 +2,7 @@
 
 #include "config/text/text.hpp"
 #include "config/text/toml_limits.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/security/properties.hpp"
 
 #include <algorithm>
@@ -9,7 +10,7 @@
 namespace troupe::config {
 
 bool is_properties(std::string_view text, const std::string& source) {
-  auto name = lower_case(source);
+  auto name = strings::lower(source);
   if (name.ends_with(".properties") || name.ends_with(".toml"))
     return name.ends_with(".properties");
   auto properties = security::parse_properties(text);

@@ -2,6 +2,7 @@
 
 #include "config/kafka/image_variables.hpp"
 #include "config/text/text.hpp"
+#include "runtime/base/strings.hpp"
 
 #include <array>
 
@@ -28,13 +29,13 @@ std::string key_of_variable(std::string_view name) {
     key += underscores == 0 ? name.front() : "._-"[underscores - 1];
     name.remove_prefix(std::max<std::size_t>(underscores, 1));
   }
-  return lower_case(key);
+  return strings::lower(key);
 }
 
 } // namespace
 
 checked<environment_settings> read_environment(const std::map<std::string, std::string>& variables) {
-  auto wanted = variables.contains(kafka_switch) ? lower_case(unquoted(variables.at(kafka_switch))) : "";
+  auto wanted = variables.contains(kafka_switch) ? strings::lower(unquoted(variables.at(kafka_switch))) : "";
   auto reads_kafka = matches_any("true 1", wanted);
   if (!reads_kafka && !wanted.empty() && !matches_any("false 0", wanted))
     return refuse({{kafka_switch}, "invalid value " + quoted_value(wanted), "it must be true or false"});

@@ -3,6 +3,7 @@
 #include "config/node/listener_security.hpp"
 #include "config/node/registry_listener.hpp"
 #include "config/text/text.hpp"
+#include "runtime/base/strings.hpp"
 
 namespace troupe::config {
 
@@ -24,7 +25,7 @@ checked<std::optional<admin_address>> parse_application_listener(const node_opti
 
 /// Empty unless the text is SCHEME://HOST[:PORT], perhaps with a slash at its end.
 std::string origin_of(std::string_view written) {
-  auto origin = lower_case(written.ends_with('/') ? written.substr(0, written.size() - 1) : written);
+  auto origin = strings::lower(written.ends_with('/') ? written.substr(0, written.size() - 1) : written);
   auto scheme_end = origin.find("://");
   if (scheme_end == 0 || scheme_end == std::string::npos || scheme_end + 3 == origin.size()
       || origin.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-_:[]", scheme_end + 3) != std::string::npos)

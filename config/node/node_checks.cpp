@@ -10,6 +10,7 @@
 #include "config/node/store_checks.hpp"
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/directories/directory_paths.hpp"
 #include "runtime/security/http_client.hpp"
 
@@ -69,7 +70,7 @@ void node_reading::expand_home(const std::optional<std::string>& home) {
 void node_reading::check_allowed_hosts() {
   std::string hosts;
   for (auto written : split_trimmed(options.admin_allowed_hosts, ',')) {
-    auto host = lower_case(written);
+    auto host = strings::lower(written);
     if (host != "*" && host.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-_") != std::string::npos)
       found.push_back({where("admin_allowed_hosts"), "'admin_allowed_hosts' contains " + quoted_value(written),
                        "write whole host names without a scheme or port, or * for any; IP addresses need no entry"});

@@ -8,6 +8,7 @@
 #include "config/node/store_checks.hpp"
 #include "config/text/quantity.hpp"
 #include "config/text/text.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/broker_config.hpp"
 #include "runtime/security/properties.hpp"
 
@@ -193,7 +194,7 @@ void node_reading::take_option(std::string_view name, const raw_value& value, co
   auto own_name = std::exchange(row.name, name); // errors name the key as it was written
   auto changed = options;
   auto translated = alias ? translate(*alias, name, value) : value;
-  if (own_name == "node_id" && lower_case(value.text()) == "hostname")
+  if (own_name == "node_id" && strings::lower(value.text()) == "hostname")
     translated = id_from_host_name(host_name);
   if (auto wrong = translated ? assign(changed, row, *translated) : translated.error()) {
     found.push_back({at, std::move(wrong->what), std::move(wrong->hint)});

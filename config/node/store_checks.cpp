@@ -4,6 +4,7 @@
 #include "config/node/data_directories.hpp"
 #include "config/node/store_settings.hpp"
 #include "config/text/text.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/directories/directory_paths.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/object_store/file_store.hpp"
@@ -66,7 +67,7 @@ void note_kafka_store_key(node_reading& node, const std::string& key, const sett
       continue;
     node.inherited.erase(known);
     node.set_at.erase(known);
-    if (lower_case(given.value) == "true")
+    if (strings::lower(given.value) == "true")
       node.set_at[known] = given.at;
   }
 }

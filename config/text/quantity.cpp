@@ -88,7 +88,7 @@ std::optional<std::int64_t> parse_quantity(std::string_view text, std::span<cons
   if (suffix.empty())
     return scaled(number, 1);
   for (auto& candidate : units)
-    if (lower_case(suffix) == lower_case(candidate.name))
+    if (strings::lower(suffix) == strings::lower(candidate.name))
       return scaled(number, candidate.factor);
   return std::nullopt;
 }
@@ -116,7 +116,7 @@ std::optional<std::int32_t> number_at_end(std::string_view name) {
 }
 
 std::optional<std::int64_t> parse_size_bytes(std::string_view text) {
-  auto lower = lower_case(trim(text));
+  auto lower = strings::lower(trim(text));
   return parse_quantity(lower + (matches_any("*[kmgt]", lower) ? "ib" : lower.ends_with('i') ? "b" : ""), size_units);
 }
 
@@ -125,7 +125,7 @@ std::optional<std::int64_t> parse_duration_ms(std::string_view text) {
     return std::nullopt;
   if (auto ms = parse_quantity(text, duration_units))
     return ms;
-  auto lower = lower_case(trim(text));
+  auto lower = strings::lower(trim(text));
   text = lower;
   for (auto& word : duration_words)
     if (text.ends_with(std::string{word.name} + 's'))

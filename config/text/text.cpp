@@ -16,8 +16,6 @@ std::vector<std::string_view> split_trimmed(std::string_view text, char separato
   return parts;
 }
 
-std::string lower_case(std::string_view text) { return strings::lower(text); }
-
 std::string_view unquoted(std::string_view text) {
   text = trim(text);
   auto is_quoted = text.find_first_of("\"'") == 0 && text.find(text.front(), 1) == text.size() - 1;
@@ -31,9 +29,9 @@ bool matches_any(std::string_view patterns, const std::string& text) {
 }
 
 std::optional<std::string_view> find_choice(const std::vector<std::string_view>& choices, std::string_view word) {
-  auto wanted = lower_case(trim(word));
+  auto wanted = strings::lower(trim(word));
   for (auto choice : choices)
-    if (lower_case(choice) == wanted || (choice == "warning" && wanted == "warn"))
+    if (strings::lower(choice) == wanted || (choice == "warning" && wanted == "warn"))
       return choice;
   return std::nullopt;
 }

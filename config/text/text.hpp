@@ -13,8 +13,6 @@ std::string_view trim(std::string_view text);
 /// Empty parts are kept.
 std::vector<std::string_view> split_trimmed(std::string_view text, char separator);
 
-std::string lower_case(std::string_view text);
-
 /// Without surrounding blanks and one pair of quotation marks.
 std::string_view unquoted(std::string_view text);
 

@@ -1,6 +1,7 @@
 #include "config/text/variables.hpp"
 
 #include "runtime/base/input_file.hpp"
+#include "runtime/base/strings.hpp"
 
 #include <cstdlib>
 
@@ -19,13 +20,12 @@ bool is_bare_value(std::string_view value) {
 }
 
 std::string escape_for_toml(std::string_view value) {
-  constexpr std::string_view digits = "0123456789ABCDEF";
   std::string escaped;
-  for (unsigned char c : value)
-    if (c < ' ' || c == 0x7F || c == '"' || c == '\\')
-      escaped.append("\\u00").append({digits[c / 16], digits[c % 16]});
+  for (char c : value)
+    if (static_cast<unsigned char>(c) < ' ' || c == 0x7F || c == '"' || c == '\\')
+      escaped += "\\u00" + strings::upper(strings::hex({&c, 1}));
     else
-      escaped += static_cast<char>(c);
+      escaped += c;
   return escaped;
 }
 

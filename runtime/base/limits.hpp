@@ -24,7 +24,7 @@ constexpr std::size_t journal_group_max_bytes = 8 * mib;
 /// The largest record batch, whatever max.message.bytes allows, and what it may decompress to.
 constexpr std::size_t large_batch_max_bytes = 100 * mib;
 constexpr std::size_t decompressed_large_batch_max_bytes = 128 * mib;
-/// The largest record batch at the initial metadata.version. A batch above this size is called large.
+/// A record batch above this size is called large.
 constexpr std::size_t batch_max_bytes = 8 * mib - 64 * kib;
 /// What one request may decompress to, all its batches together.
 constexpr std::size_t decompressed_request_max_bytes = 256 * mib;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <boost/algorithm/hex.hpp>
+
 namespace troupe::strings {
 
 namespace {
@@ -40,11 +42,15 @@ bool equal_ignoring_case(std::string_view a, std::string_view b) noexcept {
 }
 
 std::string hex(std::string_view data) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string text;
-  for (auto byte : data)
-    text += {digits[static_cast<unsigned char>(byte) >> 4], digits[static_cast<unsigned char>(byte) & 15]};
-  return text;
+  std::string digits(2 * data.size(), '\0');
+  boost::algorithm::hex_lower(data.begin(), data.end(), digits.begin());
+  return digits;
+}
+
+std::optional<std::string> from_hex(std::string_view digits) try {
+  return boost::algorithm::unhex(std::string{digits});
+} catch (const boost::algorithm::hex_decode_error&) {
+  return std::nullopt;
 }
 
 std::string zero_padded(std::string digits, std::size_t digits_min) {

@@ -21,6 +21,8 @@ bool equal_ignoring_case(std::string_view a, std::string_view b) noexcept;
 
 /// Two lower-case digits for each byte.
 std::string hex(std::string_view data);
+/// The reverse, in either letter case. Empty unless all of `digits` is such pairs.
+std::optional<std::string> from_hex(std::string_view digits);
 /// With leading zeros up to `digits_min` digits.
 std::string zero_padded(std::string digits, std::size_t digits_min);
 

@@ -1,7 +1,11 @@
 #include "runtime/base/text.hpp"
 
+#include "runtime/base/strings.hpp"
+
 #include <algorithm>
-#include <array>
+#include <iterator>
+
+#include <utf8.h>
 
 namespace troupe {
 
@@ -9,8 +13,7 @@ namespace {
 
 bool is_continuation(char byte) noexcept { return (static_cast<unsigned char>(byte) & 0xc0) == 0x80; }
 
-std::string escaped_byte(unsigned char byte) {
-  constexpr std::string_view digits = "0123456789abcdef";
+std::string escaped_byte(char byte) {
   switch (byte) {
   case '\n':
     return "\\n";
@@ -19,7 +22,7 @@ std::string escaped_byte(unsigned char byte) {
   case '\t':
     return "\\t";
   default:
-    return {'\\', 'x', digits[byte >> 4], digits[byte & 15]};
+    return "\\x" + strings::hex({&byte, 1});
   }
 }
 
@@ -28,31 +31,26 @@ std::string escaped_byte(unsigned char byte) {
 std::optional<utf8_character> first_character(std::string_view text) noexcept {
   if (text.empty())
     return std::nullopt;
-  char32_t value = static_cast<unsigned char>(text.front());
-  if (value < 0x80)
-    return utf8_character{value, 1};
-  std::size_t size = value >= 0xf0 ? 4 : value >= 0xe0 ? 3 : 2;
-  if (value < 0xc2 || value > 0xf4 || text.size() < size)
+  if (const auto first = static_cast<unsigned char>(text.front()); first < 0x80)
+    return utf8_character{first, 1};
+  constexpr std::size_t character_max_bytes = 4;
+  if (utf8::find_invalid(text.substr(0, character_max_bytes)) == 0)
     return std::nullopt;
-  value &= 0x7fU >> size;
-  for (auto byte : text.substr(1, size - 1)) {
-    if (!is_continuation(byte))
-      return std::nullopt;
-    value = value << 6 | (static_cast<unsigned char>(byte) & 0x3fU);
-  }
-  constexpr std::array<char32_t, 5> smallest_of_size{0, 0, 0x80, 0x800, 0x10000};
-  auto is_surrogate = value >= 0xd800 && value <= 0xdfff;
-  if (value < smallest_of_size[size] || is_surrogate || value > 0x10ffff)
-    return std::nullopt;
-  return utf8_character{value, size};
+  const auto* end = text.data();
+  const char32_t code_point = utf8::unchecked::next(end);
+  return utf8_character{code_point, static_cast<std::size_t>(end - text.data())};
 }
 
 bool is_utf8(std::string_view text) noexcept {
-  if (std::ranges::all_of(text, [](unsigned char c) { return c < 0x80; }))
-    return true;
-  while (auto character = first_character(text))
-    text.remove_prefix(character->size_bytes);
-  return text.empty();
+  return std::ranges::all_of(text, [](unsigned char c) { return c < 0x80; }) || utf8::is_valid(text);
+}
+
+void append_utf8(std::string& text, char32_t code_point) {
+  utf8::unchecked::append(code_point, std::back_inserter(text));
+}
+
+std::string_view without_byte_order_mark(std::string_view text) noexcept {
+  return utf8::starts_with_bom(text) ? text.substr(std::size(utf8::bom)) : text;
 }
 
 bool is_control(char32_t code_point) noexcept {
@@ -69,7 +67,7 @@ std::string printable(std::string_view text) {
       out += text.substr(0, character->size_bytes);
       text.remove_prefix(character->size_bytes);
     } else { // the other bytes of a control character are malformed without this one, and are escaped in turn
-      out += escaped_byte(static_cast<unsigned char>(text.front()));
+      out += escaped_byte(text.front());
       text.remove_prefix(1);
     }
   }

@@ -1,4 +1,4 @@
-// Text that a client chose, made safe for terminals and logs.
+// UTF-8, and text that a client chose, made safe for terminals and logs.
 #pragma once
 
 #include <cstddef>
@@ -18,6 +18,12 @@ std::optional<utf8_character> first_character(std::string_view text) noexcept;
 
 /// Whether all of the text is well-formed UTF-8.
 bool is_utf8(std::string_view text) noexcept;
+
+/// `code_point` is at most U+10FFFF, and no surrogate.
+void append_utf8(std::string& text, char32_t code_point);
+
+/// Without the UTF-8 byte order mark that some editors put at the start of a file.
+std::string_view without_byte_order_mark(std::string_view text) noexcept;
 
 /// True for characters that act on a terminal: C0, DEL, C1, line separators and bidirectional overrides.
 bool is_control(char32_t code_point) noexcept;

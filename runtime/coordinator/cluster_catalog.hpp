@@ -58,7 +58,7 @@ public:
     return std::nullopt;
   }
   /// What orders a commit for the topic with the times above, instead of the clock: see metadata::logical_time().
-  /// no_timestamp if the cluster cannot store it yet, or if no link concerns the commit.
+  /// no_timestamp if no link concerns the commit.
   virtual timestamp_ms logical_time(std::string_view /*topic*/) const { return no_timestamp; }
 };
 

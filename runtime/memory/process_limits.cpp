@@ -1,5 +1,7 @@
 #include "runtime/memory/process_limits.hpp"
 
+#include "runtime/memory/mount_table.hpp"
+
 #include <algorithm>
 #include <charconv>
 #include <fstream>
@@ -36,16 +38,6 @@ std::optional<std::int64_t> field(const std::string& text, const std::string& ke
   return at == std::string::npos ? std::nullopt : leading_number(std::string_view{text}.substr(at + key.size()));
 }
 
-/// mountinfo writes a space as \040 and a backslash as \134. The root becomes empty, so that paths can be appended.
-std::string mount_path(std::string path) {
-  for (std::size_t at = 0; at + 4 <= path.size(); ++at) {
-    unsigned char code = 0;
-    if (path[at] == '\\' && std::from_chars(&path[at + 1], &path[at + 4], code, 8).ptr == &path[at + 4])
-      path.replace(at, 4, 1, static_cast<char>(code));
-  }
-  return path == "/" ? "" : path;
-}
-
 /// The process's cgroup in the v1 hierarchy of `controller`, or in the v2 hierarchy if that is empty.
 std::string own_cgroup(const std::string& memberships, const std::string& controller) {
   for (const auto& line : split(memberships, '\n'))
@@ -58,18 +50,14 @@ std::string own_cgroup(const std::string& memberships, const std::string& contro
 std::vector<std::string> cgroup_directories(const system_files& read, const std::string& controller) {
   std::vector<std::string> directories;
   auto memberships = read("/proc/self/cgroup");
-  for (const auto& line : split(read("/proc/self/mountinfo"), '\n')) {
-    auto fields = split(line, ' '); // id, parent, device, root, mount point, ..., type, source, options
-    if (fields.size() < 10)
+  for (const auto& mount : parse_mount_table(read(mount_table_path))) {
+    if (mount.type != "cgroup2" && (mount.type != "cgroup" || !lists(mount.options, controller)))
       continue;
-    const auto& type = fields[fields.size() - 3];
-    if (type != "cgroup2" && (type != "cgroup" || !lists(fields.back(), controller)))
-      continue;
-    auto group = own_cgroup(memberships, type == "cgroup" ? controller : "");
-    auto root = mount_path(fields[3]); // a container mounts only its own subtree
+    auto group = own_cgroup(memberships, mount.type == "cgroup" ? controller : "");
+    const auto& root = mount.source; // a container mounts only its own subtree
     if (group.empty() || group.starts_with("/..") || !(group + '/').starts_with(root + '/'))
       continue;
-    directories.push_back(mount_path(fields[4]));
+    directories.push_back(mount.target);
     for (const auto& name : split(group.substr(root.size()), '/'))
       if (!name.empty())
         directories.push_back(directories.back() + '/' + name);

@@ -11,6 +11,7 @@
 
 #include <openssl/sha.h>
 #include <openssl/x509.h>
+#include <utf8.h>
 
 namespace troupe::net {
 
@@ -24,17 +25,18 @@ std::string sha1_of(const std::string& data) {
   return digest;
 }
 
+/// Big-endian. A password that is not UTF-8 comes from a Java properties file, whose encoding is Latin-1.
 std::string in_utf16(std::string_view password) {
-  std::string units;
-  auto append = [&](char32_t unit) { units.append({static_cast<char>(unit >> 8), static_cast<char>(unit)}); };
-  while (!password.empty()) {
-    auto next = first_character(password).value_or(utf8_character{static_cast<unsigned char>(password.front()), 1});
-    if (next.code_point > 0xffff)
-      append(0xd7c0 + (next.code_point >> 10));
-    append(next.code_point > 0xffff ? 0xdc00 + (next.code_point & 0x3ff) : next.code_point);
-    password.remove_prefix(next.size_bytes);
-  }
-  return units;
+  std::u16string units;
+  if (is_utf8(password))
+    units = utf8::utf8to16(password);
+  else
+    for (unsigned char byte : password)
+      units += byte;
+  std::string encoded;
+  for (auto unit : units)
+    encoded.append({static_cast<char>(unit >> 8), static_cast<char>(unit)});
+  return encoded;
 }
 
 /// The data is a salt, the key XOR a stream of digests, and a digest of the key. Null if the password is wrong.

@@ -2,8 +2,6 @@
 
 #include "runtime/base/strings.hpp"
 
-#include <charconv>
-
 namespace troupe::schema {
 
 namespace {
@@ -25,15 +23,11 @@ std::string guid_text(std::string_view guid) {
 std::optional<std::string> parse_guid(std::string_view text) {
   if (text.size() != 2 * guid_bytes + 4)
     return std::nullopt;
-  std::string guid;
-  for (const char* at = text.data(); guid.size() < guid_bytes; at += 2) {
-    if (dash_precedes(guid.size()) && *at++ != '-')
-      return std::nullopt;
-    unsigned char byte = 0;
-    if (std::from_chars(at, at + 2, byte, 16).ptr != at + 2)
-      return std::nullopt;
-    guid += static_cast<char>(byte);
-  }
+  std::string digits{text};
+  std::erase(digits, '-');
+  auto guid = strings::from_hex(digits);
+  if (!guid || !strings::equal_ignoring_case(guid_text(*guid), text)) // a dash is misplaced
+    return std::nullopt;
   return guid;
 }
 

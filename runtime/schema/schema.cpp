@@ -16,8 +16,7 @@ result<schema_ptr> parse(format type, std::string_view text, const resolved_refe
   if (text.size() > limits::schema_bytes)
     return fail(errc::too_large, "the schema has " + std::to_string(text.size()) + " bytes; the limit is "
                                      + std::to_string(limits::schema_bytes));
-  if (text.starts_with("\xEF\xBB\xBF"))
-    text.remove_prefix(3);
+  text = without_byte_order_mark(text);
   for (const auto& [reference_name, target] : references)
     if (target->type() != type)
       return fail(errc::malformed, "the reference \"" + printable(reference_name) + "\" is of type "

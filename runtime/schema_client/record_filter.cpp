@@ -2,7 +2,7 @@
 
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
-#include "runtime/schema/avro/logical.hpp"
+#include "runtime/base/time_text.hpp"
 
 #include <algorithm>
 #include <array>
@@ -27,8 +27,8 @@ constexpr std::array<std::pair<std::string_view, relation>, 7> relation_spelling
 /// Timestamps with a time zone compare as instants, whatever their offsets and their digits after the point.
 std::partial_ordering compare_texts(std::string_view a, std::string_view b) {
   for (std::size_t digits : {9, 6}) { // 64 bits of nanoseconds end in the year 2262
-    auto first = parse_instant(a, digits);
-    auto second = parse_instant(b, digits);
+    auto first = rfc3339::parse_timestamp(a, digits);
+    auto second = rfc3339::parse_timestamp(b, digits);
     if (first && second)
       return *first <=> *second;
   }
@@ -171,13 +171,6 @@ std::partial_ordering compare_numbers(const std::string& a, const std::string& b
     return a.starts_with('-') ? 0 <=> magnitude : magnitude;
   }
   return strings::to_number<double>(a).value_or(0) <=> strings::to_number<double>(b).value_or(0);
-}
-
-std::optional<std::int64_t> parse_instant(std::string_view text, std::size_t digits) {
-  schema::avro::node timestamp;
-  timestamp.logical = schema::avro::logical_type::timestamp;
-  timestamp.scale = digits;
-  return parse_temporal(timestamp, text);
 }
 
 bool field_comparison::holds_in(const schema::json::value& document) const {

@@ -58,8 +58,6 @@ struct field_condition {
 bool is_number_text(const std::string& text);
 /// Of two such texts. Integers are compared exactly, whatever their size.
 std::partial_ordering compare_numbers(const std::string& a, const std::string& b);
-/// An RFC 3339 timestamp as the time since 1970, in units of 10^-digits seconds.
-std::optional<std::int64_t> parse_instant(std::string_view text, std::size_t digits);
 
 /// Whether all conditions hold. A key or value that is not JSON counts as one string.
 bool meets_all(const std::vector<field_condition>& conditions, std::optional<std::string_view> key,

@@ -54,7 +54,7 @@ result<endpoint> http_endpoint(const std::string& url, const http_settings& sett
 
 result<std::vector<endpoint>> http_endpoints(const http_settings& settings) {
   std::vector<endpoint> endpoints;
-  for (auto field : security::split_fields(settings.urls, ',')) {
+  for (auto field : strings::split(settings.urls, ',')) {
     std::string url{strings::trim(field)};
     if (url.empty())
       continue;

@@ -198,15 +198,13 @@ std::optional<std::string> path_of_url(std::string_view url) {
 }
 
 std::string percent_encoded(std::string_view text, std::string_view kept) {
-  constexpr std::string_view digits = "0123456789ABCDEF";
   std::string encoded;
   for (auto c : text) {
-    auto byte = static_cast<unsigned char>(c);
     if ((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9')
         || kept.find(c) != std::string_view::npos)
       encoded += c;
     else
-      encoded += {'%', digits[byte >> 4U], digits[byte & 15U]};
+      encoded += '%' + strings::upper(strings::hex({&c, 1}));
   }
   return encoded;
 }

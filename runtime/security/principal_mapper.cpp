@@ -30,13 +30,6 @@ std::string with_ascii_case(const std::string& text, const std::string& letter_c
   return letter_case.empty() ? text : letter_case == "L" ? strings::lower(text) : strings::upper(text);
 }
 
-void append_utf8(std::string& text, std::uint32_t code_point) {
-  unsigned continued = code_point < 0x80 ? 0 : code_point < 0x800 ? 1 : code_point < 0x10000 ? 2 : 3;
-  text += static_cast<char>((continued == 0 ? 0 : 0xff80U >> continued) | code_point >> (6 * continued));
-  while (continued-- > 0)
-    text += static_cast<char>(0x80 | (code_point >> (6 * continued) & 0x3f));
-}
-
 /// Java changes the case of every letter, and writes two for these two.
 std::string with_unicode_case(const std::string& text, const std::string& letter_case) {
   constexpr char32_t sharp_s = 0xdf;

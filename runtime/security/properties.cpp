@@ -39,7 +39,7 @@ bool is_continued(std::string_view line) { return (line.size() - (line.find_last
 
 property_map parse_properties(std::string_view text) {
   property_map found;
-  auto lines = split_fields(text, text.find('\n') == std::string_view::npos ? '\r' : '\n');
+  auto lines = strings::split(text, text.find('\n') == std::string_view::npos ? '\r' : '\n');
   for (std::size_t i = 0; i < lines.size(); ++i) {
     auto number = static_cast<unsigned>(i + 1);
     std::string line{without_blanks(lines[i])};

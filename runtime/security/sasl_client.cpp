@@ -1,5 +1,6 @@
 #include "runtime/security/sasl_client.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
 #include "runtime/security/crypto.hpp"
@@ -39,13 +40,13 @@ result<std::optional<std::string>> sasl_client::step(std::string_view challenge)
   }
   if (expected_server_final_.empty())
     return prove(challenge);
-  if (!equal_in_constant_time(split_fields(challenge, ',').front(), expected_server_final_))
+  if (!equal_in_constant_time(strings::split(challenge, ',').front(), expected_server_final_))
     return fail(errc::authentication_failed, "the server's SCRAM signature is invalid");
   return std::optional<std::string>{};
 }
 
 result<std::optional<std::string>> sasl_client::prove(std::string_view server_first) {
-  auto fields = split_fields(server_first, ',');
+  auto fields = strings::split(server_first, ',');
   if (fields.size() < 3 || !fields[0].starts_with("r=" + nonce_) || !fields[1].starts_with("s=")
       || !fields[2].starts_with("i="))
     return fail(errc::authentication_failed, "the server's SCRAM challenge is malformed");

@@ -2,12 +2,9 @@
 
 #include "runtime/base/input_file.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
 
 namespace troupe::security {
-
-std::vector<std::string_view> split_fields(std::string_view text, char separator) {
-  return strings::split(text, separator);
-}
 
 bool is_same_name(std::string_view a, std::string_view b) {
   auto folded = [](std::string_view text) {
@@ -22,7 +19,7 @@ result<std::string> read_small_file(const std::string& path) {
   auto text = read_input_file(path);
   if (!text)
     return fail(text.error().code, "cannot read " + path + ": " + text.error().detail);
-  return text->starts_with("\xEF\xBB\xBF") ? text->substr(3) : *text;
+  return std::string{without_byte_order_mark(*text)};
 }
 
 result<secret> read_secret_file(const std::string& path) {

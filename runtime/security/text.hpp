@@ -9,9 +9,6 @@
 
 namespace troupe::security {
 
-/// Empty fields are kept, and nothing is trimmed.
-std::vector<std::string_view> split_fields(std::string_view text, char separator);
-
 /// Compares names without regard to letter case, '-' and '_': "DescribeConfigs" is "describe-configs".
 bool is_same_name(std::string_view a, std::string_view b);
 

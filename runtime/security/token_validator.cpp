@@ -1,5 +1,6 @@
 #include "runtime/security/token_validator.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/security/crypto.hpp"
 #include "runtime/security/json_fields.hpp"
@@ -82,7 +83,7 @@ result<std::shared_ptr<const token_validator>> token_validator::parse(std::strin
 }
 
 result<std::string> token_validator::verified_claims(std::string_view token) const {
-  auto parts = split_fields(token, '.');
+  auto parts = strings::split(token, '.');
   if (parts.size() != 3
       || !std::all_of(parts.begin(), parts.end(), [](auto p) { return !p.empty() && from_base64(p); }))
     return invalid_token("is not a signed JWT");

@@ -63,7 +63,7 @@ struct described_link {
   bool is_promoted = false;
   std::int32_t coordinator_id = -1;
   std::optional<link_sync_report> sync{}; ///< only from the coordinator, once it has finished a round
-  bool rewinds_groups = false;            ///< see metadata::rewinds_groups()
+  bool rewinds_groups = false; ///< repairs and failbacks move the groups back; false below metadata.version 10
 
   bool operator==(const described_link&) const = default;
 };

@@ -40,7 +40,7 @@ struct describe_tiers_response {
     std::int64_t lag_ms = 0; ///< how long the oldest pending record has waited, at most
     bool is_loading = false;
     std::string problem{};     ///< has details only with Describe on the cluster
-    bytes head{};              ///< the whole state, encoded as in the store; empty before 0.4.0
+    bytes head{};              ///< the whole state, encoded as in the store
     bool is_undecided = false; ///< the store has another history
     bool is_unwritten = false; ///< then: it has taken no write since the cluster started
     bool knows_gaps = false;
@@ -74,7 +74,7 @@ struct describe_tiers_response {
   bool is_starting = false; ///< the cluster has yet to find out whether it owns the store
   bool is_detached = false;
   bool is_claim_missing = false;
-  /// Of a topic that sets none; 0 before 0.7.0.
+  /// Of a topic that sets none.
   std::int64_t retention_ms = 0;
   std::int64_t retention_bytes = 0;
 

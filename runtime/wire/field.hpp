@@ -10,7 +10,7 @@
 //     f("node_endpoints", m.node_endpoints, since(10).tagged(0));
 //   }
 //
-// `F` is any of the visitors: decoder, encoder (and its size), printer, randomizer. The C++ type says what is
+// `F` is any of the visitors: decoder, encoder (and its size), printer. The C++ type says what is
 // on the wire: int8_t to int64_t, double, bool, topic_id (a uuid), std::string, bytes (opaque), record_slices
 // (records), std::vector (an array), a struct with a description of its own; std::optional is what may be
 // null (a struct then has a byte before it). In flexible versions (KIP-482) lengths are compact and each struct ends

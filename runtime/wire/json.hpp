@@ -6,7 +6,7 @@
 
 namespace troupe::wire {
 
-/// Appends a JSON string with its quotes. What is not UTF-8 is taken as Latin-1, byte by byte.
+/// Appends a JSON string with its quotes, in printable ASCII. Bytes that are not UTF-8 become U+FFFD.
 void append_json_string(std::string& out, std::string_view text);
 
 } // namespace troupe::wire

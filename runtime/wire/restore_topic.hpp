@@ -132,7 +132,7 @@ struct restore_topic_response {
   std::int16_t error_code = 0;
   std::optional<std::string> error_message{};
   troupe::topic_id topic_id{};
-  std::int32_t leader_id = -1; ///< the broker that may change the objects; -1 before 0.7.0
+  std::int32_t leader_id = -1; ///< the broker that may change the objects
 
   bool operator==(const restore_topic_response&) const = default;
 };

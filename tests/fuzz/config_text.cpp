@@ -1,13 +1,13 @@
 // The configuration: TOML, addresses, sizes and durations. Whatever is written, the answer is a configuration
 // that holds what it promises, or mistakes that name a place within the text.
 #include "config/kafka/kafka_properties.hpp"
-#include "config/load.hpp"
 #include "config/node/listener.hpp"
 #include "config/node/listener_security.hpp"
 #include "config/options/effective_options.hpp"
 #include "config/text/quantity.hpp"
 #include "config/topology.hpp"
 #include "tests/fuzz/fuzz.hpp"
+#include "tests/support/one_node_options.hpp"
 
 #include <algorithm>
 #include <set>

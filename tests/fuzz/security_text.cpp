@@ -1,5 +1,6 @@
 // The parsers of runtime/security. The first byte picks one. No input logs in, because no credential is known to it.
 #include "runtime/base/check.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/net/ip_range.hpp"
 #include "runtime/security/authorizer.hpp"
 #include "runtime/security/crypto.hpp"
@@ -23,7 +24,7 @@ void exchange(sasl_mechanism mechanism, std::string_view lines) {
   image.replay(metadata::credential_record{"user", scram_hash::sha_256, scram_credential{"salt", "stored", "key", 1}});
   sasl_server server{mechanism, tokens, "S"};
   sasl_client client{{.mechanism = mechanism, .username = "user", .password = "password"}, "C"};
-  for (auto message : split_fields(lines, '\n')) {
+  for (auto message : strings::split(lines, '\n')) {
     CHECK(server.step(message, image, {}).outcome != sasl_step::status::success);
     auto next = client.step(message);
     CHECK(next || next.error() == errc::authentication_failed);

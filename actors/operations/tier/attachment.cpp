@@ -135,7 +135,7 @@ result<std::size_t> carry_out_attachment(const upkeep& run, const attachment_pla
   if (done && run.arguments.keep == kept_history::store)
     done = alter_to_newer_topics(run.admin, plan.newer);
   if (done && run.arguments.keep == kept_history::disks && !run.arguments.topics.empty() && plan.cluster.is_detached)
-    done = save_kept_topics(run, plan.cluster, plan.newer, shown);
+    done = save_kept_topics(run, plan.cluster, plan.newer);
   auto cluster = done.and_then([&] { return commit_choices(run); });
   if (!cluster)
     return fail(std::move(cluster));

@@ -13,8 +13,7 @@ namespace {
 constexpr std::size_t keys_per_request = 1'000;
 constexpr std::int64_t leader_search_pause_ms = 20;
 
-/// False if the command has to use its own access to the store: its user lacks Alter on the cluster, or the broker is
-/// older than 0.7.0. That one sees only the name of an internal topic, and refuses it.
+/// False if the command has to use its own access to the store: its user lacks Alter on the cluster.
 result<bool> send_to_leader(admin_client& admin, wire::restore_topic_request request) {
   using code = wire::error_code;
   request.name = metadata::offsets_topic_name;
@@ -28,8 +27,7 @@ result<bool> send_to_leader(admin_client& admin, wire::restore_topic_request req
       continue;
     if (!response)
       return fail(std::move(response));
-    if ((verdict == code::invalid_request && response->leader_id < 0) || verdict == code::cluster_authorization_failed
-        || verdict == code::topic_authorization_failed)
+    if (verdict == code::cluster_authorization_failed || verdict == code::topic_authorization_failed)
       return false;
     if (verdict == code::invalid_update_version)
       return fail(errc::busy, response->error_message.value_or("") + "; run the command again");

@@ -323,19 +323,13 @@ result<void> alter_to_newer_topics(admin_client& admin, const newer_metadata& ne
   return done;
 }
 
-result<void> save_kept_topics(const upkeep& run, const live_store& cluster, const newer_metadata& newer,
-                              progress_sink& shown) {
+result<void> save_kept_topics(const upkeep& run, const live_store& cluster, const newer_metadata& newer) {
   std::vector<new_object> markers;
   for (const auto& topic : cluster.topics)
     if (!newer.kept_topics.contains(topic.id) && std::ranges::count(run.arguments.topics, topic.name) > 0)
       markers.push_back(
           {tier::kept_topic_key(cluster.cluster_id, cluster.generation, topic.id), bytes::copy_of(topic.name)});
-  auto saved = write_objects(run, markers);
-  if (saved || saved.error() != errc::busy)
-    return saved;
-  shown.warn("a broker older than 0.9.0 cannot record this choice, so a later --keep store gives these topics the "
-             "store's configs, including its retention");
-  return {};
+  return write_objects(run, markers);
 }
 
 void remove_kept_topics(const upkeep& run, const live_store& cluster, const newer_metadata& newer,

@@ -29,8 +29,7 @@ bool is_restored_topic(const newer_metadata& newer, const std::string& id);
 result<void> alter_to_newer_topics(admin_client& admin, const newer_metadata& newer);
 
 /// Adds the topics of `--topic` to the kept ones. Their partitions cannot show that choice, since they need not differ.
-result<void> save_kept_topics(const upkeep& run, const live_store& cluster, const newer_metadata& newer,
-                              progress_sink& shown);
+result<void> save_kept_topics(const upkeep& run, const live_store& cluster, const newer_metadata& newer);
 void remove_kept_topics(const upkeep& run, const live_store& cluster, const newer_metadata& newer,
                         progress_sink& shown);
 

@@ -3,25 +3,22 @@
 #include "runtime/base/text.hpp"
 #include "runtime/security/json_fields.hpp"
 
-#include <cstring>
-#include <ctime>
+#include <chrono>
 
+#include <cctz/time_zone.h>
 #include <pugixml.hpp>
 
 namespace troupe::objects {
 
 namespace {
 
-/// RFC 3339. Fractions of a second are dropped.
+/// RFC 3339, also with an offset such as "+0100", which a credential_process may print. Fractions of a second are
+/// dropped.
 std::optional<std::int64_t> parse_time_ms(const std::string& text) {
-  std::tm fields{};
-  const char* rest = strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S", &fields);
-  if (!rest)
+  cctz::time_point<std::chrono::seconds> time;
+  if (!cctz::parse("%E4Y-%m-%dT%H:%M:%E*S %Ez", text, cctz::utc_time_zone(), &time))
     return std::nullopt;
-  std::tm zone{};
-  if (!strptime(rest + std::strspn(rest, ".0123456789"), "%z", &zone))
-    return std::nullopt;
-  return (std::int64_t{timegm(&fields)} - zone.tm_gmtoff) * 1'000;
+  return time.time_since_epoch().count() * 1'000;
 }
 
 result<credentials> temporary(credentials found, const std::string& expiration) {

@@ -60,12 +60,6 @@ result<std::string> ask(const lookup& sources, const service_request& request, c
                  .ca_file = sources.aws.get("ca_bundle").value};
   for (int attempt = 1;; ++attempt) {
     auto outcome = sources.fetch(call);
-    // In 0.3.0, the bucket's CA file was the only way to trust a private service.
-    if (outcome.failure && *outcome.failure == errc::invalid_config && call.ca_file.empty()
-        && !sources.ca_file.empty()) {
-      call.ca_file = sources.ca_file;
-      outcome = sources.fetch(call);
-    }
     if (!outcome.failure && outcome.is_success())
       return std::string{outcome.body.view()};
     auto reported = parse_server_error(outcome.body.view()).value_or(server_error{});

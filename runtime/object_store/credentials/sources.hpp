@@ -16,7 +16,6 @@ struct credential_sources {
   std::function<result<std::string>(const std::string& command)> run{};
   const clock_port* clock = nullptr;
   std::int64_t timeout_ms = 0; ///< for each request to STS
-  std::string ca_file{};       ///< object_store_ca_file
 };
 
 struct token_service {

@@ -72,8 +72,7 @@ credential_sources s3_client::sources_of(const store_settings& settings, const a
       .fetch = std::bind_front(&http_transfers::fetch, &transfers_),
       .run = [this](const std::string& command) { return run_credential_process(command, timeout_ms_, is_closing_); },
       .clock = &clock_,
-      .timeout_ms = timeout_ms_,
-      .ca_file = settings.ca_file};
+      .timeout_ms = timeout_ms_};
 }
 
 /// The threads call each other's queues, so all stop before any member is destroyed.

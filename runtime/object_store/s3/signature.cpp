@@ -3,11 +3,10 @@
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/cursor.hpp"
 #include "runtime/base/strings.hpp"
+#include "runtime/base/time_text.hpp"
 #include "runtime/security/crypto.hpp"
 #include "runtime/security/http_client.hpp"
 #include "runtime/security/openssl_handles.hpp"
-
-#include <ctime>
 
 #include <openssl/evp.h>
 
@@ -15,13 +14,7 @@ namespace troupe::objects {
 
 namespace {
 
-std::string compact_time(std::int64_t now_ms) {
-  std::time_t seconds = now_ms / 1'000;
-  std::tm fields{};
-  gmtime_r(&seconds, &fields);
-  char text[32];
-  return {text, std::strftime(text, sizeof text, "%Y%m%dT%H%M%SZ", &fields)};
-}
+std::string compact_time(std::int64_t now_ms) { return format_utc("%Y%m%dT%H%M%SZ", timestamp_ms{now_ms}); }
 
 std::string hmac_sha256(std::string_view key, std::string_view data) {
   return security::hmac(security::scram_hash::sha_256, key, data);

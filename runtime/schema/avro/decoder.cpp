@@ -1,6 +1,7 @@
 #include "runtime/schema/avro/decoder.hpp"
 
 #include "runtime/base/cursor.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/schema/avro/encoder.hpp"
 #include "runtime/schema/avro/logical.hpp"
 #include "runtime/schema/avro/resolution.hpp"
@@ -25,13 +26,8 @@ T load_little_endian(std::string_view data) {
 /// Avro's JSON writes each byte as the character with that code.
 void print_bytes(std::string& out, std::string_view data) {
   std::string text;
-  for (auto byte : data) {
-    auto code = static_cast<unsigned char>(byte);
-    if (code < 0x80)
-      text += byte;
-    else
-      text += {static_cast<char>(0xc0 | code >> 6), static_cast<char>(code & 0xbf)};
-  }
+  for (unsigned char byte : data)
+    append_utf8(text, byte);
   json::print_string(out, text);
 }
 

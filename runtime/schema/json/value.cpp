@@ -1,5 +1,6 @@
 #include "runtime/schema/json/value.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/schema/fault.hpp"
 #include "runtime/schema/json/number.hpp"
@@ -19,9 +20,8 @@ void print_escape(std::string& out, char32_t code_point) {
     out += letters[at];
     return;
   }
-  out += 'u';
-  for (int shift = 12; shift >= 0; shift -= 4)
-    out += "0123456789abcdef"[(code_point >> shift) & 15];
+  const char unit[]{static_cast<char>(code_point >> 8), static_cast<char>(code_point)};
+  out += 'u' + strings::hex({unit, sizeof unit});
 }
 
 void print_members(std::string& out, const value& object, spelling how) {

@@ -1,5 +1,6 @@
 #include "tests/integration/object_store/mock_s3.hpp"
 
+#include "runtime/base/strings.hpp"
 #include "runtime/security/text.hpp"
 
 #include <ctime>
@@ -25,13 +26,13 @@ std::string value_in(const std::map<std::string, std::string>& map, const std::s
 
 mock_request parse_head(std::string_view head) {
   mock_request request;
-  auto lines = security::split_fields(head, '\n');
-  auto start = security::split_fields(lines[0], ' ');
-  auto target = security::split_fields(start[1], '?');
+  auto lines = strings::split(head, '\n');
+  auto start = strings::split(lines[0], ' ');
+  auto target = strings::split(start[1], '?');
   request.method = start[0];
   request.path = percent_decoded(target[0]);
   if (target.size() > 1)
-    for (auto pair : security::split_fields(target[1], '&'))
+    for (auto pair : strings::split(target[1], '&'))
       request.query[percent_decoded(pair.substr(0, pair.find('=')))] = percent_decoded(pair.substr(pair.find('=') + 1));
   for (auto line : std::span{lines}.subspan(1)) {
     std::string name{line.substr(0, line.find(':'))};

@@ -27,11 +27,8 @@ def saved_offsets_survive_a_spreadsheet(broker):
         saved.replace(",", ";"),
         saved.replace("\n", "\r"),
         "Group,Topic,Partition,Offset\nold,o,0,4\n,o,1,0\n",
-        "topic partition offset\no,0,4\n",
-        "topic,partition offset\no\t0\t4\n",
-        "topic,partition,offset\no 0 4\n",
+        saved.replace(",", "\t"),
         "offset, topic, partition\n4, o, 0\n,,\n",
-        "TOPIC   OFFSET  PARTITION\no       4       0\n",
         "old offset\ttopic\tpartition\toffset\n\to\t0\t4\n",
         'sep=;\nSaved on Monday\n\nnote;topic;partition;offset\n"#1; ""a""\nb";o;0;4\nc, d;o;1;0\n',
     ):
@@ -40,6 +37,8 @@ def saved_offsets_survive_a_spreadsheet(broker):
     for text, cause in (
         ("o,0,1,234", "line 1 is not TOPIC,PARTITION,OFFSET"),
         ("topic,partition,offset\r\no,0,1,234", "line 2 is not"),
+        ("topic,partition,offset\no 0 4", "line 2 is not"),
+        ("TOPIC   OFFSET  PARTITION\no       4       0", "line 1 is not TOPIC,PARTITION,OFFSET"),
         ("topic,partition,offset,offset\no,0,1,2", "each of them once"),
         ("o,0,1.2E+9\no,1,0", "invalid offset '1.2E+9'"),
         ('topic,partition,offset,note\no,0,1,"a\no,1,0,b', "not closed"),

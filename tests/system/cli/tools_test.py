@@ -34,7 +34,7 @@ def offsets_are_shifted_copied_saved_and_restored(broker):
     for shift, at in (-3, 1), (-3, 0), (2**63 - 1, 10):
         check_equal(reset("g", "--shift-by", shift), f"o,0,{at}\no,1,0\n", f"a shift by {shift}")
     file = broker.folder / "offsets"
-    for text in saved, '\ufeffTopic,Partition,Offset\r\n"o",0,4\r\n', "# as for rpk\no 0\t4":
+    for text in saved, '\ufeffTopic,Partition,Offset\r\n"o",0,4\r\n', "# a comment\no\t0\t4":
         file.write_text(text)
         reset("g", "--to", "beginning")
         check_equal(reset("g", "--to-file", file), saved, repr(text))

@@ -101,7 +101,7 @@ CAF_TEST(JSON of other values) {
   CAF_CHECK_EQUAL(dump(line), R"({"b":true,"r":0.5,"n":-1,"l":[1,2],"q":"a\"b\\\n","x":[]})");
   CAF_CHECK_EQUAL(dump(json::object()), "{}");
   CAF_CHECK_EQUAL(dump("\x7f \xc2\x9b \xe2\x80\xa8 \xe2\x82\xac \xe4"),
-                  "\"\\u007f \\u009b \\u2028 \xe2\x82\xac \xc3\xa4\"");
+                  "\"\\u007f \\u009b \\u2028 \xe2\x82\xac \xef\xbf\xbd\"");
 }
 
 CAF_TEST(numbers for people) {

@@ -1,10 +1,10 @@
 // Every option there is, with every wrong type, range and name.
 #define CAF_SUITE config_bad_values
 
-#include "config/load.hpp"
 #include "config/options/option_table.hpp"
 
 #include "caf/test/unit_test.hpp"
+#include "tests/support/one_node_options.hpp"
 
 using namespace troupe::config;
 

@@ -1,13 +1,13 @@
 // What follows from the one declaration of each option.
 #define CAF_SUITE config_declarations
 
-#include "config/load.hpp"
 #include "config/node/broker_settings.hpp"
 #include "config/options/option_table.hpp"
 #include "runtime/metadata/configs/group_config.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
 
 #include "caf/test/unit_test.hpp"
+#include "tests/support/one_node_options.hpp"
 
 using namespace troupe;
 using namespace troupe::metadata;

@@ -1,9 +1,9 @@
 #define CAF_SUITE config_listener_security
 #include "caf/test/unit_test.hpp"
 
-#include "config/load.hpp"
 #include "config/node/admin_listener.hpp"
 #include "config/node/listener_security.hpp"
+#include "tests/support/one_node_options.hpp"
 
 using namespace troupe::config;
 

@@ -1,9 +1,9 @@
 #define CAF_SUITE config_listeners
 
-#include "config/load.hpp"
 #include "config/node/listener.hpp"
 
 #include "caf/test/unit_test.hpp"
+#include "tests/support/one_node_options.hpp"
 
 using namespace troupe::config;
 

@@ -1,9 +1,9 @@
 #define CAF_SUITE config_mistakes
 
-#include "config/load.hpp"
 #include "config/topology.hpp"
 
 #include "caf/test/unit_test.hpp"
+#include "tests/support/one_node_options.hpp"
 
 using namespace troupe::config;
 

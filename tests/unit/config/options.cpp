@@ -1,10 +1,10 @@
 #define CAF_SUITE config_options
 
-#include "config/load.hpp"
 #include "config/options/option_table.hpp"
 #include "tests/support/paths.hpp"
 
 #include "caf/test/unit_test.hpp"
+#include "tests/support/one_node_options.hpp"
 
 #include <set>
 

@@ -8,6 +8,7 @@
 #include "tests/support/paths.hpp"
 
 #include "caf/test/unit_test.hpp"
+#include "tests/support/one_node_options.hpp"
 
 #include <fstream>
 
@@ -383,10 +384,6 @@ CAF_TEST(a node is chosen by its name) {
   auto nobody = parse_node_options(three, "c.toml", {}, "n4");
   CAF_REQUIRE(!nobody.has_value());
   CAF_CHECK_EQUAL(nobody.error()[0].message(), "there is no node 'n4' in c.toml: there are n1, n2 and n3");
-  auto any = parse_node_options(three, "c.toml");
-  CAF_REQUIRE(!any.has_value());
-  CAF_CHECK_EQUAL(any.error()[0].message(),
-                  "the file defines several nodes in c.toml: its nodes are n1, n2 and n3: choose one with --name");
   CAF_CHECK(parse_node_options("", "c.toml", {}, "n1").has_value());
 }
 

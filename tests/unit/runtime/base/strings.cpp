@@ -36,3 +36,11 @@ CAF_TEST(digits) {
   CAF_CHECK_EQUAL(strings::zero_padded("12", 4), "0012");
   CAF_CHECK_EQUAL(strings::zero_padded("12345", 4), "12345");
 }
+
+CAF_TEST(hexadecimal digits come in pairs) {
+  CAF_CHECK_EQUAL(troupe::strings::hex("\x01\xaf"), "01af");
+  CAF_CHECK_EQUAL(troupe::strings::from_hex("01aF").value(), "\x01\xaf");
+  CAF_CHECK_EQUAL(troupe::strings::from_hex("").value(), "");
+  for (const auto* digits : {"0", "0g", " 1", "-1", "0x01"})
+    CAF_CHECK(!troupe::strings::from_hex(digits));
+}

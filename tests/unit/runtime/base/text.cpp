@@ -26,3 +26,8 @@ CAF_TEST(malformed sequences are escaped) {
   CAF_CHECK_EQUAL(printable("\xed\xa0\x80"), R"(\xed\xa0\x80)");
   CAF_CHECK_EQUAL(printable("\xf4\x90\x80\x80"), R"(\xf4\x90\x80\x80)");
 }
+
+CAF_TEST(only a whole byte order mark at the start is removed) {
+  CAF_CHECK(troupe::without_byte_order_mark("\uFEFFx\uFEFF") == "x\uFEFF");
+  CAF_CHECK(troupe::without_byte_order_mark("\xef\xbb") == "\xef\xbb");
+}

@@ -38,8 +38,8 @@ struct fixture {
       return outcome;
     };
     auto run = [](const std::string& command) { return command; }; // it prints itself
-    return summary(obtain_credentials(
-        {choice, file, "us-east-1", test::environment_of(variables), fetch, run, &clock, 30'000, "bucket.pem"}));
+    return summary(
+        obtain_credentials({choice, file, "us-east-1", test::environment_of(variables), fetch, run, &clock, 30'000}));
   }
 
   void use_web_identity() {

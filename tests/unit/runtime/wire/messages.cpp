@@ -3,7 +3,7 @@
 
 #include "tests/unit/runtime/wire/all_messages.hpp"
 
-#include "runtime/wire/randomizer.hpp"
+#include "tests/unit/runtime/wire/randomizer.hpp"
 
 #include <set>
 
@@ -214,7 +214,7 @@ CAF_TEST(messages print as one line of JSON) {
   request.topics.emplace();
   request.topics->push_back({{}, "a\"\n\xc3\xa4\xff"});
   request.topics->push_back({{}, std::nullopt});
-  CAF_CHECK_EQUAL(to_json(request, 1), "{\"topics\":[{\"name\":\"a\\\"\\u000a\xc3\xa4\\u00ff\"},{\"name\":null}]}");
+  CAF_CHECK_EQUAL(to_json(request, 1), "{\"topics\":[{\"name\":\"a\\\"\\n\\u00e4\\ufffd\"},{\"name\":null}]}");
   CAF_CHECK_EQUAL(to_json(api_versions_request{}, 0), "{}");
   produce_request produce;
   produce.topic_data.push_back({"t", {}, {{0, bytes::copy_of("records")}}});
