@@ -29,26 +29,17 @@ result<security::principal> identify(const admin_environment& environment, const
 std::optional<http_response> check_acls(const admin_environment& environment, const metadata::metadata_image& image,
                                         const http_request& request, const route_match& route,
                                         const security::principal& client) {
-  using metadata::acl_operation;
-  using metadata::acl_resource;
-  auto require = [&](acl_operation operation, acl_resource resource, std::string_view name,
-                     const char* needed) -> std::optional<http_response> {
-    // /health is not refused but shortened, so there is no denial to audit.
-    if (is_authorized(environment, image, client, operation, resource, name,
-                      request.path == "/health" ? "" : "GET " + request.path))
-      return std::nullopt;
-    // An anonymous client is asked to log in.
-    return refusal(has_credentials(request) ? 403 : 401, client.name + " is not authorized: this page needs " + needed);
-  };
   if (route.target ? route.target->kind != route_kind::cluster_read : !route.allow.empty())
     return std::nullopt; // the brokers authorize its Kafka requests, or check_method() refuses it
   if (find_asset(request.path) && has_credentials(request))
     return std::nullopt;
-  if (auto topic = topic_of_records(request); !topic.empty())
-    return require(acl_operation::read, acl_resource::topic, topic, "Read on the topic");
-  if (auto topic = topic_of_page(request); !topic.empty())
-    return require(acl_operation::describe, acl_resource::topic, topic, "Describe on the topic");
-  return require(acl_operation::describe, acl_resource::cluster, {}, "Describe on the cluster");
+  // /health is not refused but shortened, so there is no denial to audit.
+  if (is_authorized(environment, image, client, metadata::acl_operation::describe, metadata::acl_resource::cluster, {},
+                    request.path == "/health" ? "" : "GET " + request.path))
+    return std::nullopt;
+  // An anonymous client is asked to log in.
+  return refusal(has_credentials(request) ? 403 : 401,
+                 client.name + " is not authorized: this page needs Describe on the cluster");
 }
 
 std::optional<http_response> check_method(const admin_environment& environment, const http_request& request,

@@ -14,12 +14,10 @@ bool has_kafka_listener(const metadata::broker& broker) {
 
 void tighten(access_policy& policy, const config::client_rules& broker) {
   policy.requires_login = policy.requires_login || config::admin_requires_login(policy.listener, broker);
-  // Where a broker does not name its super users, this node's own authorizer stands in. Without one, nobody is exempt.
-  if (!broker.enforces_acls || (!broker.super_users && policy.own.enforces_acls))
+  if (!broker.enforces_acls)
     return;
-  auto super_users = security::parse_super_users(broker.super_users.value_or(""));
-  policy.broker_acls.emplace_back(super_users.value_or(std::set<std::string>{}),
-                                  broker.super_users && broker.allows_if_no_acl);
+  auto super_users = security::parse_super_users(broker.super_users);
+  policy.broker_acls.emplace_back(super_users.value_or(std::set<std::string>{}), broker.allows_if_no_acl);
 }
 
 } // namespace

@@ -8,7 +8,6 @@ foreach(name path IN ZIP_LISTS NAMES FILES)
   string(APPEND rows "  {\"${name}\", {${array}, sizeof ${array} - 1}},\n")
 endforeach()
 file(WRITE ${OUT} "#include \"actors/admin/assets.hpp\"
-#include \"actors/admin/dashboard.hpp\"
 #pragma GCC diagnostic ignored \"-Woverlength-strings\"
 
 namespace troupe::admin {
@@ -18,7 +17,6 @@ const asset all_assets[] = {
 ${rows}};
 
 std::span<const asset> embedded_assets() { return all_assets; }
-const std::string_view dashboard_html{asset_index_html, sizeof asset_index_html - 1};
 
 } // namespace troupe::admin
 ")

@@ -1,6 +1,6 @@
 #include "actors/admin/http.hpp"
 
-#include "actors/http/router.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/net/address.hpp"
 
 #include <algorithm>
@@ -31,12 +31,7 @@ std::string host_name(std::string_view host) {
   }
   if (!port.empty() && (port.front() != ':' || !is_port(port.substr(1))))
     return {};
-  return http::lower_case(host);
-}
-
-std::string topic_in(std::string_view pattern, const http_request& request) {
-  auto parameters = http::match_path(pattern, request);
-  return parameters ? parameters->at("topic") : std::string{};
+  return strings::lower(host);
 }
 
 } // namespace
@@ -89,8 +84,8 @@ void add_security_headers(http_response& response) {
 bool is_cross_origin(const http_request& request) {
   if (auto site = request.header("sec-fetch-site"); !site.empty() && site != "same-origin" && site != "none")
     return true;
-  auto origin = http::lower_case(request.header("origin"));
-  auto host = http::lower_case(request.header("host"));
+  auto origin = strings::lower(request.header("origin"));
+  auto host = strings::lower(request.header("host"));
   // Either scheme, because a proxy may terminate TLS.
   return !origin.empty() && origin != "http://" + host && origin != "https://" + host;
 }
@@ -99,7 +94,7 @@ bool is_own_host(std::string_view host, std::string_view allowed) {
   auto name = host_name(host);
   if (name.empty() || name.find(',') != name.npos)
     return false;
-  auto names = ",localhost," + http::lower_case(allowed) + ',';
+  auto names = ",localhost," + strings::lower(allowed) + ',';
   return net::canonical_ip(name) || names.find(',' + name + ',') != names.npos || names.find(",*,") != names.npos;
 }
 
@@ -118,9 +113,5 @@ bool is_monitoring_path(std::string_view path) {
   return path == "/metrics" || path == "/health" || path == "/health/live" || path == "/health/ready"
          || path == caught_up_path || path == ok_to_stop_path;
 }
-
-std::string topic_of_page(const http_request& request) { return topic_in("/v1/topics/{topic}", request); }
-
-std::string topic_of_records(const http_request& request) { return topic_in("/v1/topics/{topic}/records", request); }
 
 } // namespace troupe::admin

@@ -47,8 +47,4 @@ bool is_monitoring_path(std::string_view path);
 /// Whether a proxy says that it has passed the request on.
 bool is_forwarded(const http_request& request);
 
-/// The topic of the page /v1/topics/NAME, or of /v1/topics/NAME/records. Empty for another path.
-std::string topic_of_page(const http_request& request);
-std::string topic_of_records(const http_request& request);
-
 } // namespace troupe::admin

@@ -6,13 +6,12 @@
 #include "actors/admin/cluster_security.hpp"
 #include "actors/admin/console/service.hpp"
 #include "actors/admin/http.hpp"
-#include "actors/admin/recent_records.hpp"
 #include "actors/admin/stop_routes.hpp"
 #include "actors/http/site.hpp"
 #include "actors/interface/broker_view.hpp"
 
-#include <map>
 #include <memory>
+#include <vector>
 
 namespace troupe::admin {
 
@@ -21,8 +20,8 @@ struct page_request {
   http::responder respond;
 };
 
-/// Comes about once a second: searches that take too long are given up. No alarm of its own: one that is set would keep
-/// the actor, and with it the process, until it rings.
+/// Comes about once a second: it repeats a probe of the brokers. The actor sets no timer of its own, which would keep
+/// it, and with it the process, alive.
 struct pages_tick {};
 
 /// Replaces what the listener and its pages report on. Sent each time the node has recovered.
@@ -36,8 +35,8 @@ struct security_probed {
 };
 
 using pages_actor =
-    partition_client::extend<caf::reacts_to<page_request>, caf::reacts_to<view_update>, caf::reacts_to<pages_tick>,
-                             caf::reacts_to<environment_update>, caf::reacts_to<security_probed>>;
+    caf::typed_actor<caf::reacts_to<page_request>, caf::reacts_to<view_update>, caf::reacts_to<pages_tick>,
+                     caf::reacts_to<environment_update>, caf::reacts_to<security_probed>>;
 
 class pages_state {
 public:
@@ -48,27 +47,16 @@ public:
   void start(admin_environment environment);
   void update(const view_update& update);
   void request(page_request& request);
-  void take(fetch_reply& reply);
   void take(const security_probed& probed);
-  void tick();
-
-private:
-  struct search {
-    recent_records core;
-    page_request asked;
-    int ticks = 0; ///< so far
-  };
-
   /// Starts to ask the brokers for their rules, if those are needed and unknown.
   void probe();
+
+private:
   void serve(page_request& request);
   /// The routes that need no login; false for all others.
   bool serve_probe(const page_request& request);
   void serve_blocking(const http::responder& respond, std::function<http_response()> page);
-  void give_up_old_searches();
   http_response page(const http_request& request) const;
-  void start_search(page_request& request, const std::string& topic);
-  void advance(std::uint64_t number, search& of);
 
   pages_actor::pointer self_;
   admin_environment environment_; ///< with the access policy that applies now
@@ -77,8 +65,6 @@ private:
   bool is_probing_ = false;
   std::vector<page_request> awaiting_probe_;
   view_ptr view_ = std::make_shared<broker_view>();
-  std::map<std::uint64_t, search> searches_;
-  std::uint64_t last_search_ = 0;
   bool has_caught_up_ = false; ///< since the node started
   std::shared_ptr<stop_turn> stop_turn_ = std::make_shared<stop_turn>();
   console_service console_;

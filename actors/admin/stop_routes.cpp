@@ -114,8 +114,8 @@ std::string stop_turn::find_obstacle(const admin_environment& environment, std::
   };
   auto stays = [&](const auto& page) {
     const auto& [node, intent] = page;
-    return (verdict.members.empty() || std::ranges::count(verdict.members, node.value()) > 0)
-           && (intent ? intent->empty() : intent.error() == errc::unsupported_version);
+    return (verdict.members.empty() || std::ranges::count(verdict.members, node.value()) > 0) && intent
+           && intent->empty();
   };
   if (!waits(environment.self.value()) || std::ranges::any_of(intents, stays))
     none_stays_since_ms_ = now_ms;
@@ -130,7 +130,7 @@ std::string stop_turn::find_obstacle(const admin_environment& environment, std::
   if (intents.empty())
     return "this node cannot ask the others";
   for (const auto& [node, intent] : intents)
-    if (node != environment.self && (intent ? *intent == "claims" : intent.error() != errc::unsupported_version))
+    if (node != environment.self && (!intent || *intent == "claims"))
       return "node " + std::to_string(node.value()) + (intent ? " is about to stop" : " does not respond");
   return now_ms - waits_since_ms_ < stop_gather_ms ? "checking whether other nodes are stopping too" : "";
 }

@@ -309,27 +309,6 @@ constexpr std::array<std::pair<std::string_view, page_maker>, 10> pages_by_path{
                                                                                  {"/v1/supervision", supervision},
                                                                                  {"/v1/events", events}}};
 
-std::optional<http_response> topic_page(const admin_environment& environment, const http_request& request) {
-  auto name = topic_of_page(request);
-  if (name.empty())
-    return std::nullopt;
-  auto limit = request.number("limit", list_default, list_max);
-  auto after = request.text("after");
-  auto first = after.empty() ? 0 : request.number("after", 0, INT32_MAX) + 1;
-  auto list = json::array();
-  auto known = environment.partitions->for_each_of(name, [&](const metrics::partition_facts& one) {
-    if (static_cast<std::uint64_t>(one.partition.value()) >= first && list.size() < limit)
-      list.push_back(to_json(one));
-  });
-  metrics::topic_totals totals;
-  if (!known || !environment.partitions->totals_of(name, totals))
-    return std::nullopt;
-  auto body = to_json(totals);
-  body["name"] = name;
-  body["list"] = std::move(list);
-  return json_response(body);
-}
-
 } // namespace
 
 std::optional<http_response> v1_page(const admin_environment& environment, const broker_view& view,
@@ -337,7 +316,7 @@ std::optional<http_response> v1_page(const admin_environment& environment, const
   for (auto& [path, make] : pages_by_path)
     if (path == request.path)
       return json_response(make(environment, view, request));
-  return topic_page(environment, request);
+  return std::nullopt;
 }
 
 } // namespace troupe::admin

@@ -6,8 +6,6 @@
 //   /v1/cluster                         brokers, what each leads and holds, and what is without a leader or lacks a
 //                                       replica
 //   /v1/topics?limit=100&after=NAME     topics with their sums
-//   /v1/topics/NAME                     one topic with its partitions (limit, after: a partition)
-//   /v1/topics/NAME/records?limit=20    its newest records (partition: of one only); made by pages.cpp
 //   /v1/partitions?limit=100&after=K    the K-th and following partitions of all topics
 //   /v1/replicas?limit=100&after=K      partitions with leader, replicas and their lag (topic: of one; lacking=1: only
 //                                       those without a leader or with a replica that is not in sync)

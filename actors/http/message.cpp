@@ -1,39 +1,21 @@
 #include "actors/http/message.hpp"
 
 #include "runtime/base/strings.hpp"
+#include "runtime/base/time_text.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
-#include <ctime>
+
+#include <boost/beast/http/status.hpp>
 
 namespace troupe::http {
 
 namespace {
 
-std::string_view reason_of(unsigned status) {
-  static const std::map<unsigned, std::string_view> reasons{{200, "OK"},
-                                                            {201, "Created"},
-                                                            {204, "No Content"},
-                                                            {400, "Bad Request"},
-                                                            {401, "Unauthorized"},
-                                                            {403, "Forbidden"},
-                                                            {404, "Not Found"},
-                                                            {405, "Method Not Allowed"},
-                                                            {408, "Request Timeout"},
-                                                            {409, "Conflict"},
-                                                            {410, "Gone"},
-                                                            {413, "Content Too Large"},
-                                                            {415, "Unsupported Media Type"},
-                                                            {422, "Unprocessable Content"},
-                                                            {429, "Too Many Requests"},
-                                                            {431, "Request Header Fields Too Large"},
-                                                            {500, "Internal Server Error"},
-                                                            {501, "Not Implemented"},
-                                                            {503, "Service Unavailable"},
-                                                            {504, "Gateway Timeout"}};
-  auto found = reasons.find(status);
-  return found == reasons.end() ? "" : found->second;
+/// Empty for an unknown status.
+std::string reason_of(unsigned status) {
+  const auto known = boost::beast::http::int_to_status(status);
+  return known == boost::beast::http::status::unknown ? "" : std::string{boost::beast::http::obsolete_reason(known)};
 }
 
 /// Appends `text` with "%41" replaced by "A". False for a malformed escape or "%00".
@@ -69,16 +51,8 @@ bool parse_query(std::string_view rest, std::map<std::string, std::string>& out)
   return true;
 }
 
-/// "Sun, 06 Nov 1994 08:49:37 GMT"
-std::string http_date(timestamp_ms when) {
-  auto seconds = static_cast<std::time_t>(when.value() / 1000);
-  std::tm parts{};
-  ::gmtime_r(&seconds, &parts);
-  std::array<char, 40> text;
-  // The names of days and months are those of the C locale, which a node never leaves.
-  auto size = std::strftime(text.data(), text.size(), "%a, %d %b %Y %H:%M:%S GMT", &parts);
-  return {text.data(), size};
-}
+/// "Sun, 06 Nov 1994 08:49:37 GMT". The names of days and months are those of the C locale, which a node never leaves.
+std::string http_date(timestamp_ms when) { return format_utc("%a, %d %b %Y %H:%M:%S GMT", when); }
 
 } // namespace
 
@@ -93,7 +67,7 @@ std::size_t http_request::header_count(std::string_view name) const {
 
 std::string http_request::media_type() const {
   auto type = header("content-type");
-  return lower_case(type.substr(0, type.find_first_of("; ")));
+  return strings::lower(type.substr(0, type.find_first_of("; ")));
 }
 
 std::uint64_t http_request::number(const std::string& name, std::uint64_t otherwise, std::uint64_t max) const {
@@ -109,8 +83,6 @@ std::string_view http_request::text(const std::string& name) const {
 bool parse_target(std::string_view target, http_request& out) {
   auto path = target.substr(0, target.find('?'));
   std::string query{target.substr(std::min(path.size() + 1, target.size()))};
-  if (query.find('+') != std::string::npos && !parse_query(query, out.literal_query))
-    return false;
   std::ranges::replace(query, '+', ' '); // as in a form, and unlike in a path
   if (!path.starts_with('/') || !parse_query(query, out.query))
     return false;
@@ -125,7 +97,7 @@ bool parse_target(std::string_view target, http_request& out) {
 }
 
 std::string response_head(const http_response& response, body_framing framing, bool keep_alive, timestamp_ms now) {
-  auto out = "HTTP/1.1 " + std::to_string(response.status) + ' ' + std::string{reason_of(response.status)} + "\r\n";
+  auto out = "HTTP/1.1 " + std::to_string(response.status) + ' ' + reason_of(response.status) + "\r\n";
   auto add = [&out](std::string_view name, std::string value) {
     std::ranges::replace_if(
         value, [](char c) { return c == '\r' || c == '\n'; }, ' '); // it may cite the request
@@ -144,7 +116,5 @@ std::string response_head(const http_response& response, body_framing framing, b
     add(name, value);
   return out + "\r\n";
 }
-
-std::string lower_case(std::string_view text) { return strings::lower(text); }
 
 } // namespace troupe::http

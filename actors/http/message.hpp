@@ -25,8 +25,8 @@ struct http_client {
 };
 
 struct http_request {
-  std::string path{}; ///< decoded
-  std::map<std::string, std::string> query{};
+  std::string path{};                         ///< decoded
+  std::map<std::string, std::string> query{}; ///< decoded, with "+" as a space
   /// The parts of the path between slashes. Each is decoded by itself, so it may contain a slash.
   std::vector<std::string> segments{};
   std::string method = "GET";
@@ -34,9 +34,6 @@ struct http_request {
   bool has_body = false;   ///< known before the body is read
   std::string body{};
   http_client client{};
-  /// In `query`, each "+" of the target is a space. This is the other reading, in which it stays a plus, for clients
-  /// that do not encode it. Empty if the query has no "+".
-  std::map<std::string, std::string> literal_query{};
 
   /// The first field with that name, which is given in lower case. Empty if there is none.
   std::string_view header(std::string_view name) const;
@@ -76,8 +73,5 @@ enum class body_framing : std::uint8_t { none, length, chunked, close };
 
 /// The status line and the header, up to the empty line.
 std::string response_head(const http_response& response, body_framing framing, bool keep_alive, timestamp_ms now);
-
-/// Of ASCII letters.
-std::string lower_case(std::string_view text);
 
 } // namespace troupe::http

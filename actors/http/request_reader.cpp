@@ -1,5 +1,7 @@
 #include "actors/http/request_reader.hpp"
 
+#include "runtime/base/strings.hpp"
+
 #include <utility> // Boost 1.74 uses std::exchange without it
 
 #include <boost/asio/buffer.hpp>
@@ -25,7 +27,7 @@ bool header_fits(std::string_view input, const http_limits& limits) {
   std::size_t others = 0;
   while (!input.empty() && !input.starts_with("\r\n") && others <= limits.header_max_bytes) {
     auto size = std::min(input.find('\n'), input.size() - 1) + 1;
-    (lower_case(input.substr(0, name.size())) == name ? authorization : others) += size;
+    (strings::lower(input.substr(0, name.size())) == name ? authorization : others) += size;
     input.remove_prefix(size);
   }
   return others <= limits.header_max_bytes && authorization <= limits.authorization_max_bytes;
@@ -38,7 +40,7 @@ std::string to_origin_form(std::string_view target, http_request& request) {
   const auto scheme_end = target.starts_with('/') ? std::string_view::npos : target.find(separator);
   if (scheme_end == std::string_view::npos)
     return std::string{target};
-  const auto scheme = lower_case(target.substr(0, scheme_end));
+  const auto scheme = strings::lower(target.substr(0, scheme_end));
   auto rest = target.substr(scheme_end + separator.size());
   const auto host = rest.substr(0, rest.find_first_of("/?"));
   const auto has_credentials = host.find('@') != std::string_view::npos; // which can disguise the host
@@ -82,7 +84,7 @@ read_result<request_head> request_reader::read_head(std::string& input) {
   request.method = to_std(header.method_string());
   request.has_body = !parser_->is_done();
   for (const auto& field : header)
-    request.headers.emplace_back(lower_case(to_std(field.name_string())), to_std(field.value()));
+    request.headers.emplace_back(strings::lower(to_std(field.name_string())), to_std(field.value()));
   if (auto hosts = request.header_count("host"); hosts > 1 || (hosts == 0 && head.is_http_1_1))
     return refused(400, "the request must have exactly one Host header");
   auto needs_no_path = request.method == "OPTIONS" || request.method == "CONNECT";
@@ -95,7 +97,7 @@ read_result<request_head> request_reader::read_head(std::string& input) {
 read_result<std::string> request_reader::read_body(std::string& input) {
   auto& message = parser_->get();
   if (auto codings = message.count(beast::field::transfer_encoding);
-      codings > 1 || (codings == 1 && lower_case(to_std(message[beast::field::transfer_encoding])) != "chunked"))
+      codings > 1 || (codings == 1 && strings::lower(to_std(message[beast::field::transfer_encoding])) != "chunked"))
     return refused(501, "the only supported Transfer-Encoding is chunked");
   auto too_large = [&] {
     return refused(413, "the body is larger than " + std::to_string(limits_.body_max_bytes) + " bytes");

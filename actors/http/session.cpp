@@ -1,5 +1,7 @@
 #include "actors/http/session.hpp"
 
+#include "runtime/base/strings.hpp"
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -57,7 +59,7 @@ void http_session::read_head() {
     return refuse_input(refusal_);
   if (auto refused = site_.screen(head.request))
     return refuse(std::move(*refused));
-  awaits_continue_ = is_http_1_1_ && lower_case(head.request.header("expect")) == "100-continue";
+  awaits_continue_ = is_http_1_1_ && strings::lower(head.request.header("expect")) == "100-continue";
   request_ = std::move(head.request);
   enter(phase::body);
   read_body();

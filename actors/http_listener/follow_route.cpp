@@ -6,6 +6,7 @@
 #include "actors/supervision/supervisor.hpp"
 #include "actors/worker/any_thread/actor_request.hpp"
 #include "runtime/base/list_offset.hpp"
+#include "runtime/base/strings.hpp"
 #include "runtime/client/broker_errors.hpp"
 #include "runtime/wire/list_offsets.hpp"
 
@@ -64,7 +65,7 @@ struct stream_handle {
 
 event_style style_for(const http::http_request& request) {
   auto asks_for_events = [](const auto& field) {
-    return field.first == "accept" && http::lower_case(field.second).find("text/event-stream") != std::string::npos;
+    return field.first == "accept" && strings::lower(field.second).find("text/event-stream") != std::string::npos;
   };
   return std::ranges::any_of(request.headers, asks_for_events) ? event_style::event_source : event_style::plain;
 }

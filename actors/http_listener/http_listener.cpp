@@ -87,7 +87,7 @@ enum class content_coding : std::uint8_t { identity, gzip };
 
 /// Nothing if it is not supported.
 std::optional<content_coding> coding_of(const http_request& request) {
-  const auto name = http::lower_case(request.header("content-encoding"));
+  const auto name = strings::lower(request.header("content-encoding"));
   if (name.empty() || name == "identity")
     return content_coding::identity;
   if ((name == "gzip" || name == "x-gzip") && request.header_count("content-encoding") == 1)

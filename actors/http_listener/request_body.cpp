@@ -1,6 +1,7 @@
 #include "actors/http_listener/request_body.hpp"
 
 #include "runtime/base/strings.hpp"
+#include "runtime/base/text.hpp"
 #include "runtime/record/compression.hpp"
 #include "runtime/schema_client/field_identity.hpp"
 
@@ -12,11 +13,6 @@ namespace {
 
 constexpr std::string_view json_blanks = " \t\r\n";
 constexpr std::size_t unicode_escape_bytes = 6; ///< as in \u00e9
-
-std::size_t byte_order_mark_bytes(std::string_view text) {
-  constexpr std::string_view mark = "\xef\xbb\xbf";
-  return text.starts_with(mark) ? mark.size() : 0;
-}
 
 /// The UTF-16 code unit of the \u escape with which the text starts, if it does.
 std::optional<std::uint16_t> escaped_code_unit(std::string_view text) {
@@ -78,7 +74,7 @@ bool is_json_number(std::string_view rest) {
 /// and ends, and printing it again would change its bytes.
 class json_scanner {
 public:
-  explicit json_scanner(std::string_view text) : text_(text), at_(byte_order_mark_bytes(text)) {}
+  explicit json_scanner(std::string_view text) : text_(text), at_(text.size() - without_byte_order_mark(text).size()) {}
 
   /// Consumes the character if it is the next one after any blanks.
   bool take(char wanted) {
@@ -176,7 +172,7 @@ result<std::string> gunzip(std::string_view body, std::size_t max_bytes) {
 }
 
 std::vector<std::string_view> record_lines(std::string_view body, std::size_t max) {
-  body.remove_prefix(byte_order_mark_bytes(body));
+  body = without_byte_order_mark(body);
   std::vector<std::string_view> lines;
   while (!body.empty() && lines.size() <= max) {
     auto line = body.substr(0, body.find('\n'));

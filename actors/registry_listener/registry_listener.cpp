@@ -23,11 +23,6 @@ constexpr http::http_limits registry_limits{.body_max_bytes = 4 * limits::mib, .
 
 http_response to_http(response answer) { return {answer.status, std::string{response_type}, std::move(answer.body)}; }
 
-/// A subject that does not exist is usually denied, because ACLs are checked first.
-bool is_empty_result(const response& answer) {
-  return answer.status == 403 || answer.status == 404 || answer.body == "[]";
-}
-
 class registry_site final : public http::site, public std::enable_shared_from_this<registry_site> {
 public:
   registry_site(caf::actor_system& system, listener_settings settings, admin::admin_environment environment)
@@ -77,23 +72,9 @@ private:
     }
     registry::request what{request.method == "HEAD" ? "GET" : std::move(request.method), std::move(request.segments),
                            std::move(request.query), std::move(request.body)};
-    std::function<void(response)> done = [respond = std::move(respond)](response answer) {
+    environment_.schemas->submit(std::move(what), login->user, [respond = std::move(respond)](response answer) {
       respond(to_http(std::move(answer)));
-    };
-    if (what.method == "GET" && !request.literal_query.empty())
-      done = or_else_submit({what.method, what.path, std::move(request.literal_query), {}}, login->user, done);
-    environment_.schemas->submit(std::move(what), login->user, std::move(done));
-  }
-
-  /// Passes a response on to `done`. If it has found nothing and `second` finds something, that response replaces it.
-  std::function<void(response)> or_else_submit(const registry::request& second, const security::principal& user,
-                                               const std::function<void(response)>& done) const {
-    return [schemas = environment_.schemas, second, user, done](response first) {
-      if (!is_empty_result(first))
-        return done(std::move(first));
-      schemas->submit(second, user,
-                      [first, done](const response& other) { done(is_empty_result(other) ? first : other); });
-    };
+    });
   }
 
   const listener_settings settings_;

@@ -45,7 +45,7 @@ struct client_rules {
   bool authenticates = false; ///< on every listener
   bool enforces_acls = false;
   bool allows_if_no_acl = false;
-  std::optional<std::string> super_users = std::string{}; ///< as in the option; none if unknown
+  std::string super_users{}; ///< as in the option
 
   bool operator==(const client_rules&) const = default;
 };

@@ -153,16 +153,6 @@ topic_totals partition_table::sum(const topic& one) const {
   return totals;
 }
 
-bool partition_table::totals_of(std::string_view topic, topic_totals& out) const {
-  std::lock_guard lock{mutex_};
-  for (auto& [id, one] : topics_)
-    if (one.name == topic) {
-      out = sum(one);
-      return true;
-    }
-  return false;
-}
-
 std::map<std::string, topic_totals> partition_table::topics() const {
   std::lock_guard lock{mutex_};
   std::map<std::string, topic_totals> all;

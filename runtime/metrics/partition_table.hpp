@@ -118,8 +118,6 @@ public:
     for (auto& [id, one] : topics_)
       use_each(id, one, use);
   }
-  /// The topic's sum; nothing if there is no such topic.
-  bool totals_of(std::string_view topic, topic_totals& out) const;
   /// By name.
   std::map<std::string, topic_totals> topics() const;
   topic_totals all() const;

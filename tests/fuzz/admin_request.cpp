@@ -20,7 +20,6 @@ void to_admin_listener(std::string_view input) {
   client.send(input);
   while (auto request = client.session.take_request()) {
     CHECK(request->method != "POST" || request->path.starts_with(api_path_prefix));
-    CHECK(topic_of_page(*request).empty() || topic_of_records(*request).empty());
     auto parsed =
         api_arguments::parse(*request, {parameter::text("t", 8).required(), parameter::integer("i", 1, 9),
                                         parameter::flag("f"), parameter::pairs("p"), parameter::offsets("o")});

@@ -1,6 +1,6 @@
 // Asking actors and reading their stores.
 #include "actors/admin/console/api.hpp"
-#include "actors/admin/recent_records.hpp"
+#include "actors/admin/shown_record.hpp"
 #include "actors/application/open_windows.hpp"
 
 #include <troupe/actor_calls.hpp>
@@ -49,22 +49,6 @@ result<json> post_actor_tell(api_call& call) {
       .map(acknowledged);
 }
 
-/// The argument `from` or `to`. A scan finds entries with either reading of a "+" in it, so the plus is kept if only
-/// that reading is a stored key. Otherwise a client that passes on `next_key` unencoded would get some pages twice.
-std::optional<std::string> scan_bound(const api_call& call, const actor_calls& actors, const read_options& options,
-                                      const std::string& name) {
-  auto bound = call.arguments.optional_text(name);
-  const auto& literal_query = call.request.http.literal_query;
-  const auto literal = literal_query.find(name);
-  if (literal == literal_query.end() || literal->second == bound)
-    return bound;
-  auto is_stored = [&](const std::string& key) {
-    const auto found = actors.get(call.arguments.text("name"), key, options);
-    return found && found->has_value();
-  };
-  return bound && is_stored(literal->second) && !is_stored(*bound) ? literal->second : bound;
-}
-
 result<json> get_actor_entries(api_call& call) {
   const auto& arguments = call.arguments;
   const actor_calls actors{call.admin.access()};
@@ -82,8 +66,9 @@ result<json> get_actor_entries(api_call& call) {
         out["entries"].push_back(actor_entry_json(arguments.text("key"), *found, whole_entry_max_bytes));
       return out;
     });
-  auto bound = [&](const std::string& name) { return scan_bound(call, actors, options, name); };
-  return actors.scan(arguments.text("name"), bound("from"), bound("to"), options).map([&](const auto& entries) {
+  const auto from = arguments.optional_text("from");
+  const auto to = arguments.optional_text("to");
+  return actors.scan(arguments.text("name"), from, to, options).map([&](const auto& entries) {
     for (std::size_t i = 0; i < std::min(limit, entries.size()); ++i)
       out["entries"].push_back(actor_entry_json(entries[i].first, entries[i].second, listed_entry_max_bytes));
     out["has_more"] = entries.size() > limit;

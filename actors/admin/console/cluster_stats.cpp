@@ -109,7 +109,7 @@ cluster_stats merge_stats(const std::map<node_id, result<std::string>>& pages, c
     } catch (const json::exception& problem) {
       node.problem = std::string{"its statistics are malformed: "} + problem.what();
     }
-    node.is_unreachable = !page && page.error() != errc::unsupported_version;
+    node.is_unreachable = !page;
     if (auto known = before.nodes.find(id); known != before.nodes.end())
       add_rates(all, node, known->second);
   }

@@ -1,6 +1,6 @@
 // The dead letters of actors and queues, and the records that actors are stuck on.
 #include "actors/admin/console/api.hpp"
-#include "actors/admin/recent_records.hpp"
+#include "actors/admin/shown_record.hpp"
 #include "actors/admin_client/actor_recovery.hpp"
 #include "actors/application/actor_replay.hpp"
 #include "runtime/metadata/configs/share_config.hpp"

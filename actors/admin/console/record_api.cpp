@@ -20,6 +20,7 @@ namespace troupe::admin {
 
 namespace {
 
+constexpr std::uint32_t record_read_max_bytes = 256 * 1024;
 constexpr std::chrono::duration<double> search_budget{2};
 /// Only offsets below the end are fetched, so only records in the object store make a fetch wait.
 constexpr std::int32_t record_download_wait_ms = 2'000;
@@ -63,9 +64,9 @@ result<fetch_cache::batch_list> batches_from(api_call& call, const admin_client:
   auto fetch = [&](std::size_t max_bytes) { return fetch_batches(call, topic, partition, from, max_bytes); };
   if (!call.arguments.flag("long")
       || !call.allows(metadata::acl_operation::read, metadata::acl_resource::topic, topic.name))
-    return fetch(recent_records::read_max_bytes);
+    return fetch(record_read_max_bytes);
   const json key{call.request.user.name, topic.id.to_string(), partition.value(), call.arguments.flag("uncommitted")};
-  return call.fetched->read(key.dump(), from, recent_records::read_max_bytes, fetch);
+  return call.fetched->read(key.dump(), from, record_read_max_bytes, fetch);
 }
 
 /// What the log has, narrowed by the arguments.

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/admin/console/api.hpp"
-#include "actors/admin/recent_records.hpp"
+#include "actors/admin/shown_record.hpp"
 #include "runtime/schema_client/record_filter.hpp"
 #include "runtime/schema_client/record_part.hpp"
 

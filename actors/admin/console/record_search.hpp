@@ -2,7 +2,7 @@
 // remain are the cursor, so paging returns every match exactly once and each partition in offset order.
 #pragma once
 
-#include "actors/admin/recent_records.hpp"
+#include "actors/admin/shown_record.hpp"
 
 #include <functional>
 #include <map>
@@ -30,8 +30,8 @@ struct record_query {
   std::function<double()> time_used{};
   bool newest_first = false;
   std::size_t limit = 50;
-  std::size_t shown_max_bytes = recent_records::shown_max_bytes;
-  std::size_t headers_max = recent_records::headers_max;
+  std::size_t shown_max_bytes = 1'024; ///< of a key, a value or a header
+  std::size_t headers_max = 16;
 };
 
 struct record_page {

@@ -28,7 +28,7 @@ nlohmann::json client_rules_json(const config::client_rules& rules) {
   return {{"authenticates", rules.authenticates},
           {"enforces_acls", rules.enforces_acls},
           {"allows_if_no_acl", rules.allows_if_no_acl},
-          {"super_users", rules.super_users.value_or("")}};
+          {"super_users", rules.super_users}};
 }
 
 security_reports probe_brokers(const console_backend& backend, const broker_epochs& brokers) {

@@ -38,28 +38,6 @@ unsigned http_status_of(errc code) {
   }
 }
 
-/// The arguments with each "+" of the query as a plus, if there is one.
-std::optional<api_arguments> literal_arguments(const console_request& request) {
-  if (request.http.literal_query.empty())
-    return std::nullopt;
-  auto parsed = api_arguments::parse({.query = request.http.literal_query}, request.route->parameters);
-  return parsed ? std::optional{std::move(*parsed)} : std::nullopt;
-}
-
-bool has_found_nothing(const api_route& route, const result<json>& body) {
-  if (!body) {
-    // ACLs are checked first, so a name that does not exist is usually denied.
-    const auto status = http_status_of(body.error().code);
-    return status == 403 || status == 404;
-  }
-  const auto rows = body->find(route.name); // a route that lists things has the name of its list
-  if (rows == body->end() || !rows->is_array())
-    return false;
-  if (route.name == "configs") // any group has the defaults, even if it does not exist
-    return std::ranges::none_of(*rows, [](const json& row) { return row.at("source") == "group"; });
-  return rows->empty();
-}
-
 http_response console_overloaded() { return refusal(503, "too many console requests are waiting; retry later"); }
 
 /// A broker throttles by pausing a connection, which has no effect here: each request has a new one.
@@ -112,14 +90,8 @@ http_response console_service::serve(const console_request& request) {
       stats = current_stats(backend.relay);
     return *stats;
   };
-  auto call_with = [&](const api_arguments& given) {
-    api_call call{request, given, admin, get_stats, fetched_.get()};
-    return request.route->handle(call);
-  };
-  auto body = call_with(*arguments);
-  if (const auto literal = literal_arguments(request); literal && has_found_nothing(*request.route, body))
-    if (auto second = call_with(*literal); !has_found_nothing(*request.route, second))
-      body = std::move(second);
+  api_call call{request, *arguments, admin, get_stats, fetched_.get()};
+  auto body = request.route->handle(call);
   if (body && arguments->flag("dry_run"))
     (*body)["dry_run"] = true;
   if (body)

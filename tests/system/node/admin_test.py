@@ -14,6 +14,7 @@ import time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "support"))
 import admin_http  # noqa: E402
 import cluster  # noqa: E402
+import console_api  # noqa: E402
 import node  # noqa: E402
 import process  # noqa: E402
 import wire  # noqa: E402
@@ -134,15 +135,15 @@ def json_pages(admin):
         c.produce(topic, 1, wire.batch([b"one", b"two"]))
         listed = admin.json("/v1/connections")
         check(any(x["client"] == "outside" and x["requests"] >= 1 for x in listed["connections"]), f"no client in {listed}")
-    one = admin.json("/v1/topics/pages")
-    check_equal((one["partitions"], one["records"], len(one["list"])), (3, 2, 3), "topic")
-    check_equal([p["high_watermark"] for p in one["list"]], [0, 2, 0], "watermarks")
-    check_equal([p["partition"] for p in admin.json("/v1/topics/pages?after=0&limit=1")["list"]], [1], "page of partitions")
+    one = next(t for t in admin.json("/v1/topics")["topics"] if t["name"] == "pages")
+    check_equal((one["partitions"], one["records"]), (3, 2), "topic")
+    partitions = admin.json("/v1/partitions?limit=1000")["partitions"]
+    check_equal([p["high_watermark"] for p in partitions if p["topic"] == "pages"], [0, 2, 0], "watermarks")
     check("pages" in [t["name"] for t in admin.json("/v1/topics")["topics"]], "list of topics")
     check(admin.json("/v1/topics?limit=1")["more"] in (True, False), "more")
     check_equal(len(admin.json("/v1/partitions?limit=2")["partitions"]), 2, "limit")
     cluster = admin.json("/v1/cluster")
-    held = sum(len(t["list"]) for t in [admin.json("/v1/topics/" + t["name"]) for t in admin.json("/v1/topics")["topics"]])
+    held = len(partitions)
     check_equal([(b["node"], b["fenced"], b["rack"], b["leads"], b["replicas"], b["out_of_sync"]) for b in cluster["brokers"]],
                 [(1, False, None, held, held, 0)], "who leads what")
     check_equal((cluster["leaderless"], cluster["under_replicated"], cluster["self"]), (0, 0, 1), "what is missing")
@@ -159,7 +160,7 @@ def json_pages(admin):
     check({"disk", "flusher", "partition_manager", "kafka_listener", "admin_listener"} <= set(names), f"actors: {names}")
     check_equal(admin.json("/v1/events")["events"], [], "events")
     check_equal(admin.json("/v1/overview")["node"]["phase"], "ready", "phase")
-    for path in ("/v1", "/v1/", "/v1/nothing", "/v1/topics/nothing", "/v1/topics/nothing/records", "/v1/topics//records",
+    for path in ("/v1", "/v1/", "/v1/nothing", "/v1/topics/pages", "/v1/topics/pages/records",
                  "/nothing", "/../etc/passwd", "/metrics/x"):
         check_equal(admin.get(path)[0], 404, path)
     for path in ("/v1/topics?limit=x", "/v1/topics?limit=-1", "/v1/topics?limit=99999999999999999999999"):
@@ -168,24 +169,27 @@ def json_pages(admin):
 
 @cases.case
 def records_of_a_topic(admin):
+    def newest(name, **arguments):
+        return console_api.Console(admin.port)("records/search", topic=name, newest_first=True, **arguments)["records"]
+
     topic = admin.node.create_topic("shown", partitions=2)
     with admin.node.connect() as c:
         for i in range(40):
             c.produce(topic, i % 2, wire.batch([f"value {i}".encode()], first_time=1_700_000_000_000 + i))
-        found = admin.json("/v1/topics/shown/records?limit=5")["records"]
+        found = newest(topic, limit=5)
         check_equal([r["value"]["text"] for r in found], [f"value {i}" for i in (39, 38, 37, 36, 35)], "the newest")
         check_equal((found[0]["partition"], found[0]["offset"]), (1, 19), "place")
-        even = admin.json("/v1/topics/shown/records?partition=0&limit=2")["records"]
+        even = newest(topic, partition=0, limit=2)
         check_equal([r["value"]["text"] for r in even], ["value 38", "value 36"], "of one partition")
         large = admin.node.create_topic("large")
         for i in range(8):
             c.produce(large, 0, wire.batch([bytes([48 + i]) * 200_000]))
-        found = admin.json("/v1/topics/large/records?limit=8")["records"]
+        found = newest(large, limit=8)
         check_equal(found[0]["value"]["size_bytes"], 200_000, "size")
         check_equal(found[0]["value"]["text"], "7" * 1024, "the newest of large ones")
         c.produce(topic, 0, wire.batch([b"\xff\x00<script>"], first_time=int(time.time() * 1000)))
-        check_equal(admin.json("/v1/topics/shown/records?limit=1")["records"][0]["value"]["hex"], "ff003c7363726970743e", "hex")
-    check_equal(admin.json("/v1/topics/" + admin.node.create_topic("empty") + "/records")["records"], [], "empty")
+        check_equal(newest(topic, limit=1)[0]["value"]["hex"], "ff003c7363726970743e", "hex")
+    check_equal(newest(admin.node.create_topic("empty")), [], "empty")
 
 
 @cases.case
@@ -368,7 +372,7 @@ def metrics_tell_what_a_cluster_lacks(admin):
 
 @cases.case
 def it_stops_at_once(admin):
-    admin.json("/v1/topics/shown/records?limit=1")
+    console_api.Console(admin.port)("records/search", topic="shown", limit=1)
     kept = admin.raw(b"GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n")
     began = time.monotonic()
     check_equal(admin.node.stop(), 0, "exit code")

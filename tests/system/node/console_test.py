@@ -81,7 +81,6 @@ def one_node_shows_the_cluster_without_adding_traffic():
             check_equal(
                 (details["node"]["node"], counted & {"Produce", "Fetch"}), (number, {"Produce"}), "counted requests"
             )
-        admin_http.get(port, "/v1/topics/t/records")
         check(
             b'"fetched_bytes":0,"fetches":0' in admin_http.get(port, "/v1/topics")[2],
             "the topic counted the console's reads",
@@ -351,7 +350,7 @@ def insecure_does_not_open_a_secured_node():
     port = process.free_port()
     for acls in ({}, {"authorizer_enable": "true", "allow_everyone_if_no_acl_found": "true"}):
         with LoginOnly(admin_listener=f"127.0.0.1:{port},insecure", **acls):
-            paths = ("/health", "/metrics", "/v1/topics/t/records", "/v2/users")
+            paths = ("/health", "/metrics", "/v2/topic?name=t", "/v2/users")
             check_equal([admin_http.get(port, path)[0] for path in paths], [200, 200, 401, 401], "without a login")
             check_equal(Console(port, LOGIN)("users")["users"][0]["user"], USER, "with a login")
 

@@ -1,5 +1,6 @@
-"""On the admin listener and the schema registry, a "+" in a query is a space, or else a plus if only that finds
-something."""
+"""On the admin listener and the schema registry, a "+" in a query is a space, and "%2B" is a plus."""
+
+import urllib.parse
 
 import console_api
 import process
@@ -31,10 +32,10 @@ def keys(broker, route, query):
 
 
 @cases.case
-def a_key_is_found_in_either_spelling(broker):
+def keys_are_decoded(broker):
     for route in ("entries", "windows"):
         for written, found in (
-            ("ada+shop@example.com", ["ada+shop@example.com"]),
+            ("ada+shop@example.com", []),
             ("ada%2Bshop@example.com", ["ada+shop@example.com"]),
             ("ada%20shop@example.com", []),
             ("Ada+Lovelace", ["Ada Lovelace"]),
@@ -47,31 +48,31 @@ def a_key_is_found_in_either_spelling(broker):
 
 
 @cases.case
-def a_range_takes_either_spelling(broker):
-    check_equal(keys(broker, "entries", "from=ada+b@example.com&limit=2"), KEYS[2:4], "the next page")
-    check_equal(keys(broker, "entries", "from=a&to=ada+shop@example.com"), KEYS[1:3], "the end")
-    check_equal(keys(broker, "entries", "from=ada+&to=ada+c"), KEYS[1:3], "a prefix")
-    check_equal(keys(broker, "entries", "from=x+y"), KEYS[4:], "both readings are keys")
+def ranges_are_decoded(broker):
+    check_equal(keys(broker, "entries", "from=ada%2Bb@example.com&limit=2"), KEYS[2:4], "the next page")
+    check_equal(keys(broker, "entries", "from=a&to=ada%2Bshop@example.com"), KEYS[1:3], "the end")
+    check_equal(keys(broker, "entries", "from=ada%2B&to=ada%2Bc"), KEYS[1:3], "a prefix")
+    check_equal(keys(broker, "entries", "from=x+y"), KEYS[4:], "a space")
 
 
 @cases.case
-def groups_take_either_spelling(broker):
+def groups_are_decoded(broker):
     for name in ("web+shop", "night shift"):
         broker.commit(name, "orders", 1)
-        written = name.replace(" ", "+")
+        written = urllib.parse.quote_plus(name)
         check_equal(get(broker, f"group?name={written}")["name"], name, "the group")
         check_equal([one["name"] for one in get(broker, f"groups?filter={written}")["groups"]], [name], "the filter")
-    configs = get(broker, "configs?type=group&name=web+shop")["configs"]
+    configs = get(broker, "configs?type=group&name=web%2Bshop")["configs"]
     check_equal([one["value"] for one in configs if one["source"] == "group"], ["7000"], "its config")
     status, body = console_api.Console(broker.admin_port).send("GET", "group?name=no+one")
     check_equal((status, "no one" in body["error"]), (404, True), f"a missing group: {body}")
 
 
 @cases.case
-def subjects_take_either_spelling(broker):
+def subjects_are_decoded(broker):
     for name in ("a+b-value", "c d-value"):
         broker.registry.register(name.replace(" ", "%20"), avro_record("id"))
-        written = name.replace(" ", "+")
+        written = urllib.parse.quote_plus(name)
         check_equal(broker.registry.ok("GET", f"/subjects?subjectPrefix={written}"), [name], "the registry's prefix")
         check_equal(get(broker, f"subject?name={written}")["versions"], [1], "the console's subject")
         check_equal(get(broker, f"subjects?filter={written}")["count"], 1, "the console's filter")

@@ -42,13 +42,17 @@ def is_served(connect, *args):
         return False
 
 
-def https_status(one, path, password=None, context=None):
+def https_status(one, path, password=None, context=None, topic=None):
+    """With `topic`, the request is a POST that names it."""
     headers = {"Authorization": b"Basic " + base64.b64encode(f"{USER}:{password}".encode())} if password else {}
     client = http.client.HTTPSConnection(
         "127.0.0.1", one.admin_port, timeout=20, context=context or one.authority.context()
     )
     with contextlib.closing(client):
-        client.request("GET", path, headers=headers)
+        if topic:
+            client.request("POST", path, f'{{"topic": "{topic}"}}', {**headers, "Content-Type": "application/json"})
+        else:
+            client.request("GET", path, headers=headers)
         response = client.getresponse()
         response.read()
         check_equal("WWW-Authenticate" in response.headers, response.status == 401, "a challenge")
@@ -135,7 +139,7 @@ def client_certificates_name_the_principal():
         handshake = process.run(["openssl", "s_client", "-connect", f"127.0.0.1:{one.ports['SSL']}"]).stdout.decode()
         check(re.search(rf"Acceptable client certificate CA names\n.*{trusted.folder.name}", handshake), handshake)
         check_equal(
-            [https_status(one, "/v1/topics/t/records", context=context) for context in contexts[:3]],
+            [https_status(one, "/v2/records/search", context=context, topic="t") for context in contexts[:3]],
             [200, 403, 401],
             "HTTPS",
         )
@@ -384,19 +388,15 @@ def a_failed_admin_login_is_delayed():
 
 @cases.case
 def the_admin_listener_checks_users_and_acls():
-    paths = [
-        "/health",
-        "/metrics",
-        "/",
-        "/v1/overview",
-        "/v1/topics/t",
-        "/v1/topics/t/records",
-        "/v1/topics/missing/records",
-    ]
+    requests = [(path, None) for path in ("/health", "/metrics", "/", "/v1/overview", "/v2/topic?name=t")]
+    requests += [("/v2/records/search", topic) for topic in ("t", "missing")]
     with SecureNode(**ACLS) as one:
 
         def await_statuses(password, wanted):
-            process.wait_until(lambda: [https_status(one, path, password) for path in paths] == wanted, 10, wanted, 0.2)
+            def statuses():
+                return [https_status(one, path, password, topic=topic) for path, topic in requests]
+
+            process.wait_until(lambda: statuses() == wanted, 10, wanted, 0.2)
 
         one.create_topic("t")
         await_statuses(None, [200] + [401] * 6)

@@ -67,13 +67,4 @@ CAF_TEST(the strictest broker decides) {
   CAF_CHECK(!policy().enforces_acls());
 }
 
-CAF_TEST(an older broker that hides its ACL options is taken in the strict way) {
-  own.listener.insecure = true;
-  registers(1);
-  reports(1, {.authenticates = true, .enforces_acls = true, .allows_if_no_acl = true, .super_users = std::nullopt});
-  CAF_CHECK(policy().requires_login && !allows("a"));
-  own.own.enforces_acls = true;
-  CAF_CHECK(policy().requires_login && policy().broker_acls.empty());
-}
-
 CAF_TEST_FIXTURE_SCOPE_END()

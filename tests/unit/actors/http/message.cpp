@@ -37,15 +37,6 @@ CAF_TEST(a plus is a space in a query but not in a path) {
   CAF_CHECK_EQUAL(request.text("the key"), "Ada Lovelace+1");
 }
 
-CAF_TEST(a query with a plus has a second reading that keeps it) {
-  http_request request;
-  CAF_REQUIRE(parse_target("/a?key=ada+shop%40example.com&limit=1", request));
-  CAF_CHECK((request.literal_query == decltype(request.query){{"key", "ada+shop@example.com"}, {"limit", "1"}}));
-  http_request encoded;
-  CAF_REQUIRE(parse_target("/a+b?key=ada%2Bshop", encoded));
-  CAF_CHECK(encoded.literal_query.empty());
-}
-
 CAF_TEST(numbers that are none count as not there) {
   for (auto text : {"-1", "1x", " 1", "0x10", "99999999999999999999", "1.5", ""}) {
     http_request request;

@@ -32,9 +32,8 @@ CAF_TEST(a partition keeps its counters when it comes back) {
   CAF_CHECK_EQUAL(again->appended_bytes.value(), 5u);
   again->appended_bytes.add_alone(2);
   table.add(topic(1), "a", partition_id{1})->log_end.set(10);
-  topic_totals totals;
-  CAF_CHECK(table.totals_of("a", totals));
-  CAF_CHECK(!table.totals_of("b", totals));
+  const auto totals = table.topics().at("a");
+  CAF_CHECK(!table.topics().contains("b"));
   CAF_CHECK_EQUAL(totals.appended_bytes, 7u);
   CAF_CHECK_EQUAL(totals.partitions, 2u);
   CAF_CHECK_EQUAL(totals.records, 10);
