@@ -125,7 +125,7 @@ private:
 
   // Each component refers only to those above it.
   partition_context context_;
-  local_replica replica_{context_, local_replica::plain{}};
+  local_replica replica_{context_};
   consumer_reads reads_{context_, replica_};
   segment_repair repair_{context_, replica_};
   log_truncation truncation_{context_, replica_, repair_};
@@ -150,11 +150,3 @@ partition_internal spawn_partition(caf::actor_system& system, partition_environm
                                    std::shared_ptr<partition_start> from);
 
 } // namespace troupe
-
-// --- only for programs written against 0.3.0: what this header included then ---
-#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
-#include "actors/partition/features/caching/write_cache.hpp"
-#include "actors/partition/features/mirror/mirror_appends.hpp"
-#include "actors/partition/features/schemas/schema_verifier.hpp"
-#include "actors/partition/features/tiering/partition_tier.hpp"
-#endif

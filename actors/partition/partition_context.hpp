@@ -16,7 +16,6 @@
 #include "runtime/storage/log/partition_log.hpp"
 
 #include <algorithm>
-#include <atomic>
 #include <memory>
 #include <string>
 #include <utility>
@@ -25,17 +24,12 @@
 namespace troupe {
 
 class cached_topics;
-class mirror_appends;
 class schema_id_source;
 struct mirror_request;
 struct tier_service;
 namespace memory {
 class producer_pool;
 }
-namespace tier {
-struct manifest;
-struct remote_log;
-} // namespace tier
 
 /// What a partition needs of its node.
 struct partition_environment {
@@ -54,28 +48,16 @@ struct partition_environment {
   std::shared_ptr<const broker_lease> lease; ///< null: nobody else could lead what it leads
   std::int64_t lag_max_ms = 30'000;          ///< replica.lag.time.max.ms
   storage::log_options log; ///< what no topic says for itself: when to flush, how long producers are remembered
-  /// Whether metadata.version allows producing large batches. Set by the partition manager.
-  std::shared_ptr<std::atomic<bool>> large_batches = std::make_shared<std::atomic<bool>>(false);
   transaction_router_actor transactions = {}; ///< null: transactional batches are refused
-  /// Whether metadata.version allows replicated logs to drop expired producers' markers. Set by the partition manager.
-  std::shared_ptr<std::atomic<bool>> expires_markers = std::make_shared<std::atomic<bool>>(false);
   std::shared_ptr<event_summary> events = std::make_shared<event_summary>();
   std::shared_ptr<metrics::corruption_table> corruption = std::make_shared<metrics::corruption_table>();
-  std::shared_ptr<cached_topics> cached = {};    ///< null: no topic uses write caching
-  std::shared_ptr<const tier_service> tier = {}; ///< null: the node has no object store
-  /// Whether metadata.version allows using the object store. Set by the partition manager.
-  std::shared_ptr<std::atomic<bool>> allows_tiering = std::make_shared<std::atomic<bool>>(false);
+  std::shared_ptr<cached_topics> cached = {};                ///< null: no topic uses write caching
+  std::shared_ptr<const tier_service> tier = {};             ///< null: the node has no object store
   std::shared_ptr<const storage::watched_disk> watched = {}; ///< the disk of its data directory; may be null
   std::shared_ptr<schema_id_source> schemas = {};            ///< null unless the built-in schema registry is on
   /// Records that in-sync followers have been sent ahead of their fetches, and have not acknowledged.
   std::shared_ptr<catch_up_window> streaming = std::make_shared<catch_up_window>();
-  /// Whether metadata.version allows streamed replication. Set by the partition manager.
-  std::shared_ptr<std::atomic<bool>> allows_streams = std::make_shared<std::atomic<bool>>(false);
   std::shared_ptr<memory::producer_pool> producers = {}; ///< null: their number has no limit
-  /// Whether metadata.version lets leaders tell followers which producers to forget. Set by the partition manager.
-  std::shared_ptr<std::atomic<bool>> shares_producers = std::make_shared<std::atomic<bool>>(false);
-  /// Whether metadata.version has committed local starts. Set by the partition manager.
-  std::shared_ptr<std::atomic<bool>> commits_local_starts = std::make_shared<std::atomic<bool>>(false);
 };
 
 /// Written only by the partition actor. Its components hold a const reference.
@@ -106,7 +88,7 @@ struct partition_context {
 
   bool is_replicated() const { return role.state.replicas.size() > 1; }
   bool is_replica() const { return std::ranges::count(role.state.replicas, environment.self) > 0; }
-  bool expires_markers() const { return options.cleanup_compact && *environment.expires_markers; }
+  bool expires_markers() const { return options.cleanup_compact; }
   const metadata::tier_state& tier() const { return *role.state.tier; }
   metadata::tier_kind wanted_tier() const;
   /// Whether the metadata decide where the log starts, or are about to.
@@ -115,9 +97,7 @@ struct partition_context {
   bool has_committed_start() const { return tier().is_tiered(); }
   /// No replica of a tiered partition removes the records from here on.
   offset local_start_max() const {
-    return !tier().is_tiered()                 ? offset{INT64_MAX}
-           : *environment.commits_local_starts ? std::max(tier().start, role.state.local_start)
-                                               : tier().end;
+    return tier().is_tiered() ? std::max(tier().start, role.state.local_start) : offset{INT64_MAX};
   }
   /// Whether replicas may acknowledge records that a crash would lose.
   bool acknowledges_unsynced() const { return options.write_caching; }
@@ -158,9 +138,3 @@ inline errc check_leader_epoch(leader_epoch asked, leader_epoch own) {
 }
 
 } // namespace troupe
-
-// --- only for programs written against 0.3.0: what this header included then ---
-#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
-#include "actors/tier/tier_service.hpp"
-#include "runtime/metadata/configs/tier_config.hpp"
-#endif

@@ -82,8 +82,6 @@ public:
   void join_wanted(const partition_parts& parts);
   /// A message that only one feature knows. That feature joins if it has not yet.
   void deliver(const partition_parts& parts, mirror_request& request);
-  /// Instead of all the above, outside a partition actor.
-  void add(std::unique_ptr<partition_feature> feature) { slots_.push_back(std::move(feature)); }
 
   template <class Hook, class... Arguments>
   void each(Hook hook, Arguments&&... arguments) {

@@ -359,8 +359,6 @@ using reader_actor =
 
 /// INTERNAL: the reader to its keeper: one order more is done.
 struct order_done {};
-/// Unused; kept for source compatibility.
-struct restart_reader {};
 
 using reader_keeper_actor = reader_actor::extend<caf::reacts_to<order_done>>;
 
@@ -391,10 +389,6 @@ struct isr_proposed {
 
 /// INTERNAL: the manager to itself.
 struct housekeeping_tick {};
-/// Unused; kept for source compatibility.
-struct revive_partition {
-  topic_partition partition;
-};
 struct proposals_due {};
 
 /// A data directory has failed, or a replica is to move: the directory_board says which.
@@ -465,8 +459,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::read_order)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::search_order)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::stamp_order)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::order_done)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::restart_reader)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::partition_recalled)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::recall_partition)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::housekeeping_tick)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(troupe::revive_partition)

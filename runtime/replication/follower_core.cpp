@@ -137,7 +137,7 @@ follower_effects follower_core::release(std::int64_t until_ms, std::int64_t now_
 }
 
 replica_fetch follower_core::fetch() const {
-  auto mode = allows_streams_ && !is_reporting_ ? fetch_mode::stream : fetch_mode::single;
+  auto mode = is_reporting_ ? fetch_mode::single : fetch_mode::stream;
   return {know_.partition,
           know_.epoch,
           round_,

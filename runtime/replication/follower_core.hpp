@@ -108,8 +108,6 @@ public:
   void hold(std::int64_t until_ms) { held_until_ms_ = until_ms; }
   /// ... but at that one at the latest.
   follower_effects release(std::int64_t until_ms, std::int64_t now_ms);
-  /// Whether later fetches ask for a stream.
-  void allow_streams(bool are_allowed) { allows_streams_ = are_allowed; }
   /// Nothing more will come of it.
   void stop() { state_ = follower_state::stopped; }
 
@@ -144,10 +142,9 @@ private:
   const char* find_fault(std::span<const batch_extent> batches) const;
   void emit(follower_effect::kind what, offset at = {}) { effects_.push_back({what, at}); }
 
-  follower_start know_;       ///< kept up to date
-  offset log_start_wanted_;   ///< the leader's
-  bool is_reporting_ = false; ///< the last fetch was only a report
-  bool allows_streams_ = false;
+  follower_start know_;              ///< kept up to date
+  offset log_start_wanted_;          ///< the leader's
+  bool is_reporting_ = false;        ///< the last fetch was only a report
   std::uint64_t streamed_round_ = 0; ///< the last one in which records have continued
   random_source random_;
   follower_state state_ = follower_state::waiting;

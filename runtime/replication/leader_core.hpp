@@ -210,7 +210,6 @@ public:
   offset log_start_for_good() const;
   /// What lies below is committed and on the disk of every replica, in sync or not. 0 until all have fetched.
   offset end_on_all_replicas() const;
-  std::size_t in_sync_count() const { return static_cast<std::size_t>(in_sync_count_); }
   std::size_t parked_produces() const { return wait_all_.size() + wait_leader_.size(); }
   std::size_t parked_fetches() const { return fetches_.size(); }
 

@@ -26,8 +26,8 @@
 //                    end i64
 // clang-format on
 //
-// From metadata.version 11, kinds 8 and 9 are a replica_fetch with fetch_mode stream and acknowledgement, and kind 10
-// is a replica_records that `continues`.
+// Kinds 8 and 9 are a replica_fetch with fetch_mode stream and acknowledgement, and kind 10 is a replica_records that
+// `continues`.
 //
 // The batches themselves follow in the envelope's body: `batches` of them, `size` bytes in all, uncopied.
 // With offset_out_of_range, the body of a tiered partition is the storage::log_origin of the leader's log start.
@@ -170,7 +170,7 @@ struct replicated_end {
 };
 
 /// Leader to follower, without a response: of the producers that wrote below `end`, the leader has forgotten all but
-/// these. It arrives before the records from `end` on. Since metadata.version 13.
+/// these. It arrives before the records from `end` on.
 struct remembered_producers {
   topic_partition partition;
   leader_epoch epoch;
@@ -182,7 +182,7 @@ struct remembered_producers {
 };
 
 /// Follower to leader, without a response: the follower is short of memory, so the leader should forget the producers
-/// that have been idle for this long. Since metadata.version 13.
+/// that have been idle for this long.
 struct producer_pressure {
   topic_partition partition;
   leader_epoch epoch;
@@ -192,7 +192,7 @@ struct producer_pressure {
 };
 
 /// Follower to leader, without a response: the follower lacks the records below `end`, or needs their space, so the
-/// leader should raise the partition's local start. Since metadata.version 14.
+/// leader should raise the partition's local start.
 struct eviction_request {
   topic_partition partition;
   leader_epoch epoch;

@@ -19,9 +19,6 @@ constexpr std::size_t logs_per_report = 4'096;
 } // namespace
 
 void partition_manager_state::update_features(const metadata_update& update) {
-  *settings_.environment.allows_streams = update.image->level() >= metadata::metadata_level::release_0_5;
-  *settings_.environment.allows_tiering = update.image->level() >= metadata::metadata_level::release_0_3;
-  *settings_.environment.commits_local_starts = update.image->level() >= metadata::metadata_level::release_0_8;
   if (const auto& tier = settings_.environment.tier) {
     tier->resources->writer = update.image->store_writer();
     tier->resources->owns_store = update.image->owns_store();
@@ -64,7 +61,7 @@ void partition_manager_state::report_logs_later() {
 /// Repeats while a partition waits, because the controller keeps the reports only in memory, and has no timer for them.
 void partition_manager_state::report_logs() {
   const auto* self = next_.image->find_broker(settings_.environment.self);
-  if (!self || next_.image->level() < metadata::metadata_level::release_0_4)
+  if (!self)
     return;
   metadata::report_logs report{self->node, self->epoch};
   auto send = [&] {
@@ -97,8 +94,6 @@ void partition_manager_state::add_feature_options(const metadata::topic& topic, 
 
 void partition_manager_state::find_cached_topics(const metadata_update& update, bool everything) {
   const auto& image = *update.image;
-  if (image.level() < metadata::metadata_level::release_0_3)
-    return;
   auto has_changed = everything;
   auto look_at = [&](const metadata::topic& topic) {
     if (settings_.defaults.caches_writes(topic, image.overrides_of(settings_.environment.self)))

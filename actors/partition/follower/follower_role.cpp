@@ -208,7 +208,6 @@ void follower_role::follow_log_start() {
 }
 
 void follower_role::send_fetch() {
-  core_.allow_streams(*context_.environment.allows_streams);
   auto fetch = core_.fetch();
   if (fetch.mode != replication::fetch_mode::acknowledgement)
     fetched_ms_ = context_.now_ms();
@@ -261,7 +260,7 @@ void follower_role::forget_unless_remembered(producer_id producer) {
 void follower_role::report_producer_pressure() const {
   const auto& pool = context_.environment.producers;
   auto idle_ms = pool ? pool->idle_limit_ms() : std::nullopt;
-  if (idle_ms && *context_.environment.shares_producers && log().producers().size() > 0)
+  if (idle_ms && log().producers().size() > 0)
     context_.send_to_replica(context_.role.state.leader,
                              replication::producer_pressure{context_.name, core_.epoch(), *idle_ms});
 }

@@ -2,7 +2,6 @@
 
 #include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
-#include "runtime/metadata/metadata_version.hpp"
 #include "runtime/record/recompress.hpp"
 #include "runtime/record/validator.hpp"
 
@@ -46,25 +45,10 @@ std::optional<int> level_of(const metadata::topic_options& topic, record::compre
   }
 }
 
-/// The limits that hold whatever max.message.bytes says.
-struct batch_limits {
-  std::size_t stored_bytes;
-  std::size_t decompressed_bytes;
-};
-
-batch_limits batch_limits_of(const partition_environment& environment) {
-  if (*environment.large_batches)
-    return {limits::large_batch_max_bytes, limits::decompressed_large_batch_max_bytes};
-  return {limits::batch_max_bytes, limits::decompressed_batch_max_bytes};
-}
-
-/// Ends the error message for a batch beyond those limits.
-std::string explain(const batch_limits& most) {
-  auto text = "; a batch may have " + std::to_string(most.stored_bytes) + " bytes and decompress to "
-              + std::to_string(most.decompressed_bytes);
-  if (most.stored_bytes < limits::large_batch_max_bytes)
-    text += " at this cluster's metadata.version: " + std::string{metadata::finalize_upgrade_hint};
-  return text;
+/// Ends the error message for a batch beyond the limits that hold whatever max.message.bytes says.
+std::string batch_limits_text() {
+  return "; a batch may have " + std::to_string(limits::large_batch_max_bytes) + " bytes and decompress to "
+         + std::to_string(limits::decompressed_large_batch_max_bytes);
 }
 
 std::int64_t widened(std::int64_t limit_ms, std::int64_t doubt_ms) {
@@ -93,12 +77,11 @@ errc recompress_for_topic(const partition_context& context, bytes& batch, record
   auto view = record::batch_view::parse(batch.view());
   CHECK(view.has_value(), "a batch that was validated can be read");
   record::decompression_budget budget;
-  auto most = batch_limits_of(context.environment);
-  auto packed = record::recompress(*view, to, level_of(context.options, to), budget, most.stored_bytes);
+  auto packed = record::recompress(*view, to, level_of(context.options, to), budget, limits::large_batch_max_bytes);
   if (!packed) {
     reply.message = packed.error().message();
     if (packed.error() == errc::too_large)
-      reply.message += explain(most);
+      reply.message += batch_limits_text();
     return packed.error().code;
   }
   if (packed->size() > static_cast<std::size_t>(context.options.max_message_bytes)) {
@@ -119,23 +102,22 @@ errc validate_append(const partition_context& context, std::uint64_t segment_byt
     return errc::invalid_topic;
   }
   auto rules = rules_of(context.options, request, context.wall());
-  auto most = batch_limits_of(context.environment);
   auto topic_allows = request.batch.size() <= rules.max_message_bytes;
-  rules.max_message_bytes = std::min(rules.max_message_bytes, most.stored_bytes);
-  record::decompression_budget budget{most.decompressed_bytes};
+  rules.max_message_bytes = std::min(rules.max_message_bytes, limits::large_batch_max_bytes);
+  record::decompression_budget budget{limits::decompressed_large_batch_max_bytes};
   std::vector<record::record_error> refused;
   auto valid = record::validate_batch(request.batch.view(), rules, budget, &refused);
   if (!valid && valid.error() == errc::invalid_timestamp) { // it may be right by another of the clocks in doubt
     rules.timestamp_before_max_ms = widened(rules.timestamp_before_max_ms, rules.now - context.expiry_wall());
     rules.timestamp_after_max_ms = widened(rules.timestamp_after_max_ms, context.latest_wall() - rules.now);
-    budget = record::decompression_budget{most.decompressed_bytes};
+    budget = record::decompression_budget{limits::decompressed_large_batch_max_bytes};
     refused.clear();
     valid = record::validate_batch(request.batch.view(), rules, budget, &refused);
   }
   if (!valid) {
     reply.message = valid.error().message();
     if (valid.error() == errc::too_large && topic_allows)
-      reply.message += explain(most);
+      reply.message += batch_limits_text();
     for (auto& record : refused)
       reply.refused.push_back({record.index, std::string{reason(record.code)}});
     return valid.error().code;

@@ -88,7 +88,7 @@ void follower_feed::share_producers() {
 
 void follower_feed::share_producers_with(node_id follower) {
   auto& shared = shared_[follower];
-  if (!*context_.environment.shares_producers || shared.expiries == replica_.producer_expiries())
+  if (shared.expiries == replica_.producer_expiries())
     return;
   shared.expiries = replica_.producer_expiries();
   context_.send_to_replica(follower, replication::remembered_producers{context_.name, core_.epoch(), shared.round,

@@ -76,7 +76,6 @@ std::vector<append_request> leader_role::resign() {
   give_up_deletions(errc::not_leader);
   replica_.stop_leading();
   verifier_.resign(held_);
-  own_features_.each(&partition_feature::resign, held_);
   return std::exchange(held_, {});
 }
 

@@ -103,15 +103,6 @@ private:
   std::vector<append_request> held_; ///< until enough replicas are in sync, or it seems that there will not be
   offset shared_end_ = no_offset;    ///< what the followers were last told by share_replicated_end()
   std::vector<deletion> deletions_;  ///< not durable yet on all replicas that may lead
-
-  // --- only for programs written against 0.3.0: see features/released_members.cpp ---
-  partition_features own_features_;
-  mirror_appends* mirror_ = nullptr;
-
-public:
-  /// A leader that brings its own schema validation. append_mirrored() needs this constructor.
-  leader_role(const partition_context& context, local_replica& replica, consumer_reads& reads, bool resumes);
-  void append_mirrored(mirror_request& request);
 };
 
 } // namespace troupe

@@ -1,7 +1,5 @@
 #include "actors/partition/leader/transaction_verifier.hpp"
 
-#include "runtime/metadata/metadata_version.hpp"
-
 namespace troupe {
 
 namespace {
@@ -18,8 +16,6 @@ error verification_error(errc code) {
     return {code, std::string{sentence(code)}};
   case errc::transaction_abortable:
     return {code, "the partition was not added to an open transaction of this producer"};
-  case errc::unsupported_version:
-    return {code, "transactions need metadata.version 8: " + std::string{metadata::finalize_upgrade_hint}};
   default:
     return {errc::not_enough_replicas,
             "cannot verify the transaction with its coordinator: " + std::string{name(code)}};

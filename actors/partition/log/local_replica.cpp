@@ -37,15 +37,11 @@ void local_replica::open(storage::recovered_partition recovered) {
   is_new_ = log_->log_start() == log_->log_end();
   account_for_producers();
   unflushed_.emplace(context_.environment.cache->unflushed(), context_.self->address());
-  if (is_standalone_)
-    open_standalone();
 }
 
 void local_replica::options_changed() {
   log_->options(log_options_of(context_.options, context_.environment.log));
   sync(); // the limits may be lower
-  if (is_standalone_)
-    review_caching();
 }
 
 void local_replica::attach() {
@@ -370,8 +366,7 @@ void local_replica::release_forgotten_producers() {
 }
 
 bool local_replica::decides_on_producers() const {
-  return context_.role.state.leader == context_.environment.self || !context_.is_replica()
-         || !*context_.environment.shares_producers;
+  return context_.role.state.leader == context_.environment.self || !context_.is_replica();
 }
 
 // Expiry gives recovered producers the time that it is called with, which is too early while the clocks disagree.
@@ -381,8 +376,8 @@ std::size_t local_replica::expire_producers(std::int64_t idle_ms) {
   const auto earliest = context_.expiry_wall();
   const auto before = log_->producers().size();
   if (latest > earliest)
-    log_->evict_producers(latest, INT64_MAX, false);
-  log_->evict_producers(earliest, idle_ms, false);
+    log_->evict_producers(latest, INT64_MAX);
+  log_->evict_producers(earliest, idle_ms);
   const auto expired = before - log_->producers().size();
   producer_expiries_ += expired;
   if (expired > 0)

@@ -17,8 +17,7 @@ public:
   static constexpr std::string_view delete_records_cause = "DeleteRecords";
 
   /// It starts as the log of a plain topic. Features add to it with set_whole() and deferred().
-  struct plain {};
-  local_replica(const partition_context& context, plain) : context_(context) {}
+  explicit local_replica(const partition_context& context) : context_(context) {}
   local_replica(const local_replica&) = delete;
   local_replica& operator=(const local_replica&) = delete;
   ~local_replica();
@@ -192,23 +191,6 @@ private:
     removing,
     failed, ///< due again at the next housekeeping
   } retention_ = retention_check::idle;
-
-  // --- only for programs written against 0.3.0: see features/released_members.cpp ---
-  void open_standalone();
-  bool is_standalone_ = false;
-
-public:
-  /// A replica that brings its own tiering and write caching. The members below need this constructor.
-  explicit local_replica(const partition_context& context);
-  bool is_remote(offset from) const;
-  tier::remote_log remote() const;
-  void set_manifest(std::shared_ptr<const tier::manifest> committed);
-  bool knows_remote_epochs() const;
-  void follow_tier(bool leads);
-  bool evict_uploaded(offset end);
-  bool awaits_upload_for_space() const;
-  bool caches() const { return defers_syncs(); }
-  void review_caching();
 };
 
 } // namespace troupe

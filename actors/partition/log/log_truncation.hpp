@@ -78,10 +78,6 @@ private:
   std::optional<flush_now> deferred_flush_;
   std::pair<offset, const char*> aside_{}; ///< null: nothing is kept
   bool was_replica_ = false;
-
-  // --- only for programs written against 0.3.0: see features/released_members.cpp ---
-public:
-  bool apply_cuts();
 };
 
 } // namespace troupe

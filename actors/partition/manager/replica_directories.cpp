@@ -125,8 +125,7 @@ void replica_directories::review(const topic_partition& name) {
 bool replica_directories::review_unassigned(const topic_partition& name, const metadata::partition& state) {
   if (!unassigned_ || !unassigned_->contains(name))
     return false;
-  if (image_->level() >= metadata::metadata_level::release_0_3 && state.replicas.size() > 1
-      && (metadata::contains(state.isr, node_) || metadata::contains(state.elr, node_)))
+  if (state.replicas.size() > 1 && (metadata::contains(state.isr, node_) || metadata::contains(state.elr, node_)))
     report(name, metadata::contains(state.offline, node_) ? replica_state::lost : replica_state::offline);
   else
     unassigned_->erase(name);
@@ -262,7 +261,7 @@ bool replica_directories::store_catalog() {
 }
 
 void replica_directories::store_names(const metadata::metadata_delta& delta, bool everything) {
-  if (!settings_.files || image_->level() < metadata::metadata_level::release_0_6)
+  if (!settings_.files)
     return;
   std::vector<topic_id> added;
   for (const auto& change : delta.topics)

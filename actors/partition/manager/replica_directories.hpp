@@ -9,6 +9,7 @@
 #include "runtime/directories/directory_board.hpp"
 #include "runtime/metadata/commands.hpp"
 
+#include <atomic>
 #include <map>
 #include <set>
 
@@ -153,7 +154,7 @@ private:
   const clock_port* clock_ = nullptr;
   std::shared_ptr<recovered_partitions> recovered_;
   manager_calls calls_;
-  std::shared_ptr<topic_names> names_;          ///< null without files, and below metadata.version 12
+  std::shared_ptr<topic_names> names_;          ///< null without files
   metadata::image_ptr image_;                   ///< null until the first one that counts
   std::set<std::size_t> failed_;                ///< directories whose failure has been handled
   std::vector<directories::free_space> spaces_; ///< by directory; measured at most once for each round of reviews

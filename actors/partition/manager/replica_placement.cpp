@@ -34,10 +34,10 @@ bool replica_directories::place(const topic_partition& name, const metadata::par
 /// Also sets the space aside. Returns nowhere if the size is not known yet, or too large.
 std::size_t replica_directories::choose(const topic_partition& name, const metadata::partition& state,
                                         const directories::location& at) {
-  if (!settings_.files || image_->level() < metadata::metadata_level::release_0_3)
+  if (!settings_.files)
     return board().lock()->is_online(at.home) ? at.home : 0;
   std::uint64_t size_bytes = 0;
-  if (is_incoming(state) && image_->level() >= metadata::metadata_level::release_0_4) {
+  if (is_incoming(state)) {
     if (state.move_bytes < 0)
       return directories::nowhere;
     size_bytes = static_cast<std::uint64_t>(state.move_bytes);
@@ -134,8 +134,7 @@ bool replica_directories::report_cordon() {
   const auto* broker = image_->find_broker(node_);
   auto is_cordoned = std::ranges::all_of(board().lock()->directories(),
                                          [](const auto& one) { return !one.is_online() || one.condition.is_cordoned; });
-  if (!broker || broker->cordoned == is_cordoned || !settings_.controller
-      || image_->level() < metadata::metadata_level::release_0_4)
+  if (!broker || broker->cordoned == is_cordoned || !settings_.controller)
     return true;
   self_->send(settings_.controller,
               controller_request{{0, report_part}, metadata::report_cordon{node_, broker->epoch, is_cordoned}, self_});

@@ -18,8 +18,6 @@ constexpr std::int64_t refill_timeout_ms = 30'000;
 
 std::string replica_directories::obstacle_to_refill(const topic_partition& name,
                                                     const metadata::partition& state) const {
-  if (image_->level() < metadata::metadata_level::release_0_3)
-    return "a refill needs metadata.version 9: " + std::string{metadata::finalize_upgrade_hint};
   if (!metadata::contains(state.replicas, node_))
     return "that broker has no replica of it";
   if (moves_.contains(name) || verdict_on(name) != verdict::run)

@@ -5,6 +5,7 @@
 #include "actors/partition/log/local_replica.hpp"
 #include "runtime/replication/leader_core.hpp"
 
+#include <atomic>
 #include <unordered_map>
 
 namespace troupe {

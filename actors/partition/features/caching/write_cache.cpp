@@ -3,6 +3,7 @@
 #include "actors/partition/features/caching/cached_topics.hpp"
 #include "actors/partition/log/local_replica.hpp"
 
+#include <atomic>
 #include <utility>
 
 #include <spdlog/fmt/fmt.h>
@@ -142,7 +143,9 @@ bool caching_feature::resume(const partition_context& context, local_replica& re
   return true;
 }
 
-void caching_feature::review_cache(const partition_context& context, local_replica& replica) {
+void caching_feature::on_options() {
+  const auto& context = parts_.context;
+  auto& replica = parts_.replica;
   if (!write_cache::acquire(context))
     return replica.stop_deferring();
   if (!replica.deferred())

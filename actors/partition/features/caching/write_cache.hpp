@@ -58,13 +58,12 @@ public:
   static bool take_over(const partition_context& context, bool revived);
   /// Then: gives the replica what the spool has for it. Returns whether there was any.
   static bool resume(const partition_context& context, local_replica& replica);
-  static void review_cache(const partition_context& context, local_replica& replica);
   explicit caching_feature(const partition_parts& parts) : parts_(parts) {}
 
   void note_lost_cache() { lost_cache_ = true; }
 
   void on_assignment(bool is_new_role) override;
-  void on_options() override { review_cache(parts_.context, parts_.replica); }
+  void on_options() override;
   void on_housekeeping(const housekeep& /*message*/) override;
 
 private:

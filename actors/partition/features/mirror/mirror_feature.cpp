@@ -28,7 +28,9 @@ void mirror_feature::append(mirror_request& request) {
 
 // A log with a record of the cut's epoch was truncated before it got that record. No cut is made below what has been
 // uploaded, so one that would discard records of the object store was made from outdated metadata.
-bool mirror_feature::apply_cuts(const partition_context& context, local_replica& replica, log_truncation& truncation) {
+void mirror_feature::apply_cuts() {
+  const auto& context = parts_.context;
+  auto& replica = parts_.replica;
   const auto& log = replica.log();
   auto at = log.log_end();
   auto last_epoch = log.last_record_epoch();
@@ -37,20 +39,19 @@ bool mirror_feature::apply_cuts(const partition_context& context, local_replica&
     if (last_epoch != no_leader_epoch && last_epoch < cut.epoch && (tier.end <= cut.at || tier.last_epoch >= cut.epoch))
       at = std::min(at, cut.at);
   if (at == log.log_end())
-    return false;
+    return;
   context.log_event(partition_event::truncated, fmt::format("discarding offsets {} to {} for a cluster link",
                                                             at.value(), log.log_end().value() - 1));
   if (log.transactions().is_used() && at > log.log_start() && at < replica.high_watermark())
     replica.doubt_transactions();
   replica.set_high_watermark(std::min(at, replica.high_watermark()));
   replica.settle(replica.high_watermark());
-  truncation.begin(at, at < log.log_start());
-  return true;
+  parts_.truncation.begin(at, at < log.log_start());
 }
 
 void mirror_feature::on_assignment(bool is_new_role) {
   if (is_new_role)
-    apply_cuts(parts_.context, parts_.replica, parts_.truncation);
+    apply_cuts();
 }
 
 void mirror_feature::on_options() {

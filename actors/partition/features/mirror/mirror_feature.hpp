@@ -11,8 +11,6 @@ public:
   static bool is_wanted(const partition_context& context) {
     return !context.options.mirror_link.empty() || context.role.state.mirror;
   }
-  /// Begins to remove the records that a failback, a repair or a promotion has discarded. False if there are none.
-  static bool apply_cuts(const partition_context& context, local_replica& replica, log_truncation& truncation);
   explicit mirror_feature(const partition_parts& parts) : parts_(parts) {}
 
   void append(mirror_request& request);
@@ -26,6 +24,8 @@ public:
   bool refuses_deletion(const delete_records_request& request) override;
 
 private:
+  /// Begins to remove the records that a failback, a repair or a promotion has discarded, if there are any.
+  void apply_cuts();
   bool is_read_only() const { return !parts_.context.options.mirror_link.empty(); }
 
   const partition_parts parts_;

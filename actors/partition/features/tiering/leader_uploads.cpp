@@ -61,7 +61,6 @@ tier::archiver_goal leader_uploads::goal() const {
   wanted.is_leading = is_leading_;
   wanted.writer = shared.writer;
   wanted.may_remove = context_.now_ms() < shared.may_remove_until_ms;
-  wanted.has_rival = shared.has_rival;
   wanted.owns_store = shared.owns_store;
   wanted.is_detached = shared.is_detached;
   wanted.was_never_attached = shared.was_never_attached;

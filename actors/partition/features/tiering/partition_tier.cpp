@@ -14,8 +14,8 @@ bool partition_tier::is_wanted(const partition_context& context) {
          || (context.environment.tier && context.wanted_tier() != tier_kind::none);
 }
 
-partition_tier::partition_tier(const partition_context& context, local_replica& replica, log_truncation& truncation)
-    : context_(context), replica_(replica), truncation_(truncation) {}
+partition_tier::partition_tier(const partition_parts& parts)
+    : context_(parts.context), replica_(parts.replica), truncation_(parts.truncation) {}
 
 partition_tier::~partition_tier() = default;
 
@@ -23,8 +23,7 @@ bool partition_tier::has_diverged() const { return !tier::continues(replica_.log
 
 void partition_tier::start_uploads() {
   const auto& environment = context_.environment;
-  if (!uploads_ && environment.tier && *environment.allows_tiering
-      && (context_.role.state.tier || context_.wanted_tier() != tier_kind::none))
+  if (!uploads_ && environment.tier && (context_.role.state.tier || context_.wanted_tier() != tier_kind::none))
     uploads_ = std::make_unique<leader_uploads>(context_, replica_, whole_);
 }
 
@@ -111,20 +110,6 @@ void partition_tier::trust_store() {
   if (!has_diverged())
     replica_.set_high_watermark(
         std::max(replica_.high_watermark(), std::min(context_.tier().end, replica_.accepted_end())));
-}
-
-partition_tier::readiness partition_tier::prepare_to_lead() {
-  if (!delays_leadership())
-    return readiness::ready;
-  return truncation_.active() ? readiness::truncating : readiness::loading;
-}
-
-bool partition_tier::has_loaded() {
-  if (truncation_.active() || !continue_loading())
-    return false;
-  auto next = prepare_to_lead();
-  is_waiting_ = is_waiting_ || next == readiness::truncating; // for the caller, loading goes on
-  return next == readiness::ready;
 }
 
 bool partition_tier::continue_loading() {

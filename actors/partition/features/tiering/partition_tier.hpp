@@ -15,9 +15,7 @@ class partition_tier : public partition_feature {
 public:
   static bool is_wanted(const partition_context& context);
 
-  partition_tier(const partition_context& context, local_replica& replica, log_truncation& truncation);
-  explicit partition_tier(const partition_parts& parts)
-      : partition_tier(parts.context, parts.replica, parts.truncation) {}
+  explicit partition_tier(const partition_parts& parts);
   ~partition_tier() override;
 
   bool delays_leadership() override;
@@ -31,24 +29,11 @@ public:
   bool refuses_append(const append_request& request) override;
   bool takes_deletion(const delete_records_request& request) override;
 
+private:
   void resign();
   void check_retention();
   /// For the leader of a partition with partition_context::is_tiered().
   void delete_records(const delete_records_request& request);
-
-  // --- only for programs written against 0.3.0 ---
-
-  enum class readiness : std::uint8_t {
-    ready,
-    truncating, ///< call prepare_to_lead() again when the truncation has finished
-    loading,    ///< until has_loaded()
-  };
-  [[nodiscard]] readiness prepare_to_lead();
-  bool is_loading() const { return loader_ != nullptr || is_waiting_; }
-  /// Continues loading. True when that has just ended, and the leadership may begin.
-  [[nodiscard]] bool has_loaded();
-
-private:
   bool continue_loading();
   bool refuses_writes() const;
   bool has_diverged() const;

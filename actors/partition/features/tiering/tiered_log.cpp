@@ -159,7 +159,7 @@ whole_log::compaction_bounds tiered_log::compactable() const {
 bool tiered_log::evict_local(offset end) const {
   if (!context_.tier().is_tiered() || end > removable_end())
     return false;
-  if (*context_.environment.commits_local_starts && !is_elected())
+  if (!is_elected())
     return raise_local_start(end); // the leader checks the store
   auto from = std::max({start(), local().log_start(), context_.role.state.local_start, checked_start_});
   if (end <= from)
@@ -172,12 +172,10 @@ bool tiered_log::evict_local(offset end) const {
   return true;
 }
 
-/// A leader commits it, and a follower asks its leader to. Before the upgrade is finalized, each replica evicts alone.
+/// A leader commits it, and a follower asks its leader to.
 bool tiered_log::raise_local_start(offset end) const {
   const auto& state = context_.role.state;
   const auto& environment = context_.environment;
-  if (!*environment.commits_local_starts)
-    return replica_.evict_copy({end});
   if (end <= context_.local_start_max())
     return true;
   if (is_elected() && environment.tier) {
@@ -247,7 +245,7 @@ void tiered_log::trim_local(bool leads) {
     resign();
   if (eviction_)
     continue_eviction(leads);
-  if (context_.tier().is_tiered() && *context_.environment.commits_local_starts)
+  if (context_.tier().is_tiered())
     follow_local_start();
   if (context_.is_disk_filling() && context_.now_ms() >= evict_at_ms_)
     if (auto end = end_for_space(local(), context_.environment.watched->shortage_bytes(), removable_end());

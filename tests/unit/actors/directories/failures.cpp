@@ -111,18 +111,13 @@ CAF_TEST(the last leader does not lead again with a replaced disk) {
   CAF_CHECK(three.reaches(1, "data: t-0; disk2:; disk3: t-1"));
 }
 
-CAF_TEST(several directories need metadata version 9) {
+CAF_TEST(a directory of the first release can get extra ones at its first start) {
   directory_cluster alone{1};
   storage::directory_meta old{"cluster", node_id{1}, {1}, 5};
   CAF_REQUIRE(alone.node(1).disk.make_directories("data"));
   alone.node(1).disk.plant_file("data/meta", storage::encode_meta(old));
   CAF_REQUIRE_EQUAL(alone.launch(1), "");
-  CAF_REQUIRE(alone.eventually([&] { return alone.node(1).process.end_reason().has_value(); }));
-  CAF_CHECK(alone.node(1).process.end_reason()->starts_with("several data directories require metadata.version 9"));
-  alone.node(1).options.extra_data_directories = "";
-  alone.restart(1);
-  CAF_CHECK_EQUAL(alone.layout(1), "data:");
-  CAF_CHECK(!alone.node(1).disk.content("data/directories"));
+  CAF_CHECK(alone.reaches(1, "data:; disk2:; disk3:"));
 }
 
 CAF_TEST_FIXTURE_SCOPE(one_node_tests, one_node)

@@ -130,7 +130,7 @@ CAF_TEST(sizes and producers are told) {
   CAF_CHECK_EQUAL(producers[0].last_timestamp.value(), 6);
 }
 
-CAF_TEST(below metadata version 13 a follower expires producers by its own clock) {
+CAF_TEST(a follower does not expire producers by its own clock) {
   start();
   write({.producer = 9, .sequence = 0});
   auto next = role(4);
@@ -144,7 +144,7 @@ CAF_TEST(below metadata version 13 a follower expires producers by its own clock
   caf::anon_send(caf::actor_cast<partition_admin_actor>(one), active_producers_request{{}, client});
   run();
   CAF_REQUIRE_EQUAL(box.producers.size(), 1u);
-  CAF_CHECK(box.producers[0].producers.empty());
+  CAF_CHECK_EQUAL(box.producers[0].producers.size(), 1u);
 }
 
 CAF_TEST(who leads no more keeps little of what is flushed in memory) {

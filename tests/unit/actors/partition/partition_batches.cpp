@@ -128,22 +128,16 @@ CAF_TEST(a batch that grows beyond its limit when it is unpacked is refused) {
   CAF_CHECK(box.appends.empty());
 }
 
-CAF_TEST(large batches are refused until the metadata version is raised) {
+CAF_TEST(large batches are taken if the topic allows them) {
   options.max_message_bytes = std::numeric_limits<std::int32_t>::max();
   options.compression = metadata::compression_option::uncompressed;
   start();
   std::vector large{batch({.value_bytes = limits::batch_max_bytes}),
                     batch({.codec = compression::zstd, .value_bytes = limits::batch_max_bytes}),
                     batch({.codec = compression::zstd, .value_bytes = limits::decompressed_batch_max_bytes})};
-  for (auto& data : large) {
-    append(data);
-    CAF_CHECK_EQUAL(code_of(box.appended.back()), "too_large");
-    CAF_CHECK(box.appended.back().message.ends_with("run 'troupe cluster upgrade'"));
-  }
-  *environment.large_batches = true;
   for (auto& data : large)
     append(data);
-  CAF_CHECK_EQUAL(box.appended.size(), large.size()); // no further refusal
+  CAF_CHECK(box.appended.empty()); // no refusal
   sync();
   CAF_CHECK_EQUAL(code_of(box.appended.back()), "none");
 }

@@ -28,8 +28,6 @@ offset known_of(const leader_core& leader, node_id follower) {
   return known;
 }
 
-bool streams_in(leader_epoch epoch) { return epoch.value() % 2 == 0; }
-
 } // namespace
 
 epoch_end model_log::end_of(leader_epoch asked, leader_epoch newest) const {
@@ -319,7 +317,6 @@ void replica_cluster::follow(replica_node& n, const model_state& state) {
   start.connected = connected(n.id, state.leader);
   start.repeat_ms = repeats_ ? 300 : 0;
   n.follower.emplace(start);
-  n.follower->allow_streams(streams_in(start.epoch));
   carry_out(n, n.follower->begin(now_ms_), nullptr);
 }
 
@@ -389,7 +386,7 @@ void replica_cluster::carry_out(replica_node& n, follower_effects list, const pa
       break;
     case kind::refused_answer:
       // This network also loses, repeats and reorders the messages of one stream.
-      if (!streams_in(n.follower->epoch()) || !with || with->records.empty() || with->first == n.follower->log_end())
+      if (!with || with->records.empty() || with->first == n.follower->log_end())
         complain(text(n.id) + " refuses " + n.follower->complaint());
       break;
     case kind::ask_again_at:
