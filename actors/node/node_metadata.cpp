@@ -182,8 +182,6 @@ void meta_file_writer::store_level(metadata::metadata_level level) {
     stored_level_ = level;
   else
     spdlog::warn("node: cannot record metadata.version {} in the data directory: {}", number, stored.error().message());
-  if (stored_level_ >= metadata::metadata_level::release_0_6)
-    *parts_->ports.sizes.segments.incremental_checkpoints = true;
 }
 
 } // namespace troupe

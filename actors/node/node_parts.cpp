@@ -214,8 +214,7 @@ result<node_parts> open_node(const config::node_options& options, const node_por
   if (!pools)
     pools = std::make_shared<node_memory>(options, *ports.clock);
   pools->limit(parts.ports.sizes);
-  parts.ports.sizes.log.incremental_checkpoints = parts.ports.sizes.segments.incremental_checkpoints =
-      std::make_shared<std::atomic<bool>>(false); // until the meta file has the level
+  parts.ports.sizes.log.reports_changes = true;
   if (auto opened = open_security(options, parts.ports); !opened)
     return fail(std::move(opened));
   if (!ports.checked_clock)

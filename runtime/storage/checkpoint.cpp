@@ -236,11 +236,7 @@ result<loaded_checkpoint> load_checkpoint_file(file_system& fs, const std::strin
   return loaded_checkpoint{std::move(*decoded), path, content->substr(0, checkpoint_header_size)};
 }
 
-} // namespace
-
-std::string encode_partition(const topic_partition& name, const partition_checkpoint& state) {
-  std::vector<char> raw;
-  write_cursor out{raw};
+void put_partition(write_cursor& out, const topic_partition& name, const partition_checkpoint& state) {
   auto has_transactions = state.transactions.is_used();
   put_name(out, {name.topic, partition_id{name.partition.value() | (has_transactions ? transactions_flag : 0)}});
   put(out, state.log_start);
@@ -255,24 +251,22 @@ std::string encode_partition(const topic_partition& name, const partition_checkp
       out.number(producer.coordinator_epoch);
     state.transactions.encode(out);
   }
-  return {raw.begin(), raw.end()};
 }
 
-std::string encode_checkpoint(const std::map<topic_partition, std::string>& partitions,
-                              const std::set<topic_partition>& removed, const std::set<segment_garbage>& garbage) {
+} // namespace
+
+std::string encode_checkpoint(const checkpoint& state) {
+  const auto& [partitions, removed, garbage] = state;
   std::vector<char> raw;
   write_cursor out{raw};
   out.put(checkpoint_magic);
-  auto has_transactions = std::ranges::any_of(partitions, [](auto& entry) {
-    read_cursor in{entry.second};
-    return (get_name(in).partition.value() & transactions_flag) != 0;
-  });
+  auto has_transactions = std::ranges::any_of(partitions, [](auto& one) { return one.second.transactions.is_used(); });
   out.number(has_transactions ? checkpoint_version : before_transactions);
   out.number(std::uint64_t{0});
   out.number(std::uint32_t{0});
   out.number(static_cast<std::uint32_t>(partitions.size()));
-  for (auto& [name, encoded] : partitions)
-    out.put(encoded);
+  for (auto& [name, partition] : partitions)
+    put_partition(out, name, partition);
   out.number(static_cast<std::uint32_t>(removed.size()));
   for (auto& name : removed)
     put_name(out, name);

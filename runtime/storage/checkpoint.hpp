@@ -32,11 +32,9 @@ struct checkpoint {
   friend bool operator==(const checkpoint&, const checkpoint&) = default;
 };
 
-/// One partition's part of the file: kept ready by the segment store, so that writing the file is mere copying.
-std::string encode_partition(const topic_partition& name, const partition_checkpoint& state);
-/// The whole file, from such parts in the order of their partitions.
-std::string encode_checkpoint(const std::map<topic_partition, std::string>& partitions,
-                              const std::set<topic_partition>& removed, const std::set<segment_garbage>& garbage);
+/// In version 3, or 4 if a partition has seen a transaction. For a log_origin, and for recovery, which must leave the
+/// directory readable for the release that wrote it.
+std::string encode_checkpoint(const checkpoint& state);
 /// errc::wrong_format: another version. errc::corrupt: damaged; the detail says at which position.
 result<checkpoint> decode_checkpoint(std::string_view file);
 
@@ -44,7 +42,7 @@ result<checkpoint> decode_checkpoint(std::string_view file);
 std::string checkpoint_path(const std::string& directory);
 std::string old_checkpoint_path(const std::string& directory);
 
-/// Durable on return. The file that was there becomes the old one.
+/// For the result of encode_checkpoint(). Durable on return. The file that was there becomes the old one.
 result<void> write_checkpoint_file(file_system& fs, const std::string& directory, std::string_view content);
 /// errc::not_found, errc::wrong_format, errc::corrupt (the detail names the file).
 result<checkpoint> read_checkpoint_file(file_system& fs, const std::string& path);

@@ -54,24 +54,6 @@ result<void> sync_checkpoint_header(file_system& fs, const std::string& path, st
 
 void checkpoint_writer::update(const topic_partition& name, const partition_checkpoint& state,
                                const std::optional<checkpoint_changes>& changes) {
-  choose_format(changes.has_value());
-  if (is_incremental_)
-    update_entries(name, state, changes);
-  else
-    encoded_[name] = encode_partition(name, state);
-}
-
-void checkpoint_writer::choose_format(bool has_changes) {
-  is_incremental_ |= has_changes || (options_.incremental_checkpoints && *options_.incremental_checkpoints);
-  for (; is_incremental_ && !encoded_.empty(); encoded_.erase(encoded_.begin())) {
-    const auto& first = *encoded_.begin();
-    auto decoded = decode_checkpoint(encode_checkpoint({first}, {}, {}));
-    update_entries(first.first, decoded.value().partitions.at(first.first), {});
-  }
-}
-
-void checkpoint_writer::update_entries(const topic_partition& name, const partition_checkpoint& state,
-                                       const std::optional<checkpoint_changes>& changes) {
   auto& partition = entries_[name];
   live_bytes_ -= partition.entries().size();
   add_pending(partition.update(name, state, changes));
@@ -79,7 +61,6 @@ void checkpoint_writer::update_entries(const topic_partition& name, const partit
 }
 
 void checkpoint_writer::erase(const topic_partition& name) {
-  encoded_.erase(name);
   if (auto partition = entries_.extract(name)) {
     live_bytes_ -= partition.mapped().entries().size();
     add_pending(encode_entry(checkpoint_entry::erase_partition, name));
@@ -93,12 +74,6 @@ void checkpoint_writer::add_pending(std::string_view entries) {
 
 result<void> checkpoint_writer::write(const std::set<topic_partition>& removed,
                                       const std::set<segment_garbage>& garbage) {
-  choose_format(false);
-  if (!is_incremental_) {
-    auto content = encode_checkpoint(encoded_, removed, garbage);
-    size_bytes_ = content.size();
-    return write_checkpoint_file(fs_, options_.directory, content);
-  }
   add_pending(entries_for(checkpoint_entry::add_removed, removed, removed_));
   add_pending(entries_for(checkpoint_entry::erase_removed, removed_, removed));
   add_pending(entries_for(checkpoint_entry::add_garbage, garbage, garbage_));

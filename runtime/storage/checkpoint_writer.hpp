@@ -1,6 +1,6 @@
 // Keeps the checkpoint files of a data directory up to date. Single owner.
 //
-// The incremental format has two equal files. Three rules make it safe:
+// It writes the incremental format, which has two equal files. Three rules make it safe:
 //   1. Appended entries are synced before the header that counts them is written. So a checkpoint takes effect as a
 //      whole, and a file that does not match its header is corrupt, not merely unfinished.
 //   2. One file is changed at a time, while the other is intact. A checkpoint is durable once both have it.
@@ -17,7 +17,7 @@ public:
   /// `options` outlives it.
   checkpoint_writer(file_system& fs, const segment_store_options& options) : fs_(fs), options_(options) {}
 
-  /// `changes` is as in flush_request, and switches to the incremental format.
+  /// `changes` is as in flush_request.
   void update(const topic_partition& name, const partition_checkpoint& state,
               const std::optional<checkpoint_changes>& changes = {});
   void erase(const topic_partition& name);
@@ -28,9 +28,6 @@ public:
   std::uint64_t size_bytes() const noexcept { return size_bytes_; }
 
 private:
-  void choose_format(bool has_changes);
-  void update_entries(const topic_partition& name, const partition_checkpoint& state,
-                      const std::optional<checkpoint_changes>& changes);
   void add_pending(std::string_view entries);
   result<void> append();
   result<void> replace();
@@ -38,8 +35,6 @@ private:
 
   file_system& fs_;
   const segment_store_options& options_;
-  bool is_incremental_ = false;
-  std::map<topic_partition, std::string> encoded_; ///< the content until then
   std::map<topic_partition, partition_entries> entries_;
   std::uint64_t live_bytes_ = 0; ///< of their entries
   std::set<topic_partition> removed_;

@@ -83,17 +83,18 @@ public:
     out_.removed = known_.removed;
     auto segment_options = options_.segments;
     segment_options.directory = options_.path;
-    if (is_incremental_) // the older format would leave an outdated copy
-      segment_options.incremental_checkpoints = std::make_shared<std::atomic<bool>>(true);
     out_.segments = std::make_unique<segment_store>(fs_, std::move(segment_options), known_);
     if (lacks_copy_)
       out_.segments->request_checkpoint();
+    const auto is_outdated = out_.report.rebuilt || is_extended_;
+    const auto in_old_format = is_outdated && !is_incremental_ ? encode_checkpoint(known_) : std::string{};
     hand_over();
     if (auto noted = note_damage(); !noted)
       return noted;
     // Before anybody writes behind the ends that it names.
-    if (out_.report.rebuilt || is_extended_)
-      if (auto written = out_.segments->write_checkpoint(); !written)
+    if (is_outdated)
+      if (auto written = is_incremental_ ? out_.segments->write_checkpoint() : write_old_format(in_old_format);
+          !written)
         return written;
     if (auto released = out_.journal->release(); !released)
       return fail(std::move(released));
@@ -110,6 +111,13 @@ private:
   };
 
   void report(std::string sentence) { out_.report.damage.push_back(std::move(sentence)); }
+
+  /// Recovery precedes any raise of metadata.version, so the release that wrote the directory may come back to it. The
+  /// format changes with the broker's first checkpoint.
+  result<void> write_old_format(std::string_view content) {
+    out_.segments->request_checkpoint();
+    return write_checkpoint_file(fs_, options_.path, content);
+  }
 
   /// Before anything that shows it is written anew: this life may end before it has told anybody.
   result<void> note_damage() {
@@ -143,7 +151,7 @@ private:
     if (!topics)
       return fail(std::move(topics));
     if (is_missing && !*topics) // a new directory: from now on a missing checkpoint is a lost one
-      return write_checkpoint_file(fs_, options_.path, encode_checkpoint({}, {}, {}));
+      return write_checkpoint_file(fs_, options_.path, encode_checkpoint({}));
     report(newest.error().message() + "; the checkpoint is rebuilt from the segments");
     if (!old && old.error().code != errc::not_found && old.error().detail != newest.error().detail)
       report(old.error().message());

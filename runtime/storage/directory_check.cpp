@@ -392,11 +392,4 @@ result<void> dump_journal(file_system& fs, const std::string& directory, std::op
   return {};
 }
 
-result<std::vector<topic_partition>> stored_partitions(file_system& fs, const std::string& directory) {
-  auto known = look_at(fs, directory, [](const finding&) {});
-  if (!known)
-    return fail(std::move(known));
-  return std::move(known->partitions);
-}
-
 } // namespace troupe::storage

@@ -57,7 +57,5 @@ result<void> dump_segments(file_system& fs, const std::string& directory, std::o
 result<void> dump_journal(file_system& fs, const std::string& directory, std::optional<topic_partition> only,
                           const std::function<void(const stored_batch&)>& sink,
                           const std::function<void(const finding&)>& report);
-/// The partitions that the directory has files of, by the checkpoint or, without one, by the files.
-result<std::vector<topic_partition>> stored_partitions(file_system& fs, const std::string& directory);
 
 } // namespace troupe::storage

@@ -21,24 +21,17 @@ using namespace troupe::storage;
 
 namespace {
 
-std::string encode_whole(const checkpoint& c) {
-  std::map<topic_partition, std::string> parts;
-  for (auto& [name, state] : c.partitions)
-    parts[name] = encode_partition(name, state);
-  return encode_checkpoint(parts, c.removed, c.garbage);
-}
-
 void check_checkpoint(std::string_view file) {
   auto found = decode_checkpoint(file);
   if (!found || checkpoint_fields::is_incremental(file)) // storage_checkpoint.cpp encodes that version
     return;
-  auto again = decode_checkpoint(encode_whole(*found));
+  auto again = decode_checkpoint(encode_checkpoint(*found));
   CHECK(again && *again == *found);
 }
 
 /// The content behind a header that is right.
 std::string checkpoint_around(std::string_view content) {
-  auto file = encode_checkpoint({}, {}, {});
+  auto file = encode_checkpoint({});
   auto header_size = file.size() - 3 * sizeof(std::uint32_t); // without the three counts
   file.resize(header_size);
   file += content;

@@ -49,8 +49,3 @@ private:
 };
 
 } // namespace troupe::storage
-
-#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
-#include <memory>
-#include <unordered_map>
-#endif

@@ -150,7 +150,7 @@ result<partition_checkpoint> replica_copy::write_tail(recovered_partition source
                                                       timestamp_ms now) {
   auto state = source.checkpoint;
   auto with_whole_states = options;
-  with_whole_states.incremental_checkpoints = nullptr;
+  with_whole_states.reports_changes = false;
   partition_log log{options_.partition, with_whole_states, std::move(source)};
   log.settle(std::clamp(state.settled, log.log_start(), log.log_end()));
   segment_store_options staged;

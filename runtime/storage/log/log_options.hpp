@@ -3,7 +3,6 @@
 
 #include "runtime/base/limits.hpp"
 
-#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <limits>
@@ -33,8 +32,7 @@ struct log_options {
   std::uint64_t small_straight_bytes = 12 * limits::kib;
   std::uint64_t cached_straight_bytes = 64 * limits::kib; ///< likewise after append_cached(): no producer waits
   bool packs_producers = false;                           ///< see producer_state
-  /// Once this is true, flush requests carry flush_request::changes. It never becomes false again. May be null.
-  std::shared_ptr<std::atomic<bool>> incremental_checkpoints = {};
+  bool reports_changes = false; ///< flush requests carry flush_request::changes, not all producers and transactions
 };
 
 } // namespace troupe::storage

@@ -12,11 +12,12 @@ log_origin log_origin::after(leader_epoch last_epoch, offset start) {
 }
 
 bytes encode_origin(log_origin origin) {
-  partition_checkpoint state;
+  checkpoint whole;
+  auto& state = whole.partitions[{}];
   state.epochs = std::move(origin.epochs);
   state.producers = std::move(origin.producers);
   state.transactions = std::move(origin.transactions);
-  return bytes::copy_of(encode_checkpoint({{topic_partition{}, encode_partition({}, state)}}, {}, {}));
+  return bytes::copy_of(encode_checkpoint(whole));
 }
 
 result<log_origin> decode_origin(std::string_view data) {

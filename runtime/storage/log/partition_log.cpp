@@ -87,13 +87,6 @@ void partition_log::append_cached(bytes batch, const batch_facts& facts, timesta
   is_cached_ = true;
 }
 
-std::vector<journal_order> partition_log::unhanded(offset end) const {
-  std::vector<journal_order> orders;
-  for (auto i = tail_.find(handed_end_); i < tail_.size() && tail_[i].facts.end() <= end; ++i)
-    orders.push_back({tail_[i].facts.base, tail_[i].facts.end(), tail_[i].data, std::nullopt});
-  return orders;
-}
-
 std::optional<journal_order> partition_log::next_for_journal() {
   if (flushed_end_ > handed_end_) {
     auto told = std::exchange(handed_end_, flushed_end_);

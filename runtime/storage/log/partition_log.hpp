@@ -113,8 +113,6 @@ public:
   void append_cached(bytes batch, const batch_facts& facts, timestamp_ms now);
   /// Everything that was appended is to become durable.
   void request_sync() noexcept { sync_end_ = log_end_; }
-  /// The batches below `end` that the journal was not given. Only for programs written against 0.3.0.
-  std::vector<journal_order> unhanded(offset end) const;
   /// What to hand to the journal now, one after the other until there is nothing. After every append, mark_durable and
   /// on_flushed; before next_flush.
   std::optional<journal_order> next_for_journal();
@@ -202,9 +200,9 @@ public:
   /// Where the log would start under other limits, after a pending deletion. A pending eviction does not count.
   offset retained_start(retention_limits limits, timestamp_ms now, offset high_watermark) const noexcept;
   /// Forgets idempotent producers that were silent for too long; whoever leads.
-  void expire_producers(timestamp_ms now) { evict_producers(now, options_.producer_expiration_ms, false); }
-  /// The same after `idle_ms`. With `by_timestamp`, also those whose last batch has a timestamp as old as that.
-  void evict_producers(timestamp_ms now, std::int64_t idle_ms, bool by_timestamp);
+  void expire_producers(timestamp_ms now) { evict_producers(now, options_.producer_expiration_ms); }
+  /// The same after `idle_ms`.
+  void evict_producers(timestamp_ms now, std::int64_t idle_ms);
   /// Has no effect while the producer has an open transaction.
   void forget_producer(producer_id producer);
   /// Removes forgotten producers from the checkpoint of a log that has nothing to flush.
@@ -307,9 +305,6 @@ private:
   void describe_log(partition_checkpoint& out) const;
   void complete_checkpoint(partition_checkpoint& out) const;
   checkpoint_changes complete_with_changes(partition_checkpoint& out);
-  bool reports_changes() const noexcept {
-    return options_.incremental_checkpoints && *options_.incremental_checkpoints;
-  }
   std::optional<flush_request> order_removal(std::size_t segments);
   std::size_t removable(retention_limits limits, timestamp_ms now, offset limit) const noexcept;
   void rest_from_compaction(timestamp_ms now) noexcept;

@@ -131,7 +131,7 @@ flush_request partition_log::place_order(flush_request order, offset log_start, 
                                          timestamp_ms now) {
   order.partition = name_;
   order.checkpoint.log_start = log_start;
-  if (reports_changes())
+  if (options_.reports_changes)
     order.changes = complete_with_changes(order.checkpoint);
   else
     complete_checkpoint(order.checkpoint);
@@ -218,10 +218,8 @@ std::optional<flush_request> partition_log::store_settled() {
   return order_checkpoint();
 }
 
-void partition_log::evict_producers(timestamp_ms now, std::int64_t idle_ms, bool by_timestamp) {
+void partition_log::evict_producers(timestamp_ms now, std::int64_t idle_ms) {
   has_forgotten_producers_ |= producers_.expire(now, idle_ms, transactions_) > 0;
-  if (by_timestamp)
-    has_forgotten_producers_ |= producers_.expire_by_timestamp(now - idle_ms, transactions_) > 0;
 }
 
 void partition_log::forget_producer(producer_id producer) {
@@ -232,7 +230,7 @@ void partition_log::forget_producer(producer_id producer) {
 }
 
 std::optional<flush_request> partition_log::store_producers() {
-  auto is_due = has_forgotten_producers_ && reports_changes() && tail_.unflushed_bytes() == 0;
+  auto is_due = has_forgotten_producers_ && options_.reports_changes && tail_.unflushed_bytes() == 0;
   return is_due ? repeat_flushed() : std::nullopt;
 }
 

@@ -154,16 +154,6 @@ std::size_t producer_state::expire(timestamp_ms now, std::int64_t expiration_ms,
   return expired.size();
 }
 
-std::size_t producer_state::expire_by_timestamp(timestamp_ms before, const transaction_index& transactions) {
-  auto expired = select([&](const producer_memory& one) {
-    auto newest = one.batches.empty() ? no_timestamp : one.batches.back().timestamp;
-    return newest != no_timestamp && newest < before && !transactions.find_open(one.id);
-  });
-  for (auto id : expired)
-    erase(id);
-  return expired.size();
-}
-
 std::vector<producer_memory> producer_state::snapshot(offset end) const {
   std::vector<producer_memory> out;
   out.reserve(size());

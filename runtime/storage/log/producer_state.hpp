@@ -72,9 +72,6 @@ public:
   /// Forgets producers that were not used for `expiration_ms` and have no open transaction. Returns how many.
   std::size_t expire(timestamp_ms now, std::int64_t expiration_ms, const transaction_index& transactions = {});
 
-  /// Like expire(), but by the timestamp of each producer's last batch. Kept for programs written against 0.6.0.
-  std::size_t expire_by_timestamp(timestamp_ms before, const transaction_index& transactions);
-
   void erase(producer_id producer);
 
   /// All that is known of the batches below `end`, by producer id.

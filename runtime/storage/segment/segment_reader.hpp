@@ -115,7 +115,3 @@ private:
 };
 
 } // namespace troupe::storage
-
-#ifndef TROUPE_NO_TRANSITIVE_INCLUDES
-#include "runtime/storage/segment/chunk_cache.hpp"
-#endif

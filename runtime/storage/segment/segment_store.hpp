@@ -16,7 +16,6 @@
 #include "runtime/storage/scheduling/io_scheduler.hpp"
 #include "runtime/storage/segment/write_queue.hpp"
 
-#include <atomic>
 #include <cstdint>
 #include <list>
 #include <map>
@@ -44,9 +43,7 @@ struct segment_store_options {
   std::size_t removals_max = 16; ///< files of segments that are removed in one go: each may take some milliseconds
   std::uint64_t disk_reserve_bytes = 0; ///< left free on the disk
   io_scheduler_ptr scheduler = std::make_shared<io_scheduler>();
-  /// Once this is true, the checkpoint has the format that releases before 0.6.0 cannot read. May be null.
-  std::shared_ptr<std::atomic<bool>> incremental_checkpoints = {};
-  /// Such a file is rewritten when it is larger than twice its live entries by this much.
+  /// The checkpoint is rewritten when it is larger than twice its live entries by this much.
   std::uint64_t checkpoint_slack_bytes = 256 * limits::kib;
 };
 

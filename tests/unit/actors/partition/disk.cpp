@@ -63,7 +63,7 @@ struct fixture : test_coordinator_fixture<> {
 
   /// Where the partition ends that a new actor gets, and whether some of it was lost.
   std::pair<std::int64_t, bool> recall() {
-    CAF_REQUIRE(storage::write_checkpoint_file(files, "/data", storage::encode_checkpoint({}, {}, {})));
+    CAF_REQUIRE(storage::write_checkpoint_file(files, "/data", storage::encode_checkpoint({})));
     caf::anon_send(one, recall_partition{some, caf::actor_cast<recall_client>(self)});
     sched.run();
     std::pair<std::int64_t, bool> got{-1, false};

@@ -115,7 +115,7 @@ partition_log log_of(std::vector<tail_batch> tail, partition_checkpoint checkpoi
 partition_checkpoint flush(partition_log& log) {
   auto state = log.next_flush(timestamp_ms{1}, true).value().checkpoint;
   log.on_flushed(flush_result{{}, state.flushed_end});
-  auto read = decode_checkpoint(encode_checkpoint({{topic_partition{}, encode_partition({}, state)}}, {}, {}));
+  auto read = decode_checkpoint(encode_checkpoint({{{topic_partition{}, state}}, {}, {}}));
   CAF_REQUIRE(read.value().partitions.at({}) == state);
   return state;
 }
@@ -248,8 +248,7 @@ CAF_TEST(a flagged batch that the first release stored opens no transaction) {
 
 CAF_TEST(the checkpoint keeps its old format until there is a transaction) {
   auto version = [](const partition_checkpoint& state) {
-    return load_be<std::int32_t>(encode_checkpoint({{topic_partition{}, encode_partition({}, state)}}, {}, {}).data()
-                                 + 8);
+    return load_be<std::int32_t>(encode_checkpoint({{{topic_partition{}, state}}, {}, {}}).data() + 8);
   };
   auto log = log_of(script{"a"}.batches());
   CAF_CHECK_EQUAL(version({}), 3);

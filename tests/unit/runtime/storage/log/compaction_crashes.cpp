@@ -34,7 +34,7 @@ public:
     options_.retention_ms = !loses_checkpoints && random_.one_in(3) ? 20'000 : -1;
     keys_ = 1 + random_.below(60);
     options_.packs_producers = seed % 3 != 0;
-    options_.incremental_checkpoints = std::make_shared<std::atomic<bool>>(seed % 3 != 0);
+    options_.reports_changes = seed % 3 != 0;
   }
 
   bool start() {
@@ -47,7 +47,6 @@ public:
     o.journal.files_max = 6;
     o.journal.group_max_bytes = 8 * block_size_bytes;
     o.segments.write_size_bytes = 2 * block_size_bytes;
-    o.segments.incremental_checkpoints = options_.incremental_checkpoints;
     auto opened = open_data_directory(disk_, o);
     if (!opened)
       return fails(opened.error(), "start");

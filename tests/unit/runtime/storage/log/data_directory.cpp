@@ -2,7 +2,6 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/storage/directory_check.hpp"
-#include "runtime/storage/segment/chunk_cache.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
 #include "tests/unit/runtime/storage/log/log_workshop.hpp"
 
@@ -221,10 +220,7 @@ CAF_TEST(a checkpoint round trips and every flipped bit in it is found) {
   }
   known.removed = {log_partition(8), log_partition(9)};
   known.garbage = {{log_partition(1), offset{77}}, {log_partition(1), {offset{77}, 2}}};
-  std::map<topic_partition, std::string> encoded;
-  for (auto& [name, state] : known.partitions)
-    encoded[name] = encode_partition(name, state);
-  auto file = encode_checkpoint(encoded, known.removed, known.garbage);
+  auto file = encode_checkpoint(known);
   CAF_REQUIRE(decode_checkpoint(file));
   CAF_CHECK(*decode_checkpoint(file) == known);
   int missed = 0;
@@ -311,26 +307,6 @@ CAF_TEST(padding and room made ahead are cut by a roll and by a clean stop) {
   CAF_CHECK(disk.content(second)->size() > 2 * limits::mib);
   d->segments->close();
   CAF_CHECK_EQUAL(disk.content(second)->size(), 2 * 700'061u);
-}
-
-CAF_TEST(the chunk cache is bounded and what was passed goes first) {
-  chunk_cache cache{3 * 100};
-  auto chunk = [](char c) { return bytes::copy_of(std::string(100, c)); };
-  cache.put({1, 0}, chunk('a'));
-  cache.put({1, 1}, chunk('b'));
-  cache.put({2, 0}, chunk('c'));
-  cache.passed({2, 0});
-  cache.put({2, 1}, chunk('d'));
-  CAF_CHECK(!cache.find({2, 0}));
-  CAF_CHECK(cache.find({1, 0}) && cache.find({1, 1}) && cache.find({2, 1}));
-  CAF_CHECK_EQUAL(cache.size_bytes(), 300u);
-  CAF_CHECK(cache.find({1, 0}));
-  cache.put({3, 0}, chunk('e'));
-  CAF_CHECK(!cache.find({1, 1}));
-  cache.erase_file(1);
-  CAF_CHECK_EQUAL(cache.size_bytes(), 200u);
-  cache.put({4, 0}, bytes::allocate(301));
-  CAF_CHECK(!cache.find({4, 0}));
 }
 
 CAF_TEST(names of segment files) {

@@ -5,6 +5,7 @@
 #include "runtime/storage/checkpoint_writer.hpp"
 #include "runtime/storage/directory_check.hpp"
 #include "tests/unit/runtime/storage/log/small_node.hpp"
+#include "tests/unit/runtime/storage/log/stopped_node.hpp"
 
 using namespace troupe;
 using namespace troupe::storage;
@@ -19,7 +20,6 @@ struct files {
   explicit files(std::uint64_t seed = 1) : disk{seed} {
     CHECK(disk.make_directories("data").has_value());
     options.directory = "data";
-    options.incremental_checkpoints = std::make_shared<std::atomic<bool>>(true);
   }
 
   checkpoint load() { return load_checkpoint(disk, "data").value().state; }
@@ -34,7 +34,7 @@ partition_log log_that(bool reports_changes) {
   options.segment_bytes = 1'000;
   options.flush_max_bytes = 600;
   options.packs_producers = reports_changes;
-  options.incremental_checkpoints = std::make_shared<std::atomic<bool>>(reports_changes);
+  options.reports_changes = reports_changes;
   return {log_partition(0), options, {}};
 }
 
@@ -74,7 +74,7 @@ struct random_replica {
               .sequence = sequence},
              transaction_part{static_cast<std::uint8_t>(draw(2) * draw(4))}, now);
     } else if (choice == 24) {
-      log.evict_producers(now, draw(100), false);
+      log.evict_producers(now, draw(100));
       log.pack_producers();
     } else if (choice == 25) {
       log.settle(settled = offset_from(settled));
@@ -148,12 +148,13 @@ struct numbered_files : files {
   }
 
   bool write() {
-    *options.incremental_checkpoints = ++attempted > 2;
     partition_checkpoint state;
-    state.flushed_end = offset{attempted};
+    state.flushed_end = offset{++attempted};
+    const checkpoint whole{
+        {{log_partition(0), state}, {log_partition(1), state}}, {}, {{log_partition(0), offset{attempted}}}};
     writer.update(log_partition(0), state);
     writer.update(log_partition(1), state);
-    if (writer.write({}, {{log_partition(0), offset{attempted}}}))
+    if (attempted > 2 ? writer.write({}, whole.garbage) : write_checkpoint_file(disk, "data", encode_checkpoint(whole)))
       durable = attempted;
     return durable == attempted;
   }
@@ -228,7 +229,7 @@ CAF_TEST(the file shrinks when the producers of an idle log expire) {
   }
   CAF_CHECK(!log.store_producers());
   auto before = f.writer.size_bytes();
-  log.evict_producers(timestamp_ms{100}, 10, false);
+  log.evict_producers(timestamp_ms{100}, 10);
   store(log.store_producers());
   CAF_CHECK_LESS(f.writer.size_bytes(), before / 4);
   CAF_CHECK_EQUAL(log.producers().memory_bytes(), 0u);
@@ -301,7 +302,6 @@ CAF_TEST(a node loses nothing with one damaged file and no record with two) {
       node.options.retention_ms = node.options.retention_bytes = -1;
       node.deletes = false;
     }
-    node.steps_until_upgrade = 0;
     node.start();
     for (int i = 0; i < 200; ++i)
       node.step();
@@ -324,18 +324,24 @@ CAF_TEST(a node loses nothing with one damaged file and no record with two) {
   }
 }
 
-CAF_TEST(the format changes with the upgrade and never changes back) {
-  simulated_file_system disk;
-  small_node node{disk, 1, 1};
-  for (auto [is_allowed, version] : {std::pair{false, 3}, {false, 3}, {true, 5}, {false, 5}}) {
-    *node.options.incremental_checkpoints = is_allowed;
-    CAF_REQUIRE(node.start());
-    node.append(0);
-    node.stop();
-    for (const auto& path : {first_file, second_file})
-      CAF_CHECK_EQUAL(load_be<std::int32_t>(disk.content(path).value().data() + 8), version);
+CAF_TEST(recovery keeps an old format and the next checkpoint changes it) {
+  for (auto is_damaged : {false, true}) {
+    stopped_node s{1};
+    auto version_of = [&](const std::string& path) {
+      return load_be<std::int32_t>(s.disk.content(path).value().data() + 8);
+    };
+    store_old_checkpoints(s.disk);
+    if (is_damaged)
+      s.flip(first_file, 30, 1);
+    s.open();
+    CAF_CHECK_EQUAL(s.directory.report.rebuilt, is_damaged);
+    CAF_CHECK(version_of(first_file) < 5 && version_of(second_file) < 5);
+    CAF_CHECK(read_checkpoint_file(s.disk, first_file).has_value());
+    s.directory.segments->request_checkpoint();
+    CAF_REQUIRE(s.directory.segments->write_checkpoint());
+    CAF_CHECK(version_of(first_file) == 5 && version_of(second_file) == 5);
+    CAF_CHECK(s.findings().empty());
   }
-  CAF_CHECK_EQUAL(node.problem(), "");
 }
 
 CAF_TEST(a removed partition is listed until its files and journal entries are gone) {

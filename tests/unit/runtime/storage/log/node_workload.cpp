@@ -21,7 +21,6 @@ std::string run(std::uint64_t seed,
   disk.set_direct(seed % 5 != 0);
   random_source random{seed ^ 0x5eed};
   small_node node{disk, seed, 1 + static_cast<int>(seed % 4)};
-  node.steps_until_upgrade = seed % 7 < 2 ? -1 : static_cast<int>(seed % 101);
   node.moves_journal = seed % 11 == 10;
   life(node, disk, random);
   return node.problem().empty() ? "" : "seed " + std::to_string(seed) + ": " + node.problem();

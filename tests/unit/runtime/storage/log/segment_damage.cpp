@@ -242,10 +242,11 @@ CAF_TEST(a missing or short segment is reported and never served) {
   CAF_CHECK(!s.findings().empty());
 }
 
-CAF_TEST(a flipped bit in the checkpoint is reported and everything is found again) {
+CAF_TEST(a flipped bit in a checkpoint without a copy is reported and everything is found again) {
   std::string problem;
   for (std::uint64_t seed = 0; seed < 500 && problem.empty(); ++seed) {
     stopped_node s{seed};
+    store_old_checkpoints(s.disk);
     s.flip("data/checkpoint", 0, s.disk.content("data/checkpoint")->size());
     if (s.findings().empty())
       problem = "the check does not find it";
@@ -374,6 +375,7 @@ CAF_TEST(damage is remembered until somebody was told) {
   CAF_CHECK(!s.directory.report.damage_untold);
   s.directory = {};
   s.flip("data/checkpoint", 20, 1);
+  s.flip("data/checkpoint.old", 20, 1);
   s.open();
   CAF_CHECK(!s.directory.report.damage.empty());
   s.directory = {};

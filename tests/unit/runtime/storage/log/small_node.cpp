@@ -43,7 +43,7 @@ small_node::small_node(simulated_file_system& disk, std::uint64_t seed, int part
   options.segment_ms = random_.one_in(2) ? 1'000'000 : 2'000;
   options.retention_ms = random_.one_in(2) ? -1 : 20'000;
   options.retention_bytes = random_.one_in(2) ? -1 : 20'000;
-  options.incremental_checkpoints = std::make_shared<std::atomic<bool>>(false);
+  options.reports_changes = true;
   options.packs_producers = true;
   truncates = seed % 3 == 0;
 }
@@ -63,7 +63,6 @@ data_directory_options small_node::directory_options() const {
   o.segments.sync_each_max = options.segment_bytes % 7;
   o.segments.write_size_bytes = 2 * block_size_bytes;
   o.segments.last_blocks_bytes = 6'000;
-  o.segments.incremental_checkpoints = options.incremental_checkpoints;
   o.segments.checkpoint_slack_bytes = options.segment_bytes % 3'000;
   return o;
 }
@@ -212,8 +211,6 @@ bool small_node::truncate(int partition) {
 }
 
 bool small_node::step() {
-  if (steps_until_upgrade-- == 0)
-    *options.incremental_checkpoints = true;
   auto p = static_cast<int>(random_.below(models_.size()));
   now_ += static_cast<std::int64_t>(random_.below(50));
   switch (random_.below(16)) {

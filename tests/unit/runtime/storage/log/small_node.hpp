@@ -76,7 +76,6 @@ public:
 
   /// Sizes and retention: to be changed before the start.
   storage::log_options options;
-  int steps_until_upgrade = -1;    ///< to incremental checkpoints; -1: never
   bool deletes = true;             ///< records are deleted now and then
   bool truncates = false;          ///< as a follower does: what is not settled is cut off now and then
   bool moves_journal = false;      ///< each start draws the journal's volume

@@ -12,6 +12,13 @@
 
 namespace troupe::test {
 
+/// Rewrites both checkpoint files of a stopped node as a release before 0.6.0 has left them.
+inline void store_old_checkpoints(simulated_file_system& disk) {
+  const auto content = storage::encode_checkpoint(storage::load_checkpoint(disk, "data").value().state);
+  for (int file = 0; file < 2; ++file)
+    CHECK(storage::write_checkpoint_file(disk, "data", content).has_value());
+}
+
 struct placed_batch {
   std::string file;
   std::uint64_t position;
