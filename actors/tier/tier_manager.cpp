@@ -62,13 +62,12 @@ public:
 private:
   void on_metadata(const metadata_update& update) {
     const auto* self = update.image->find_broker(settings_.self);
-    if (!self || update.image->version() < settings_.plays_from
-        || update.image->level() < metadata::metadata_level::release_0_3)
+    if (!self || update.image->version() < settings_.plays_from)
       return;
     epoch_ = self->epoch;
     auto is_detached = update.image->store_ownership().is_detached();
     settings_.resources->board->is_detached.set(is_detached ? 1 : 0);
-    may_detach_ = update.image->level() >= metadata::metadata_level::release_0_5 && !is_detached;
+    may_detach_ = !is_detached;
     keeper_->update(update.image, *update.delta);
     advance();
   }
@@ -79,14 +78,8 @@ private:
     settings_.resources->is_store_shared = keeper_->is_store_shared();
     settings_.resources->may_upload = keeper_->may_upload();
     settings_.resources->may_remove_until_ms = keeper_->may_remove_until_ms();
-    settings_.resources->has_rival = keeper_->has_rival();
-    if (auto warning = keeper_->warning(); warning != settings_.resources->board->warning()) {
-      if (!warning.empty())
-        spdlog::warn("tier_manager: {}", warning);
-      settings_.resources->board->set_warning(std::move(warning));
-    }
     if (auto problem = keeper_->problem(); problem != problem_) {
-      if (problem.empty() && !keeper_->has_rival())
+      if (problem.empty())
         spdlog::info("tier_manager: the object store works again");
       else if (problem_.empty() && !problem.empty())
         spdlog::error("tier_manager: {}", problem);

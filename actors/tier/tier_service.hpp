@@ -59,12 +59,11 @@ struct tier_resources {
   std::atomic<bool> is_store_shared{true};          ///< see tier::cluster_keeper
   std::atomic<bool> may_upload{false};              ///< likewise
   std::atomic<std::int64_t> may_remove_until_ms{0}; ///< likewise
-  std::atomic<bool> has_rival{false};               ///< likewise
   /// Set by the partition manager, before it assigns the roles that come with it.
   std::atomic<metadata::writer_token> writer{metadata::writer_token{0}};
   std::atomic<bool> owns_store{true};          ///< likewise
   std::atomic<bool> is_detached{false};        ///< likewise
-  std::atomic<bool> was_never_attached{false}; ///< likewise; not known below metadata.version 11
+  std::atomic<bool> was_never_attached{false}; ///< likewise
 };
 
 struct tier_service {

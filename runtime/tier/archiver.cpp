@@ -227,17 +227,15 @@ void archiver::change_kind() {
 }
 
 // A claim changes nothing that a restore reads, so a start of the cluster writes no head. That lasts until the history
-// is about to forget the old one, or until a restore has to tell this writer from a rival. A head with an older
-// start counts too, since it leads to the same manifest.
+// is about to forget the old one. A head with an older start counts too, since it leads to the same manifest.
 bool archiver::has_head() const {
   return is_restorable() && state_->sequence < head_.sequence + metadata::tier_history::writers_max / 2;
 }
 
 bool archiver::is_restorable() const {
-  auto is_current = head_.history.writer() == state_->history.writer();
   auto raised = head_;
   raised.start = std::max(raised.start, state_->start);
-  return head_.sequence > 0 && has_same_content(std::move(raised), *state_) && (is_current || !goal_.has_rival);
+  return head_.sequence > 0 && has_same_content(std::move(raised), *state_);
 }
 
 void archiver::write_head() {

@@ -49,7 +49,6 @@ struct archiver_goal {
   bool is_leading = true; ///< false: the log is still being prepared, and takes no appends
   metadata::writer_token writer = no_writer;
   bool may_remove = true; ///< no other writer is known
-  bool has_rival = false; ///< one has run beside this cluster
   bool owns_store = true;
   bool is_detached = false;
   bool was_never_attached = false;

@@ -60,9 +60,8 @@ void archiver::begin_upload(bool with_data) {
     work->draft.restart(log_.log_start(), log_.compacted_end());
     rewrite_at_ms_ = ports_.now_ms() + ports_.options.upload_interval_ms;
     // The commits of its pauses must stay below its sequence, or the sweeper would take its objects for orphans.
-    // Without a writer token, the next leader could not remove objects with a sequence that it has not reached.
     auto objects = log_.size_above(log_.log_start()).estimated_bytes / ports_.options.object_bytes;
-    auto pauses = work->writer == no_writer ? 0 : std::min<std::uint64_t>(objects, rewrite_pauses_max);
+    auto pauses = std::min<std::uint64_t>(objects, rewrite_pauses_max);
     work->sequence = rewrite_sequence_ = std::max(work->sequence, work->previous + 1 + pauses);
   }
   urgent_at_ms_ = ports_.now_ms() + urgent_pause_ms;
@@ -162,8 +161,7 @@ void archiver::read_more(const upload_ptr& work) {
                   pacer_.then<std::vector<bytes>>([this, work](const std::vector<bytes>& slices) {
                     for (const auto& slice : slices) {
                       work->builder->add(slice);
-                      if (work->writer != no_writer)
-                        work->draft.follow_transactions(slice);
+                      work->draft.follow_transactions(slice);
                     }
                     read_more(work);
                   }));

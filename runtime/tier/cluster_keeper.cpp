@@ -45,8 +45,7 @@ std::string cluster_keeper::removal_problem() const {
 
 std::string cluster_keeper::problem() const {
   auto if_in_charge = [this](const std::string& problem) { return !problem.empty() && is_in_charge() ? problem : ""; };
-  for (const auto& one : {pacer_.problem(), ownership_.problem(), uses_markers() ? writers_.problem() : "",
-                          if_in_charge(snapshots_.problem())})
+  for (const auto& one : {pacer_.problem(), ownership_.problem(), if_in_charge(snapshots_.problem())})
     if (!one.empty())
       return one;
   if (strangers_.empty() && ownership_.is_claim_missing())
@@ -62,17 +61,10 @@ std::string cluster_keeper::problem() const {
            "which for file:// is a shared file system";
 }
 
-std::int64_t cluster_keeper::may_remove_until_ms() const {
-  if (!image_->owns_store())
-    return 0;
-  return uses_markers() ? writers_.may_remove_until_ms() : ownership_.may_remove_until_ms();
-}
-
 std::int64_t cluster_keeper::due_ms() const {
   if (!image_->find_broker(self_))
     return INT64_MAX;
-  return std::min({pacer_.earliest_ms(markers_at_ms_), uses_markers() ? writers_.due_ms() : INT64_MAX,
-                   uses_claims() ? ownership_.due_ms() : INT64_MAX, snapshots_.due_ms(), survey_.due_ms(),
+  return std::min({pacer_.earliest_ms(markers_at_ms_), ownership_.due_ms(), snapshots_.due_ms(), survey_.due_ms(),
                    purge_.due_ms()});
 }
 
@@ -94,12 +86,9 @@ void cluster_keeper::advance(bool is_current) {
       ports_.store.list(brokers_folder(image_->cluster_id()),
                         pacer_.then<listing>([this](const listing& found) { check_markers(found); }));
   }
-  if (uses_markers())
-    writers_.advance(image_, is_current);
   auto is_due_here = has_checked_markers_ && is_in_charge();
   snapshots_.advance(is_due_here && image_->owns_store(), may_remove());
-  if (uses_claims())
-    ownership_.advance(image_, is_due_here && may_upload_, snapshots_.awaits_generation());
+  ownership_.advance(image_, is_due_here && may_upload_, snapshots_.awaits_generation());
   survey_.advance(is_due_here && may_upload_ && image_->owns_store());
   purge_.advance(is_due_here && is_store_shared() && may_remove());
 }

@@ -9,7 +9,6 @@
 #include "runtime/tier/ownership_watch.hpp"
 #include "runtime/tier/snapshot_writer.hpp"
 #include "runtime/tier/topic_purge.hpp"
-#include "runtime/tier/writer_watch.hpp"
 
 namespace troupe::tier {
 
@@ -29,18 +28,13 @@ public:
   /// Whether most live brokers have a marker. Otherwise a commit could name objects that no other broker can read.
   bool may_upload() const { return may_upload_; }
   /// On the monotonic clock.
-  std::int64_t may_remove_until_ms() const;
+  std::int64_t may_remove_until_ms() const { return image_->owns_store() ? ownership_.may_remove_until_ms() : 0; }
   std::optional<metadata::report_store> take_report() { return ownership_.take_report(); }
   std::optional<metadata::commit_borrowings> take_borrowings() { return survey_.take_commit(); }
-  bool has_rival() const { return uses_markers() && writers_.has_rival(); }
-  std::string warning() const { return uses_markers() ? writers_.warning() : ""; }
   std::string problem() const;
 
 private:
   bool is_in_charge() const;
-  bool uses_claims() const { return image_->level() >= metadata::metadata_level::release_0_5; }
-  /// An upgrade does not make it forget a rival that it knows.
-  bool uses_markers() const { return !uses_claims() || writers_.has_rival(); }
   bool may_remove() const { return ports_.now_ms() < may_remove_until_ms(); }
   std::string removal_problem() const;
   std::string marker_of(const metadata::broker& broker) const;
@@ -61,7 +55,6 @@ private:
   std::int64_t strangers_since_ms_ = 0;
   step_pacer pacer_{ports_};
 
-  writer_watch writers_{ports_, self_};
   ownership_watch ownership_{ports_};
   snapshot_writer snapshots_{ports_};
   borrowing_survey survey_{ports_};

@@ -61,7 +61,7 @@ std::optional<head_name> head_name_of(const std::string& of_partition, std::stri
 std::string claim_key(std::string_view cluster_id, const metadata::store_claim& claim);
 std::optional<metadata::store_claim> claim_of(std::string_view cluster_id, std::string_view key);
 
-/// An object without content, by which one writer shows itself to others at metadata.version 10.
+/// An object without content, by which one writer showed itself to others at metadata.version 10. Only read.
 struct writer_marker {
   metadata::writer_token writer;
   metadata::writer_token seen = no_writer; ///< another writer, whose marker this one has found

@@ -19,7 +19,7 @@ std::int64_t time_past_wait_ms(const tier_ports& ports, const metadata::metadata
   const auto wait_ms = std::max(ports.options.deletion_delay_ms, shortest_ms);
   const auto since = image.store_ownership().owned_since;
   const auto held_ms = ports.clock.wall() - since;
-  if (image.level() < metadata::metadata_level::release_0_7 || since == timestamp_ms{0})
+  if (since == timestamp_ms{0})
     return std::max(held_ms, running_ms) - wait_ms;
   return std::max(running_ms - wait_ms, std::min(held_ms - held_delays_max * wait_ms, running_ms - shortest_ms));
 }
@@ -32,6 +32,26 @@ std::vector<metadata::store_claim> claims_in(std::string_view cluster_id, const 
     if (auto claim = claim_of(cluster_id, one.key))
       claims.push_back(*claim);
   return claims;
+}
+
+std::vector<writer_marker> writer_markers_in(std::string_view cluster_id, const listing& found) {
+  std::vector<writer_marker> markers;
+  for (const auto& one : found)
+    if (auto marker = writer_marker_of(cluster_id, one.key))
+      markers.push_back(*marker);
+  return markers;
+}
+
+std::set<metadata::writer_token> rivals_among(const std::vector<writer_marker>& markers) {
+  std::set<std::pair<metadata::writer_token, metadata::writer_token>> answers;
+  for (const auto& one : markers)
+    if (one.seen != no_writer)
+      answers.emplace(one.writer, one.seen);
+  std::set<metadata::writer_token> rivals;
+  for (const auto& [writer, seen] : answers)
+    if (answers.contains({seen, writer}))
+      rivals.insert(writer);
+  return rivals;
 }
 
 // A generation follows a confirmed one, unless it is the first of the cluster or of an era.
@@ -60,8 +80,29 @@ void ownership_watch::advance(metadata::image_ptr image, bool is_in_charge, bool
   }
   if (now_ms < pacer_.earliest_ms(look_at_ms_))
     return;
-  ports_.store.list(claims_folder(image_->cluster_id()), pacer_.then<listing>([this, now_ms](const listing& found) {
-    review(claims_in(image_->cluster_id(), found), now_ms);
+  if (own().era() == 0 && !rivals_)
+    look_for_rivals();
+  else
+    look_at_claims();
+}
+
+// This precedes the first listing of the claims, and so every removal.
+void ownership_watch::look_for_rivals() {
+  ports_.store.list(writers_folder(image_->cluster_id()), pacer_.then<listing>([this](const listing& found) {
+    rivals_ = rivals_among(writer_markers_in(image_->cluster_id(), found));
+    rivals_->erase(image_->store_writer());
+    pacer_.clear();
+  }));
+}
+
+void ownership_watch::look_at_claims() {
+  const auto listed_ms = ports_.now_ms();
+  ports_.store.list(claims_folder(image_->cluster_id()), pacer_.then<listing>([this, listed_ms](const listing& found) {
+    auto claims = claims_in(image_->cluster_id(), found);
+    const auto has_rival = own().era() == 0 && rivals_ && !rivals_->empty();
+    if (has_rival && !own().is_detached())
+      claims.push_back({own().veto(), *rivals_->begin()});
+    review(claims, listed_ms);
   }));
 }
 

@@ -32,10 +32,9 @@ bytes encode_backup_image(const metadata::metadata_image& image, const tier_opti
            || std::holds_alternative<metadata::borrowing_survey_record>(one)
            || (!options.backs_up_users && std::holds_alternative<metadata::credential_record>(one));
   });
-  if (image.level() >= metadata::metadata_level::release_0_7)
-    for (auto [key, value] : {std::pair{"log.retention.ms", options.retention_ms},
-                              std::pair{"log.retention.bytes", options.retention_bytes}})
-      records.emplace_back(metadata::broker_config_record{node_file_defaults, key, std::to_string(value)});
+  for (auto [key, value] :
+       {std::pair{"log.retention.ms", options.retention_ms}, std::pair{"log.retention.bytes", options.retention_bytes}})
+    records.emplace_back(metadata::broker_config_record{node_file_defaults, key, std::to_string(value)});
   return metadata::encode_snapshot(
       *metadata::apply(metadata::metadata_image::empty(), records, image.version())->image);
 }

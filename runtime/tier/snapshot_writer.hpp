@@ -8,7 +8,8 @@
 
 namespace troupe::tier {
 
-/// A snapshot has the defaults of its writer's node file as the configs of this broker. Since metadata.version 13.
+/// A snapshot has the defaults of its writer's node file as the configs of this broker. One from below metadata.version
+/// 13 has none.
 constexpr node_id node_file_defaults{-2};
 
 class snapshot_writer {

@@ -1,6 +1,5 @@
 #include "runtime/tier/succession.hpp"
 
-#include "runtime/metadata/metadata_version.hpp"
 #include "runtime/tier/history.hpp"
 #include "runtime/tier/ownership_watch.hpp"
 
@@ -70,10 +69,6 @@ bool succession::refuses_writes() const {
 std::string succession::problem() const {
   if (!is_undecided())
     return pacer_.problem();
-  if (cluster_.writer == no_writer)
-    return "the object store has a newer head than the metadata, so nothing is uploaded or removed; using it needs "
-           "metadata.version 10: "
-           + std::string{metadata::finalize_upgrade_hint};
   return std::string{"it has another history"} + (refuses_writes() ? ", so writes are refused; " : "; ")
          + std::string{attach_advice};
 }

@@ -65,16 +65,6 @@ public:
     std::string cluster;
   };
 
-  /// Of the cluster-wide work: something that needs an operator, although nothing fails. Empty: none.
-  void set_warning(std::string text) {
-    const std::lock_guard lock{mutex_};
-    warning_ = std::move(text);
-  }
-  std::string warning() const {
-    const std::lock_guard lock{mutex_};
-    return warning_;
-  }
-
   void set(const topic_partition& name, partition_report report) {
     const std::lock_guard lock{mutex_};
     if (report.undecided)
@@ -165,7 +155,6 @@ private:
   std::map<topic_partition, partition_report> partitions_;
   std::map<topic_partition, std::pair<leader_epoch, std::uint64_t>> undecided_;
   problems problems_;
-  std::string warning_;
   std::set<topic_partition> originals_;
   metadata::image_ptr image_ = metadata::metadata_image::empty();
   std::shared_ptr<const std::vector<std::string>> abandoned_writers_;

@@ -9,7 +9,6 @@
 #include "runtime/tier/framing.hpp"
 #include "runtime/tier/history.hpp"
 #include "runtime/tier/ownership_watch.hpp"
-#include "runtime/tier/writer_watch.hpp"
 
 #include <future>
 #include <set>
@@ -148,13 +147,9 @@ backup_reader::snapshot(const std::string& cluster,
 }
 
 result<std::vector<tier::writer_marker>> backup_reader::writer_markers(const std::string& cluster) const {
-  return objects::blocking_store{*store_}.list(tier::writers_folder(cluster)).map([&](const tier::listing& found) {
-    std::vector<tier::writer_marker> markers;
-    for (const auto& one : found)
-      if (auto marker = tier::writer_marker_of(cluster, one.key))
-        markers.push_back(*marker);
-    return markers;
-  });
+  return objects::blocking_store{*store_}
+      .list(tier::writers_folder(cluster))
+      .map(std::bind_front(tier::writer_markers_in, cluster));
 }
 
 result<std::vector<metadata::store_claim>> backup_reader::claims(const std::string& cluster) const {

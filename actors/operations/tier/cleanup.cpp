@@ -79,9 +79,8 @@ public:
     return reader_.writer_markers(cluster_.cluster_id).map([this](const std::vector<tier::writer_marker>& markers) {
       tier::listing objects;
       for (const auto& one : markers)
-        if (one.writer != cluster_.writer || one.seen != tier::no_writer)
-          objects.push_back({tier::writer_key(cluster_.cluster_id, one), 0});
-      add("writers", "the markers of other writers, which keep this cluster from removing objects", std::move(objects));
+        objects.push_back({tier::writer_key(cluster_.cluster_id, one), 0});
+      add("writers", "the markers by which older releases found clones", std::move(objects));
     });
   }
 

@@ -12,8 +12,6 @@ using namespace troupe::command;
 namespace {
 
 struct repaired_rig : tier::tier_rig {
-  using tier_rig::tier_rig;
-
   void put(const std::string& key, std::vector<bytes> content) {
     CAF_REQUIRE(await<void>([&](auto done) { reader_store->put(key, std::move(content), done); }));
   }
@@ -93,7 +91,8 @@ CAF_TEST(a repair either keeps its objects or is refused however late its commit
 
 CAF_TEST(a partition that the last release has rolled back gets all its records again) {
   for (auto has_appended : {false, true}) {
-    repaired_rig rig{9};
+    repaired_rig rig;
+    rig.has_token = false;
     rig.upload(10);
     auto older = rig.state();
     rig.upload(10);
@@ -106,7 +105,6 @@ CAF_TEST(a partition that the last release has rolled back gets all its records 
     rig.put(tier::head_key(rig.folder(), older), {tier::encode_head(older)});
     rig.roll_back_log(older.end);
     rig.remove_local(older.end);
-    rig.commit({metadata::feature_level_record{"metadata.version", 10}});
     rig.start_from(older);
     rig.await_leading();
     rig.write(has_appended ? 5 : 0);

@@ -9,12 +9,11 @@ using namespace troupe::tier;
 
 namespace {
 
-constexpr std::int16_t level_of_0_8 = 14;
-constexpr std::int16_t level_of_0_9 = 15;
+using metadata::metadata_level;
 
 /// Topic "t" is the source, with loose objects and pages. The rig's partition is the newest copy.
 struct copies : tier_rig {
-  explicit copies(std::int16_t level = level_of_0_9) : tier_rig(level) {
+  explicit copies(metadata_level level = metadata_level::latest) : tier_rig(level) {
     also_advance = [this] {
       if (std::exchange(seen, version) != version)
         tell_changes();
@@ -89,7 +88,9 @@ struct copies : tier_rig {
   void delete_topic(const std::string& topic) {
     run<metadata::delete_topics_reply>(metadata::delete_topics{{{topic, {}}}});
   }
-  void finalize_upgrade() { commit({metadata::feature_level_record{"metadata.version", level_of_0_9}}); }
+  void finalize_upgrade() {
+    commit({metadata::feature_level_record{"metadata.version", static_cast<std::int16_t>(metadata_level::latest)}});
+  }
   const metadata::borrowing* entry() const { return image().borrowings().find(name); }
   bool owns_all() const {
     return entry() == nullptr
@@ -309,7 +310,7 @@ CAF_TEST(only the current leader changes a recorded borrowing) {
 CAF_TEST_FIXTURE_SCOPE_END()
 
 CAF_TEST(an undeleted topic of an older release keeps its records through cold starts and is copied after the upgrade) {
-  copies rig{level_of_0_8};
+  copies rig{metadata_level::lowest_served};
   rig.leaders.clear();
   const auto head = rig.state();
   const auto copy = rig.create_copy("copy", head);
@@ -334,7 +335,7 @@ CAF_TEST(an undeleted topic of an older release keeps its records through cold s
 }
 
 CAF_TEST(an upgrade copies the objects of another cluster only on request) {
-  copies rig{level_of_0_8};
+  copies rig{metadata_level::lowest_served};
   rig.lead(rig.create_copy("copy", rig.move_source_away()));
   rig.pass(5'000);
   rig.finalize_upgrade();
@@ -355,7 +356,7 @@ CAF_TEST(an upgrade copies the objects of another cluster only on request) {
 }
 
 CAF_TEST(a topic that keeps borrowing still removes the objects that it owns in its source) {
-  copies rig{level_of_0_8};
+  copies rig{metadata_level::lowest_served};
   rig.lead(rig.create_copy("copy", rig.move_source_away()));
   rig.pass(5'000);
   rig.finalize_upgrade();

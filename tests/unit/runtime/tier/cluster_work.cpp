@@ -23,7 +23,6 @@ struct keepers : tier_rig {
     tier_ports ports;
     cluster_keeper keeper;
     metadata::metadata_version seen;
-    metadata::image_ptr own_image; ///< of a clone
   };
 
   keepers() {
@@ -33,13 +32,28 @@ struct keepers : tier_rig {
       for (auto& one : brokers) {
         if (std::exchange(one.seen, version) != version)
           one.keeper.update(
-              one.own_image ? one.own_image : core.image(),
+              core.image(),
               {.from = {}, .to = {}, .everything = true, .topics = {}, .removed_topics = {}, .brokers = {}});
         one.keeper.advance(true);
+        if (auto report = one.keeper.take_report()) {
+          commit_report(*report);
+          due_ms = 0;
+        }
         due_ms = std::min(due_ms, one.keeper.due_ms());
       }
       return due_ms;
     };
+  }
+
+  /// It changes only the ownership, so the delta is empty.
+  void commit_report(const metadata::report_store& report) {
+    const auto before = version;
+    run<metadata::fencing_reply>(report);
+    for (auto& one : brokers)
+      if (one.seen == before) {
+        one.seen = version;
+        one.keeper.update(core.image(), {});
+      }
   }
 
   metadata::image_ptr newest_snapshot() const {
@@ -51,8 +65,6 @@ struct keepers : tier_rig {
       return metadata::decode_snapshot(bucket.objects().at(key).view()).value()->find_topic(topic) != nullptr;
     });
   }
-
-  bool may_remove(const broker& one) const { return time_ms() < one.keeper.may_remove_until_ms(); }
 
   void delete_topic(const std::string& topic) {
     run<metadata::delete_topics_reply>(metadata::delete_topics{{{topic, {}}}});
@@ -366,53 +378,6 @@ CAF_TEST(the last snapshot of a topic that the metadata have lost is kept) {
   CAF_CHECK(is_restorable() && !keys(".data").empty());
   CAF_CHECK(is_in_a_snapshot(name.topic));
   CAF_CHECK_EQUAL(keys(".snapshot", "one/").size(), 4u);
-}
-
-CAF_TEST(a predecessor delays removals only for a while) {
-  pass(5'000);
-  CAF_CHECK(may_remove(brokers.front()));
-  commit({metadata::store_writer_record{metadata::writer_token{7}}});
-  pass(5'000);
-  CAF_CHECK(!may_remove(brokers.front()));
-  pass(10'000);
-  CAF_CHECK(may_remove(brokers.front()));
-  CAF_CHECK(brokers.front().keeper.problem().empty());
-  CAF_CHECK_EQUAL(keys({}, "one/writers/").size(), 1u);
-}
-
-CAF_TEST(two writers report each other and remove nothing until the markers are gone) {
-  write(10);
-  pass(5'000);
-  leaders.clear();
-  const std::vector<metadata::record> start{
-      metadata::store_writer_record{metadata::writer_token{7}},
-      metadata::register_broker_record{
-          node_id{1}, metadata::broker_incarnation{71}, metadata::broker_epoch{71}, {}, {}, false},
-      metadata::register_broker_record{
-          node_id{2}, metadata::broker_incarnation{72}, metadata::broker_epoch{72}, {}, {}, true},
-      metadata::remove_topic_record{name.topic}};
-  brokers.emplace_back(*this, bucket, 1).own_image = metadata::apply(core.image(), start, version)->image;
-  bucket.before_remove = [](const std::string& key) {
-    CAF_CHECK(key.starts_with("one/writers/") || key.starts_with("one/cluster/"));
-  };
-  settle();
-  for (const auto& one : brokers) {
-    CAF_CHECK(!may_remove(one));
-    CAF_CHECK(one.keeper.problem().find("is using the same object store") != std::string::npos);
-  }
-  brokers.pop_back();
-  commit({metadata::store_writer_record{metadata::writer_token{8}}});
-  settle();
-  const auto& left = brokers.front();
-  CAF_CHECK(!may_remove(left));
-  CAF_CHECK(left.keeper.problem().find("is using the same object store") == std::string::npos);
-  CAF_CHECK(left.keeper.warning().find("troupe tier clean") != std::string::npos);
-  bucket.before_remove = {};
-  for (const auto& key : keys({}, "one/writers/"))
-    bucket.drop(key);
-  pass(5'000);
-  CAF_CHECK(may_remove(left));
-  CAF_CHECK(left.keeper.warning().empty());
 }
 
 CAF_TEST(a broker with another store is noticed) {

@@ -11,7 +11,8 @@ namespace {
 
 /// The copy has offsets 0 to 199, and the store 0 to 799.
 struct rolled_back : tier_rig {
-  explicit rolled_back(std::int16_t level = 10) : tier_rig(level) {
+  explicit rolled_back(bool with_token = true) {
+    has_token = with_token;
     write(100);
     pass(1'000);
     older = state();
@@ -112,12 +113,14 @@ CAF_TEST(a copy from before the first commit skips only the heads that an operat
 }
 
 CAF_TEST(a head with the same content is no other history) {
-  start_from(newer);
-  await_leading();
-  goal.has_rival = true; // so that the claim writes a head
-  settle();
+  for (std::size_t i = 0; i < metadata::tier_history::writers_max; ++i) { // until a claim writes a head
+    start_from(state());
+    await_leading();
+    settle();
+    if (*keys(".head").rbegin() == head_key(folder(), state()))
+      break;
+  }
   CAF_REQUIRE(*keys(".head").rbegin() == head_key(folder(), state()));
-  goal.has_rival = false;
   start_from(newer);
   await_leading();
   CAF_CHECK(state().history.is_checked() && !current().refuses_writes());
@@ -302,20 +305,16 @@ CAF_TEST(nothing is removed while another writer is known) {
 
 CAF_TEST_FIXTURE_SCOPE_END()
 
-CAF_TEST(below version 10 a newer head stops the uploads) {
+CAF_TEST(a newer head without a history is found at the first start with a token) {
   for (auto is_complete : {true, false}) {
-    rolled_back rig{9};
+    rolled_back rig{false};
     if (!is_complete)
       rig.roll_back_log(rig.older.end);
-    rig.leaders.clear();
-    rig.commit({metadata::tier_record{rig.name.topic, rig.name.partition, rig.older}});
-    rig.elect_other();
+    CAF_REQUIRE(rig.newer.history == metadata::tier_history{});
+    rig.start_from(rig.older);
+    rig.await_leading();
     rig.settle();
-    CAF_CHECK(rig.state().history == metadata::tier_history{});
-    CAF_CHECK(rig.has_future() && rig.reports("metadata.version 10"));
-    rig.commit({metadata::feature_level_record{"metadata.version", 10},
-                metadata::store_writer_record{metadata::writer_token{7}}});
-    rig.pass(1'000);
+    CAF_CHECK(rig.has_future() && rig.reports("troupe tier attach"));
     CAF_CHECK(rig.current().report().is_unwritten);
     rig.choose(rig.newer);
     CAF_CHECK(rig.has_adopted());

@@ -37,7 +37,7 @@ struct two_copies : tier_rig {
     cluster_keeper keeper{ports, node_id{1}, [](const topic_id&) {}};
   };
 
-  two_copies() : tier_rig(11) {
+  two_copies() {
     leaders.clear();
     fence(2);
     also_advance = [this] {
@@ -55,6 +55,21 @@ struct two_copies : tier_rig {
   void start(std::optional<copy>& which, const metadata::image_ptr& disks) {
     which.emplace(*this, metadata::image_ptr{disks});
     pass(3'300);
+  }
+
+  /// Stops the cluster, and returns its disks and the store to their state before the first claim.
+  metadata::image_ptr forget_claims() {
+    original.reset();
+    pass(1'000);
+    for (const auto& key : keys({}, "one/"))
+      bucket.drop(key);
+    return core.image();
+  }
+
+  /// As a cluster at metadata.version 10 did, when it found the marker of writer `seen`.
+  void leave_markers(std::uint32_t writer, std::uint32_t seen) {
+    for (auto answered : {no_writer, metadata::writer_token{seen}})
+      bucket.store(writer_key("one", {metadata::writer_token{writer}, answered}), claim_content());
   }
 
   std::uint64_t starts = 100;
@@ -88,7 +103,6 @@ CAF_TEST(removals wait for the deletion delay after a cold start) {
 
 CAF_TEST(frequent cold starts hold back removals for seven delays and then protect again) {
   options.deletion_delay_ms = 60'000;
-  original->commit({metadata::feature_level_record{"metadata.version", 13}});
   for (int day = 0; day < 17; ++day) {
     start(original, original->core.image());
     CAF_CHECK(!original->may_remove());
@@ -155,6 +169,38 @@ CAF_TEST(a missing claim is a problem across restarts until it is written again)
   pass(20'000);
   CAF_CHECK_EQUAL(original->keeper.problem(), "");
   CAF_CHECK(original->may_remove() && !keys(".snapshot", "one/").empty());
+}
+
+CAF_TEST(the markers of a clone at level 10 detach a cluster until it is attached) {
+  for (auto has_claimed : {false, true}) {
+    two_copies rig;
+    const auto disks = has_claimed ? rig.original->core.image() : rig.forget_claims();
+    rig.leave_markers(7, 8);
+    rig.leave_markers(8, 7);
+    for (int starts_so_far = 0; starts_so_far < 2; ++starts_so_far) {
+      rig.original.emplace(rig, starts_so_far == 0 ? disks : metadata::image_ptr{rig.original->core.image()});
+      auto could_remove = false;
+      for (int step = 0; step < 2'000; ++step) {
+        rig.pass(10);
+        could_remove |= rig.original->may_remove();
+      }
+      CAF_CHECK(!could_remove && rig.original->status() == store_status::detached);
+      CAF_CHECK(rig.original->keeper.problem().find("troupe tier attach") != std::string::npos);
+    }
+    rig.original->run<metadata::fencing_reply>(metadata::attach_store{0});
+    rig.settle();
+    CAF_CHECK(rig.original->may_remove());
+    rig.start(rig.original, rig.original->core.image());
+    CAF_CHECK(rig.original->status() == store_status::owner);
+  }
+}
+
+CAF_TEST(the markers of a predecessor at level 10 do not detach a cluster) {
+  const auto disks = forget_claims();
+  leave_markers(8, 7); // writer 7 never answered
+  bucket.store(writer_key("one", {metadata::writer_token{7}}), claim_content());
+  start(original, disks);
+  CAF_CHECK(original->status() == store_status::owner && original->may_remove());
 }
 
 CAF_TEST_FIXTURE_SCOPE_END()

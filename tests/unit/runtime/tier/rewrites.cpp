@@ -10,7 +10,7 @@ namespace {
 
 /// A backup whose rewrite takes longer than the upload interval and the sweeper's grace period together.
 struct large_backup : tier_rig {
-  explicit large_backup(std::int16_t level = 10) : tier_rig(level) {
+  large_backup() {
     goal.kind = metadata::tier_kind::backup;
     options.object_bytes = 1'000;
     bucket.faults.latency_min_ms = bucket.faults.latency_max_ms = 20;
@@ -74,7 +74,7 @@ CAF_TEST_FIXTURE_SCOPE_END()
 
 CAF_TEST(a backup stays whole and never gets shorter when rewrites meet failures and elections) {
   for (std::uint64_t seed = 0; seed < 8; ++seed) {
-    large_backup rig{static_cast<std::int16_t>(seed < 2 ? 9 : 10)};
+    large_backup rig;
     random_source random{seed};
     rig.goal.is_eager = seed % 2 == 0;
     rig.bucket.faults.failure_one_in = 100 + random.below(1'000);

@@ -54,8 +54,11 @@ struct tier_rig : metadata::controller_fixture {
     archiver core;
   };
 
-  explicit tier_rig(std::int16_t level = 10) : controller_fixture(with_object_store()) {
-    commit({metadata::cluster_record{"one"}, metadata::feature_level_record{"metadata.version", level}});
+  /// At the default level a restored topic keeps borrowing, and nothing else differs from the latest.
+  explicit tier_rig(metadata::metadata_level level = metadata::metadata_level::lowest_served)
+      : controller_fixture(with_object_store()) {
+    commit({metadata::cluster_record{"one"},
+            metadata::feature_level_record{"metadata.version", static_cast<std::int16_t>(level)}});
     add_broker(1);
     add_broker(2);
     name = {spread("t", {1, 2}, {{"remote.storage.enable", "true"}}).id, partition_id{0}};
@@ -97,7 +100,7 @@ struct tier_rig : metadata::controller_fixture {
   std::int64_t advance_cores() {
     auto due_ms = jobs.empty() ? INT64_MAX : jobs.begin()->first;
     goal.stable_end = log.last_stable(log.log_end());
-    goal.writer = image().store_writer();
+    goal.writer = has_token ? image().store_writer() : no_writer;
     board.set_image(core.image());
     for (auto& one : leaders) {
       if (const auto* known = image().find_partition(name); known && known->leader_epoch == one.epoch)
@@ -136,6 +139,7 @@ struct tier_rig : metadata::controller_fixture {
   /// All brokers start again, with the partition's `older` state. The leader does not serve yet.
   void start_from(const metadata::tier_state& older) {
     leaders.clear();
+    has_token = true;
     commit({metadata::tier_record{name.topic, name.partition, older},
             metadata::store_writer_record{metadata::writer_token{static_cast<std::uint32_t>(++tokens)}}});
     elect_other();
@@ -338,6 +342,7 @@ struct tier_rig : metadata::controller_fixture {
   storage::partition_log log{{}, {.segment_bytes = 10'000}, {}};
   std::vector<storage::tail_batch> batches;
   archiver_goal goal{.kind = metadata::tier_kind::tiered};
+  bool has_token = true; ///< false: until start_from(), the heads have no history, like those of 0.3.0
   bool is_controller_down = false;
   std::int64_t commit_delay_ms = 2;
   int tokens = 0;
