@@ -222,7 +222,8 @@ OUTSIDE = {
     "CLI/": ["cli", "tests"],
     "google/protobuf/": ["runtime/schema", "actors/typed_records", "tests", "examples"],
     "toml++/": ["config", "tests"],
-    "boost/": ["runtime/net", "runtime/metadata", "runtime/raft", "runtime/storage", "actors", "cli", "tests"],
+    "boost/": ["runtime/base", "runtime/net", "runtime/metadata", "runtime/raft", "runtime/storage", "runtime/worker/calls",
+               "actors", "cli", "tests"],
 }
 
 
