@@ -57,7 +57,7 @@ result<upgrade_plan> plan_upgrade(admin_client& client) {
 
 /// The data that the cluster starts to copy once the upgrade is final.
 std::vector<std::string> upgrade_notes(admin_client& client, const upgrade_plan& changes) {
-  constexpr auto copying_level = static_cast<std::int16_t>(metadata::metadata_level::release_0_9);
+  constexpr auto copying_level = static_cast<std::int16_t>(metadata::metadata_level::copied_restores);
   const auto level = changes.find(std::string{metadata::metadata_version_feature});
   if (level == changes.end() || level->second.from >= copying_level || level->second.to < copying_level)
     return {};

@@ -10,22 +10,24 @@ namespace troupe::metadata {
 constexpr std::string_view metadata_version_feature = "metadata.version";
 
 /// The numbers are consecutive and start at 7, the lowest that Kafka 4's tools can name. Their meaning is Troupe's own.
+/// A release shares one number among its gates, and each gate is named after what it guards.
 enum class metadata_level : std::int16_t {
-  initial = 7,       ///< the first release; a metadata log without a feature level record is at this level
-  large_batches = 8, ///< batches up to the request limit, and config values that the first release rejects
-  transactions = 8,  ///< markers, __transaction_state, and the transaction index in the checkpoint
-  release_0_3 = 9,   ///< records and stored values that 0.2.0 cannot read
-  release_0_4 = 10,  ///< records and stored values that 0.3.0 cannot read
-  release_0_5 = 11,  ///< records and stored values that 0.4.0 cannot read
-  release_0_6 = 12,  ///< records and stored values that 0.5.0 cannot read
-  release_0_7 = 13,  ///< records and stored values that 0.6.0 cannot read
-  release_0_8 = 14,  ///< records and stored values that 0.7.0 cannot read
-  lowest_served = 14,
+  initial = 7, ///< a metadata log without a feature level record is at this level
+
+  // Only the replay of an old log, the snapshots of its image and its migration compare with these.
   excluded_brokers = 9,
   broker_sickness = 9,
   deleted_names = 11,
-  release_0_9 = 15,  ///< records and stored values that 0.8.0 cannot read
-  latest = release_0_9,
+  cleared_store_waits = 13,
+
+  /// A node serves only at this level or above. A controller raises a lower one before it decides anything else.
+  lowest_served = 14,
+
+  copied_restores = 15,   ///< restored topics copy their objects
+  lost_job_counts = 15,   ///< queues store their spent and lost jobs
+  stored_time_floor = 15, ///< actors commit the time below which their outputs do not go
+  script_secrets = 15,    ///< scripts have options.secret_files
+  latest = 15,
 };
 
 constexpr auto lowest_served_level = static_cast<std::int16_t>(metadata_level::lowest_served);

@@ -9,7 +9,7 @@ namespace troupe::tier {
 
 /// Whether the metadata have the borrowings. Below that level, each broker keeps its own survey, and nothing is copied.
 inline bool records_borrowings(const metadata::metadata_image& image) {
-  return image.level() >= metadata::metadata_level::release_0_9;
+  return image.level() >= metadata::metadata_level::copied_restores;
 }
 
 /// What a node knows of the borrowings at one moment.

@@ -71,7 +71,7 @@ lua::script_options script_options_of(option_reader& read, const std::vector<std
       options.settings[key.substr(setting_prefix.size())] = read.text(key);
     } else if (key.starts_with(secret_prefix)) {
       options.secrets.paths[key.substr(secret_prefix.size())] = read.required_text(key);
-      read.since(metadata_level::release_0_9, {key});
+      read.since(metadata_level::script_secrets, {key});
     } else if (key.starts_with(module_prefix)) {
       modules[key.substr(module_prefix.size())] = read.text(key);
     }

@@ -24,7 +24,7 @@ public:
       if (!seen.insert(query.group_id).second)
         continue;
       response_.groups.emplace_back().group_id = query.group_id;
-      if (wants_failures_ && context.view.image->level() >= metadata::metadata_level::release_0_9)
+      if (wants_failures_ && context.view.image->level() >= metadata::metadata_level::lost_job_counts)
         response_.groups.back().time_ms = context.environment.clock->wall().value();
       if (require_share_groups(context, response_.groups.back()))
         ask(context, query.group_id, coordinator::describe_share_offsets{});

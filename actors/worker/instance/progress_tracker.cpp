@@ -278,7 +278,7 @@ time_mark progress_tracker::marks(call_state& state) {
                    && instance_.image()->find_topic(metadata::repartition_topic(actor.definition.name)) != nullptr;
   // The instance's own image is a client's, which has no level.
   const auto catalog = actor.actors ? actor.actors->topics() : nullptr;
-  if (catalog && catalog->image->level() >= metadata::metadata_level::release_0_9)
+  if (catalog && catalog->image->level() >= metadata::metadata_level::stored_time_floor)
     state.time().outputs.store(mark);
   committed_ = mark;
   return mark;

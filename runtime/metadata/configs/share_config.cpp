@@ -43,7 +43,7 @@ share_config share_config_of(const metadata_image& image, const std::string& gro
           .backoff_max_ms = number("share.delivery.backoff.max.ms"),
           .dead_letter_topic = std::string{value(dead_letter_topic_config)},
           .has_own_limit = group_overrides(image, group).contains(share_delivery_limit_config),
-          .stores_spent_and_lost = image.level() >= metadata_level::release_0_9};
+          .stores_spent_and_lost = image.level() >= metadata_level::lost_job_counts};
 }
 
 std::int64_t share_config::backoff_after(std::int64_t failures) const {

@@ -7,7 +7,7 @@ namespace troupe::metadata {
 namespace {
 
 error check_borrowing_level(const metadata_image& image) {
-  if (image.level() >= metadata_level::release_0_9)
+  if (image.level() >= metadata_level::copied_restores)
     return {};
   return {errc::unsupported_version,
           "copying restored objects needs metadata.version 15: " + std::string{finalize_upgrade_hint}};

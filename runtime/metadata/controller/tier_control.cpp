@@ -64,7 +64,7 @@ std::vector<record> restored_records(const restore_topic& what, const topic& cre
     after.leader_epoch = std::max({epoch, state.last_epoch, after.leader_epoch}) + 1;
     ++after.partition_epoch;
     records.push_back(to_record(created.id, static_cast<std::size_t>(id.value()), std::move(after)));
-    if (state.has_records() && level >= metadata_level::release_0_9) // its leader reads the manifest
+    if (state.has_records() && level >= metadata_level::copied_restores) // its leader reads the manifest
       records.emplace_back(borrowing_record{created.id, id, {.is_known = false}});
     state.sequence = 1;
     if (state != tier_state{.sequence = 1}) // otherwise it has never used the store
