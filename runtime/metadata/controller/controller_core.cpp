@@ -72,7 +72,7 @@ std::vector<record> controller_core::lead(std::int64_t now_ms) {
   state_->logs = {};
   network().arm();
   draft made{state_->tentative, state_->config, state_->random, now_ms};
-  made.add(migration_records(*made.image()));
+  made.add(migration_records(*made.image(), state_->config.started_at));
   return state_->accept(made);
 }
 

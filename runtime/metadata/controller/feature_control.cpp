@@ -9,10 +9,18 @@ bool awaits_migration(const metadata_image& image) {
   return !image.cluster_id().empty() && image.level() < metadata_level::lowest_served;
 }
 
-std::vector<record> migration_records(const metadata_image& image) {
+std::vector<record> migration_records(const metadata_image& image, timestamp_ms now) {
   if (!awaits_migration(image))
     return {};
-  return {feature_level_record{std::string{metadata_version_feature}, lowest_served_level}};
+  std::vector<record> records{feature_level_record{std::string{metadata_version_feature}, lowest_served_level}};
+  // Such a level keeps the time of a finished wait for the store. It would count as the start of an unfinished one, and
+  // so shorten the wait after this cold start.
+  auto own = image.store_ownership();
+  if (image.level() < metadata_level::cleared_store_waits && own.owned_since > timestamp_ms{0}) {
+    own.owned_since = now;
+    records.emplace_back(store_ownership_record{std::move(own)});
+  }
+  return records;
 }
 
 void feature_control::connected(node_id node, feature_ranges supported) {

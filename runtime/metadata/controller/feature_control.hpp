@@ -15,9 +15,9 @@ namespace troupe::metadata {
 /// Whether the cluster exists, and its metadata.version is below the lowest that this release serves at.
 bool awaits_migration(const metadata_image& image);
 
-/// The record that raises metadata.version to the lowest served level, if the cluster awaits that. An absent node does
+/// The records that raise metadata.version to the lowest served level, if the cluster awaits that. An absent node does
 /// not hold this back: only releases that support the level can complete a handshake with this one.
-std::vector<record> migration_records(const metadata_image& image);
+std::vector<record> migration_records(const metadata_image& image, timestamp_ms now);
 
 class feature_control {
 public:

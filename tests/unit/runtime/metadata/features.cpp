@@ -11,6 +11,8 @@ namespace {
 constexpr auto latest = static_cast<std::int16_t>(metadata_level::latest);
 
 struct feature_fixture : controller_fixture {
+  using controller_fixture::controller_fixture;
+
   /// The reason for the refusal; empty if the update is accepted.
   std::string finalize(std::int16_t level = latest, upgrade_kind kind = upgrade_kind::upgrade) {
     return run<update_features_reply>(update_features{{{"metadata.version", level, kind}}}).what.detail;
@@ -26,6 +28,7 @@ struct feature_fixture : controller_fixture {
   }
   /// The log of a cluster that an older release has formed. The first release wrote no level.
   void replay_cluster_at(std::int16_t level) {
+    core.restore(metadata_image::empty());
     commit({cluster_record{"old"}});
     if (metadata_level{level} != metadata_level::initial)
       commit({feature_level_record{"metadata.version", level}});
@@ -97,12 +100,30 @@ CAF_TEST(the next leader repeats a migration that was not committed) {
   CAF_CHECK(image().level() == metadata_level::lowest_served);
 }
 
+CAF_TEST(a migration does not shorten the wait before removals from the store) {
+  const timestamp_ms long_ago{1'000};
+  controller_config options;
+  options.started_at = timestamp_ms{9'000'000};
+  for (std::int16_t level : {11, 12, 13}) {
+    feature_fixture old{options};
+    old.replay_cluster_at(level);
+    store_ownership own;
+    own.generation = 1;
+    own.owned_since = long_ago;
+    old.commit({store_ownership_record{own}});
+    old.commit(old.core.lead(0));
+    CAF_CHECK(old.image().store_ownership().owned_since == (level < 13 ? options.started_at : long_ago));
+  }
+}
+
 CAF_TEST(a cluster that is not formed yet has nothing to migrate) {
+  core.restore(metadata_image::empty());
   CAF_CHECK(core.lead(0).empty());
   CAF_CHECK(form() == metadata_level::latest);
 }
 
 CAF_TEST(a cluster that has lost its metadata starts again at the lowest served level) {
+  core.restore(metadata_image::empty());
   register_broker known{node_id{1}, {}, {{"kafka", "127.0.0.1", 9092}}, {}, false, "own"};
   known.last_epoch = broker_epoch{4};
   CAF_CHECK(run<register_broker_reply>(known).what == errc::none);
