@@ -90,6 +90,16 @@ bool is_copied(const storage::file_system& files, const storage::data_directory&
   return noted != 0 && noted != files.identity(directory.path + "/lock").inode;
 }
 
+/// A directory knows its cluster only since its broker was registered: whoever had lost everything, and died before
+/// that, has still to say so.
+void note_history(node_parts& parts, const storage::data_directory& directory, bool knew_cluster) {
+  parts.cluster_id = directory.meta.cluster_id;
+  parts.storage_kept = knew_cluster && directory.report.damage.empty() && !directory.report.damage_untold;
+  parts.last_epoch = metadata::broker_epoch{directory.meta.broker_epoch};
+  parts.stored_level = std::max(parts.stored_level, metadata::metadata_level{directory.meta.metadata_level});
+  parts.is_copy = is_copied(*parts.ports.files, directory);
+}
+
 result<void> open_directories(node_parts& parts, std::shared_ptr<storage::file_lock> lock) {
   const auto& options = parts.options;
   const auto& ports = parts.ports;
@@ -135,14 +145,7 @@ result<void> open_directories(node_parts& parts, std::shared_ptr<storage::file_l
     return fail(std::move(reachable));
   if (auto covered = check_metadata_cover_data(parts, *directory, raft->restored); !covered)
     return covered;
-  parts.cluster_id = directory->meta.cluster_id;
-  // A directory knows its cluster only since its broker was registered: whoever had lost everything, and died before
-  // that, has still to say so.
-  parts.storage_kept = before.has_value() && !before->cluster_id.empty() && directory->report.damage.empty()
-                       && !directory->report.damage_untold;
-  parts.last_epoch = metadata::broker_epoch{directory->meta.broker_epoch};
-  parts.stored_level = std::max(parts.stored_level, metadata::metadata_level{directory->meta.metadata_level});
-  parts.is_copy = is_copied(*ports.files, *directory);
+  note_history(parts, *directory, before && !before->cluster_id.empty());
   auto spool = ports.sizes.spool;
   spool.disk_reserve_bytes = directory->journal->options().disk_reserve_bytes;
   auto cached = cached_topics::open(*ports.files, options.data_directory, spool);

@@ -24,11 +24,6 @@ const feature_ranges& supported_features() {
   return table;
 }
 
-const feature_ranges& initial_features() {
-  static const feature_ranges table{{std::string{metadata_version_feature}, {initial_level, initial_level}}};
-  return table;
-}
-
 std::string version_range::to_string() const {
   return std::to_string(min) + (min == max ? "" : "-" + std::to_string(max));
 }
@@ -40,7 +35,9 @@ version_range range_of(const feature_ranges& supported, const std::string& featu
 
 std::int16_t level_of(const feature_levels& finalized, const std::string& feature) {
   auto found = finalized.find(feature);
-  return found == finalized.end() ? range_of(initial_features(), feature).max : found->second;
+  if (found != finalized.end())
+    return found->second;
+  return feature == metadata_version_feature ? initial_level : std::int16_t{0};
 }
 
 std::optional<std::string> feature_mismatch(node_id node, const feature_ranges& supported,

@@ -28,8 +28,6 @@ using feature_levels = std::map<std::string, std::int16_t>;
 
 /// Of this release.
 const feature_ranges& supported_features();
-/// Of the first release, which does not announce its features.
-const feature_ranges& initial_features();
 
 version_range range_of(const feature_ranges& supported, const std::string& feature);
 /// The level in force, also if the metadata log has no record of it.
