@@ -399,6 +399,8 @@ def the_admin_listener_checks_users_and_acls():
             process.wait_until(lambda: statuses() == wanted, 10, wanted, 0.2)
 
         one.create_topic("t")
+        with one.connect() as connection:  # a search of an empty topic reads nothing, so it needs no Read
+            check_equal(connection.produce("t", 0, wire.batch([b"x"]))[0], 0, "the write")
         await_statuses(None, [200] + [401] * 6)
         await_statuses("wrong", [200] + [401] * 6)
         await_statuses(PASSWORD, [200, 403, 200] + [403] * 4)  # the console's page holds no data
