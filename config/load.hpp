@@ -1,8 +1,8 @@
 // What the command line changes in a node's configuration.
 #pragma once
 
-#include "config/node_options.hpp"
 #include "config/text/mistake.hpp"
+#include <troupe/node_options.hpp>
 
 #include <optional>
 #include <string>

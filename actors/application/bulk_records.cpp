@@ -2,6 +2,7 @@
 
 #include "actors/admin_client/group_commits.hpp"
 #include "actors/application/guarded.hpp"
+#include "actors/interface/broker_view.hpp"
 #include "actors/worker/any_thread/restorer.hpp"
 #include "actors/worker/any_thread/state_actor.hpp"
 #include "actors/worker/instance/processor.hpp"

@@ -1,5 +1,6 @@
 #include "actors/application/subscriber.hpp"
 
+#include "actors/interface/broker_view.hpp"
 #include "actors/supervision/tree.hpp"
 #include "actors/worker/any_thread/restorer.hpp"
 #include "actors/worker/any_thread/state_actor.hpp"

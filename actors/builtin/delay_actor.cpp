@@ -1,12 +1,12 @@
 #include "actors/builtin/delay_actor.hpp"
 
 #include "actors/builtin/record_fields.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/record/builder.hpp"
 #include "runtime/schema/fault.hpp"
 #include "runtime/worker/asks/state_read.hpp"
 #include "runtime/worker/state/binary_store.hpp"
+#include <troupe/check.hpp>
 
 namespace troupe::builtin {
 

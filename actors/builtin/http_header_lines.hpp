@@ -1,7 +1,7 @@
 // Parses headers of the form "Name: value". An error does not quote them, because they may be secret.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <vector>
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/client/consumer_group.hpp"
+#include "actors/interface/broker_view.hpp"
 #include "actors/scheduler/deadline_timer.hpp"
 #include "actors/supervision/supervisor.hpp"
 #include "runtime/client/consumer_core.hpp"

@@ -1,6 +1,8 @@
 // What the members of all kinds of groups derive from their options.
 #pragma once
 
+#include "actors/interface/broker_view.hpp"
+
 #include <troupe/cluster_access.hpp>
 
 namespace troupe::client {

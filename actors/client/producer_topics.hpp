@@ -1,6 +1,7 @@
 // The topics of a producer: tells its core of their partitions and leaders, and creates those that are missing.
 #pragma once
 
+#include "actors/interface/broker_view.hpp"
 #include "runtime/client/producer_core.hpp"
 #include "runtime/metadata/commands.hpp"
 #include <troupe/cluster_access.hpp>

@@ -2,8 +2,8 @@
 // of the host.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/metadata/image.hpp"
+#include <troupe/error.hpp>
 
 #include <functional>
 #include <map>

@@ -1,10 +1,10 @@
 #include "actors/coordinator/shard_driver.hpp"
 
 #include "actors/supervision/monitor.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/record/transaction_marker.hpp"
+#include <troupe/check.hpp>
 
 #include <spdlog/spdlog.h>
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/http/site.hpp"
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <memory>
 

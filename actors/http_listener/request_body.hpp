@@ -1,8 +1,8 @@
 // From the body of a request to the values and keys of records. Pure.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/schema_client/field_path.hpp"
+#include <troupe/error.hpp>
 
 #include <optional>
 #include <string>

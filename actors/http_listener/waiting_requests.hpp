@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/http/message.hpp"
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <array>
 #include <memory>

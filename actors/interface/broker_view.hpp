@@ -2,6 +2,7 @@
 // Both in one immutable value, so that a topic is never seen before its partitions can be reached.
 #pragma once
 
+#include "actors/interface/cluster_handles.hpp"
 #include "actors/interface/group_messages.hpp"
 #include "actors/interface/metadata_messages.hpp"
 #include "actors/interface/node_health.hpp"
@@ -139,9 +140,6 @@ struct view_subscription {
   topic_scope topics{};
   bool is_producer = false; ///< it must learn of new partitions within a second, or a rescale could reorder records
 };
-
-/// Knows where partitions are: a node's partition manager, or the gateway to a node elsewhere.
-using view_source = caf::typed_actor<caf::reacts_to<view_subscription>>;
 
 /// A session's own alarm: see operation_context::wake_after.
 struct request_deadline {

@@ -1,6 +1,7 @@
 // What everybody learns from the controller, and its handles. Code that asks it includes controller_messages.hpp.
 #pragma once
 
+#include "actors/interface/cluster_handles.hpp"
 #include "actors/interface/session_messages.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metadata/image.hpp"
@@ -9,10 +10,6 @@
 
 namespace troupe {
 
-struct controller_request;
-struct controller_reply;
-
-using controller_actor = caf::typed_actor<caf::reacts_to<controller_request>>;
 using controller_client = caf::typed_actor<caf::reacts_to<controller_reply>>;
 
 /// Answers producer_id_request: an id that nobody else was given, ever.
@@ -29,9 +26,6 @@ struct producer_id_request {
   request_tag tag;
   producer_id_client reply_to;
 };
-
-/// Gives producer ids away from blocks that the controller allocates.
-using producer_id_actor = caf::typed_actor<caf::reacts_to<producer_id_request>, caf::reacts_to<controller_reply>>;
 
 /// The newest committed metadata. Updates arrive in order, and their deltas leave nothing out. One update may span
 /// several entries of the log.

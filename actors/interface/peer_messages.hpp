@@ -8,9 +8,9 @@
 
 #include "actors/interface/peer_versions.hpp"
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/net/address.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <optional>

@@ -3,11 +3,11 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/base/list_offset.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/record/batch_warrant.hpp"
 #include "runtime/record/transaction_marker.hpp"
+#include <troupe/error.hpp>
 
 #include <atomic>
 #include <cstdint>

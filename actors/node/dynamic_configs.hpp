@@ -4,8 +4,8 @@
 #include "actors/kafka/server/client_network.hpp"
 #include "actors/kafka/server/connection_limits.hpp"
 #include "actors/storage/log_cleaner.hpp"
-#include "config/node_options.hpp"
 #include "runtime/metadata/image.hpp"
+#include <troupe/node_options.hpp>
 
 namespace troupe {
 

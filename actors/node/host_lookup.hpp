@@ -1,8 +1,8 @@
 // A container's own DNS name may appear only some time after the container has started.
 #pragma once
 
-#include "config/node_options.hpp"
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
+#include <troupe/node_options.hpp>
 
 namespace troupe {
 

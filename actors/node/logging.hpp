@@ -1,7 +1,7 @@
 // The node's log: spdlog on standard error, one line an event, as text for people or as JSON for machines.
 #pragma once
 
-#include "config/node_options.hpp"
+#include <troupe/node_options.hpp>
 
 namespace troupe {
 

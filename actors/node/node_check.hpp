@@ -1,8 +1,8 @@
 // Checks a node's certificates, keys and secrets without starting it.
 #pragma once
 
-#include "config/node_options.hpp"
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
+#include <troupe/node_options.hpp>
 
 namespace troupe {
 

@@ -12,7 +12,6 @@
 #include "actors/security/node_security.hpp"
 #include "actors/storage/storage_metrics.hpp"
 #include "actors/tier/tier_service.hpp"
-#include "config/node_options.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/storage/compaction/compaction_run.hpp"
 #include "runtime/storage/data_directory.hpp"
@@ -20,6 +19,7 @@
 #include "runtime/storage/log/partition_log.hpp"
 #include "runtime/storage/segment/segment_reader.hpp"
 #include "runtime/storage/spool/spool.hpp"
+#include <troupe/node_options.hpp>
 
 #include <functional>
 #include <memory>

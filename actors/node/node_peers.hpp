@@ -4,9 +4,9 @@
 #include "actors/interface/peer_messages.hpp"
 #include "actors/node/peer_book.hpp"
 #include "actors/peer/peer_settings.hpp"
-#include "config/node_options.hpp"
 #include "runtime/metadata/image.hpp"
 #include "runtime/raft/core.hpp"
+#include <troupe/node_options.hpp>
 
 #include <map>
 #include <vector>

@@ -12,10 +12,10 @@
 #include "actors/node/temporary_storage.hpp"
 #include "actors/security/audit_log.hpp"
 #include "actors/security/node_security.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/base/random.hpp"
 
 #include <troupe/application.hpp>
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <csignal>

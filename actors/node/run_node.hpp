@@ -1,7 +1,7 @@
 // What `troupe node` does once the configuration is read.
 #pragma once
 
-#include "config/node_options.hpp"
+#include <troupe/node_options.hpp>
 
 #include <functional>
 #include <memory>

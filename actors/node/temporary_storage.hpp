@@ -1,8 +1,8 @@
 // Finds the places where a node would store data that its systemd service deletes.
 #pragma once
 
-#include "config/node_options.hpp"
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
+#include <troupe/node_options.hpp>
 
 namespace troupe {
 

@@ -1,7 +1,7 @@
 // Binary keys and values as text. Integers are signed and big-endian, as Kafka's serializers write them.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <map>
 #include <optional>

@@ -1,7 +1,7 @@
 // The parts of an operation's messages: counts, sizes, errors and progress.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <concepts>
 #include <cstdint>

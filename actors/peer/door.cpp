@@ -2,8 +2,8 @@
 
 #include "actors/interface/certificate_reload.hpp"
 #include "actors/interface/threads.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/base/clock.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <cerrno>

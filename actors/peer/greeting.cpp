@@ -1,7 +1,7 @@
 #include "actors/peer/greeting.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/cursor.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

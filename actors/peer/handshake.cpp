@@ -1,7 +1,7 @@
 #include "actors/peer/handshake.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/net/socket.hpp"
+#include <troupe/check.hpp>
 
 #include <cerrno>
 #include <cstring>

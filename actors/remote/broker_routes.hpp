@@ -10,7 +10,7 @@
 #include "actors/interface/broker_view.hpp"
 #include "actors/remote/broker_peer.hpp"
 #include "actors/remote/partition_proxy.hpp"
-#include "actors/remote/remote_options.hpp"
+#include <troupe/remote_options.hpp>
 
 #include <chrono>
 #include <map>

@@ -1,7 +1,7 @@
 // What a node's error codes mean to whoever asked a partition or a controller.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 

@@ -1,4 +1,4 @@
-#include "actors/remote/remote_options.hpp"
+#include <troupe/remote_options.hpp>
 
 #include "actors/remote/link_security.hpp"
 #include "actors/remote/server_address.hpp"

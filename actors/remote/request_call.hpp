@@ -3,8 +3,8 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/wire/header.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <functional>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "actors/remote/link.hpp"
-#include "actors/remote/remote_options.hpp"
 #include <troupe/kafka_request.hpp>
+#include <troupe/remote_options.hpp>
 
 namespace troupe::remote {
 

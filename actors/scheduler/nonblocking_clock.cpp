@@ -1,4 +1,4 @@
-#include "actors/scheduler/nonblocking_clock.hpp"
+#include <troupe/nonblocking_clock.hpp>
 
 #include "actors/scheduler/clocked_coordinator.hpp"
 

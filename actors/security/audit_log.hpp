@@ -3,8 +3,8 @@
 #pragma once
 
 #include "runtime/base/clock.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/security/principal.hpp"
+#include <troupe/error.hpp>
 
 #include <chrono>
 #include <condition_variable>

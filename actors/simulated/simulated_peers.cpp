@@ -1,7 +1,7 @@
 #include "actors/simulated/simulated_peers.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/replication/replica_messages.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <optional>

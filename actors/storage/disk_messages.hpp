@@ -7,11 +7,11 @@
 #include "actors/interface/peer_messages.hpp"
 #include "actors/interface/session_messages.hpp"
 #include "actors/scheduler/posted_job.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
 #include "runtime/metrics/partition_table.hpp"
 #include "runtime/replication/leader_core.hpp"
 #include "runtime/storage/disk_orders.hpp"
+#include <troupe/error.hpp>
 
 #include <optional>
 #include <utility>

@@ -6,8 +6,8 @@
 
 #include "actors/supervision/child_spec.hpp"
 #include "actors/supervision/supervision_log.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/base/restart_backoff.hpp"
+#include <troupe/error.hpp>
 
 #include <chrono>
 #include <functional>

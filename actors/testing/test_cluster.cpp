@@ -1,3 +1,4 @@
+#include <troupe/check.hpp>
 #include <troupe/test_cluster.hpp>
 
 #include "actors/builtin/builtin_actors.hpp"
@@ -7,7 +8,6 @@
 #include "actors/testing/simulated_registry.hpp"
 #include "actors/testing/virtual_runtime.hpp"
 #include "config/topology.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/wire/alter_configs.hpp"
 #include "runtime/worker/state/simulated_backends.hpp"
 

@@ -1,10 +1,10 @@
+#include <troupe/check.hpp>
 #include <troupe/test_node.hpp>
 
 #include "actors/node/node_front.hpp"
 #include "actors/testing/simulated_process.hpp"
 #include "actors/testing/test_reader.hpp"
 #include "actors/testing/virtual_runtime.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/record/builder.hpp"
 #include "runtime/record/record_view.hpp"

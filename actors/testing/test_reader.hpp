@@ -1,6 +1,7 @@
 // The test's own client of a cluster: one question at a time, its answer left where the test finds it.
 #pragma once
 
+#include "actors/interface/broker_view.hpp"
 #include "actors/interface/controller_messages.hpp"
 
 #include <troupe/cluster_access.hpp>

@@ -1,8 +1,8 @@
 // Certificates and keys as files: whole or not there at all, keys for nobody but their owner, and none lost by mistake.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/security/certificates.hpp"
+#include <troupe/error.hpp>
 
 #include <string>
 

@@ -3,9 +3,9 @@
 
 #include "actors/operations/moment.hpp"
 #include "config/node/listener.hpp"
-#include "runtime/security/client_security.hpp"
 
 #include <troupe/admin.hpp>
+#include <troupe/client_security.hpp>
 
 namespace CLI {
 class App;

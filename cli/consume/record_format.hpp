@@ -1,9 +1,9 @@
 // How a consumed record is printed: by a format with placeholders, or as JSON.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/record/record_view.hpp"
+#include <troupe/error.hpp>
 
 #include <optional>
 #include <string>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "cli/common/json.hpp"
-#include "config/node_options.hpp"
 #include "runtime/net/address.hpp"
+#include <troupe/node_options.hpp>
 
 namespace troupe::command {
 

@@ -1,7 +1,7 @@
 // Lines of a file descriptor, without blocking: for standard input beside sockets.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <cstddef>
 #include <optional>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "cli/tier/upkeep_commands.hpp"
-#include "config/node_options.hpp"
+#include <troupe/node_options.hpp>
 
 namespace troupe::command {
 

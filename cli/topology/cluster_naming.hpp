@@ -2,7 +2,7 @@
 #pragma once
 
 #include "config/topology.hpp"
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <string>
 

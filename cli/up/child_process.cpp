@@ -2,7 +2,7 @@
 
 #include "cli/up/process_guard.hpp"
 #include "runtime/base/bundle.hpp"
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <array>

@@ -1,7 +1,7 @@
 // Starts children that die with this process: the program once more, or a user's command.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <stop_token>

@@ -1,6 +1,6 @@
 #include "cli/up/cluster_watch.hpp"
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

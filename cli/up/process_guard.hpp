@@ -2,7 +2,7 @@
 // process dies, the guard kills them all, also those that have left the child's process group, as `timeout` does.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <functional>
 #include <stop_token>

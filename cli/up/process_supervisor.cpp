@@ -1,7 +1,7 @@
 #include "cli/up/process_supervisor.hpp"
 
 #include "runtime/base/backoff.hpp"
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <csignal>

@@ -6,8 +6,8 @@
 #include "cli/topology/file_arguments.hpp"
 #include "cli/up/child_process.hpp"
 #include "cli/up/status_board.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/net/socket.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <csignal>

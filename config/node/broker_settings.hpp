@@ -1,8 +1,8 @@
 // A node's configuration under the names that Kafka has for a broker's options.
 #pragma once
 
-#include "config/node_options.hpp"
 #include "runtime/metadata/configs/broker_config.hpp"
+#include <troupe/node_options.hpp>
 
 namespace troupe {
 

@@ -1,7 +1,7 @@
 // A node's data directories: data_directory, then extra_data_directories. Kafka's log.dirs sets both.
 #pragma once
 
-#include "config/node_options.hpp"
+#include <troupe/node_options.hpp>
 
 #include <functional>
 #include <optional>

@@ -1,8 +1,8 @@
 // Checks of a node's options against the files of this machine.
 #pragma once
 
-#include "config/node_options.hpp"
 #include "config/text/mistake.hpp"
+#include <troupe/node_options.hpp>
 
 #include <optional>
 

@@ -1,9 +1,9 @@
 // Addresses of listeners: how they are written on the command line, and which ones are refused.
 #pragma once
 
-#include "config/node_options.hpp"
 #include "config/text/mistake.hpp"
 #include "runtime/net/address.hpp"
+#include <troupe/node_options.hpp>
 
 #include <optional>
 #include <string>

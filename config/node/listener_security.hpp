@@ -1,7 +1,7 @@
 // The names, security protocols and TLS files of a node's listeners.
 #pragma once
 
-#include "config/node_options.hpp"
+#include <troupe/node_options.hpp>
 
 #include <map>
 #include <optional>

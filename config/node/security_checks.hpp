@@ -1,7 +1,7 @@
 // Validates a node's authentication and authorization options, whether they come from a file or from code.
 #pragma once
 
-#include "config/node_options.hpp"
+#include <troupe/node_options.hpp>
 
 #include <string_view>
 

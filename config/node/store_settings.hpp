@@ -1,8 +1,8 @@
 // A node's options for the object store.
 #pragma once
 
-#include "config/node_options.hpp"
 #include "runtime/object_store/open_store.hpp"
+#include <troupe/node_options.hpp>
 
 #include <optional>
 

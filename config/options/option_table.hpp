@@ -2,8 +2,8 @@
 #pragma once
 
 #include "config/cluster_options.hpp"
-#include "config/node_options.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
+#include <troupe/node_options.hpp>
 
 #include <cstdint>
 #include <optional>

@@ -7,9 +7,8 @@
 // changelog. The `detail` of an error is a complete message.
 #pragma once
 
-#include "runtime/base/error.hpp"
-
 #include <troupe/entity_ref.hpp>
+#include <troupe/error.hpp>
 #include <troupe/messages.hpp>
 #include <troupe/store.hpp>
 

@@ -11,10 +11,10 @@
 // error's detail is a complete message. A missing topic, group or transactional id in a lookup is errc::not_found.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/wire/error_code.hpp"
 #include "runtime/wire/header.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <functional>

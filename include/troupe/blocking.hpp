@@ -2,6 +2,7 @@
 #pragma once
 
 #include <troupe/cluster_access.hpp>
+#include <troupe/error.hpp>
 
 #include <chrono>
 #include <future>

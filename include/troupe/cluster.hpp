@@ -11,10 +11,10 @@
 #pragma once
 
 #include "runtime/metadata/actor_definition.hpp"
-#include "runtime/security/client_security.hpp"
 #include "runtime/worker/placement/report.hpp"
 
 #include <troupe/actor_calls.hpp>
+#include <troupe/client_security.hpp>
 #include <troupe/consumer_options.hpp>
 #include <troupe/group_options.hpp>
 #include <troupe/handler.hpp>

@@ -2,8 +2,7 @@
 // and clients work the same with all of them.
 #pragma once
 
-#include "actors/interface/broker_view.hpp"
-#include "actors/interface/metadata_messages.hpp"
+#include "actors/interface/cluster_handles.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/base/random.hpp"
 
@@ -16,6 +15,7 @@ namespace troupe {
 /// Handles to actors of this process: of a node, or of a gateway to a remote cluster. They stay valid across restarts
 /// and reconnects. Copy it freely; any thread may use it.
 struct cluster_access {
+  // Only Troupe's own clients send to these three.
   view_source views;
   controller_actor controller;
   producer_id_actor producer_ids;

@@ -2,9 +2,9 @@
 // name.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/types.hpp"
+#include <troupe/error.hpp>
 
 #include <cstddef>
 #include <cstdint>

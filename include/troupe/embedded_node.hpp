@@ -17,10 +17,10 @@
 // thread.
 #pragma once
 
-#include "actors/scheduler/nonblocking_clock.hpp"
-#include "config/node_options.hpp"
-#include "runtime/base/error.hpp"
 #include <troupe/cluster_access.hpp>
+#include <troupe/error.hpp>
+#include <troupe/node_options.hpp>
+#include <troupe/nonblocking_clock.hpp>
 
 #include <chrono>
 #include <functional>

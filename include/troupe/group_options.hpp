@@ -1,8 +1,8 @@
 // The options of a consumer group's member. Names, units and defaults are Kafka's unless noted.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include <troupe/assignor.hpp>
+#include <troupe/error.hpp>
 
 namespace troupe::client {
 

@@ -34,9 +34,8 @@
 // For a handler that is a CAF actor, see <troupe/actor_handler.hpp>.
 #pragma once
 
-#include "runtime/base/error.hpp"
-
 #include <troupe/context.hpp>
+#include <troupe/error.hpp>
 
 #include <algorithm>
 #include <concepts>

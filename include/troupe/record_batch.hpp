@@ -5,9 +5,9 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/record/record_view.hpp"
+#include <troupe/error.hpp>
 #include <troupe/new_record.hpp>
 
 #include <cstddef>

@@ -7,7 +7,7 @@
 // this status and body. A record that is no ask fails as with any other exception.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <charconv>
 #include <optional>

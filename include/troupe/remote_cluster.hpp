@@ -12,10 +12,10 @@
 // An idempotent producer sends it again, and nothing is written twice.
 #pragma once
 
-#include "actors/remote/remote_options.hpp"
-#include "actors/scheduler/nonblocking_clock.hpp"
-#include "runtime/base/error.hpp"
 #include <troupe/cluster_access.hpp>
+#include <troupe/error.hpp>
+#include <troupe/nonblocking_clock.hpp>
+#include <troupe/remote_options.hpp>
 
 #include <chrono>
 #include <memory>

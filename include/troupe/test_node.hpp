@@ -13,11 +13,11 @@
 // detached.
 #pragma once
 
-#include "config/node_options.hpp"
 #include "runtime/base/clock.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/simulated/simulated_file_system.hpp"
 #include <troupe/cluster_access.hpp>
+#include <troupe/error.hpp>
+#include <troupe/node_options.hpp>
 
 #include <chrono>
 #include <cstdint>

@@ -1,7 +1,7 @@
 #include "runtime/base/bytes.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/file_range.hpp"
+#include <troupe/check.hpp>
 
 #include <cstdlib>
 #include <cstring>

@@ -1,4 +1,4 @@
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <array>
 

@@ -1,8 +1,8 @@
 // Bounded reading of the files that users supply: configurations, keys, certificates, secrets and JSON.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/limits.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <string>

@@ -1,7 +1,7 @@
 // For the checks of options: keeps the first mistake.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <concepts>
 #include <cstdint>

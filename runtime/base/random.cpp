@@ -1,6 +1,6 @@
 #include "runtime/base/random.hpp"
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <sys/random.h>
 

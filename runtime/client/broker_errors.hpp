@@ -1,8 +1,8 @@
 // What the error codes of a broker mean to a client.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/wire/error_code.hpp"
+#include <troupe/error.hpp>
 
 #include <optional>
 

@@ -1,7 +1,7 @@
 #include "runtime/client/credit_ledger.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

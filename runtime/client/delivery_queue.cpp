@@ -1,8 +1,8 @@
 #include "runtime/client/delivery_queue.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/record/batch_parts.hpp"
 #include "runtime/record/batch_view.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <cstring>

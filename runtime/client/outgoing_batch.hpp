@@ -2,10 +2,10 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/client/credit_ledger.hpp"
 #include "runtime/record/batch_warrant.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <string>

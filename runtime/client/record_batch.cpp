@@ -1,6 +1,6 @@
+#include <troupe/check.hpp>
 #include <troupe/record_batch.hpp>
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/client/open_batches.hpp"
 #include "runtime/record/batch_view.hpp"

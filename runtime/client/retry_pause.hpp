@@ -1,7 +1,7 @@
 // How long a client waits before it tries again. Pure.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 

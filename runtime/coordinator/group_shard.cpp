@@ -1,7 +1,7 @@
 #include "runtime/coordinator/group_shard.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/coordinator/streams/streams_commands.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <iterator>

@@ -2,8 +2,8 @@
 // replica whose disk is gone from a new one, and replacing it is what completes a move. See docs/formats.md.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
+#include <troupe/error.hpp>
 
 #include <string>
 #include <string_view>

@@ -2,8 +2,8 @@
 // manager and the partition. It ends when the copy can begin.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
+#include <troupe/error.hpp>
 
 #include <mutex>
 #include <optional>

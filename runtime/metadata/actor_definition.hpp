@@ -2,8 +2,8 @@
 // changed with Kafka's config APIs: AlterConfigs with no entries deletes it.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/metadata/configs/config_option.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <map>

@@ -1,11 +1,11 @@
 // What the controller is asked to decide, and its answers.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/metadata/compiled_variant.hpp"
 #include "runtime/metadata/configs/broker_config.hpp"
 #include "runtime/metadata/link_commands.hpp"
 #include "runtime/metadata/records.hpp"
+#include <troupe/error.hpp>
 
 #include <compare>
 #include <optional>

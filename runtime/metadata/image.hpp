@@ -3,7 +3,6 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/metadata/basic_types.hpp"
 #include "runtime/metadata/metadata_version.hpp"
 #include "runtime/metadata/moves.hpp"
@@ -11,6 +10,7 @@
 #include "runtime/metadata/shared_state.hpp"
 #include "runtime/metadata/sickness.hpp"
 #include "runtime/metadata/tier_state.hpp"
+#include <troupe/error.hpp>
 
 #include <map>
 #include <memory>

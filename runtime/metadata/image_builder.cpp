@@ -1,5 +1,4 @@
 // Applies records to an image.
-#include "runtime/base/check.hpp"
 #include "runtime/base/cluster_lineage.hpp"
 #include "runtime/metadata/borrowing_table.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
@@ -9,6 +8,7 @@
 #include "runtime/metadata/records.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/metadata/topic_name.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <set>

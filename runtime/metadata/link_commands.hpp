@@ -1,8 +1,8 @@
 // What the controller is asked about cluster links.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/metadata/records.hpp"
+#include <troupe/error.hpp>
 
 namespace troupe::metadata {
 

@@ -1,7 +1,7 @@
 // A cluster link's settings, and the rules for them and its name.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <memory>

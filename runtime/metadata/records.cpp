@@ -1,9 +1,9 @@
 #include "runtime/metadata/records.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/metadata/archive/framing.hpp"
 #include "runtime/metadata/archive/link_records_archive.hpp"
+#include <troupe/check.hpp>
 
 #include <boost/archive/binary_iarchive.hpp>
 #include <boost/archive/binary_oarchive.hpp>

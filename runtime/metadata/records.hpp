@@ -14,7 +14,6 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/metadata/basic_types.hpp"
 #include "runtime/metadata/compiled_variant.hpp"
@@ -23,6 +22,7 @@
 #include "runtime/metadata/security_types.hpp"
 #include "runtime/metadata/sickness.hpp"
 #include "runtime/metadata/tier_state.hpp"
+#include <troupe/error.hpp>
 
 #include <optional>
 #include <span>

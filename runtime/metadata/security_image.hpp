@@ -1,10 +1,10 @@
 // The ACLs, users and quotas of a metadata image. Copies share their storage, and a change costs O(log n).
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/metadata/basic_types.hpp"
 #include "runtime/metadata/persistent_map.hpp"
 #include "runtime/metadata/security_types.hpp"
+#include <troupe/error.hpp>
 
 #include <map>
 #include <tuple>

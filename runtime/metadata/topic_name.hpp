@@ -1,7 +1,7 @@
 // Which names topics may have.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <string_view>
 

@@ -1,11 +1,11 @@
 #include "runtime/mirror/mirrored_batches.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/record/batch_parts.hpp"
 #include "runtime/record/builder.hpp"
 #include "runtime/record/thin_batch.hpp"
 #include "runtime/record/transactional_producer_id.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

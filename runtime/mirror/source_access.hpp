@@ -2,9 +2,9 @@
 #pragma once
 
 #include "runtime/metadata/link_state.hpp"
-#include "runtime/security/client_security.hpp"
 #include "runtime/wire/api_versions.hpp"
 #include "runtime/wire/describe_cluster.hpp"
+#include <troupe/client_security.hpp>
 
 namespace troupe::mirror {
 

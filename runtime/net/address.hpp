@@ -1,7 +1,7 @@
 // A host and a port as users write them. Nothing here does I/O.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <optional>

@@ -1,7 +1,7 @@
 // An event loop on Boost.Asio. This header keeps Asio out of its users' builds.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <functional>
 #include <memory>

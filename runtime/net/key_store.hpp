@@ -1,7 +1,7 @@
 // Reads certificates and private keys from PEM, DER, PKCS #12 and JKS.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <memory>
 #include <string>

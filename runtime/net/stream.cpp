@@ -1,7 +1,7 @@
 #include "runtime/net/stream.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/file_range.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <array>

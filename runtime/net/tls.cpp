@@ -1,8 +1,8 @@
 #include "runtime/net/tls.hpp"
 
 #include "runtime/base/bundle.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/net/address.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <ctime>

@@ -1,8 +1,8 @@
 // TLS configuration for servers, clients and peers, by OpenSSL.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/net/key_store.hpp"
+#include <troupe/error.hpp>
 
 #include <functional>
 #include <memory>

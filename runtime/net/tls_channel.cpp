@@ -1,6 +1,6 @@
 #include "runtime/net/tls_channel.hpp"
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <array>
 #include <utility>

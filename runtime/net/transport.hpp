@@ -1,9 +1,9 @@
 // One connected socket to another node, plain or with TLS, during the handshake. Then a stream takes it over.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/net/socket.hpp"
 #include "runtime/net/tls.hpp"
+#include <troupe/error.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
 // The settings that AWS's SDKs share: environment variables, ~/.aws/config and ~/.aws/credentials.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <functional>
 #include <map>

@@ -1,8 +1,8 @@
 #include "runtime/object_store/http_exchange.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/text.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
 #include "runtime/object_store/http_transfers.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/clock.hpp"
 #include "runtime/object_store/http_exchange.hpp"
+#include <troupe/check.hpp>
 
 #include <array>
 #include <csignal>

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <functional>
 #include <map>

@@ -1,7 +1,7 @@
 // What the parsers of S3's and the credential services' responses share.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <initializer_list>
 #include <optional>

@@ -1,7 +1,7 @@
 // The URLs of the options object_store and object_store_endpoint. Errors are errc::invalid_argument.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <variant>
 

@@ -1,7 +1,7 @@
 #include "runtime/raft/codec.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/raft/membership.hpp"
+#include <troupe/check.hpp>
 
 namespace troupe::raft {
 

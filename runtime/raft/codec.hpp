@@ -18,8 +18,8 @@
 // The entries of an append follow its `log` without a gap, so that their indices need not be told.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/raft/types.hpp"
+#include <troupe/error.hpp>
 
 namespace troupe::raft {
 

@@ -1,7 +1,7 @@
 // The inputs and the rounds; what a member does in each role is in election.cpp, leader.cpp and follower.cpp.
 #include "runtime/raft/core.hpp"
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

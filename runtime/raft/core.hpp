@@ -20,11 +20,11 @@
 // nothing.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/raft/log.hpp"
 #include "runtime/raft/progress.hpp"
 #include "runtime/raft/types.hpp"
+#include <troupe/error.hpp>
 
 #include <map>
 #include <optional>

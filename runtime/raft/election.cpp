@@ -18,9 +18,9 @@
 //
 // A lone voter goes from follower over candidate to leader when it starts. A term never goes back, and a
 // vote, once given, stands for the rest of its term. Observers are followers and stay so.
-#include "runtime/base/check.hpp"
 #include "runtime/raft/core.hpp"
 #include "runtime/raft/membership.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

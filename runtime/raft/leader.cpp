@@ -1,6 +1,6 @@
 // What a leader does: appends, tells everybody, finds out who has what, and commits.
-#include "runtime/base/check.hpp"
 #include "runtime/raft/core.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

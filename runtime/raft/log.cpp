@@ -1,7 +1,7 @@
 #include "runtime/raft/log.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/raft/membership.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

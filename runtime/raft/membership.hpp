@@ -6,8 +6,8 @@
 #pragma once
 
 #include "runtime/base/cursor.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/raft/types.hpp"
+#include <troupe/error.hpp>
 
 namespace troupe::raft {
 

@@ -1,8 +1,8 @@
 #include "runtime/record/batch_view.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/record/batch_parts.hpp"
+#include <troupe/check.hpp>
 
 #include <limits>
 #include <string>

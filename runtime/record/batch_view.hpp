@@ -4,9 +4,9 @@
 
 #include "runtime/base/bytes.hpp"
 #include "runtime/base/cursor.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/record/batch_format.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <optional>

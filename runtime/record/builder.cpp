@@ -1,9 +1,9 @@
 #include "runtime/record/builder.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/record/batch_parts.hpp"
 #include "runtime/record/compression.hpp"
 #include "runtime/record/varint.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <bit>

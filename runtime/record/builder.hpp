@@ -2,11 +2,11 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/record/batch_format.hpp"
 #include "runtime/record/batch_warrant.hpp"
 #include "runtime/record/record_view.hpp"
+#include <troupe/error.hpp>
 
 #include <cstddef>
 #include <cstdint>

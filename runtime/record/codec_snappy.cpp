@@ -1,9 +1,9 @@
 // Raw snappy gives a block's size at its start, and libsnappy decompresses a block as a whole. What a block
 // claims is checked against the budget and against what its bytes could possibly give before any memory is
 // taken.
-#include "runtime/base/check.hpp"
 #include "runtime/base/cursor.hpp"
 #include "runtime/record/codec.hpp"
+#include <troupe/check.hpp>
 
 #include <cstring>
 #include <utility>

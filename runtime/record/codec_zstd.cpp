@@ -1,5 +1,5 @@
-#include "runtime/base/check.hpp"
 #include "runtime/record/codec.hpp"
+#include <troupe/check.hpp>
 
 #include <zstd.h>
 

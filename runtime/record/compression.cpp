@@ -1,7 +1,7 @@
 #include "runtime/record/compression.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/record/codec.hpp"
+#include <troupe/check.hpp>
 
 #include <cstdlib>
 #include <string>

@@ -13,9 +13,9 @@
 // request, so that a few bytes that claim to be gigabytes never cost more memory than the cap.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/record/batch_format.hpp"
+#include <troupe/error.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -1,10 +1,10 @@
 // Looking for a record inside of one batch, compressed or not, without holding its records in memory.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/record/compression.hpp"
+#include <troupe/error.hpp>
 
 #include <optional>
 

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/record/compression.hpp"
+#include <troupe/error.hpp>
 
 #include <optional>
 

@@ -3,10 +3,10 @@
 // them. Only for this room.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/record/compression.hpp"
 #include "runtime/record/record_parse.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <memory>

@@ -1,7 +1,7 @@
 #include "runtime/record/record_view.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/record/record_parse.hpp"
+#include <troupe/check.hpp>
 
 #include <utility>
 

@@ -7,10 +7,10 @@
 //     A size of -1 stands for "null"; a header's key cannot be null.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/record/compression.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <optional>

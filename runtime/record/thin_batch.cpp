@@ -1,8 +1,8 @@
 #include "runtime/record/thin_batch.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/record/batch_parts.hpp"
 #include "runtime/record/varint.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <array>

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/record/record_view.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <functional>

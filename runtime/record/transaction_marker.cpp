@@ -1,10 +1,10 @@
 #include "runtime/record/transaction_marker.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/cursor.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/record/builder.hpp"
 #include "runtime/record/record_view.hpp"
+#include <troupe/check.hpp>
 
 #include <array>
 

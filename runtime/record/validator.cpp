@@ -1,7 +1,7 @@
 #include "runtime/record/validator.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/record/record_scan.hpp"
+#include <troupe/check.hpp>
 
 #include <string>
 

@@ -4,11 +4,11 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/record/batch_warrant.hpp"
 #include "runtime/record/compression.hpp"
+#include <troupe/error.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -1,8 +1,8 @@
 // JSON from requests and stored records, without exceptions. Only for this module.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/schema/format.hpp"
+#include <troupe/error.hpp>
 
 #include <nlohmann/json.hpp>
 

@@ -1,9 +1,9 @@
 #include "runtime/registry/registry.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/registry/route_call.hpp"
+#include <troupe/check.hpp>
 
 namespace troupe::registry {
 

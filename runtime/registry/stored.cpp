@@ -1,8 +1,8 @@
 #include "runtime/registry/stored.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/registry/json.hpp"
 #include "runtime/schema/framing.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 #include "runtime/replication/follower_core.hpp"
 
 #include "runtime/base/backoff.hpp"
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "runtime/replication/leader_core.hpp"
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <utility>

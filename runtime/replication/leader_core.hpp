@@ -20,12 +20,12 @@
 //   - A replica that has less on disk than it said in the same life does not count before its next life.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/replication/epochs.hpp"
 #include "runtime/replication/offset_heap.hpp"
 #include "runtime/replication/parked_queue.hpp"
 #include "runtime/replication/replica_messages.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <optional>

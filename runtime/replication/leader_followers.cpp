@@ -1,6 +1,6 @@
 // The leader's answers to followers: who may have what, and what their questions tell.
-#include "runtime/base/check.hpp"
 #include "runtime/replication/leader_core.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <utility>

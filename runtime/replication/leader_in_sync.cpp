@@ -1,7 +1,7 @@
 // The leader's part in deciding who is in sync: it proposes, the controller decides. One proposal is under way at a
 // time. What it would add counts as in sync from the moment of asking until a newer state rules it out.
-#include "runtime/base/check.hpp"
 #include "runtime/replication/leader_core.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <utility>

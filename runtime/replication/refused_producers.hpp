@@ -4,8 +4,8 @@
 // at all. Pure; of one leadership.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <map>

@@ -34,10 +34,10 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/replication/epochs.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <string_view>

@@ -2,7 +2,7 @@
 // and a bound on their work.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <string>
 #include <string_view>

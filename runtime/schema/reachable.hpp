@@ -1,7 +1,7 @@
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/schema/limits.hpp"
+#include <troupe/error.hpp>
 
 #include <set>
 #include <string>

@@ -4,8 +4,8 @@
 // errc::invalid_record for a record that does not match, and errc::too_large for input beyond limits.hpp.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/schema/format.hpp"
+#include <troupe/error.hpp>
 
 #include <map>
 #include <memory>

@@ -1,9 +1,9 @@
 #include "runtime/schema_client/failover.hpp"
 
 #include "runtime/base/backoff.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/base/text.hpp"
 #include "runtime/schema_client/documents.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <chrono>

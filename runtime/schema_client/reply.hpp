@@ -1,7 +1,7 @@
 // The result of a call to a schema registry.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 namespace troupe::schema_client {
 

@@ -1,7 +1,7 @@
 // The port through which a registry_client reaches one server, and its implementation on HTTP.
 #pragma once
 
-#include "runtime/security/client_security.hpp"
+#include <troupe/client_security.hpp>
 
 #include <cstdint>
 #include <vector>

@@ -1,8 +1,8 @@
 // Names and validation of ACLs.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/metadata/security_types.hpp"
+#include <troupe/error.hpp>
 
 #include <vector>
 

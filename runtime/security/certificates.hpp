@@ -4,8 +4,8 @@
 // The id is a URI in the certificate's subject alternative name (RFC 5280, 4.2.1.6): urn:troupe:node:1
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
+#include <troupe/error.hpp>
 
 #include <optional>
 #include <string>

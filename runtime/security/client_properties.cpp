@@ -1,11 +1,11 @@
 // Translates the properties of Kafka's Java client and of librdkafka into client_security.
 #include "runtime/base/clock.hpp"
-#include "runtime/security/client_security.hpp"
 #include "runtime/security/http_client.hpp"
 #include "runtime/security/json_fields.hpp"
 #include "runtime/security/key_store.hpp"
 #include "runtime/security/properties.hpp"
 #include "runtime/security/text.hpp"
+#include <troupe/client_security.hpp>
 
 #include <filesystem>
 #include <mutex>

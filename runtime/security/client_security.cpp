@@ -1,4 +1,4 @@
-#include "runtime/security/client_security.hpp"
+#include <troupe/client_security.hpp>
 
 #include "runtime/security/text.hpp"
 

@@ -1,7 +1,7 @@
 #include "runtime/security/crypto.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/security/openssl_handles.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

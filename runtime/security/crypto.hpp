@@ -2,7 +2,7 @@
 #pragma once
 
 #include "runtime/metadata/security_types.hpp"
-#include "runtime/security/client_security.hpp"
+#include <troupe/client_security.hpp>
 
 namespace troupe::security {
 

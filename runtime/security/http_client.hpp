@@ -1,7 +1,7 @@
 // One blocking HTTP or HTTPS request, on libcurl.
 #pragma once
 
-#include "runtime/security/client_security.hpp"
+#include <troupe/client_security.hpp>
 
 #include <utility>
 #include <vector>

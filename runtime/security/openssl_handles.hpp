@@ -1,7 +1,7 @@
 // Owning pointers and conversions for OpenSSL's C interface.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <memory>
 

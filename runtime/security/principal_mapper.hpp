@@ -1,9 +1,9 @@
 // Kafka's ssl.principal.mapping.rules: from a client certificate's subject to a user name.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/net/subject.hpp"
 #include "runtime/security/principal.hpp"
+#include <troupe/error.hpp>
 
 #include <memory>
 #include <optional>

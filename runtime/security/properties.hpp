@@ -1,7 +1,7 @@
 // The text formats of a Kafka client's configuration: Java properties, and the JAAS entry inside them.
 #pragma once
 
-#include "runtime/security/client_security.hpp"
+#include <troupe/client_security.hpp>
 
 #include <map>
 

@@ -1,7 +1,7 @@
 // The client side of one SASL exchange. It does no I/O apart from calling the token callback.
 #pragma once
 
-#include "runtime/security/client_security.hpp"
+#include <troupe/client_security.hpp>
 
 namespace troupe::security {
 

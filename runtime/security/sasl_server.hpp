@@ -3,7 +3,7 @@
 
 #include "runtime/base/types.hpp"
 #include "runtime/metadata/security_types.hpp"
-#include "runtime/security/client_security.hpp"
+#include <troupe/client_security.hpp>
 
 #include <memory>
 

@@ -1,7 +1,7 @@
 // String and file helpers shared by this module's parsers.
 #pragma once
 
-#include "runtime/security/client_security.hpp"
+#include <troupe/client_security.hpp>
 
 #include <algorithm>
 #include <span>

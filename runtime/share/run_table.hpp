@@ -1,8 +1,8 @@
 // The offsets of a delivery window as runs in the same state, with the indexes that spare a fetch from scanning them.
 #pragma once
 
-#include "runtime/base/check.hpp"
 #include "runtime/share/delivery_window.hpp"
+#include <troupe/check.hpp>
 
 #include <limits>
 #include <map>

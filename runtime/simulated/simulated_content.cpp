@@ -1,6 +1,6 @@
 #include "runtime/simulated/simulated_content.hpp"
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <cstring>

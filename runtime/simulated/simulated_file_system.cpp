@@ -1,9 +1,9 @@
 #include "runtime/simulated/simulated_file_system.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/simulated/simulated_nodes.hpp"
 #include "runtime/storage/fs/aligned_buffer.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 #include "runtime/simulated/simulated_object_store.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/object_store/object_store_checks.hpp"
+#include <troupe/check.hpp>
 
 #include <set>
 

@@ -1,8 +1,8 @@
 #include "runtime/storage/checkpoint_entries.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/storage/checkpoint_fields.hpp"
 #include "runtime/storage/log/packed_producer.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <utility>

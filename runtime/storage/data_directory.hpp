@@ -8,13 +8,13 @@
 //   topics/           see segment_files.hpp
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/storage/checkpoint.hpp"
 #include "runtime/storage/fs/file_system.hpp"
 #include "runtime/storage/journal/journal.hpp"
 #include "runtime/storage/segment/segment_store.hpp"
+#include <troupe/error.hpp>
 
 #include <array>
 #include <cstdint>

@@ -1,11 +1,11 @@
 // Looks at the data directory of a stopped node: for `troupe log verify` and `troupe log dump`. Reads only.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/storage/data_directory.hpp"
 #include "runtime/storage/fs/file_system.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <functional>

@@ -1,9 +1,9 @@
 #include "runtime/tier/data_object.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/tier/framing.hpp"
+#include <troupe/check.hpp>
 
 namespace troupe::tier {
 

@@ -3,7 +3,7 @@
 
 #include "runtime/base/bytes.hpp"
 #include "runtime/base/cursor.hpp"
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <functional>
 

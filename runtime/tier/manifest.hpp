@@ -2,9 +2,9 @@
 // further data objects.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/storage/log/epoch_cache.hpp"
 #include "runtime/tier/layout.hpp"
+#include <troupe/error.hpp>
 
 #include <memory>
 #include <span>

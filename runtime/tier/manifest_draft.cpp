@@ -4,7 +4,7 @@
 #include "runtime/record/transactional_producer_id.hpp"
 #include "runtime/storage/log/batch_facts.hpp"
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

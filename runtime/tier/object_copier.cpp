@@ -1,7 +1,7 @@
 #include "runtime/tier/object_copier.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/tier/due_time.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

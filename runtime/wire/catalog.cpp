@@ -1,6 +1,6 @@
 #include "runtime/wire/catalog.hpp"
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <array>

@@ -1,11 +1,11 @@
 // The definitions behind message.hpp, for the files that instantiate them.
 #pragma once
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/wire/decoder.hpp"
 #include "runtime/wire/encoder.hpp"
 #include "runtime/wire/printer.hpp"
+#include <troupe/check.hpp>
 
 namespace troupe::wire {
 

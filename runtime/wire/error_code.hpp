@@ -1,7 +1,7 @@
 // Kafka's error codes, with the names of its protocol guide.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <string>

@@ -3,10 +3,10 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/wire/catalog.hpp"
 #include "runtime/wire/field.hpp"
+#include <troupe/error.hpp>
 
 #include <cstddef>
 #include <optional>

@@ -2,8 +2,8 @@
 // site that takes everything, in small pieces, which split chunked bodies at every place.
 #include "actors/admin/console/arguments.hpp"
 #include "actors/http/trace_context.hpp"
-#include "runtime/base/check.hpp"
 #include "tests/support/http_session_client.hpp"
+#include <troupe/check.hpp>
 
 namespace {
 

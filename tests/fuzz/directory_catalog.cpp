@@ -1,8 +1,8 @@
 // The catalog of a node's data directories, as it is and with its checksum put right.
-#include "runtime/base/check.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/directories/replica_locations.hpp"
 #include "tests/fuzz/fuzz.hpp"
+#include <troupe/check.hpp>
 
 using namespace troupe;
 

@@ -4,9 +4,9 @@
 #include "actors/http_listener/record_text.hpp"
 #include "actors/http_listener/request_body.hpp"
 #include "actors/http_listener/stream_position.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/base/text.hpp"
+#include <troupe/check.hpp>
 
 #include <nlohmann/json.hpp>
 

@@ -2,7 +2,7 @@
 // when a CHECK of its own fails: each states what must hold for whatever comes in.
 #pragma once
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <cstddef>
 #include <cstdint>

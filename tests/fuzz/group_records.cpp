@@ -1,10 +1,10 @@
 // The records of __consumer_offsets and the payloads of classic consumers: what decodes survives a round trip.
 #include "runtime/coordinator/group_records.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/cursor.hpp"
 #include "runtime/coordinator/consumer/classic_payloads.hpp"
 #include "tests/unit/runtime/coordinator/test_catalog.hpp"
+#include <troupe/check.hpp>
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace troupe::coordinator;

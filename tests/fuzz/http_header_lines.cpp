@@ -1,6 +1,6 @@
 // No header that is accepted can end its line or name another header.
 #include "actors/builtin/http_header_lines.hpp"
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace troupe::builtin;

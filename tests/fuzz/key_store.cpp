@@ -1,7 +1,7 @@
 // Key stores in every format, and the subjects of their certificates.
 #include "runtime/net/key_store.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/net/subject.hpp"
+#include <troupe/check.hpp>
 
 #include <openssl/x509.h>
 

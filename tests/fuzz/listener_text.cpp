@@ -1,7 +1,7 @@
 // Addresses, listeners and connection limits as users write them. What parses can be written and parsed again.
 #include "config/node/listener.hpp"
 #include "config/node/listener_security.hpp"
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace troupe;

@@ -1,6 +1,6 @@
 // A stored position of file_source is refused, or survives being written and read again.
 #include "actors/builtin/log_position.hpp"
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 using troupe::builtin::log_position;
 

@@ -1,6 +1,6 @@
 // RE2 finds nothing wrong with a translated pattern but what the pattern itself has.
 #include "actors/builtin/lua/pattern_syntax.hpp"
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <re2/re2.h>
 

@@ -1,6 +1,6 @@
 // The text of a script, which is checked but not run. Each finding names one of its lines.
 #include "actors/builtin/lua/script_check.hpp"
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

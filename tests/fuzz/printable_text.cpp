@@ -1,6 +1,6 @@
 // Escaped text is well-formed UTF-8 without control characters, and escaping it again changes nothing.
-#include "runtime/base/check.hpp"
 #include "runtime/base/text.hpp"
+#include <troupe/check.hpp>
 
 #include <cstdint>
 

@@ -1,6 +1,6 @@
 // Whatever /proc and the cgroup files hold, the limits are positive and give a usable memory plan.
-#include "runtime/base/check.hpp"
 #include "runtime/memory/memory_plan.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <sstream>

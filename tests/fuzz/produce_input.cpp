@@ -2,7 +2,7 @@
 #include "actors/operations/byte_format.hpp"
 #include "actors/operations/offset_file.hpp"
 #include "cli/produce/input_format.hpp"
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,6 @@
 // A condition, a line break and a record. Of = and !=, exactly one holds. Choosing fields leaves valid JSON.
 #include "runtime/schema_client/record_filter.hpp"
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

@@ -2,7 +2,7 @@
 // agrees with the general one.
 #include "actors/builtin/line_parser.hpp"
 #include "actors/builtin/time_parser.hpp"
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace troupe::builtin;

@@ -1,5 +1,4 @@
 // The parsers of runtime/security. The first byte picks one. No input logs in, because no credential is known to it.
-#include "runtime/base/check.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/net/ip_range.hpp"
 #include "runtime/security/authorizer.hpp"
@@ -9,6 +8,7 @@
 #include "runtime/security/sasl_client.hpp"
 #include "runtime/security/text.hpp"
 #include "runtime/security/token_validator.hpp"
+#include <troupe/check.hpp>
 
 using namespace troupe;
 using namespace troupe::security;

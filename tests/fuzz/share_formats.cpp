@@ -1,7 +1,7 @@
 // The peer messages, stored runs and durations of share groups. group_records.cpp covers their records.
-#include "runtime/base/check.hpp"
 #include "runtime/share/delivery_window.hpp"
 #include "runtime/share/peer_messages.hpp"
+#include <troupe/check.hpp>
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace troupe;

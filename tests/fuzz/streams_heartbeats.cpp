@@ -1,9 +1,9 @@
 // A series of StreamsGroupHeartbeat bodies, each after a byte with its size. No topology or sequence breaks the group
 // or gives a task two active owners.
-#include "runtime/base/check.hpp"
 #include "runtime/base/cursor.hpp"
 #include "runtime/coordinator/streams/streams_commands.hpp"
 #include "tests/unit/runtime/coordinator/group_story.hpp"
+#include <troupe/check.hpp>
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace troupe;

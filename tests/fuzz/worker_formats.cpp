@@ -1,6 +1,5 @@
 // Commit metadata and worker reports: whatever is read can be written and read again unchanged. Any rows of
 // timers and windows can be restored.
-#include "runtime/base/check.hpp"
 #include "runtime/worker/asks/requests.hpp"
 #include "runtime/worker/asks/state_read.hpp"
 #include "runtime/worker/calls/call_ids.hpp"
@@ -15,6 +14,7 @@
 #include "runtime/worker/rescale/rescale_plan.hpp"
 #include "runtime/worker/time/idleness.hpp"
 #include "runtime/worker/time/window_table.hpp"
+#include <troupe/check.hpp>
 
 namespace {
 

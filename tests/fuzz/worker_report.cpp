@@ -1,6 +1,6 @@
 // A node's report about its actors: any text is a report or an error, and a report survives a round trip.
-#include "runtime/base/check.hpp"
 #include "runtime/worker/placement/report.hpp"
+#include <troupe/check.hpp>
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace troupe::worker;

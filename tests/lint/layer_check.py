@@ -13,7 +13,7 @@ import tempfile
 
 import folder_rules
 from rooms import (FEATURE_HEADERS, FEATURE_WORDS, FEATURES, HEADER_ONLY, OPT_IN, OUTSIDE, PARTITION, PLAIN_PATHS,
-                   ROOMS, SERVER_ONLY, USERS, allowed, may_link, room_of)
+                   ROOMS, USERS, allowed, may_be_installed, may_link, room_of)
 from runtime_rules import plain_structs, violations
 
 SOURCES = (".cpp", ".hpp")
@@ -82,8 +82,8 @@ def check_public(root):
         seen, chains = {path}, [[path]]
         while chains:
             chain = chains.pop()
-            if chain[-1].startswith(SERVER_ONLY):
-                problems.append(f"{path}:1: a public header pulls in server code: {' -> '.join(chain[1:])}")
+            if room_of(chain[-1]) and not may_be_installed(chain[-1]):
+                problems.append(f"{path}:1: a public header pulls in an internal one: {' -> '.join(chain[1:])}")
             elif is_opt_in(chain[-1], path):
                 problems.append(f"{path}:1: a public header pulls in a codec or its library: {' -> '.join(chain[1:])}")
             elif os.path.isfile(os.path.join(root, chain[-1])):
@@ -188,6 +188,9 @@ def plant(root, path, text):
 
 GOOD = {
     "include/troupe/producer.hpp": "#include <caf/all.hpp>\n",
+    "include/troupe/cluster_access.hpp": '#include "actors/interface/cluster_handles.hpp"\n',
+    "actors/interface/cluster_handles.hpp": "",
+    "runtime/metadata/image.hpp": "",
     "runtime/metadata/controller/controller_core.hpp": "",
     "actors/interface/a.hpp": '#include "runtime/metadata/controller/controller_core.hpp"\n',
     "runtime/base/a.hpp": "#include <vector>\n",
@@ -220,6 +223,8 @@ GOOD = {
 
 BAD = {
     "the controller behind a public header": ("include/troupe/consumer.hpp", '#include "actors/interface/a.hpp"\n'),
+    "the metadata image in a public header": ("include/troupe/consumer.hpp", '#include "runtime/metadata/image.hpp"\n'),
+    "an actor's messages behind an installed header": ("actors/interface/cluster_handles.hpp", '#include "actors/interface/a.hpp"\n'),
     "a codec's library behind a public header": ("include/troupe/consumer.hpp", "#include <nlohmann/json.hpp>\n"),
     "an actor's public header in a core": ("runtime/client/b.cpp", "#include <troupe/producer.hpp>\n"),
     "a public header of no room": ("include/troupe/other.hpp", "\n"),
@@ -279,6 +284,8 @@ def self_test():
             found = check(root)
             assert len(found) == 1, f"planted '{name}': {found}"
             os.remove(os.path.join(root, path))
+            if path in GOOD:
+                plant(root, path, GOOD[path])
         assert check(root) == []
     print(f"self-test: {len(BAD)} planted violations found, {len(GOOD)} good files accepted")
 

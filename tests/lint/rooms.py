@@ -97,10 +97,10 @@ ROOMS = {
                           "runtime/metrics", "runtime/monitoring"],
     "runtime/worker": ["runtime/base", "runtime/client", "runtime/record", "runtime/wire"],
     "actors/worker": ["actors/scheduler", "actors/client", "actors/interface", "actors/remote", "actors/supervision", "runtime/base",
-                      "runtime/client", "runtime/memory:free_memory", "runtime/metadata", "runtime/record", "runtime/security:client_security", "runtime/wire", "runtime/worker"],
+                      "runtime/client", "runtime/memory:free_memory", "runtime/metadata", "runtime/record", "runtime/security:public", "runtime/wire", "runtime/worker"],
     "actors/application": ["runtime/schema_client:record_filter", "runtime/security:crypto",
                            "actors/admin_client", "actors/client", "actors/interface", "actors/remote", "actors/supervision", "actors/worker",
-                           "actors/scheduler", "runtime/base", "runtime/client", "runtime/metadata", "runtime/security:client_security", "runtime/wire", "runtime/worker"],
+                           "actors/scheduler", "runtime/base", "runtime/client", "runtime/metadata", "runtime/security:public", "runtime/wire", "runtime/worker"],
     "actors/typed_records": ["actors/worker", "runtime/base", "runtime/schema", "runtime/schema_client", "runtime/worker:public"],
     "actors/builtin": ["runtime/record:builder", "runtime/security:crypto",
                        "actors/typed_records:public", "actors/worker", "config", "runtime/base", "runtime/metadata", "runtime/schema",
@@ -169,13 +169,17 @@ FOLDER_CYCLES = {
 
 # The headers of include/troupe. Each follows the rules of the room that implements it.
 PUBLIC = {
+    "runtime/base": ["check", "error"],
     "runtime/wire": ["kafka_messages"],
+    "runtime/security": ["client_security"],
+    "config": ["node_options"],
+    "actors/scheduler": ["nonblocking_clock"],
     "runtime/client": ["assignor", "consumer_options", "group_options", "group_types", "new_record", "producer_options",
                        "record_batch", "share_types"],
     "actors/interface": ["blocking", "cluster_access"],
     "actors/client": ["consumer", "group_consumer", "group_member", "producer", "share_consumer", "transactional_producer"],
     "actors/admin_client": ["admin", "security_admin"],
-    "actors/remote": ["kafka_request", "remote_cluster"],
+    "actors/remote": ["kafka_request", "remote_cluster", "remote_options"],
     "actors/node": ["embedded_node"],
     "actors/worker": ["actor_handler", "application", "boost_codec", "context", "entity", "handler", "join", "json_codec", "json_numbers", "store", "table", "timer",
                       "windows"],
@@ -185,10 +189,21 @@ PUBLIC = {
     "actors/testing": ["test_cluster", "test_node"],
 }
 
-# What no public header may include, directly or not.
-SERVER_ONLY = ("runtime/metadata/controller/controller_core", "runtime/raft/", "runtime/replication/", "actors/broker/",
-               "actors/controller/", "actors/coordinator/", "actors/kafka/", "actors/node/", "actors/partition/",
-               "actors/peer/", "actors/storage/", "actors/tier/")
+# The internal headers that public ones may include, directly or not, and that are therefore installed: folder -> names.
+# They hold plain types that the API's signatures name. Add neither the metadata image nor the messages of an actor.
+INSTALLED = {
+    "actors/interface": "cluster_handles",
+    "runtime/base": "bytes clock cursor limits named near_word random types",
+    "runtime/metadata": "actor_definition configs/config_option security_types",
+    "runtime/record": "batch_format batch_view compression record_view",
+    "runtime/security": "acl crypto quota",
+    "runtime/simulated": "simulated_content simulated_file_system",
+    "runtime/storage": "fs/file_system",
+    "runtime/worker": "placement/report",
+}
+# So are the Kafka messages of this module, but not these parts of their implementation.
+WIRE = "runtime/wire"
+WIRE_INTERNALS = "codec decoder encoder error_pairs frame printer"
 
 # The only public headers that may include one of these, directly or not, so that other programs do not compile them.
 OPT_IN = {
@@ -199,7 +214,7 @@ OPT_IN = {
 }
 
 # A module, and a plain struct of a higher one that it includes without linking that library.
-HEADER_ONLY = {("runtime/metadata", "config/node_options.hpp"), ("actors/interface", "runtime/mirror/local_log.hpp"),
+HEADER_ONLY = {("runtime/metadata", "include/troupe/node_options.hpp"), ("actors/interface", "runtime/mirror/local_log.hpp"),
                ("actors/partition", "runtime/mirror/local_log.hpp")}
 
 # Optional features stay out of the core of actors/partition: see partition_feature.hpp. Only files in FEATURES may include a
@@ -237,6 +252,15 @@ def room_of(path):
         if (path == room or path.startswith(room + "/")) and (best is None or len(room) > len(best)):
             best = room
     return best
+
+
+def may_be_installed(header):
+    """Whether a public header may include this one, a path from the root."""
+    room = room_of(header)
+    name = header.removeprefix(f"{room}/").removesuffix(".hpp")
+    if room == WIRE:
+        return name not in WIRE_INTERNALS.split()
+    return header.startswith("include/") or name in INSTALLED.get(room, "").split()
 
 
 def allowed(room, header):

@@ -1,8 +1,8 @@
 // Helpers for tests of the object store layer.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "tests/support/check_contains.hpp"
+#include <troupe/error.hpp>
 
 #include <filesystem>
 #include <fstream>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/admin/http.hpp"
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <variant>
 #include <vector>

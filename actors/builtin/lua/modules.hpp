@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/builtin/lua/sandbox.hpp"
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 namespace troupe::builtin::lua {
 

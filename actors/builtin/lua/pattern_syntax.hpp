@@ -1,7 +1,7 @@
 // Translates Lua's patterns into RE2's syntax.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <string>
 #include <string_view>

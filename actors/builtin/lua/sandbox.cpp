@@ -2,7 +2,7 @@
 
 #include "actors/builtin/lua/json_tables.hpp"
 #include "actors/builtin/lua/read_only.hpp"
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <cstdlib>
 #include <cstring>

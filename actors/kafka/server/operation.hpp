@@ -7,8 +7,8 @@
 #include "actors/interface/session_messages.hpp"
 #include "actors/kafka/server/any_reply.hpp"
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/wire/header.hpp"
+#include <troupe/error.hpp>
 
 #include <algorithm>
 #include <chrono>

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "actors/kafka/server/outbox.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
+#include <troupe/error.hpp>
 
 #include <cstddef>
 #include <cstdint>

@@ -1,9 +1,9 @@
 #include "actors/partition/leader/append_validation.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/record/recompress.hpp"
 #include "runtime/record/validator.hpp"
+#include <troupe/check.hpp>
 
 namespace troupe {
 

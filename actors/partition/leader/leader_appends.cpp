@@ -1,13 +1,13 @@
 #include "actors/partition/leader/leader_appends.hpp"
 
 #include "actors/partition/leader/append_validation.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/base/compact_bytes.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/memory/producer_pool.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/storage/log/batch_facts.hpp"
 #include "runtime/storage/log/transaction_checks.hpp"
+#include <troupe/check.hpp>
 
 namespace troupe {
 

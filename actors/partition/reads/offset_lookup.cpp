@@ -2,8 +2,8 @@
 
 #include "actors/partition/reads/max_timestamp_search.hpp"
 #include "actors/storage/reader.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/record/inspect.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <utility>

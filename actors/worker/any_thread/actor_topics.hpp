@@ -1,6 +1,7 @@
 // The topics that an actor needs before its instances can start.
 #pragma once
 
+#include "actors/interface/broker_view.hpp"
 #include "actors/worker/any_thread/placed_settings.hpp"
 #include "runtime/metadata/image.hpp"
 

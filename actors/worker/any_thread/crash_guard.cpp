@@ -1,8 +1,8 @@
 #include "actors/worker/any_thread/crash_guard.hpp"
 
 #include "actors/scheduler/worker_count.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
+#include <troupe/check.hpp>
 
 #include <atomic>
 #include <csignal>

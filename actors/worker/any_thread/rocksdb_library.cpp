@@ -1,6 +1,6 @@
 #include "actors/worker/any_thread/rocksdb_library.hpp"
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <dlfcn.h>
 #include <rocksdb/env.h>

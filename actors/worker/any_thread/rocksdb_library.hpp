@@ -1,7 +1,7 @@
 // The functions of RocksDB's C interface that Troupe uses, from the shared library that it was built against.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <memory>
 #include <rocksdb/c.h>

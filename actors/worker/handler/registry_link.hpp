@@ -2,8 +2,7 @@
 // codecs links none.
 #pragma once
 
-#include "runtime/security/client_security.hpp"
-
+#include <troupe/client_security.hpp>
 #include <troupe/codec.hpp>
 
 #include <algorithm>

@@ -2,6 +2,7 @@
 // actor's state.
 #pragma once
 
+#include "actors/interface/broker_view.hpp"
 #include "actors/worker/any_thread/surveys.hpp"
 
 namespace troupe::worker {

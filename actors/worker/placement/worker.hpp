@@ -2,6 +2,7 @@
 // other nodes' workers. finish_work stops it in order.
 #pragma once
 
+#include "actors/interface/metadata_messages.hpp"
 #include "actors/interface/peer_messages.hpp"
 #include "actors/supervision/supervision_log.hpp"
 #include "runtime/metadata/actor_definition.hpp"

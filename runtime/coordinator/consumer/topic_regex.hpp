@@ -1,8 +1,8 @@
 // Subscriptions by regular expression, in RE2 syntax. The whole topic name must match.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/coordinator/cluster_catalog.hpp"
+#include <troupe/error.hpp>
 
 namespace troupe::coordinator {
 

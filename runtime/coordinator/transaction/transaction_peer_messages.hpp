@@ -7,9 +7,9 @@
 //   target        topic 16 B | partition i32 | producer id i64 | producer epoch i16
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/coordinator/transaction/transaction_commands.hpp"
 #include "runtime/record/transaction_marker.hpp"
+#include <troupe/error.hpp>
 
 namespace troupe::coordinator {
 

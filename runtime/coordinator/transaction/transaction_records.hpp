@@ -1,9 +1,9 @@
 // The records of __transaction_state, in Kafka's format with two tagged fields of our own (docs/formats.md).
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/coordinator/shard.hpp"
 #include "runtime/coordinator/transaction/transaction_commands.hpp"
+#include <troupe/error.hpp>
 
 namespace troupe::coordinator {
 

@@ -9,8 +9,8 @@
 //   empty, complete_*        -> none             the id expires
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/coordinator/transaction/transaction_commands.hpp"
+#include <troupe/error.hpp>
 
 #include <array>
 #include <optional>

@@ -1,9 +1,9 @@
 // The table of broker configs: derived from the declarations of topic options, node options and Kafka's other names
 // for them, plus the few that are none of these.
-#include "runtime/base/check.hpp"
 #include "runtime/metadata/configs/dead_letter_config.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <deque>

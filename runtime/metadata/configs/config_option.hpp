@@ -2,8 +2,8 @@
 // Kafka's, so that its tools and clients find what they expect.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/near_word.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <optional>

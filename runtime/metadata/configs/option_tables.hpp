@@ -1,8 +1,8 @@
 // The declarations of node and topic options. The table of broker configs is derived from them.
 #pragma once
 
-#include "config/node_options.hpp"
 #include "runtime/metadata/configs/option_row.hpp"
+#include <troupe/node_options.hpp>
 
 #include <span>
 

@@ -1,11 +1,11 @@
 #include "runtime/metadata/configs/topic_config.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/strings.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/configs/tier_config.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/metadata/topic_traits.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <utility>

@@ -1,9 +1,9 @@
 #include "runtime/metadata/controller/balancer.hpp"
 
-#include "config/node_options.hpp"
 #include "runtime/metadata/configs/option_tables.hpp"
 #include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/partition_queries.hpp"
+#include <troupe/node_options.hpp>
 
 #include <algorithm>
 #include <set>

@@ -1,7 +1,7 @@
 #include "runtime/metadata/controller/draft.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/cursor.hpp"
+#include <troupe/check.hpp>
 
 #include <utility>
 

@@ -2,9 +2,9 @@
 // partition evenly over the racks.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/metadata/image.hpp"
+#include <troupe/error.hpp>
 
 #include <vector>
 

@@ -2,8 +2,8 @@
 // different racks, and with as few copies as that takes. Pure; whoever asks has the cluster carry it out (KIP-455).
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
+#include <troupe/error.hpp>
 
 #include <cstddef>
 #include <string>

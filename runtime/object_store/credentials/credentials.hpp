@@ -2,7 +2,7 @@
 #pragma once
 
 #include "runtime/object_store/aws_config.hpp"
-#include "runtime/security/client_security.hpp"
+#include <troupe/client_security.hpp>
 
 #include <cstdint>
 

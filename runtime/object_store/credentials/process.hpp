@@ -1,7 +1,7 @@
 // Runs a profile's credential_process.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <atomic>
 

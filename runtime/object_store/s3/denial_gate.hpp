@@ -2,7 +2,7 @@
 #pragma once
 
 #include "runtime/base/backoff.hpp"
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <optional>
 #include <set>

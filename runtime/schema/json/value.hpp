@@ -1,8 +1,8 @@
 // A JSON tree that keeps the order of members and the digits of numbers, and finds members in logarithmic time.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/schema/name_index.hpp"
+#include <troupe/error.hpp>
 
 #include <string>
 #include <string_view>

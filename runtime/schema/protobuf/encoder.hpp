@@ -1,7 +1,7 @@
 // JSON as a Protobuf message. It takes every style of decoder.hpp.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <google/protobuf/descriptor.h>
 

@@ -8,7 +8,7 @@
 // messages.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <set>
 

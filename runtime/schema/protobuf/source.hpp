@@ -1,7 +1,7 @@
 // Reads a Protobuf schema from .proto text or from a base64 FileDescriptorProto, without resolving its names.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <functional>
 #include <memory>

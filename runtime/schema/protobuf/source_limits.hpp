@@ -1,7 +1,7 @@
 // Bounds on a Protobuf schema that keep libprotobuf's time, memory and recursion small.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <google/protobuf/descriptor.pb.h>
 

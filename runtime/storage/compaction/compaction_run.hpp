@@ -6,12 +6,12 @@
 // its name, and a checkpoint knows it: so a file with the name of a revision is always whole.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/storage/compaction/compaction.hpp"
 #include "runtime/storage/disk_orders.hpp"
 #include "runtime/storage/fs/file_system.hpp"
 #include "runtime/storage/scheduling/io_scheduler.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <memory>

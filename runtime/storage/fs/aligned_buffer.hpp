@@ -1,8 +1,8 @@
 // Memory for direct I/O: its address and its capacity are multiples of limits::block_size_bytes.
 #pragma once
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
+#include <troupe/check.hpp>
 
 #include <cstddef>
 #include <cstdlib>

@@ -2,8 +2,8 @@
 // unsynced writes, tears sectors, flips bits, fills up and fails.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
+#include <troupe/error.hpp>
 
 #include <cstddef>
 #include <cstdint>

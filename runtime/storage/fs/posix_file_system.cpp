@@ -1,8 +1,8 @@
 // The machine's file system. Every error says which operation failed, on which path, where, and why.
 #include "runtime/storage/fs/posix_file_system.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/storage/fs/aligned_buffer.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <cerrno>

@@ -1,10 +1,10 @@
 #include "runtime/storage/journal/journal.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/storage/journal/journal_anchor.hpp"
 #include "runtime/storage/journal/journal_format.hpp"
 #include "runtime/storage/journal/journal_scan.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

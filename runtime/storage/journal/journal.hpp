@@ -4,13 +4,13 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/storage/fs/aligned_buffer.hpp"
 #include "runtime/storage/fs/file_system.hpp"
 #include "runtime/storage/journal/journal_ledger.hpp"
 #include "runtime/storage/log/log_types.hpp"
+#include <troupe/error.hpp>
 
 #include <array>
 #include <cstdint>

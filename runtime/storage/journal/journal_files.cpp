@@ -1,9 +1,9 @@
 // The journal's files: made, left, recycled, and made ready ahead of what is written to them.
 #include "runtime/storage/journal/journal.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/storage/journal/journal_anchor.hpp"
 #include "runtime/storage/journal/journal_format.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "runtime/storage/journal/journal_ledger.hpp"
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

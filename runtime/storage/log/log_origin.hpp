@@ -1,8 +1,8 @@
 // What the records below an offset have left behind, for a log that begins there.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/storage/log/log_types.hpp"
+#include <troupe/error.hpp>
 
 namespace troupe::storage {
 

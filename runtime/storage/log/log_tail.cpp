@@ -1,6 +1,6 @@
 #include "runtime/storage/log/log_tail.hpp"
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

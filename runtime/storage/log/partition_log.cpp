@@ -1,7 +1,7 @@
 #include "runtime/storage/log/partition_log.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/storage/log/consumer_view.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <utility>

@@ -12,7 +12,6 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/storage/disk_orders.hpp"
@@ -24,6 +23,7 @@
 #include "runtime/storage/log/log_types.hpp"
 #include "runtime/storage/log/producer_state.hpp"
 #include "runtime/storage/log/retention.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <deque>

@@ -1,6 +1,6 @@
 // The part of the partition log that has itself compacted.
-#include "runtime/base/check.hpp"
 #include "runtime/storage/log/partition_log.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 // The part of the partition log that gives up what is of another history.
-#include "runtime/base/check.hpp"
 #include "runtime/storage/log/partition_log.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

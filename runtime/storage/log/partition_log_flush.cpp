@@ -1,7 +1,7 @@
 // The part of the partition log that gives orders to the flusher: flush, roll, retention.
-#include "runtime/base/check.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/storage/log/partition_log.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

@@ -1,10 +1,10 @@
 // Brings one partition back while its node runs: what its actor had in memory is in the segments or in the journal.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/storage/fs/file_system.hpp"
 #include "runtime/storage/journal/journal.hpp"
 #include "runtime/storage/log/log_types.hpp"
+#include <troupe/error.hpp>
 
 #include <functional>
 #include <string>

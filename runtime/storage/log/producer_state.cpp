@@ -1,8 +1,8 @@
 #include "runtime/storage/log/producer_state.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/storage/log/packed_producer.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

@@ -3,10 +3,10 @@
 // Pure: time is passed in.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/storage/log/batch_facts.hpp"
 #include "runtime/storage/log/transaction_index.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <functional>

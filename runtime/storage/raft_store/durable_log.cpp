@@ -1,10 +1,10 @@
 #include "runtime/storage/raft_store/durable_log.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/cursor.hpp"
 #include "runtime/storage/raft_store/durable_log_format.hpp"
 #include "runtime/storage/raft_store/durable_log_scan.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <cstring>

@@ -6,10 +6,10 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/storage/fs/aligned_buffer.hpp"
 #include "runtime/storage/fs/file_system.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <deque>

@@ -1,8 +1,8 @@
 // The durable log's bytes on disk, for its writer and its reader alike. The grammar is in docs/formats.md.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/storage/raft_store/durable_log.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <optional>

@@ -1,8 +1,8 @@
 // What the background scan keeps across restarts, in the file `scan` of the data directory. See docs/formats.md.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
+#include <troupe/error.hpp>
 
 #include <map>
 #include <optional>

@@ -2,9 +2,9 @@
 // it can be rebuilt from the segment. Its grammar is in docs/formats.md.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/storage/fs/file_system.hpp"
 #include "runtime/storage/log/log_types.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <span>

@@ -1,6 +1,6 @@
 #include "runtime/storage/segment/range_source.hpp"
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

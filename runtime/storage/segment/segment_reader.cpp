@@ -1,6 +1,5 @@
 #include "runtime/storage/segment/segment_reader.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/file_range.hpp"
 #include "runtime/storage/log/consumer_view.hpp"
 #include "runtime/storage/segment/header_run.hpp"
@@ -10,6 +9,7 @@
 #include "runtime/storage/segment/segment_files.hpp"
 #include "runtime/storage/segment/segment_verification.hpp"
 #include "runtime/storage/segment/segment_walk.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <utility>

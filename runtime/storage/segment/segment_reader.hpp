@@ -5,7 +5,6 @@
 // epoch. A bad one is errc::corrupt with file and position, and is never served; what lies behind it is found again.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/storage/disk_orders.hpp"
 #include "runtime/storage/fs/aligned_buffer.hpp"
@@ -13,6 +12,7 @@
 #include "runtime/storage/scheduling/io_scheduler.hpp"
 #include "runtime/storage/segment/index_file.hpp"
 #include "runtime/storage/segment/segment_walk.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <functional>

@@ -2,10 +2,10 @@
 // the offline check.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/storage/fs/file_system.hpp"
 #include "runtime/storage/log/log_types.hpp"
 #include "runtime/storage/segment/segment_walk.hpp"
+#include <troupe/error.hpp>
 
 #include <functional>
 #include <string>

@@ -1,11 +1,11 @@
 #include "runtime/storage/segment/segment_store.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/storage/checkpoint_writer.hpp"
 #include "runtime/storage/segment/flush_task.hpp"
 #include "runtime/storage/segment/index_search.hpp"
 #include "runtime/storage/segment/removal_task.hpp"
 #include "runtime/storage/segment/segment_files.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <iterator>

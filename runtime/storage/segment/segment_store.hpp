@@ -7,7 +7,6 @@
 //   only then            journal::checkpointed(partition, flushed_end) may be told
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/limits.hpp"
 #include "runtime/storage/checkpoint.hpp"
 #include "runtime/storage/disk_orders.hpp"
@@ -15,6 +14,7 @@
 #include "runtime/storage/fs/file_system.hpp"
 #include "runtime/storage/scheduling/io_scheduler.hpp"
 #include "runtime/storage/segment/write_queue.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <list>

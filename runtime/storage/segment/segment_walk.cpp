@@ -1,7 +1,7 @@
 #include "runtime/storage/segment/segment_walk.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/storage/fs/aligned_buffer.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <cstring>

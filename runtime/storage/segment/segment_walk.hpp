@@ -7,11 +7,11 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/record/batch_view.hpp"
 #include "runtime/storage/disk_orders.hpp"
 #include "runtime/storage/fs/file_system.hpp"
 #include "runtime/storage/log/epoch_cache.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <optional>

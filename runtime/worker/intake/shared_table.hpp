@@ -1,8 +1,7 @@
 // The latest value of each key of a topic. One loader writes it, and all instances of an actor on the node read it.
 #pragma once
 
-#include "runtime/base/error.hpp"
-
+#include <troupe/error.hpp>
 #include <troupe/record_batch.hpp>
 
 #include <map>

@@ -1,6 +1,6 @@
 #include "runtime/worker/placement/placement.hpp"
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <charconv>

@@ -1,7 +1,7 @@
 // What a node announces about its actors: the types that it has and the instances that it runs.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <cstdint>
 #include <functional>

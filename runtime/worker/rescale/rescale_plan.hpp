@@ -1,7 +1,7 @@
 // Which rows of an actor's changelog move when its keys are divided among another number of instances. Pure.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <map>
 #include <optional>

@@ -2,7 +2,7 @@
 // truth and this is a cache, so it may lose its latest writes, or everything, as long as each write is atomic.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <memory>
 #include <optional>

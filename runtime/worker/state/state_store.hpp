@@ -6,8 +6,8 @@
 // With a backend, the map holds only what has changed since the last persist(), and what was read recently.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/worker/state/backed_rows.hpp"
+#include <troupe/error.hpp>
 
 #include <functional>
 #include <map>

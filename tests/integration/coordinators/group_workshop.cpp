@@ -1,7 +1,7 @@
 #include "tests/integration/coordinators/group_workshop.hpp"
 
 #include "actors/controller/metadata_cache.hpp"
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <cstdlib>

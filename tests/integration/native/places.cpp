@@ -1,8 +1,8 @@
 #include "tests/integration/native/places.hpp"
 
 #include "actors/node/node_system.hpp"
-#include "runtime/base/check.hpp"
 #include "tests/integration/remote/relay.hpp"
+#include <troupe/check.hpp>
 #include <troupe/embedded_node.hpp>
 #include <troupe/remote_cluster.hpp>
 #include <troupe/test_node.hpp>

@@ -1,8 +1,8 @@
 // Where native clients may live: before a node in virtual time, inside a node's process, elsewhere.
 #pragma once
 
-#include "config/node_options.hpp"
 #include <troupe/cluster_access.hpp>
+#include <troupe/node_options.hpp>
 
 #include <functional>
 #include <memory>

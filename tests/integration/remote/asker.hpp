@@ -3,6 +3,7 @@
 
 #include <troupe/cluster_access.hpp>
 
+#include "actors/interface/broker_view.hpp"
 #include "actors/interface/controller_messages.hpp"
 #include <chrono>
 #include <condition_variable>

@@ -1,6 +1,6 @@
 #include "tests/integration/remote/relay.hpp"
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <array>
 #include <cerrno>

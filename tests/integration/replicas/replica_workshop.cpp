@@ -5,7 +5,7 @@
 #include "actors/storage/flusher.hpp"
 #include "actors/storage/reader_keeper.hpp"
 #include "actors/testing/virtual_clock.hpp"
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <limits>

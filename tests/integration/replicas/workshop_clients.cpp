@@ -1,9 +1,9 @@
 // What the workshop's clients ask of partitions.
-#include "runtime/base/check.hpp"
 #include "runtime/record/builder.hpp"
 #include "runtime/record/record_view.hpp"
 #include "runtime/record/transactional_producer_id.hpp"
 #include "tests/integration/replicas/replica_workshop.hpp"
+#include <troupe/check.hpp>
 
 namespace troupe {
 

@@ -2,8 +2,8 @@
 // It first refuses one body in five.
 #pragma once
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/crc32c.hpp"
+#include <troupe/check.hpp>
 
 #include <array>
 #include <set>

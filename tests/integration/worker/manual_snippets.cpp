@@ -3,10 +3,10 @@
 #include "caf/test/unit_test.hpp"
 
 #include "examples/transfers.hpp"
-#include "runtime/base/check.hpp"
 #include "tests/integration/worker/shop.hpp"
 
 #include <troupe/actor_handler.hpp>
+#include <troupe/check.hpp>
 #include <troupe/entity_request.hpp>
 #include <troupe/json_codec.hpp>
 #include <troupe/test_handler.hpp>

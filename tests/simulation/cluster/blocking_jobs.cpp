@@ -1,7 +1,7 @@
 #include "tests/simulation/cluster/blocking_jobs.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/limits.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #include "tests/simulation/cluster/features.hpp"
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <spdlog/fmt/fmt.h>
 #include <sys/mman.h>

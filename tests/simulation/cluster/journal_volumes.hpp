@@ -1,8 +1,8 @@
 // Journals on a volume of their own: where they are, when they move, and what a bad volume must not pass for.
 #pragma once
 
-#include "config/node_options.hpp"
 #include "runtime/simulated/simulated_file_system.hpp"
+#include <troupe/node_options.hpp>
 
 namespace troupe::simulation::cluster {
 

@@ -1,7 +1,7 @@
 #include "tests/simulation/cluster/plan.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/random.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 #include <utility>

@@ -3,9 +3,9 @@
 #pragma once
 
 #include "actors/node/node_parts.hpp"
-#include "config/node_options.hpp"
 #include "tests/simulation/cluster/features.hpp"
 #include "tests/simulation/ledger.hpp"
+#include <troupe/node_options.hpp>
 
 #include <cstdint>
 #include <optional>

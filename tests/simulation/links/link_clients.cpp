@@ -1,11 +1,11 @@
 #include "tests/simulation/links/link_clients.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/record/builder.hpp"
 #include "runtime/wire/offset_commit.hpp"
 #include "runtime/wire/produce.hpp"
 #include "tests/simulation/transactions/sequential_client.hpp"
+#include <troupe/check.hpp>
 
 #include <spdlog/fmt/fmt.h>
 

@@ -1,4 +1,3 @@
-#include "runtime/base/check.hpp"
 #include "runtime/metadata/topic_name.hpp"
 #include "runtime/record/builder.hpp"
 #include "runtime/wire/add_offsets_to_txn.hpp"
@@ -9,6 +8,7 @@
 #include "runtime/wire/txn_offset_commit.hpp"
 #include "tests/simulation/transactions/sequential_client.hpp"
 #include "tests/simulation/transactions/workload.hpp"
+#include <troupe/check.hpp>
 
 namespace troupe::simulation::cluster {
 

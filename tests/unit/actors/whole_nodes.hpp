@@ -6,9 +6,9 @@
 #include "actors/testing/simulated_process.hpp"
 #include "actors/testing/virtual_runtime.hpp"
 #include "config/topology.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/wire/metadata.hpp"
 
+#include <troupe/check.hpp>
 #include <troupe/troupe.hpp>
 
 #include <cstdlib>

@@ -1,7 +1,7 @@
 // The stand-in for the node: remembers what it was told.
 #pragma once
 
-#include "config/node_options.hpp"
+#include <troupe/node_options.hpp>
 
 #include <optional>
 

@@ -3,10 +3,10 @@
 // some.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/types.hpp"
 #include "runtime/storage/fs/file_system.hpp"
 #include "runtime/storage/spool/spool.hpp"
+#include <troupe/error.hpp>
 
 #include <functional>
 #include <map>

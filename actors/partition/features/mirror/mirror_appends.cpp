@@ -1,8 +1,8 @@
 #include "actors/partition/features/mirror/mirror_appends.hpp"
 
 #include "actors/partition/leader/leader_appends.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/metadata/link_queries.hpp"
+#include <troupe/check.hpp>
 
 namespace troupe {
 

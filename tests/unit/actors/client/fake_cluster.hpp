@@ -2,6 +2,7 @@
 // of a real controller behind the views.
 #pragma once
 
+#include "actors/interface/broker_view.hpp"
 #include "runtime/record/validator.hpp"
 #include "runtime/storage/log/epoch_cache.hpp"
 #include "runtime/storage/log/producer_state.hpp"

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "actors/kafka/server/authenticator.hpp"
-#include "config/node_options.hpp"
 #include "runtime/security/crypto.hpp"
 #include "tests/unit/actors/kafka/kafka_node.hpp"
+#include <troupe/node_options.hpp>
 
 namespace troupe {
 

@@ -1,7 +1,7 @@
 #define CAF_SUITE idle_partitions
 #include "tests/unit/actors/kafka/kafka_node.hpp"
 
-#include "config/node_options.hpp"
+#include <troupe/node_options.hpp>
 
 using namespace troupe;
 

@@ -6,9 +6,9 @@
 
 #include "actors/interface/controller_messages.hpp"
 #include "actors/kafka/server/session.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
 #include "tests/unit/runtime/metadata/served_image.hpp"
+#include <troupe/check.hpp>
 
 #include <limits>
 #include <memory>

@@ -1,6 +1,6 @@
 #define CAF_SUITE nonblocking_clock
 
-#include "actors/scheduler/nonblocking_clock.hpp"
+#include <troupe/nonblocking_clock.hpp>
 
 #include "actors/scheduler/standby_sharing.hpp"
 

@@ -1,10 +1,10 @@
 // A session of the user alice on a node with an authorizer. The topics are "x" and "secret".
 #pragma once
 
-#include "config/node_options.hpp"
 #include "runtime/metadata/security_image.hpp"
 #include "runtime/security/acl.hpp"
 #include "tests/unit/actors/kafka/kafka_node.hpp"
+#include <troupe/node_options.hpp>
 
 namespace troupe {
 

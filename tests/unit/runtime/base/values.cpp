@@ -2,9 +2,9 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/base/crc32c.hpp"
-#include "runtime/base/error.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/base/types.hpp"
+#include <troupe/error.hpp>
 
 using namespace troupe;
 

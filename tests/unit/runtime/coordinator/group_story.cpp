@@ -1,7 +1,7 @@
 #include "tests/unit/runtime/coordinator/group_story.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/cursor.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

@@ -1,9 +1,9 @@
 // What the processes, the operator and the messages between them do.
 #include "tests/unit/runtime/metadata/cluster_model.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/metadata/node_list.hpp"
 #include "runtime/metadata/partition_queries.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

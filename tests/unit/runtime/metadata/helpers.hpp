@@ -1,9 +1,9 @@
 // A controller with brokers, and short names for what the tests ask of it.
 #pragma once
 
-#include "runtime/base/check.hpp"
 #include "runtime/metadata/controller/controller_core.hpp"
 #include "tests/unit/runtime/metadata/served_image.hpp"
+#include <troupe/check.hpp>
 
 namespace troupe::metadata {
 

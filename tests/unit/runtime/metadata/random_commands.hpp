@@ -1,10 +1,10 @@
 // Random instances of every kind of command and reply.
 #pragma once
 
-#include "runtime/base/check.hpp"
 #include "runtime/metadata/commands.hpp"
 #include "runtime/metadata/configs/topic_config.hpp"
 #include "tests/unit/runtime/metadata/random_records.hpp"
+#include <troupe/check.hpp>
 
 #include <cstdint>
 #include <string>

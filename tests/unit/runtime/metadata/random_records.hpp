@@ -1,9 +1,9 @@
 // Random instances of every kind of metadata record.
 #pragma once
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/metadata/records.hpp"
+#include <troupe/check.hpp>
 
 namespace troupe::metadata {
 

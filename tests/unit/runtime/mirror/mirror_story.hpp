@@ -1,10 +1,10 @@
 // A partition_mirror with a source, a log and a controller that do at once what they are asked, unless they are held.
 #pragma once
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/list_offset.hpp"
 #include "runtime/mirror/partition_mirror.hpp"
 #include "tests/unit/runtime/mirror/source_batches.hpp"
+#include <troupe/check.hpp>
 
 namespace troupe::mirror {
 

@@ -1,8 +1,8 @@
 #include "tests/unit/runtime/raft/cluster.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/cursor.hpp"
 #include "runtime/raft/recovery.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "tests/unit/runtime/replication/replica_cluster.hpp"
 
-#include "runtime/base/check.hpp"
+#include <troupe/check.hpp>
 
 #include <algorithm>
 

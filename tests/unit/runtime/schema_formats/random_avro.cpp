@@ -1,7 +1,7 @@
 #include "tests/unit/runtime/schema_formats/random_avro.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/schema/avro/parser.hpp"
+#include <troupe/check.hpp>
 
 #include <vector>
 

@@ -2,8 +2,8 @@
 #include "caf/test/unit_test.hpp"
 
 #include "runtime/net/socket.hpp"
-#include "runtime/security/client_security.hpp"
 #include "tests/support/paths.hpp"
+#include <troupe/client_security.hpp>
 
 #include <array>
 #include <cstdio>

@@ -1,7 +1,6 @@
 #define CAF_SUITE transaction_log
 #include "caf/test/unit_test.hpp"
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/record/batch_parts.hpp"
 #include "runtime/record/builder.hpp"
@@ -10,6 +9,7 @@
 #include "runtime/storage/compaction/compaction.hpp"
 #include "runtime/storage/log/partition_log.hpp"
 #include "runtime/storage/log/transaction_checks.hpp"
+#include <troupe/check.hpp>
 
 using namespace troupe;
 using namespace troupe::storage;

@@ -2,10 +2,10 @@
 #pragma once
 
 #include "runtime/base/bytes.hpp"
-#include "runtime/base/check.hpp"
 #include "runtime/base/random.hpp"
 #include "runtime/record/builder.hpp"
 #include "runtime/record/record_view.hpp"
+#include <troupe/check.hpp>
 
 #include <cstdint>
 #include <map>

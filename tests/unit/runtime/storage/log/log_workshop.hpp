@@ -1,7 +1,6 @@
 // What the tests of partition logs and segments share: batches that tell where they belong.
 #pragma once
 
-#include "runtime/base/check.hpp"
 #include "runtime/base/crc32c.hpp"
 #include "runtime/base/cursor.hpp"
 #include "runtime/base/random.hpp"
@@ -10,6 +9,7 @@
 #include "runtime/storage/log/batch_facts.hpp"
 #include "runtime/storage/log/log_types.hpp"
 #include "runtime/storage/log/partition_log.hpp"
+#include <troupe/check.hpp>
 
 #include <cstring>
 #include <string>

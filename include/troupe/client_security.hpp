@@ -1,7 +1,7 @@
 // How a client secures its connections: TLS and SASL settings, given in code or read from a client.properties file.
 #pragma once
 
-#include "runtime/base/error.hpp"
+#include <troupe/error.hpp>
 
 #include <functional>
 #include <optional>

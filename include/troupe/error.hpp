@@ -9,8 +9,8 @@
 
 namespace troupe {
 
-/// What can go wrong. Each code has a sentence in error.cpp; those that travel to Kafka clients are mapped to
-/// Kafka's own codes in runtime/wire.
+/// What can go wrong. Each code has a sentence in runtime/base/error.cpp; those that travel to Kafka clients are mapped
+/// to Kafka's own codes in runtime/wire.
 enum class errc : std::uint8_t {
   none,
   // bytes and records

@@ -1,9 +1,9 @@
 // What a gateway to a cluster elsewhere can be told.
 #pragma once
 
-#include "runtime/base/error.hpp"
 #include "runtime/base/limits.hpp"
-#include "runtime/security/client_security.hpp"
+#include <troupe/client_security.hpp>
+#include <troupe/error.hpp>
 
 #include <cstddef>
 #include <cstdint>
